@@ -3,8 +3,7 @@
 import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
 import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
-import type { Params } from "@/lib/protocol/chain/params";
-import { PRESETS, type Preset } from "@/lib/protocol/chain/params";
+import { type Params, PRESETS, type Preset } from "@/lib/protocol/chain/params";
 import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import { changesOf, readAmendment } from "@/lib/validator/session/amendments";

@@ -5,8 +5,9 @@ import { createRoomSchema } from "@/lib/network/signaling/messages";
 import type { Offer } from "@/lib/network/signaling/offer";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, type EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import { unboundedParams } from "@/lib/protocol/chain/params";
+import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import { initialState } from "@/lib/validator/session/state";
@@ -15,6 +16,7 @@ import { exchangeOffers, openOffer } from "./offers";
 import { requestLike } from "./startOver";
 
 const [ada, ben, sam] = [await createPerson("Ada"), await createPerson("Ben"), await createPerson("Ada")];
+const cai = await createPerson("Cai");
 const table = {
   ...tableOf(2),
   validators: [ada, ben].map(({ seatKey }, seat) => ({ name: ["Ada", "Ben"][seat] ?? "", signingKey: seatKey })),
@@ -46,6 +48,22 @@ test("of two offers at the same time every page follows the first, and otherwise
   expect(await followed(first, await offerOf(ben, "0THER000", 120_000))).toMatchObject({ by: "Ben" });
 });
 
+test("no page follows an offer whose signer has followed an earlier one", async () => {
+  const view = {
+    ...viewOf([]),
+    table: { ...table, validators: [...table.validators, { name: "Cai", signingKey: cai.seatKey }] },
+  };
+  const store = createTabStore({ ...initialState(table.roomCode, "Dee", null), view });
+  const offers: Offer[] = [];
+  const codes = [];
+  for (const [at, person] of [ada, ben, cai].entries()) {
+    offers.push(await offerOf(person, `N3XT000${at}`, at * 25_000));
+    await exchangeOffers({ crypto, fetch: async () => Response.json({ offers }) }, store);
+    codes.push(store.getState().offer?.code);
+  }
+  expect(codes).toEqual(["N3XT0000", "N3XT0000", "N3XT0002"]);
+});
+
 test("an offer ends when the old table has gone on for ten minutes", () => {
   const offer = { by: "Ada", code: "N3XT0000", issuedAtMs: STARTED_MS };
   const after = (ms: number) => ({ ...viewOf([]), blocks: [block(1, { timestampMs: STARTED_MS + ms })] });
@@ -60,4 +78,38 @@ test.each([
   const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
   expect(request).toMatchObject({ ok: true, value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false } });
   expect(request.ok && request.value.version).toBe(version);
+});
+
+function startedOver(given: Partial<Params>) {
+  const params = unboundedParams({ ...table.params, maxTxBytes: EVM_MAX_TX_BYTES, ...given });
+  const request = parse(createRoomSchema, requestLike({ ...table, params }, { members: [], room: null, record: null }));
+  return request.ok ? request.value : expect.fail(request.error.detail);
+}
+
+test.each(["readers", "submitters"] as const)("a table with %s starts over by invitation", (list) => {
+  expect(startedOver({ [list]: [sam.seatKey] })).toMatchObject({
+    byInvitation: true,
+    params: { [list]: [sam.seatKey] },
+  });
+  expect(startedOver({}).byInvitation).toBeUndefined();
+});
+
+const HASH = "ab".repeat(32);
+const carriedFrom = {
+  networkId: HASH,
+  height: 9,
+  logRoot: HASH,
+  blockNumber: 3,
+  blockHash: HASH,
+  stateRoot: HASH,
+  remainderHash: HASH,
+};
+const bridged = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
+
+test.each<[string, EvmParams, EvmParams]>([
+  ["a carried state", { ...defaultEvm(), rules: { ...defaultRules(), chainId: 7 }, carriedFrom }, defaultEvm()],
+  ["pieces of a first state", { ...defaultEvm(), rules: { ...defaultRules(), alloc: [HASH] } }, defaultEvm()],
+  ["a bridge", bridged, bridged],
+])("an Ethereum chain with %s starts again empty, under its own ID", (_, evm, wanted) => {
+  expect(startedOver({ evm }).params?.evm).toEqual(wanted);
 });

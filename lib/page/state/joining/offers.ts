@@ -51,23 +51,32 @@ export async function exchangeOffers(browser: Browser, store: TabStore, own?: Of
   const read = parse(offersSchema, reply);
   if (!read.ok) throw new Error(String(Object(reply).detail ?? read.error.detail));
   const checks = createSignalChecks(browser.crypto.subtle);
-  const checked = await Promise.all(read.value.offers.map(checks.offer));
-  const signed = checked.flatMap((offer) => (offer.ok ? [offer.value] : []));
-  store.setState({ offer: chosenOf(signed, store.getState().view) });
+  const { view } = store.getState();
+  const checked = await Promise.all(read.value.offers.filter((it) => seatOf(it, view) >= 0).map(checks.offer));
+  const offer = followed(checked.flatMap((it) => (it.ok ? [it.value] : [])));
+  store.setState({
+    offer: offer && {
+      by: seatName(view, seatOf(offer, view)),
+      code: offer.next,
+      issuedAtMs: offer.presence.issuedAtMs,
+    },
+  });
 }
 
-/** Of offers that are made within this time, every page follows the first, so that the members stay together. */
+/** The seat of the offer's signer in the present set, or -1. */
+const seatOf = ({ presence: { seatKey, networkId } }: Offer, { table }: View): number =>
+  table?.networkId === networkId ? table.validators.findIndex(({ signingKey }) => signingKey === seatKey) : -1;
+
+/** A validator that starts over within this time after the followed offer follows it too, so that the members stay together. */
 const TOGETHER_MS = 30_000;
 
-function chosenOf(signed: readonly Offer[], view: View): TabState["offer"] {
-  const offers = signed.flatMap(({ presence: { seatKey, networkId, issuedAtMs }, next }) => {
-    const seat = view.table?.validators.findIndex(({ signingKey }) => signingKey === seatKey) ?? -1;
-    return seat < 0 || networkId !== view.table?.networkId
-      ? []
-      : [{ by: seatName(view, seat), code: next, issuedAtMs }];
-  });
-  const newestMs = offers.at(-1)?.issuedAtMs ?? 0;
-  return offers.find(({ issuedAtMs }) => Math.abs(newestMs - issuedAtMs) <= TOGETHER_MS) ?? null;
+/** The offer of the table to which the last signer has gone. That signer applied the same rule to the same list. */
+function followed(oldestFirst: readonly Offer[]): Offer | null {
+  let chosen: Offer | null = null;
+  for (const offer of oldestFirst)
+    if (chosen === null || Math.abs(offer.presence.issuedAtMs - chosen.presence.issuedAtMs) > TOGETHER_MS)
+      chosen = offer;
+  return chosen;
 }
 
 /** A table that finalizes blocks this long after an offer has gone on without it. */

@@ -2,6 +2,7 @@
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { paramsFault } from "@/lib/protocol/chain/params";
 import type { TableView } from "@/lib/trace/trace";
 import { rememberStarter } from "@/lib/validator/session/seatMemory";
@@ -36,7 +37,9 @@ export function requestLike(
     ROOM_SEATS_MAX,
     members.filter(({ role, practice }) => role !== "observer" && !practice).length,
   );
-  const { maxLogSize, ...unbounded } = params;
+  const { maxLogSize, ...unbounded } = { ...params, ...(params.evm && { evm: emptyChainLike(params.evm) }) };
+  // Every visitor of the old link can read the offer, and a seat would let that visitor read and submit.
+  const isPrivate = params.readers !== undefined || params.submitters !== undefined;
   const isThird = params.dedupWindow !== undefined;
   return {
     name,
@@ -44,6 +47,16 @@ export function requestLike(
     params: isThird ? unbounded : params,
     ...(isThird && { version: 3 }),
     ...(record !== null && isMarkedOpen(record) && { api: true }),
-    ...(room?.byInvitation && { byInvitation: true }),
+    ...((isPrivate || room?.byInvitation) && { byInvitation: true }),
   };
+}
+
+/**
+ * A page has neither the carried state nor the pieces of the first state that the old genesis names. The new chain derives
+ * its own ID, so that no transaction of the old chain can be replayed on it.
+ */
+function emptyChainLike({ carriedFrom, rules, ...evm }: EvmParams): EvmParams {
+  if (rules === undefined) return evm;
+  const { alloc, ...others } = rules;
+  return { ...evm, rules: { ...others, chainId: 0 } };
 }
