@@ -55,16 +55,21 @@ export function createPractice(
     const session = open(name, kept);
     running.set(session, kept);
     for (const type of ["fault", "healed"] as const) session.onEvent(type, (event) => witness(host, event));
-    session.store.subscribe((state) => look(session, state));
+    session.store.subscribe((state) => look(session, state, kept !== null));
     host.store.setState({ practice: running.size });
     await session.start();
     if (running.get(session) === null) dismiss(session);
   }
 
-  function look(session: Session, state: TabState): void {
+  function look(session: Session, state: TabState, hasReturned: boolean): void {
+    if (!running.has(session)) return;
     const key = state.self?.signingKey ?? null;
-    if (running.has(session) && isSpent(state)) dismiss(session);
-    else if (running.get(session) === null && key !== null) {
+    if (isSpent(state)) dismiss(session);
+    else if (state.self?.why === "no-seat") {
+      // The server may turn a seated validator away, for example after the clock was set back. Its key must survive that.
+      const seats = host.store.getState().view.table?.validators;
+      dismiss(session, seats?.some(({ signingKey }) => signingKey === running.get(session)) ?? hasReturned);
+    } else if (running.get(session) === null && key !== null) {
       running.set(session, key);
       void memory.hold(key, signal);
       remember();
@@ -76,13 +81,13 @@ export function createPractice(
       if (key !== null) memory.keep({ key, name: store.getState().name, host: hostId ?? OBSERVER });
   }
 
-  function dismiss(session: Session): void {
+  function dismiss(session: Session, isKept = false): void {
     const key = running.get(session);
     running.delete(session);
-    if (key) memory.forget(key);
+    if (key && !isKept) memory.forget(key);
     const { self, left } = session.store.getState();
     // A session that never joined has stored nothing.
-    if (self !== null && !left) session.node().post({ type: "forget" });
+    if (self !== null && !left && !isKept) session.node().post({ type: "forget" });
     session.leave();
     host.store.setState({ practice: running.size });
   }
@@ -134,17 +139,20 @@ function renew(sessions: Iterable<Session>): void {
 
 const OBSERVER = "observer";
 
-/** Identifies the page across reloads. Null until it has joined, and while another tab uses its seat. */
+/**
+ * Identifies the page across reloads. Null until it has joined, and while another tab uses its seat. A key without a seat
+ * does not count, because a new tab does not open it again.
+ */
 function hostIdOf({ self, view: { mode } }: TabState): string | null {
   if (self === null || self.why === "seat-in-use") return null;
-  return mode.type === "observing" && mode.why === "replaced" ? OBSERVER : (self.signingKey ?? OBSERVER);
+  return mode.type === "observing" ? OBSERVER : (self.signingKey ?? OBSERVER);
 }
 
 /** Blocks that a former validator stays for, so that its peers have the block that replaced it. */
 const FAREWELL_BLOCKS = 2;
 
-/** True if the validator will never vote: it got no seat, it has handed its seat over, or its store is gone. */
+/** True if the validator will never vote: it has handed its seat over, or its store is gone. */
 function isSpent({ self, trouble, view: { mode, tip, seatedFrom } }: TabState): boolean {
   if (mode.type === "observing" && mode.why === "replaced") return tip.height >= seatedFrom + FAREWELL_BLOCKS;
-  return self?.why === "no-seat" || (self === null && trouble?.code === "seat-lost");
+  return self === null && trouble?.code === "seat-lost";
 }
