@@ -106,11 +106,17 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const starter = starterOf(sessionMemory(), roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
-  const { browser, faults, pageFaults, lab } = openControls(session, practice, devnet, ethereum.store);
+  const {
+    browser,
+    faults,
+    pageFaults,
+    lab,
+    close: closeControls,
+  } = openControls(page, session, practice, devnet, ethereum.store);
   page.roundtable = createApi(session, pageFaults, ethereum.provider);
   const stops = [
     ethereum.close,
-    browser.close,
+    closeControls,
     after(SWEEP_MS, () => sweep(session)),
     watchOffers(page, session.store, after),
     onRestored(page, () => {

@@ -20,9 +20,11 @@ export interface Controls {
   /** For `window.roundtable`, whose scripts address each tab by itself. */
   readonly pageFaults: Faults;
   readonly lab: Lab;
+  close(): void;
 }
 
 export function openControls(
+  page: EventTarget,
   session: Session,
   practice: Practice,
   devnet: Devnet | null,
@@ -47,5 +49,11 @@ export function openControls(
   const stage = createLiveStage(session, browser, faults, Date.now, () => ethereum.getState()?.bridge);
   const lab = createLab(devnet === null ? stage : stageWithDevnet(stage, devnet), after);
   lab.store.subscribe(({ play }) => browser.survey(play?.state === "running"));
-  return { browser, faults, pageFaults, lab };
+  // The other tabs outlive this page. They would keep a scenario's faults for minutes, and send their whole views for good.
+  page.addEventListener("pagehide", lab.clear);
+  function close(): void {
+    page.removeEventListener("pagehide", lab.clear);
+    browser.close();
+  }
+  return { browser, faults, pageFaults, lab, close };
 }

@@ -1,0 +1,46 @@
+/** Two tabs of one browser, which talk over a real BroadcastChannel. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import { createStore } from "zustand/vanilla";
+import { tabAt } from "@/lib/page/state/testing/testTab";
+import type { Question } from "@/lib/port/port";
+import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { NodeClient } from "@/lib/validator/session/node";
+import type { Self } from "@/lib/validator/session/state";
+import { openControls } from "./controls";
+import { NO_PRACTICE } from "./practice";
+
+/** The tab of seat 0 or 1, linked with the other one. */
+function tabOf(seat: number, roomCode = "7QK4MZ2X") {
+  const asked: Question["type"][] = [];
+  const ask = async ({ type }: Question) => ({ healed: 0, count: asked.push(type) });
+  const node = { ask, post: () => undefined } as unknown as NodeClient;
+  const session = { ...tabAt({ view: viewOf([peerUp(1 - seat), entered()], { seat }) }).session, node: () => node };
+  session.store.setState({ roomCode, self: { session: hexId(0x50 + seat), purpose: "seat" } as Self });
+  const page = new EventTarget();
+  const controls = openControls(
+    page,
+    session,
+    NO_PRACTICE,
+    null,
+    createStore(() => null),
+  );
+  onTestFinished(controls.close);
+  return { ...controls, page, asked };
+}
+
+test("the buttons control another tab of the table, and window.roundtable does not", async () => {
+  const [stranger, ada] = [tabOf(1, "0THER000"), tabOf(0), tabOf(1)];
+  await vi.waitFor(() => expect(ada.faults.seats()).toEqual([0, 1]));
+  expect([ada.pageFaults.seats(), stranger.faults.seats()]).toEqual([[0], [1]]);
+});
+
+test("a tab that reloads during a scenario heals the other tabs, which stop sending their views", async () => {
+  const [ada, ben] = [tabOf(0), tabOf(1)];
+  await vi.waitFor(() => expect(ada.faults.seats()).toEqual([0, 1]));
+  expect(ada.lab.run("partition")).toBeNull();
+  await vi.waitFor(() => expect(ben.asked).toContain("inject"));
+  ada.page.dispatchEvent(new Event("pagehide"));
+  await vi.waitFor(() => expect(ben.asked.at(-1)).toBe("heal"));
+  await vi.waitFor(() => expect(ada.browser.sessionOf(1).store.getState().view.table).toBeNull());
+});
