@@ -4,18 +4,19 @@ import { useId } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { EDGE_CASES, edgeObstacle } from "@/lib/page/state/lab/edgeCases";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
+import { resumeAll, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function EdgeCases() {
-  const { lab, player, isSandbox } = useTab();
+  const tab = useTab();
+  const { lab, player, isSandbox } = tab;
   const title = useId();
   const obstacle = useTabState(edgeObstacle);
   const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
   // What a scenario needs depends on the validators that this browser runs.
   const hasPaused = usePausable().some(({ isPaused }) => isPaused);
   const hint = hasPaused
-    ? "While a validator is paused, other rounds fail too."
+    ? "Each one first resumes the paused validators."
     : "Make one round fail, and watch the table recover.";
   // The sentence stands above all three buttons, so it names the one that it is about.
   const missing = EDGE_CASES.map(
@@ -23,6 +24,8 @@ export function EdgeCases() {
   );
   function run(id: string): void {
     if (!isSandbox) player.live();
+    // Otherwise the rounds of a paused validator would replace the edge case's explanation.
+    if (hasPaused) resumeAll(tab);
     lab.run(id);
   }
   return (

@@ -1,11 +1,12 @@
 "use client";
-/** What an edge case is about to do, and then why the last round failed. It stays, because a round may last one second. */
 import { ChevronRight } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
+/** What an edge case is about to do, and then why the last round failed. It stays, because a round may last one second. */
+import { asksToResume } from "@/lib/lab/scenarios/people";
 import { type FailureStory, failureStory } from "@/lib/page/selectors/failureStory";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
@@ -21,6 +22,9 @@ export function FailureCard() {
   // The first step of an edge case ends with its failed round.
   const play = useLab(({ play }) =>
     isEdgeCase(play) && play.at === 0 ? { state: play.state, said: play.said, why: play.why } : null,
+  );
+  const request = useLab(({ play }) =>
+    isEdgeCase(play) && play.state === "running" ? play.said.find(asksToResume) : undefined,
   );
   const isComing = play?.state === "running";
   const isFailure = story !== null && !isComing;
@@ -47,6 +51,7 @@ export function FailureCard() {
       ) : (
         <p className="text-balance text-muted">When a round fails, the reason appears here.</p>
       )}
+      {request !== undefined && <p className="font-medium">{request}</p>}
       {play?.state === "failed" && <p className="text-warn">The edge case did not happen in time. Try it again.</p>}
       {play?.state === "aborted" && <p className="text-warn">{`The edge case has ended early: ${play.why}.`}</p>}
     </section>

@@ -39,7 +39,12 @@ test("the first minute, with the CPU throttled four times and a reload after eve
 test("one press plays each edge case with seven tabs", async ({ network }) => {
   const [ada] = (await openTabs(network, 7)) as [Actor];
   await expect(button(ada.page, /^Pause ./)).toHaveCount(6, { timeout: JOIN_MS });
+  await button(ada.page, /^Pause ./)
+    .first()
+    .click();
+  await expect(lastFailure(ada.page)).toContainText("is paused.", { timeout: JOIN_MS });
   for (const edgeCase of EDGE_CASES) await playEdgeCase(ada.page, edgeCase);
+  await expect(button(ada.page, /^Resume/), "an edge case resumes the paused tab").toHaveCount(0);
 });
 
 test("a class of 12, of whom 5 leave for good and 2 arrive late, goes on", async ({ network, browser }) => {

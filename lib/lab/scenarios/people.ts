@@ -23,8 +23,12 @@ export const toBlock = (scene: Scene): readonly number[] => toPause(scene, block
 export function askWords(scene: Scene, seats: readonly number[], button: "Pause" | "Resume"): string {
   if (seats.length === 0) return "";
   const names = namesOf(scene, seats);
-  return button === "Pause" ? ` Ask ${names} to press Pause.` : ` ${names} can press Resume now.`;
+  return button === "Pause" ? ` Ask ${names} to press Pause.` : ` ${names} ${RESUME_WORDS}`;
 }
+
+const RESUME_WORDS = "can press Resume now.";
+
+export const asksToResume = (narration: string): boolean => narration.includes(RESUME_WORDS);
 
 /** Submits a transaction, and keeps a vote from its quorum: for one round, or until other people have paused. */
 export function withholdQuorum(scene: Scene, what: "attestation" | "finality", text: string): readonly Act[] {

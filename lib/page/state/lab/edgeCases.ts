@@ -19,7 +19,8 @@ export const isEdgeCase = (play: Play | null): play is Play =>
 export function edgeObstacle(state: TabState): string | null {
   const { view, left } = state;
   if (left) return "This tab has left the table.";
-  if (view.table?.f === 0) return "A table needs 4 seats to survive a fault.";
+  if (view.table?.f === 0)
+    return "A table needs 4 seats to survive a fault. Open its link in more tabs, and add their seats.";
   if (view.mode.type === "paused") return "Resume your validator to watch a round fail.";
   return quorumOf(state) === "missing" ? "The table needs a quorum to recover from a failed round." : null;
 }
