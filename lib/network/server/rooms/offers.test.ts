@@ -1,5 +1,6 @@
 /** A room keeps its validators' offers of a new table for later visitors. */
-import { mkdtempSync, rmSync } from "node:fs";
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -7,7 +8,9 @@ import { present } from "@/lib/base/assert";
 import { heldRoomOf, stateRowOf } from "@/lib/network/server/shared/heldRoom";
 import type { RoomLog } from "@/lib/network/server/shared/roomLog";
 import { createWriter, type WriterDeps } from "@/lib/network/server/shared/writer";
+import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { type Offer, OTHER_OFFERS_MAX } from "@/lib/network/signaling/offer";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
@@ -96,4 +99,13 @@ test("a shared database gets the state with an offer, because a server of releas
   await createWriter(deps)(held, { type: "offer", offer });
   expect(log.save.mock.calls).toHaveLength(1);
   expect(log.save.mock.lastCall?.[0]).toMatchObject({ seq: 2, state: { revision: entry.room.revision + 1 } });
+});
+
+test("a stored table file with an offer opens, and its offer is still signed", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, `3000-${code}.sealed.json`), JSON.stringify(roomWithOffer));
+  const offers = createRoomFiles(folder, 3000, expect.fail).load(0)[0]?.room.offers ?? [];
+  const checked = await Promise.all(offers.map(createSignalChecks(crypto.subtle).offer));
+  expect(checked).toMatchObject([{ ok: true, value: { next: NEXT } }]);
 });
