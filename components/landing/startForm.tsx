@@ -70,19 +70,14 @@ export function StartForm() {
       <Switch title="By invitation" checked={form.byInvitation} onChange={(byInvitation) => change({ byInvitation })}>
         You admit each joiner to a seat.
       </Switch>
-      <Switch title="Ethereum chain" checked={form.ethereum} onChange={(ethereum) => change({ ethereum })}>
+      <Switch
+        title="Ethereum chain"
+        checked={form.ethereum}
+        onChange={(ethereum) => change({ ethereum, settles: false })}
+      >
         Every tab executes an EVM chain, with {form.settles ? "bridged" : "a faucet for"} test ether.
       </Switch>
-      {form.ethereum && (
-        <Switch
-          title="Settle on a Layer 1"
-          checked={form.settles}
-          onChange={(settles) => change({ settles })}
-          className="-mt-2 ml-5"
-        >
-          Deposit, withdraw and escape through this server's practice L1. This is a committee bridge for test networks.
-        </Switch>
-      )}
+      {form.ethereum && <SettleSwitch checked={form.settles} onChange={(settles) => change({ settles })} />}
       {/* A wallet needs the gateway, so on such a table this choice is not folded away. */}
       {form.ethereum && (
         <ApiSwitch form={form} onChange={change} className="-mt-2 ml-5">
@@ -107,6 +102,28 @@ export function StartForm() {
         {isAsking ? "Starting…" : error === null ? "Start a table" : "Try again"}
       </Button>
     </form>
+  );
+}
+
+/** Asks the server only when the visitor wants an Ethereum chain, because the request starts the server's practice L1. */
+function SettleSwitch(props: Pick<SwitchProps, "checked" | "onChange">) {
+  const [obstacle, setObstacle] = useState<UserError | null | "asking">("asking");
+  useEffect(() => {
+    void loadCreateTable()
+      .then(({ bridgeObstacle }) => bridgeObstacle(fetch))
+      .catch(unasked)
+      .then(setObstacle);
+  }, []);
+  if (obstacle !== null && obstacle !== "asking")
+    return (
+      <p role="status" title={obstacle.detail} className="-mt-2 ml-5 text-muted text-xs">
+        {obstacle.title}, so the chain cannot have a bridge.
+      </p>
+    );
+  return (
+    <Switch {...props} title="Settle on a Layer 1" disabled={obstacle === "asking"} className="-mt-2 ml-5">
+      Deposit, withdraw and escape through this server's practice L1. This is a committee bridge for test networks.
+    </Switch>
   );
 }
 
@@ -160,11 +177,18 @@ interface SwitchProps {
   /** The explanation. */
   readonly children: ReactNode;
   readonly className?: string;
+  readonly disabled?: boolean;
 }
 
-const Switch = ({ title, checked, onChange, children, className }: SwitchProps) => (
+const Switch = ({ title, checked, onChange, children, className, disabled }: SwitchProps) => (
   <label className={cn("flex items-start gap-2 text-sm", className)}>
-    <input type="checkbox" checked={checked} onChange={({ target }) => onChange(target.checked)} className="mt-1" />
+    <input
+      type="checkbox"
+      checked={checked}
+      disabled={disabled}
+      onChange={({ target }) => onChange(target.checked)}
+      className="mt-1"
+    />
     <span>
       <span className="font-medium">{title}</span>
       <span className="block text-muted text-xs">{children}</span>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { createTable, requestOf } from "./createTable";
+import { bridgeObstacle, createTable, requestOf } from "./createTable";
 import { emptyForm } from "./tableForm";
 
 const answering = (status: number, body: unknown) =>
@@ -57,6 +57,13 @@ describe("asking for a table", () => {
     const server = (async (path) => Response.json(path === "/api/rooms" ? created : answer)) as typeof fetch;
     const result = await createTable(server, { ...emptyForm, ethereum: true, settles: true });
     expect(result).toMatchObject(outcome === true ? { ok: true } : { error: outcome });
+  });
+
+  test("finds out before the submit whether the server can bridge", async () => {
+    expect(await bridgeObstacle(answering(200, { result: "0x1" }))).toBeNull();
+    const proxy = (async () => new Response("<html>", { status: 404 })) as typeof fetch;
+    expect(await bridgeObstacle(proxy)).toMatchObject({ code: "no-practice-l1", detail: "got status 404" });
+    expect(await bridgeObstacle(() => Promise.reject(new TypeError("offline")))).toMatchObject({ code: "unreachable" });
   });
 
   test.each<[string, typeof fetch, string]>([

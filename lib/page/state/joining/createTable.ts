@@ -25,15 +25,21 @@ export async function createTable(
   fetch: typeof globalThis.fetch,
   form: TableForm,
 ): Promise<Result<Created, UserError>> {
+  const obstacle = form.ethereum && form.settles ? await bridgeObstacle(fetch) : null;
+  return obstacle === null ? createRoom(fetch, requestOf(form)) : err(obstacle);
+}
+
+/** Why a new table cannot settle on this server's practice L1; null if it can. The request starts that L1. */
+export async function bridgeObstacle(fetch: typeof globalThis.fetch): Promise<UserError | null> {
   try {
-    if (form.ethereum && form.settles) {
-      const { result, error, detail } = Object(await (await post(fetch, PRACTICE_L1.path, L1_PROBE)).json());
-      if (result === undefined) return err({ ...NO_L1, detail: String(error?.message ?? detail) });
-    }
+    const response = await post(fetch, PRACTICE_L1.path, L1_PROBE);
+    // A proxy that does not pass the path on answers with a page of its own.
+    const { result, error, detail } = Object(await response.json().catch(() => null));
+    if (result !== undefined) return null;
+    return { ...NO_L1, detail: String(error?.message ?? detail ?? `got status ${response.status}`) };
   } catch (cause) {
-    return err(unreachable(cause));
+    return unreachable(cause);
   }
-  return createRoom(fetch, requestOf(form));
 }
 
 /** @param request the body of `POST /api/rooms` */
