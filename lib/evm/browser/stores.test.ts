@@ -23,3 +23,14 @@ test.each([
   await vi.advanceTimersByTimeAsync(3_100);
   expect(onTaken.mock.calls).toEqual([[slot]]);
 });
+
+test("a tab gets its own store again although a busy thread makes every wait for a lock time out", async () => {
+  vi.stubGlobal("navigator", {
+    locks: {
+      request: async (name: string, { signal }: LockOptions, onLock: (lock: unknown) => void) =>
+        signal ? Promise.reject(new DOMException("", "TimeoutError")) : onLock({ name }),
+    },
+    storage: { getDirectory: async () => ({ getDirectoryHandle: async () => ({ values: () => [] }) }) },
+  });
+  expect(await takeSlot("ab", 2, "stored")).toMatchObject({ number: 2 });
+});

@@ -16,7 +16,14 @@ export const browserSeats = (locks: LockManager | undefined, subtle: SubtleCrypt
 });
 
 /** Resolves to a function that releases the lock, or to null if the lock is still taken after `waitMs`. */
-export function holdLock(locks: LockManager, name: string, waitMs: number): Promise<(() => void) | null> {
+export async function holdLock(locks: LockManager, name: string, waitMs: number): Promise<(() => void) | null> {
+  const ask = (withinMs: number) => requestLock(locks, name, withinMs);
+  if (waitMs === 0 || waitMs === Number.POSITIVE_INFINITY) return ask(waitMs);
+  // On a busy thread, the timeout can overtake the grant of a free lock. A request that does not wait has no timeout.
+  return (await ask(0)) ?? (await ask(waitMs)) ?? ask(0);
+}
+
+function requestLock(locks: LockManager, name: string, waitMs: number): Promise<(() => void) | null> {
   return new Promise((resolve) => {
     const given = new Promise<void>((release) => {
       const onLock = (lock: Lock | null) => {
