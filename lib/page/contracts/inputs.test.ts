@@ -19,6 +19,9 @@ test.each<readonly [string, string, unknown]>([
   ["uint256", "0xFF", 255n],
   ["uint256", "1.5e18", 15n * 10n ** 17n],
   ["uint256", "1.000000000000000001 Ether", 10n ** 18n + 1n],
+  ["uint256", "1,5 ether", 15n * 10n ** 17n],
+  ["uint256[]", "[1 ether,2 gwei, 3]", [10n ** 18n, 2n * 10n ** 9n, 3n]],
+  ["string[]", '["1,5 ether"]', ["1,5 ether"]],
   ["uint64", "3gwei", 3n * 10n ** 9n],
   ["int8", "-128", -128],
   ["bool", "true", true],
@@ -50,7 +53,10 @@ test.each<readonly [string, string, unknown]>([
 
 test.each([
   ["uint256", "", "Enter a number"],
-  ["uint256", "1,000", "Enter a number"],
+  ["uint256", "1,000", "Enter 1000 or 1."],
+  ["uint256", "1,500 ether", "Enter 1500 or 1,5."],
+  ["uint256", "1,5", "Enter a whole number"],
+  ["uint256[]", "[1,5 ether]", "can mean one number or two"],
   ["uint256", "1.5", "Enter a whole number"],
   ["uint256", "-1", "The range of uint256 is 0 to 2^256 - 1."],
   ["uint256", `${MAX + 1n}`, "The range of uint256"],
@@ -73,8 +79,8 @@ test.each([
 });
 
 test("a payable function takes no ether, or at most the balance", () => {
-  const values = ["", "0.0", "0.5"].map((ether) => read("bool", "true", ether));
-  expect(values).toMatchObject([0n, 0n, 5n * 10n ** 17n].map((value) => ({ value: { value } })));
+  const values = ["", "0.0", "0,0", "0,5"].map((ether) => read("bool", "true", ether));
+  expect(values).toMatchObject([0n, 0n, 0n, 5n * 10n ** 17n].map((value) => ({ value: { value } })));
   expect(read("bool", "true", "2")).toEqual({ ok: false, error: { args: [undefined], ether: "You have only 1 ETH." } });
 });
 

@@ -5,7 +5,7 @@ import { visible } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { safeLine } from "@/lib/page/explorer/decode";
 import { countWords } from "@/lib/page/selectors/etherWords";
-import { readAmount, readRecipient } from "@/lib/page/state/ethereum/wallet/payment";
+import { readAmount, readRecipient, withDecimalPoint } from "@/lib/page/state/ethereum/wallet/payment";
 import type { AbiType, Callable, Parameter } from "./abi";
 import { encodeValues, hasNames, type Value } from "./codec";
 
@@ -36,7 +36,7 @@ export const blankForm = ({ inputs }: Callable): Typed => ({
 /** @param balance of the sender, in wei */
 export function readForm({ inputs }: Callable, typed: Typed, balance: bigint): Result<Encoded, Faults> {
   const args = inputs.map(({ type }, at) => readValue(type, typed.args[at] ?? ""));
-  const isFree = /^0*\.?0*$/.test(typed.ether.trim());
+  const isFree = /^0*[.,]?0*$/.test(typed.ether.trim());
   const ether = isFree ? ok(0n) : readAmount(typed.ether, { symbol: "ETH", decimals: 18, balance });
   const values = collect(args);
   if (values.ok && ether.ok) return ok({ args: encodeValues(inputs, values.value), value: ether.value });
@@ -55,8 +55,14 @@ function collect(reads: readonly Read[]): Result<readonly Value[], string> {
 /** A string, or anything else between the signs of JSON. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"[\]{},:][^"[\]{},:]*/g;
 
+/** In a list, this is one amount with a decimal comma, or two numbers. */
+const COMMA_AMOUNT = /(?<![\w.])(\d+),(\d+ *(?:gwei|ether|eth))\b/i;
+
 function readValue(type: AbiType, text: string): Read {
   if (type.kind !== "array" && type.kind !== "tuple") return readScalar(type, text);
+  const [amount, whole, rest] = COMMA_AMOUNT.exec(text.replace(TOKEN, (it) => (it.startsWith('"') ? '""' : it))) ?? [];
+  if (amount !== undefined)
+    return err(`In a list, ${amount} can mean one number or two. Enter “${whole}.${rest}” or “${whole}, ${rest}”.`);
   let json: unknown;
   try {
     // Quoting keeps the digits of large numbers, and lets the user leave out the quotes of addresses and field names.
@@ -126,7 +132,7 @@ function readBytes(length: number | null, text: string): Read {
   return ok<Hex>(`0x${text.slice(2)}`);
 }
 
-/** No comma and no leading zero, because `[1,000]` must not become two numbers. */
+/** No leading zero, because `[1,000]` must not become two numbers. */
 const DECIMAL = /^(0|[1-9]\d{0,99})(?:\.(\d{1,99}))?(?:e\+?(\d{1,2}))?\s*(wei|gwei|ether|eth)?$/;
 const UNIT_DIGITS: Readonly<Record<string, number>> = { gwei: 9, ether: 18, eth: 18 };
 
@@ -148,8 +154,10 @@ function readNumber(
 /** The number without its sign, times 10 to the power of `decimals`. */
 function sizeOf(text: string, decimals: number): Result<bigint, string> {
   if (/^0x[0-9a-f]{1,99}$/.test(text)) return ok(BigInt(text) * 10n ** BigInt(decimals));
-  const [, whole, fraction = "", exponent = 0, unit = "wei"] = DECIMAL.exec(text) ?? [];
-  if (whole === undefined) return err("Enter a number without commas, such as 42 or 0x2a.");
+  const pointed = withDecimalPoint(text);
+  if (!pointed.ok) return pointed;
+  const [, whole, fraction = "", exponent = 0, unit = "wei"] = DECIMAL.exec(pointed.value) ?? [];
+  if (whole === undefined) return err("Enter a number, such as 42 or 0x2a.");
   const scaled = BigInt(whole + fraction) * 10n ** BigInt(Number(exponent) + (UNIT_DIGITS[unit] ?? 0) + decimals);
   const divisor = 10n ** BigInt(fraction.length);
   if (scaled % divisor === 0n) return ok(scaled / divisor);

@@ -38,9 +38,24 @@ export function readRecipient(typed: string): Result<Hex, string> {
     : ok(address);
 }
 
-/** The amount in the asset's smallest unit. A comma is refused, because it can mean decimals or thousands. */
+/** Turns a decimal comma into a point. Refuses a comma that separates thousands, or could. Leaves other text as it is. */
+export function withDecimalPoint(text: string): Result<string, string> {
+  if (!text.includes(",")) return ok(text);
+  if (/,.*[,.]|\..*,/.test(text))
+    return err("Enter the number without thousands separators, such as 1234.5 or 1234,5.");
+  const [, whole, group] = /^([1-9]\d{0,2}),(\d{3})(?!\d)/.exec(text) ?? [];
+  if (group === undefined) return ok(text.replace(",", "."));
+  // A keypad with a decimal comma has no point, so the suggestion has none either.
+  const decimal = group.endsWith("0") ? `${whole},${group}`.replace(/,?0+$/, "") : `${whole},${group}0`;
+  return err(`In ${whole},${group} the comma can mean thousands or decimals. Enter ${whole}${group} or ${decimal}.`);
+}
+
+/** The amount in the asset's smallest unit. */
 export function readAmount(typed: string, { symbol, decimals, balance }: Asset): Result<bigint, string> {
-  const text = typed.trim();
+  const pointed = withDecimalPoint(typed.trim());
+  if (!pointed.ok) return pointed;
+  // Zeros at the end are no decimals: they make 1,1250 unambiguous.
+  const text = pointed.value.replace(/(\.\d+?)0+$/, "$1");
   if (!/^(\d+\.?\d*|\.\d+)$/.test(text)) return err("Enter a number, such as 2 or 0.5.");
   if ((text.split(".")[1] ?? "").length > decimals) return err(`${symbol} has at most ${decimals} decimals.`);
   const amount = from(text, decimals);
