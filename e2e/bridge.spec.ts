@@ -95,14 +95,22 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await l1.getByLabel("Recipient").fill(payee);
   await send(page, "Force", "1");
   await expect(card(other, /^Layer 2/)).toContainText("1 ETH", { timeout: JOIN_MS });
+  await expect(card(page, "Portal on the L1")).toContainText(/Forced call from yousettled1 ETH to 0x/);
 
-  await send(page, "Withdraw", "0.5");
+  await send(page, "Withdraw", "0,5");
   await expect(l2.getByRole("listitem")).toContainText("0.5 ETH");
   await page.reload();
   await l2.getByRole("button", { name: "Claim on the L1" }).click({ timeout: JOIN_MS });
-  await expect(l2.getByRole("listitem")).toHaveText("0.5 ETHpaid");
+  await expect(l2.getByRole("listitem")).toHaveText("0.5 ETH to youpaid");
   await expect(card(other, "Portal on the L1")).toContainText("2.5 ETH");
   await expect(other.getByRole("main").getByRole("alert")).toHaveCount(0);
+
+  const accounts = card(page, "Accounts in this browser");
+  await expect(accounts.getByRole("listitem").filter({ hasText: "in another tab" })).toContainText("1 ETH");
+  await accounts.getByRole("button", { name: `Use ${payee}` }).click();
+  await expect(l2).toContainText(/^Layer 2 · this table1 ETH/);
+  await accounts.getByRole("button", { name: "Create an account" }).click();
+  await expect(l2).toContainText(/^Layer 2 · this table0 ETH/);
 });
 
 test("a visitor freezes a dead table, reloads beside a silent validator, and leaves", { tag: "@long" }, async ({
@@ -121,6 +129,7 @@ test("a visitor freezes a dead table, reloads beside a silent validator, and lea
   await expect(portal).toContainText("frozen for good");
   await openView(page, "Ethereum");
   await expect(page.getByText("This chain has ended")).toBeVisible({ timeout: JOIN_MS });
+  await expect(page.getByRole("button", { name: "Send", exact: true })).toBeDisabled();
   await page.reload();
   for (const name of ["Escape to the Layer 1", "Escape with 3 ETH", "Refund 1 ETH"]) await press(name);
   await expect(portal).toContainText(/L10 ETHLocked.*refunded/);

@@ -1,15 +1,22 @@
 "use client";
 /** The Bridge view: the stories, and below them the L1, the portal and the L2. */
+import { useCallback } from "react";
+import { AccountsCard } from "@/components/ethereum/accountsCard";
 import { Refusal } from "@/components/ethereum/card";
+import { ONCE, useRead } from "@/components/ethereum/explorer/useRead";
 import { Badge } from "@/components/ui/badge";
 import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
+import { etherWords } from "@/lib/page/selectors/etherWords";
 import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
 import { useBridge } from "@/lib/page/state/bridge/useBridge";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
-import { useNodeState } from "@/lib/page/state/ethereum/wallet/useWallet";
+import { useNodeState, useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
+import type { StoredAccount } from "@/lib/page/state/ethereum/wallet/wallet";
 import { L1Card, L2Card } from "./chainCards";
+import { Exits } from "./exits";
+import { DIGITS } from "./parts";
 import { PortalCard } from "./portalCard";
 import { Stories } from "./stories";
 
@@ -20,10 +27,12 @@ export function BridgeView() {
 
 function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge: PageBridge }) {
   const { reading, fault, relayFault } = useBridge(bridge);
+  const wallet = useWallet(node.wallet);
   const { detail } = useNodeState(node);
   return (
     <Scroller label="Bridge" className="@container relative min-h-0 flex-1 overflow-y-auto p-4">
       <div className="group/bridge mx-auto flex max-w-6xl flex-col gap-4">
+        {reading?.isFrozen && <Exits bridge={bridge} reading={reading} />}
         <header>
           <div className="flex items-baseline justify-between gap-3">
             <h2 className="text-xl">Bridge to a Layer 1</h2>
@@ -52,7 +61,29 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
             <L2Card bridge={bridge} reading={reading} />
           </div>
         )}
+        <AccountsCard
+          node={node}
+          state={wallet}
+          onL1={(account) =>
+            account.address === reading?.account ? (
+              l1Words(reading.l1Balance)
+            ) : (
+              <L1Balance bridge={bridge} account={account} />
+            )
+          }
+        />
       </div>
     </Scroller>
   );
+}
+
+const l1Words = (wei: bigint): string => `${etherWords(wei, DIGITS)} on the L1`;
+
+/** Reads once, because the server limits a browser's requests, and every tab lists every account. */
+function L1Balance({ bridge, account: { address } }: { readonly bridge: PageBridge; readonly account: StoredAccount }) {
+  const balance = useRead(
+    useCallback(() => bridge.balanceOnL1(address), [bridge, address]),
+    ONCE,
+  );
+  return balance.type === "read" ? l1Words(balance.value) : "… on the L1";
 }

@@ -1,5 +1,4 @@
 "use client";
-/** The account on each of the two chains, and the forms that move its ether. */
 import { Droplet } from "lucide-react";
 import { type FormEvent, type ReactNode, useState } from "react";
 import { Card, Refusal } from "@/components/ethereum/card";
@@ -8,6 +7,8 @@ import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import type { BridgeOrder } from "@/lib/lab/scenarios/bridgeSight";
 import { etherWords, wholeWords } from "@/lib/page/selectors/etherWords";
+/** The account on each of the two chains, and the forms that move its ether. */
+import { partyWords } from "@/lib/page/state/bridge/inboxWords";
 import { readAmount, readRecipient } from "@/lib/page/state/ethereum/wallet/payment";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { Amount, type CardProps, DIGITS, OrderButton, Part, ROW, ROWS } from "./parts";
@@ -18,7 +19,7 @@ export function L1Card({ bridge, reading }: CardProps) {
     <Card title={bridge.isPractice ? "Layer 1 · practice chain" : `Layer 1 · chain ${view.l1ChainId}`}>
       <Amount wei={l1Balance}>Your balance at block {wholeWords(l1Block)}</Amount>
       {bridge.isPractice && (
-        <OrderButton bridge={bridge} type="fund" variant={l1Balance === 0n ? "primary" : "secondary"}>
+        <OrderButton bridge={bridge} type="fund" variant={l1Balance === 0n && !isFrozen ? "primary" : "secondary"}>
           <Droplet /> Get funds
         </OrderButton>
       )}
@@ -71,14 +72,17 @@ export function L2Card({ bridge, reading }: CardProps) {
       <Part title="Your withdrawals">
         {withdrawals.length === 0 && <p className="text-muted text-sm">None yet.</p>}
         <ul aria-label="Withdrawals" className={ROWS}>
-          {withdrawals.map(({ withdrawalHash, value, stage }) => (
+          {withdrawals.map(({ withdrawalHash, value, target, stage }) => (
             <li key={withdrawalHash} className={ROW}>
-              <span className="flex-1 tabular-nums">{etherWords(value, DIGITS)}</span>
+              <span className="flex-1 tabular-nums">
+                {etherWords(value, DIGITS)}
+                <span className="text-muted"> to {partyWords(target, reading.account)}</span>
+              </span>
               <Badge tone={STAGES[stage][0]}>{STAGES[stage][1]}</Badge>
             </li>
           ))}
         </ul>
-        {bridge.isPractice && withdrawals.some(({ stage }) => stage === "settled") && (
+        {bridge.isPractice && !isFrozen && withdrawals.some(({ stage }) => stage === "settled") && (
           <OrderButton bridge={bridge} type="claim" variant="primary">
             Claim on the L1
           </OrderButton>

@@ -1,5 +1,4 @@
 "use client";
-/** The portal between the two chains: its ether, its inbox with the countdown, and the committee's newest output. */
 import { Check, Snowflake } from "lucide-react";
 import { Card } from "@/components/ethereum/card";
 import { Face } from "@/components/glyphs/face";
@@ -7,8 +6,11 @@ import { Hash } from "@/components/glyphs/hash";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { etherWords, shortHex, wholeWords } from "@/lib/page/selectors/etherWords";
+/** The portal between the two chains: its ether, its inbox with the countdown, and the committee's newest output. */
+import { inboxWords, partyWords } from "@/lib/page/state/bridge/inboxWords";
+import type { InboxRow } from "@/lib/page/state/bridge/reading";
 import { useLiveView } from "@/lib/page/state/useTab";
-import { Amount, type CardProps, DIGITS, OrderButton, Part, ROW, ROWS } from "./parts";
+import { Amount, type CardProps, DIGITS, OrderButton, Part, ROWS } from "./parts";
 
 const STAGES = {
   waiting: ["warn", "waiting"],
@@ -17,6 +19,9 @@ const STAGES = {
   settled: ["final", "settled"],
   refundable: ["frozen", "refundable"],
   refunded: ["plain", "refunded"],
+  failed: ["fail", "failed"],
+  void: ["plain", "void"],
+  unknown: ["plain", "result unknown"],
 } as const;
 
 export function PortalCard({ bridge, reading }: CardProps) {
@@ -33,7 +38,11 @@ export function PortalCard({ bridge, reading }: CardProps) {
           {shortHex(portal)}
         </span>
       </Amount>
-      {isFrozen ? <Exits bridge={bridge} reading={reading} /> : <Countdown bridge={bridge} reading={reading} />}
+      {isFrozen ? (
+        <p className="text-frozen text-sm">The portal is frozen for good.</p>
+      ) : (
+        <Countdown bridge={bridge} reading={reading} />
+      )}
       <Part
         title="Inbox"
         aside={
@@ -41,15 +50,8 @@ export function PortalCard({ bridge, reading }: CardProps) {
         }
       >
         <ul aria-label="Inbox" className={ROWS}>
-          {inbox.map(({ index, mint, sender, isOwn, stage }) => (
-            <li key={index} className={ROW}>
-              <span className="text-muted tabular-nums">#{index + 1}</span>
-              <span className="min-w-0 flex-1 truncate tabular-nums">
-                {mint === 0n ? "Forced call" : etherWords(mint, DIGITS)}
-                <span className="text-muted"> from {isOwn ? "you" : shortHex(sender)}</span>
-              </span>
-              <Badge tone={STAGES[stage][0]}>{STAGES[stage][1]}</Badge>
-            </li>
+          {inbox.map((row) => (
+            <InboxItem key={row.index} row={row} own={reading.account} />
           ))}
         </ul>
         {deposits.made > 0 && <Seats verb={`reported #${deposits.made}`} lit={reporters} />}
@@ -68,6 +70,21 @@ export function PortalCard({ bridge, reading }: CardProps) {
         {newest && <Seats verb="signed" lit={signers} />}
       </Part>
     </Card>
+  );
+}
+
+function InboxItem({ row, own }: { readonly row: InboxRow; readonly own: string }) {
+  const { state, detail } = inboxWords(row, own, DIGITS);
+  return (
+    <li className="grid grid-cols-[auto_minmax(0,1fr)_auto] items-center gap-x-2 py-1 tabular-nums">
+      <span className="text-muted">#{row.index + 1}</span>
+      <span>
+        {row.mint === 0n ? "Forced call" : etherWords(row.mint, DIGITS)}
+        <span className="text-muted"> from {partyWords(row.sender, own)}</span>
+      </span>
+      <Badge tone={STAGES[state][0]}>{STAGES[state][1]}</Badge>
+      <span className="wrap-anywhere col-span-2 col-start-2 text-muted text-xs">{detail}</span>
+    </li>
   );
 }
 
@@ -101,22 +118,6 @@ function timeLeftWords(seconds: number): string {
   if (seconds < 120) return `${seconds} s`;
   return seconds < 7_200 ? `${Math.floor(seconds / 60)} min` : `${Math.floor(seconds / 3_600)} h`;
 }
-
-const Exits = ({ bridge, reading: { escapable, refundable } }: CardProps) => (
-  <div className="flex flex-col gap-2 rounded-md border border-frozen/50 bg-frozen/8 p-3 text-sm">
-    <p>The portal is frozen for good. It pays the L2 balances of its last output, and returns later deposits.</p>
-    {bridge.isPractice && escapable !== 0n && (
-      <OrderButton bridge={bridge} type="escape" variant="primary">
-        Escape{escapable !== null && ` with ${etherWords(escapable, DIGITS)}`}
-      </OrderButton>
-    )}
-    {bridge.isPractice && refundable > 0n && (
-      <OrderButton bridge={bridge} type="refund">
-        Refund {etherWords(refundable, DIGITS)}
-      </OrderButton>
-    )}
-  </div>
-);
 
 /** @param lit signing keys */
 function Seats({ verb, lit }: { readonly verb: string; readonly lit: readonly string[] }) {

@@ -1,16 +1,19 @@
 "use client";
-/**
- * The content of a transaction in a final block: its payload, the state of a sealed transaction, an amendment, or the label of a
- * validator's answer. An opened payload is untrusted like any other, and is displayed as text.
- */
 import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { KIND_WORDS, Payload } from "@/components/inspect/payload";
 import { Badge } from "@/components/ui/badge";
+/**
+ * The content of a transaction in a final block: its payload, the state of a sealed transaction, an amendment, or the label of a
+ * validator's answer. An opened payload is untrusted like any other, and is displayed as text.
+ */
+import { later } from "@/components/ui/later";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
 import { payloadLine } from "@/lib/page/selectors/payload";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { type Content, useContent } from "@/lib/page/state/transactions/useSealing";
+import { useTabState } from "@/lib/page/state/useTab";
 
 export interface ContentProps {
   readonly id: BlockDetail["txIds"][number];
@@ -25,18 +28,37 @@ export interface ContentLineProps extends ContentProps {
   readonly hasSize?: boolean;
 }
 
+const OrderedLine = later(
+  () => import("@/components/ethereum/explorer/orderedLine").then((it) => it.OrderedLine),
+  null,
+  false,
+);
+
 export function ContentLine({ id, tx, height, charsMax, hasSize = false }: ContentLineProps) {
   const content = useContent(id, tx, height);
   const payload = payloadOf(content);
   const line = useMemo(() => (payload === null ? null : payloadLine(payload, charsMax)), [payload, charsMax]);
-  return (
+  const namespace = useTabState(({ record }) => record?.genesis.params.evm?.namespace);
+  const isEthereum = useEthereum() !== null && tx.namespace === namespace;
+  const plain = (
     <>
-      <ContentBadge content={content} />
       {hasSize && line !== null && content.type === "plain" && <Badge>{KIND_WORDS[line.kind]}</Badge>}
       {line === null ? (
         <span className="min-w-0 truncate text-muted text-xs">{lineWords(content)}</span>
       ) : (
         <bdi className="min-w-0 truncate font-mono text-xs">{line.text}</bdi>
+      )}
+    </>
+  );
+  return (
+    <>
+      <ContentBadge content={content} />
+      {isEthereum && payload !== null ? (
+        <OrderedLine id={id} height={height} payload={payload}>
+          {plain}
+        </OrderedLine>
+      ) : (
+        plain
       )}
       {hasSize && <span className="shrink-0 text-faint text-xs">{`${(payload ?? tx.payload).length} B`}</span>}
     </>

@@ -1,9 +1,10 @@
 "use client";
-/** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
 import { ArrowLeftRight, Coins, Droplet } from "lucide-react";
 import { useState } from "react";
 import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
+/** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
+import { cn } from "@/components/ui/cn";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/lib/page/selectors/etherWords";
 import { useChainFact, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/wallet/token";
@@ -21,10 +22,16 @@ export interface WalletProps {
 
 export function AccountCard({ wallet, state: { balance, tokens } }: WalletProps) {
   const { address } = wallet.account;
+  const hasEnded = useChainFact("hasEnded");
   return (
     <Card title="Your account">
       <div className="flex flex-col gap-2">
-        <p className="break-words font-semibold text-2xl tabular-nums tracking-tight">
+        <p
+          className={cn(
+            "break-words font-semibold text-2xl tabular-nums tracking-tight",
+            hasEnded && "text-faint line-through",
+          )}
+        >
           <span className="sr-only">Balance: </span>
           {balance === null ? <span className="text-faint">… ETH</span> : etherWords(balance, SHORT_DIGITS)}
         </p>
@@ -82,12 +89,12 @@ function Actions({ wallet, balance }: { readonly wallet: Wallet; readonly balanc
             <Droplet /> Get funds
           </Button>
         )}
-        {hasL1 && (
+        {hasL1 && !hasEnded && (
           <Button variant={balance === 0n ? "primary" : "secondary"} onClick={() => go("bridge")}>
-            <ArrowLeftRight /> {hasEnded ? "Escape to the Layer 1" : "Deposit from the Layer 1"}
+            <ArrowLeftRight /> Deposit from the Layer 1
           </Button>
         )}
-        <Button disabled={!balance} aria-disabled={deploying.isRunning} onClick={deploy}>
+        <Button disabled={!balance || hasEnded} aria-disabled={deploying.isRunning} onClick={deploy}>
           <Coins /> Deploy a sample token
         </Button>
       </div>

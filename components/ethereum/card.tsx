@@ -48,6 +48,19 @@ export const Refusal = ({ text }: { readonly text: string | null }) =>
     </p>
   );
 
+/** Stands beside a button that is disabled for this reason. */
+export const EndedHint = () => <p className="text-muted text-sm">The chain has ended, and takes no transactions.</p>;
+
+/** The first thing in the Ethereum view and the Bridge view once the portal is frozen. */
+export const EndedNotice = ({ text, children }: { readonly text: string; readonly children: ReactNode }) => (
+  <div className="flex flex-col gap-3 rounded-lg border border-frozen/50 bg-frozen/8 p-4">
+    <p role="alert" className="text-sm">
+      <b className="block font-semibold text-lg">This chain has ended</b> Its portal on the Layer 1 is frozen. {text}
+    </p>
+    <div className="flex flex-wrap items-center gap-2 empty:hidden @max-md:*:grow">{children}</div>
+  </div>
+);
+
 export const SELECT =
   "touchable h-9 w-full min-w-0 rounded-md border border-edge/70 bg-page px-2 text-ink text-sm transition-colors hover:border-edge";
 

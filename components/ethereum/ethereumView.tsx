@@ -1,11 +1,12 @@
 "use client";
-/** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
 import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useNodeState, useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { AccountCard } from "./accountCard";
+/** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
+import { AccountsCard } from "./accountsCard";
 import { CertificateCard } from "./certificateCard";
 import { ContractsCard } from "./contracts/contractsCard";
 import { EthereumExplorer } from "./explorer/explorer";
@@ -40,14 +41,16 @@ function AgreementCard({ node }: { readonly node: EthereumNode }) {
   return useNodeState(node).hasCertificates ? <CertificateCard node={node} /> : <NodeCard node={node} />;
 }
 
-function OwnAccount({ node: { wallet, provider } }: { readonly node: EthereumNode }) {
+function OwnAccount({ node }: { readonly node: EthereumNode }) {
+  const { wallet, provider } = node;
   const state = useWallet(wallet);
   return (
     <>
-      <div className={PAIR}>
+      <div key={wallet.account.address} className={PAIR}>
         <AccountCard wallet={wallet} state={state} />
         <PaymentCard wallet={wallet} state={state} />
       </div>
+      <AccountsCard node={node} state={state} />
       {state.sent.length > 0 && <SentCard sent={state.sent} />}
       <ContractsCard wallet={wallet} state={state} provider={provider} />
     </>

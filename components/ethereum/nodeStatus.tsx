@@ -1,8 +1,9 @@
 "use client";
-/** The state of this tab's node, and whether the others have computed the same state. */
-import { ExternalLink } from "lucide-react";
+import { ExternalLink, LogOut } from "lucide-react";
 import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
+/** The state of this tab's node, and whether the others have computed the same state. */
+import { useViewId } from "@/components/shell/address";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -12,7 +13,7 @@ import type { EthereumNode, EthereumPeer, EthereumState } from "@/lib/page/state
 import { useNodeState } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { Card } from "./card";
+import { Card, EndedNotice } from "./card";
 import { BlockLink } from "./explorer/links";
 
 const STATUSES = {
@@ -40,20 +41,31 @@ const ALARM = "mt-3 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm";
 
 export function NodeLine({ node }: { readonly node: EthereumNode }) {
   const table = useTabState(({ view }) => view.table);
-  return <StateLine {...useNodeState(node)} table={table} />;
+  const [, go] = useViewId();
+  return <StateLine {...useNodeState(node)} table={table} onEscape={() => go("bridge")} />;
 }
 
 interface LineProps extends EthereumState {
   readonly table: Signers | null;
+  readonly onEscape?: () => void;
 }
 
-export function StateLine({ hasCertificates, table, ...state }: LineProps) {
+export function StateLine({ hasCertificates, table, onEscape, ...state }: LineProps) {
   const { status, detail, head, peers, snapshot, divergedAt, hasEnded } = state;
   const badge = STATUSES[hasEnded && status === "live" ? "ended" : status];
   const { verdict, text } = hasCertificates ? certifiedSummary(state) : rootSummary(peers);
   const differing = table && differingWords(table, state.differing);
   return (
     <div>
+      {hasEnded && (
+        <div className="mb-4">
+          <EndedNotice text="The balances below no longer count. The portal pays those of its last output.">
+            <Button variant="primary" onClick={onEscape}>
+              <LogOut /> Escape to the Layer 1
+            </Button>
+          </EndedNotice>
+        </div>
+      )}
       <div className="flex items-baseline justify-between gap-3">
         <h2 className="text-xl">
           {head === null ? (
@@ -78,12 +90,6 @@ export function StateLine({ hasCertificates, table, ...state }: LineProps) {
           {(snapshot && snapshotWords(snapshot)) ??
             detail ??
             "The table orders the transactions, and every tab executes them itself. The ether has no value."}
-        </p>
-      )}
-      {hasEnded && (
-        <p role="alert" className={cn(ALARM, "border-frozen/50 bg-frozen/8")}>
-          <b className="font-medium">This chain has ended, because its portal on the Layer 1 is frozen.</b> The balances
-          below no longer count. The portal pays those of its last output: see the Bridge view.
         </p>
       )}
       {differing && (

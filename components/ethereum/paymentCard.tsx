@@ -1,21 +1,23 @@
 "use client";
-/** The form for a payment in ether or in one of the account's tokens. */
 import { Send } from "lucide-react";
 import { type FormEvent, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import { shortHex, unitsWords } from "@/lib/page/selectors/etherWords";
+/** The form for a payment in ether or in one of the account's tokens. */
+import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 import { assetOf, readAmount, readRecipient } from "@/lib/page/state/ethereum/wallet/payment";
 import { type Token, tokenTransfer } from "@/lib/page/state/ethereum/wallet/token";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";
 import type { WalletState } from "@/lib/page/state/ethereum/wallet/wallet";
 import type { WalletProps } from "./accountCard";
-import { Card, Refusal, SELECT, SealSwitch } from "./card";
+import { Card, EndedHint, Refusal, SELECT, SealSwitch } from "./card";
 
 export function PaymentCard({ wallet, state: { balance, tokens, others } }: WalletProps) {
   const [form, setForm] = useState({ to: "", amount: "", asset: "", isSealed: false, isTried: false });
   const change = (changes: Partial<typeof form>) => setForm((known) => ({ ...known, ...changes }));
   const sending = useAction();
+  const hasEnded = useChainFact("hasEnded");
   const token = tokens.find(({ address }) => address === form.asset);
   const asset = assetOf(form.asset, balance, tokens);
   const [to, amount] = [readRecipient(form.to), asset.ok ? readAmount(form.amount, asset.value) : asset];
@@ -76,12 +78,14 @@ export function PaymentCard({ wallet, state: { balance, tokens, others } }: Wall
         <SealSwitch what="payment" isOn={form.isSealed} onChange={(isSealed) => change({ isSealed })} />
         <Button
           type="submit"
-          variant={balance ? "primary" : "secondary"}
+          disabled={hasEnded}
+          variant={balance && !hasEnded ? "primary" : "secondary"}
           aria-disabled={sending.isRunning}
           className="self-start"
         >
           <Send /> Send
         </Button>
+        {hasEnded && <EndedHint />}
       </form>
       <Refusal text={sending.refusal} />
     </Card>

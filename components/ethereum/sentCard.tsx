@@ -1,6 +1,8 @@
 /** The account's latest transactions, each with its stage. */
+
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
+import { useChainFact, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
 import type { Sent } from "@/lib/page/state/ethereum/wallet/stages";
 import { Card } from "./card";
 import { BlockLink, TransactionLink } from "./explorer/links";
@@ -21,6 +23,8 @@ const STAGES = {
     text: "Skipped",
     note: "its nonce, fee or funds did not fit, or the chain was overloaded; it is now public",
   },
+  undone: { tone: "warn", text: "Undone", note: "the frozen portal has no output with block " },
+  ended: { tone: "warn", text: "Not executed", note: "the chain has ended" },
 } as const;
 
 export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
@@ -37,26 +41,31 @@ export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
 );
 
 /** The stage and the hash, as the items of a wrapping row. */
-export const Progress = ({ sent: { hash, envelope, stage } }: { readonly sent: Sent }) => (
-  <>
-    {envelope !== undefined && <Badge>Sealed</Badge>}
-    <Badge tone={STAGES[stage.type].tone}>{STAGES[stage.type].text}</Badge>
-    {/* In a narrow card, only "in block #n" fits beside the badges. */}
-    <span
-      className={cn(
-        "min-w-0 text-muted empty:hidden",
-        !("blockNumber" in stage) && "@max-2xl:order-last @max-2xl:basis-full",
-      )}
-    >
-      {STAGES[stage.type].note}
-      {stage.type === "void" &&
-        (stage.reason === "former-set"
-          ? "the validators changed; send it again"
-          : `its envelope did not open (${stage.reason})`)}
-      {"blockNumber" in stage && <BlockLink number={stage.blockNumber} />}
-    </span>
-    <span className="ml-auto">
-      <TransactionLink hash={hash} />
-    </span>
-  </>
-);
+export function Progress({ sent: { hash, envelope, stage } }: { readonly sent: Sent }) {
+  const isUndone = useIsUndone(stage.type === "executed" ? stage.blockNumber : undefined);
+  const isStuck = useChainFact("hasEnded") && ["pending", "sealed", "opening", "lost"].includes(stage.type);
+  const { tone, text, note } = STAGES[isUndone ? "undone" : isStuck ? "ended" : stage.type];
+  return (
+    <>
+      {envelope !== undefined && <Badge>Sealed</Badge>}
+      <Badge tone={tone}>{text}</Badge>
+      {/* In a narrow card, only "in block #n" fits beside the badges. */}
+      <span
+        className={cn(
+          "min-w-0 text-muted empty:hidden",
+          (isUndone || !("blockNumber" in stage)) && "@max-2xl:order-last @max-2xl:basis-full",
+        )}
+      >
+        {note}
+        {stage.type === "void" &&
+          (stage.reason === "former-set"
+            ? "the validators changed; send it again"
+            : `its envelope did not open (${stage.reason})`)}
+        {"blockNumber" in stage && <BlockLink number={stage.blockNumber} />}
+      </span>
+      <span className="ml-auto">
+        <TransactionLink hash={hash} />
+      </span>
+    </>
+  );
+}

@@ -8,7 +8,7 @@ import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import type { Artifact } from "@/lib/page/contracts/artifact";
 import { CONTRACTS_MAX, errorsOf, hasRoom } from "@/lib/page/contracts/book";
-import { deploymentOf, findContract } from "@/lib/page/contracts/calls";
+import { deploymentOf, findContract, titleOf } from "@/lib/page/contracts/calls";
 import { sendRefusal } from "@/lib/page/contracts/reverts";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { countWords } from "@/lib/page/selectors/etherWords";
@@ -83,11 +83,13 @@ function DeployForm({ wallet, state, artifact, code, onAdd }: WalletProps & Addi
       <CallForm
         callable={artifact.abi.creation}
         balance={state.balance}
-        canSeal
+        sends
         isRunning={sending.isRunning}
         onSubmit={(encoded, isSealed) =>
           sending.run(async () =>
-            onAdd(await wallet.send(`Deploy ${artifact.name}`, deploymentOf(code, encoded), isSealed)),
+            onAdd(
+              await wallet.send(titleOf(`Deploy ${artifact.name}`, encoded), deploymentOf(code, encoded), isSealed),
+            ),
           )
         }
       >

@@ -1,13 +1,14 @@
 "use client";
-/** The form of a function or constructor: a field for each parameter, and one for ether if it is payable. */
 import { type FormEvent, type ReactNode, useState } from "react";
 import { flushSync } from "react-dom";
-import { SELECT, SealSwitch } from "@/components/ethereum/card";
+import { EndedHint, SELECT, SealSwitch } from "@/components/ethereum/card";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import type { AbiType, Callable } from "@/lib/page/contracts/abi";
 import { labelOf } from "@/lib/page/contracts/codec";
 import { blankForm, type Encoded, exampleOf, readForm } from "@/lib/page/contracts/inputs";
+/** The form of a function or constructor: a field for each parameter, and one for ether if it is payable. */
+import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 
 /** For a field whose text the browser must not correct. */
 export const VERBATIM = {
@@ -22,7 +23,8 @@ interface CallFormProps {
   readonly callable: Callable;
   /** Of the sender, in wei. */
   readonly balance: bigint | null;
-  readonly canSeal?: boolean;
+  /** The form sends a transaction. Otherwise it only reads. */
+  readonly sends?: boolean;
   readonly isRunning?: boolean;
   readonly onSubmit: (encoded: Encoded, isSealed: boolean) => void;
   readonly onEdit?: () => void;
@@ -31,10 +33,11 @@ interface CallFormProps {
 }
 
 export function CallForm(props: CallFormProps) {
-  const { callable, balance, canSeal = false, isRunning = false, onSubmit, onEdit, children } = props;
+  const { callable, balance, sends = false, isRunning = false, onSubmit, onEdit, children } = props;
   const [typed, setTyped] = useState(() => blankForm(callable));
   const [isTried, setTried] = useState(false);
   const [isSealed, setSealed] = useState(false);
+  const isOver = useChainFact("hasEnded") && sends;
   const read = readForm(callable, typed, balance ?? 0n);
   const faults = isTried && !read.ok ? read.error : null;
 
@@ -71,10 +74,11 @@ export function CallForm(props: CallFormProps) {
           )}
         </Field>
       )}
-      {canSeal && <SealSwitch what="transaction" isOn={isSealed} onChange={setSealed} />}
-      <Button type="submit" aria-disabled={isRunning} className="self-start">
+      {sends && <SealSwitch what="transaction" isOn={isSealed} onChange={setSealed} />}
+      <Button type="submit" disabled={isOver} aria-disabled={isRunning} className="self-start">
         {children}
       </Button>
+      {isOver && <EndedHint />}
     </form>
   );
 }

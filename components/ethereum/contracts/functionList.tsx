@@ -10,7 +10,7 @@ import { LIVE, useRead } from "@/components/ethereum/explorer/useRead";
 import { Badge } from "@/components/ui/badge";
 import type { AbiFunction } from "@/lib/page/contracts/abi";
 import { type Contract, errorsOf } from "@/lib/page/contracts/book";
-import { callOf, readResult } from "@/lib/page/contracts/calls";
+import { callOf, readResult, titleOf } from "@/lib/page/contracts/calls";
 import type { Shown } from "@/lib/page/contracts/codec";
 import { sendRefusal } from "@/lib/page/contracts/reverts";
 import type { Provider } from "@/lib/page/explorer/rpc";
@@ -127,13 +127,17 @@ function Writer({ wallet, state, contract, called }: FunctionProps) {
       <CallForm
         callable={called}
         balance={state.balance}
-        canSeal
+        sends
         isRunning={sending.isRunning}
         onSubmit={(encoded, isSealed) =>
           sending.run(async () => {
             setHash(null);
             setHash(
-              await wallet.send(`Call ${contract.name}.${called.name}`, callOf(contract.id, called, encoded), isSealed),
+              await wallet.send(
+                titleOf(`Call ${contract.name}.${called.name}`, encoded),
+                callOf(contract.id, called, encoded),
+                isSealed,
+              ),
             );
           })
         }

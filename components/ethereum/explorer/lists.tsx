@@ -1,16 +1,19 @@
 "use client";
-/** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useCallback } from "react";
 import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
+/** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
+import { cn } from "@/components/ui/cn";
 import { Skeleton } from "@/components/ui/skeleton";
 import { functionName } from "@/lib/page/contracts/book";
 import type { Grant, Transfer } from "@/lib/page/explorer/accounts";
+import { paymentOf } from "@/lib/page/explorer/payments";
 import type { Provider } from "@/lib/page/explorer/rpc";
 import { actionWords, hasFailed, readTransaction } from "@/lib/page/explorer/transactions";
 import { countWords, etherWords, SHORT_DIGITS } from "@/lib/page/selectors/etherWords";
+import { useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
 import { TokenAmount } from "./decoded";
 import { AddressLink, BlockLink, TransactionLink } from "./links";
 import { Paged } from "./parts";
@@ -34,24 +37,37 @@ function TransactionLine({ hash }: { readonly hash: Hex }) {
     ONCE,
   );
   const contracts = useContracts();
+  const executedIn = reading.type === "read" ? reading.value?.receipt?.blockNumber : undefined;
+  const isUndone = useIsUndone(executedIn === undefined ? undefined : Number(executedIn));
   const link = <TransactionLink hash={hash} />;
   if (reading.type !== "read" || reading.value === null)
     return <Line name={link} parties={<Skeleton className="h-5 w-48" />} amount={null} />;
   const { transaction, receipt } = reading.value;
   const isFailed = receipt !== null && hasFailed(receipt);
+  const { to, amount, token, isWithdrawal } = paymentOf(transaction, receipt);
+  const action = isWithdrawal && transaction.mint === undefined ? "withdrawal" : actionWords(transaction);
   return (
     <Line
       name={
         <>
           {link}
           <Badge className="max-w-40">
-            <span className="truncate">{functionName(contracts, transaction) ?? actionWords(transaction)}</span>
+            <span className="truncate">{functionName(contracts, transaction) ?? action}</span>
           </Badge>
           {isFailed && <Badge tone="fail">failed</Badge>}
+          {isUndone && !isFailed && <Badge tone="warn">undone</Badge>}
         </>
       }
-      parties={<Parties from={transaction.from} to={transaction.to ?? (isFailed ? null : receipt?.contractAddress)} />}
-      amount={etherWords(BigInt(transaction.value), SHORT_DIGITS)}
+      parties={<Parties from={transaction.from} to={to ?? (isFailed ? null : receipt?.contractAddress)} />}
+      amount={
+        <span className={cn((isFailed || isUndone) && "text-muted line-through")}>
+          {token === null ? (
+            etherWords(amount, SHORT_DIGITS)
+          ) : (
+            <TokenAmount contract={token} amount={amount} digitsMax={SHORT_DIGITS} />
+          )}
+        </span>
+      }
     />
   );
 }

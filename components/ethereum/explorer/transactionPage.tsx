@@ -20,7 +20,7 @@ import {
 } from "@/lib/page/explorer/transactions";
 import { countWords, etherWords, gasWords, gweiWords, shortHex, wholeWords } from "@/lib/page/selectors/etherWords";
 import { shortHash } from "@/lib/page/selectors/hashes";
-import { useFirstBlock } from "@/lib/page/state/ethereum/useEthereum";
+import { useFirstBlock, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
 import { Arguments, LogItem, ShownRows } from "./decoded";
 import { Calls, Reason } from "./execution";
 import { AddressLink, BlockLink, TableLink } from "./links";
@@ -64,6 +64,8 @@ export function TransactionPage({ hash }: { readonly hash: Hex }) {
 }
 
 function Status({ outcome }: { readonly outcome: Outcome | null }) {
+  const isUndone = useIsUndone(outcome?.receipt ? Number(outcome.receipt.blockNumber) : undefined);
+  if (isUndone) return <Badge tone="warn">undone by the freeze</Badge>;
   if (outcome === null) return <Badge>unknown</Badge>;
   if (outcome.receipt === null) return <Badge tone="wait">pending</Badge>;
   return hasFailed(outcome.receipt) ? <Badge tone="fail">failed</Badge> : <Badge tone="final">succeeded</Badge>;

@@ -108,7 +108,7 @@ export async function callView(call: Call, to: Hex, data: Hex, block: string | n
 }
 
 /** The portal says where each deposit's log is, and its inbox hashes confirm the log's content. */
-async function readDeposits(call: Call, portal: Hex, from: number, block: string | number): Promise<Deposit[]> {
+export async function readDeposits(call: Call, portal: Hex, from: number, block: string | number): Promise<Deposit[]> {
   const before = Math.min(from, 1);
   const stored = await readInbox(call, portal, from - before, before + DEPOSITS_AHEAD_MAX, block);
   const wanted = stored.slice(before, before + DEPOSITS_AHEAD_MAX);

@@ -1,8 +1,10 @@
 /** What the page asks the node about a visitor's contract, and the transactions that it sends to one. */
+
 import { concat, type Hex } from "ox/Hex";
 import { err, ok, type Result } from "@/lib/base/result";
 import { safeLine } from "@/lib/page/explorer/decode";
 import { ask, type Provider, requireResponse } from "@/lib/page/explorer/rpc";
+import { etherWords } from "@/lib/page/selectors/etherWords";
 import type { TransactionRequest } from "@/lib/page/state/ethereum/account";
 import type { AbiFunction, Item } from "./abi";
 import { decodeResult, type Shown } from "./codec";
@@ -19,6 +21,10 @@ export const callOf = (to: Hex, { selector }: Item, { args, value }: Encoded): T
   data: concat(selector, args),
   value,
 });
+
+/** The title of a deployment or a call in the list of sent transactions. */
+export const titleOf = (action: string, { value }: Encoded): string =>
+  value === 0n ? action : `${action} with ${etherWords(value)}`;
 
 interface Query {
   readonly from: Hex;

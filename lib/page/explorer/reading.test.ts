@@ -1,13 +1,17 @@
 /** The explorer's reads and its search, against the real JSON-RPC server and chain. */
-import { encodeFunctionData, erc20Abi, getAddress, type Hex, keccak256, pad, toHex } from "viem";
+
+import { encodeFunctionData, erc20Abi, getAddress, type Hex, hexToBytes, keccak256, pad, toHex } from "viem";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { withdrawal } from "@/lib/bridge/user/actions";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE } from "@/lib/evm/rpc/testing/testServer";
+import { shortHex } from "@/lib/page/selectors/etherWords";
 import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import SAMPLE from "@/lib/page/state/ethereum/wallet/sampleToken.json";
 import { createHistorySearch, readAccount, SEARCHED_BLOCKS_MAX } from "./accounts";
 import { readBlocks, readDerivedBlocks } from "./blocks";
+import { paymentOf, readOrdered } from "./payments";
 import type { Provider } from "./rpc";
 import { findInEthereum } from "./search";
 import { readFailure, readTransaction } from "./transactions";
@@ -124,4 +128,32 @@ test("the search finds addresses, hashes, numbers and links as people paste them
   const tableId = chain.head().parentBeaconBlockRoot;
   for (const text of ["", "2", "-1", "hello", hash.slice(0, 20), tableId, `http://localhost/r/AAAAAAAA/eth/tx/${hash}`])
     expect(await find(text), text).toBeNull();
+});
+
+test("a row of the table's chain has a transaction's amount, its recipient and its result", async () => {
+  const { provider, order, deploy } = await setUp();
+  const token = await deploy(TOKEN_CODE);
+  const bob = shortHex(getAddress(BOB.address));
+  const cases = [
+    [{ nonce: 1, to: BOB.address, value: 10n ** 18n }, `1 ETH to ${bob}`, "executed"],
+    [{ nonce: 2, to: token, data: transfer(5n) }, `< 0.000001 EXT to ${bob}`, "executed"],
+    [{ nonce: 3, to: token, data: transfer(10n ** 18n) }, `1 EXT to ${bob}`, "failed"],
+    [{ nonce: 4, to: BOB.address, data: transfer(1n) }, `call of ${bob} with 0 ETH`, "executed"],
+    [{ nonce: 0, to: BOB.address, value: 10n ** 18n }, `1 ETH to ${bob}`, "skipped"],
+  ] as const;
+  const raws = await Promise.all(cases.map(([fields]) => sign(ALICE, { ...fields, gas: 200_000n })));
+  order(raws);
+  const read = (payload: Uint8Array, height = 2) => readOrdered(provider, { id: "", height, payload });
+  expect(await Promise.all(raws.map((raw) => read(raw)))).toMatchObject(
+    cases.map(([, words, result]) => ({ words, result })),
+  );
+  expect(await read(present(raws[4], "a transaction"), 3)).toMatchObject({ result: "waiting" });
+  for (const bytes of ["0x", "0x02", "0x02c0", toHex("pay Ben 5")] as const)
+    expect(await read(hexToBytes(bytes))).toBeNull();
+});
+
+test("a withdrawal pays its target, not the message passer", () => {
+  const { to, data = "0x" } = withdrawal({ to: BOB.address });
+  const payment = paymentOf({ to, value: "0x5", input: data }, null);
+  expect(payment).toMatchObject({ to: BOB.address.toLowerCase(), amount: 5n, isWithdrawal: true });
 });

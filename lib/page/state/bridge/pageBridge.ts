@@ -8,7 +8,7 @@ import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { type Call, checkL1, httpCall } from "@/lib/bridge/l1/call";
 import { startRelayer } from "@/lib/bridge/relay/relayer";
 import * as actions from "@/lib/bridge/user/actions";
-import { type Request, transact } from "@/lib/bridge/user/sender";
+import { quantity, type Request, transact } from "@/lib/bridge/user/sender";
 import type { BridgeOrder } from "@/lib/lab/scenarios/bridgeSight";
 import { etherWords, shortHex } from "@/lib/page/selectors/etherWords";
 import type { Timers } from "@/lib/page/state/browser/timers";
@@ -29,6 +29,8 @@ export interface PageBridge {
   sight(): Reading | undefined;
   /** Resolves when the L1 has executed the order, or the tab's node has accepted it. Rejects with the reason. */
   perform(order: BridgeOrder): Promise<void>;
+  /** Of any account, in wei. */
+  balanceOnL1(address: Hex): Promise<bigint>;
   close(): void;
 }
 
@@ -49,8 +51,9 @@ interface BridgeDeps extends Timers {
   /** The numbers of the oldest and the newest block of the tab's node. */
   readonly firstBlock: () => number;
   readonly head: () => number | undefined;
-  /** A stopped table reports no freeze, so the tab's relayer does. */
-  onFrozen(): void;
+  hasEnded(): boolean;
+  /** A stopped table reports no freeze, so the bridge does. @param endedAt the L2 block of the last output, if it is known */
+  onFrozen(endedAt?: number): void;
 }
 
 const PAUSE_MS = 400;
@@ -73,14 +76,17 @@ export function openBridge(deps: BridgeDeps): PageBridge {
     readInTurn(async () => {
       try {
         if (store.getState().reading === null) await checkL1(l1, deps.l1ChainId);
-        store.setState({ reading: await read(), fault: null });
+        const reading = await read();
+        store.setState({ reading, fault: null });
+        if (reading?.isFrozen) deps.onFrozen(reading.settled?.l2BlockNumber ?? 0);
       } catch (cause) {
         store.setState({ fault: refusalWords(cause) });
       }
     });
   async function look(): Promise<void> {
     if (isClosed) return;
-    if (watchers > 0 || Date.now() < wantedUntilMs) await refresh();
+    const lacksEnd = deps.hasEnded() && !store.getState().reading?.isFrozen;
+    if (lacksEnd || watchers > 0 || Date.now() < wantedUntilMs) await refresh();
     // A withdrawal from another view must be stored before the node prunes its block.
     else await readInTurn(() => withdrawals.upTo(deps.head() ?? 0)).catch(() => undefined);
     after(PAUSE_MS, () => void look());
@@ -104,6 +110,7 @@ export function openBridge(deps: BridgeDeps): PageBridge {
         const reading = present(store.getState().reading, "a portal");
         await carryOut(deps, { l1, l2, portal: reading.portal }, reading, order).finally(refresh);
       }),
+    balanceOnL1: (address) => quantity(l1, "eth_getBalance", address, "latest"),
     close() {
       isClosed = true;
       void relayer?.close();
@@ -130,6 +137,8 @@ async function carryOut(
   const { address, privateKey } = keyring.own;
   const { l1, portal } = chains;
   const onL1 = async (request: Request | null) => request && transact(l1, privateKey, request);
+  // An account that was only paid on the L2 has no ether for the L1's fee.
+  if (reading.l1Balance === 0n && ["escape", "claim", "freeze"].includes(order.type)) await fund(l1, address);
   switch (order.type) {
     case "fund":
       return fund(l1, address);
@@ -140,7 +149,10 @@ async function carryOut(
     case "pay":
       return wallet.send(`Send ${etherWords(order.wei)} to ${shortHex(order.to)}`, { to: order.to, value: order.wei });
     case "withdraw":
-      return wallet.send(`Withdraw ${etherWords(order.wei)}`, actions.withdrawal({ to: address, value: order.wei }));
+      return wallet.send(
+        `Withdraw ${etherWords(order.wei)} to ${shortHex(address)} on the L1`,
+        actions.withdrawal({ to: address, value: order.wei }),
+      );
     case "claim": {
       // A withdrawal whose target reverts must not hold up the others.
       const failures: unknown[] = [];

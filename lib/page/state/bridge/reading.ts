@@ -1,4 +1,5 @@
 /** Reads both chains and the portal for the page's account. */
+
 import { fromNumber, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/lib/bridge/format/view";
 import type { Call } from "@/lib/bridge/l1/call";
@@ -6,11 +7,13 @@ import { type PortalStatus, readInbox, readStatus } from "@/lib/bridge/l1/read";
 import { type Chains, hasPaid, type Withdrawal } from "@/lib/bridge/user/actions";
 import { quantity } from "@/lib/bridge/user/sender";
 import { type BridgeSight, PAYEE } from "@/lib/lab/scenarios/bridgeSight";
+import { createCallReader, type InboxCall } from "./inboxCalls";
 import type { Withdrawals } from "./withdrawals";
 
 export interface Reading extends BridgeSight {
   readonly view: BridgeView;
   readonly portal: Hex;
+  readonly account: Hex;
   readonly l1Block: number;
   readonly l2Block: number;
   /** Both lists begin with the newest. */
@@ -21,12 +24,14 @@ export interface Reading extends BridgeSight {
   readonly signers: readonly string[];
 }
 
-interface InboxRow {
+export interface InboxRow {
   readonly index: number;
   readonly mint: bigint;
   readonly sender: Hex;
   readonly isOwn: boolean;
   readonly stage: "waiting" | "reported" | "executed" | "settled" | "refundable" | "refunded";
+  /** Absent if the L1 has not given the deposit's log. */
+  readonly call?: InboxCall | undefined;
 }
 
 interface WithdrawalRow extends Withdrawal {
@@ -49,6 +54,7 @@ const INBOX_READ_MAX = 200;
 export function createReader(deps: ReaderDeps): () => Promise<Reading | null> {
   const { l1, l2, account } = deps;
   let known: Awaited<ReturnType<typeof readL1>> = null;
+  const readCalls = createCallReader();
   return async () => {
     const view = (await l2("roundtable_getBridge")) as BridgeView;
     const { portal } = view;
@@ -70,6 +76,8 @@ export function createReader(deps: ReaderDeps): () => Promise<Reading | null> {
       const stage = refunded ? "refunded" : depositStage(first + offset, view, status);
       return { index: first + offset, mint, sender, isOwn: sender.toLowerCase() === account.toLowerCase(), stage };
     });
+    const [shown, last] = [inbox.slice(-INBOX_ROWS), stored.at(-1)];
+    const calls = last && (await readCalls({ l1, l2, portal }, shown[0]?.index ?? 0, last.inboxHash, head.number));
     const owed = inbox.filter(({ isOwn, stage }) => isOwn && stage === "refundable");
     const withdrawals = sent.map(
       (it): WithdrawalRow => ({
@@ -82,7 +90,7 @@ export function createReader(deps: ReaderDeps): () => Promise<Reading | null> {
       view.seats.filter(has).map((it) => it.signingKey);
     return {
       ...known.amounts,
-      ...{ view, portal, atMs, l2Block, l2Balance, payeeBalance, withdrawals },
+      ...{ view, portal, account, atMs, l2Block, l2Balance, payeeBalance, withdrawals },
       deadlineSeconds: view.deadlineSeconds,
       l1Block: Number(head.number),
       nonce: Number(nonce),
@@ -98,7 +106,7 @@ export function createReader(deps: ReaderDeps): () => Promise<Reading | null> {
       certified: newest ? { ...newest.output, signers: newest.signers.length } : null,
       settled: status.outputNumber === 0 ? null : { number: status.outputNumber, l2BlockNumber: status.l2BlockNumber },
       refundable: owed.reduce((sum, { mint }) => sum + mint, 0n),
-      inbox: inbox.slice(-INBOX_ROWS).toReversed(),
+      inbox: shown.map((row, offset) => ({ ...row, call: calls?.[offset] })).toReversed(),
       reporters: keysOf(({ reported }) => reported >= status.depositCount),
       signers: keysOf(({ address }) => address !== null && newest?.signers.includes(address) === true),
     };

@@ -25,7 +25,7 @@ export interface FullNodeDeps extends Pick<RunDeps, "session" | "l1">, Timers, S
 }
 
 export interface FullNode
-  extends Omit<EthereumNode, "wallet">,
+  extends Omit<EthereumNode, "wallet" | "chooseAccount">,
     Pick<WorkerRun, "headsAt" | "close">,
     Pick<Provider, "setSigner"> {}
 

@@ -37,13 +37,14 @@ export function watchForEthereum(
       });
       return "the page could not load the Ethereum node, and will try again";
     }
-    const node = await modules[0].openPageNode(page, session, practice, genesis, modules[1]?.openBridge);
+    const publish = (changed: EthereumNode) => store.setState(changed, true);
+    const node = await modules[0].openPageNode(page, session, practice, genesis, modules[1]?.openBridge, publish);
     if (isClosed) {
       node.close();
       return "this tab has left the table";
     }
     stop = node.close;
-    store.setState(node, true);
+    publish(node);
     return node;
   }
 

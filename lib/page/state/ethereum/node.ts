@@ -1,9 +1,11 @@
 /** A tab's full node of the table's Ethereum chain, as components see it. This file has only types. */
+
 import type { StoreApi } from "zustand/vanilla";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { EthereumHead } from "@/lib/evm/host/messages";
 import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
 import type { EthereumProvider } from "@/lib/port/ethereum";
+import type { AccountChoice } from "./wallet/keyring";
 import type { Wallet } from "./wallet/wallet";
 
 type Hex = `0x${string}`;
@@ -14,6 +16,8 @@ export interface EthereumNode {
   readonly provider: EthereumProvider;
   /** The page's account, which also signs for `provider`. */
   readonly wallet: Wallet;
+  /** Makes another account the page's. The tab then publishes a node with another `wallet` and `bridge`. */
+  chooseAccount(choice: AccountChoice): Promise<void>;
   /** Only on a table that settles on a Layer 1. */
   readonly bridge?: PageBridge | undefined;
   /** Executes the chain again from block 1. Resolves to false, and changes nothing, if the validator lacks old blocks. */
@@ -41,6 +45,8 @@ export interface EthereumState extends Pick<ExecutorStatus, "snapshot" | "firstB
   readonly head: EthereumHead | null;
   /** Whether the tab knows that the bridge's portal is frozen. */
   readonly hasEnded: boolean;
+  /** The block of the frozen portal's last output, once the tab has read it. Later blocks are undone. */
+  readonly endedAt?: number;
   readonly certified: Certified | null;
   /** The signing keys of the seats that vote for another state than this tab has. */
   readonly differing: readonly string[];

@@ -11,26 +11,26 @@ import { openFullNode } from "./fullNode";
 import type { EthereumNode } from "./node";
 import { exchangeRoots } from "./peerRoots";
 import { removeUnlistedStores } from "./unlistedStores";
-import { openKeyring } from "./wallet/keyring";
+import { type AccountChoice, type Keyring, openKeyring } from "./wallet/keyring";
 import { createSealer } from "./wallet/sealer";
 import { signerOf } from "./wallet/signer";
 import { createWallet } from "./wallet/wallet";
 
+/** @param publish takes the node again whenever the user has chosen another account */
 export async function openPageNode(
   page: Window & typeof globalThis,
   session: Session,
   practice: () => readonly Session[],
   genesis: EvmGenesis,
   openBridge: typeof import("@/lib/page/state/bridge/pageBridge").openBridge | undefined,
+  publish: (node: EthereumNode) => void,
 ): Promise<EthereumNode & { close(): void }> {
   const { after } = pageTimers;
   const name = () => session.store.getState().name;
+  const platform = { local: localMemory(), session: sessionMemory(), locks: page.navigator.locks };
+  const openKeys = (choice?: AccountChoice) => openKeyring(platform, genesis.networkId, name(), choice);
   // First, so that the provider has its account from the first request on.
-  const keyring = await openKeyring(
-    { local: localMemory(), session: sessionMemory(), locks: page.navigator.locks },
-    genesis.networkId,
-    name(),
-  );
+  const firstKeys = await openKeys();
   const validators = () => [session, ...practice()];
   const memories = { memory: sessionMemory(), lasting: localMemory() };
   // The practice L1 never reorganizes. On any other, only the finalized block is safe.
@@ -40,29 +40,49 @@ export async function openPageNode(
   const firstBlock = () => node.store.getState().firstBlock;
   const head = () => node.store.getState().head?.number;
   const sealer = createSealer(session, genesis.networkId, genesis.params.namespace);
-  const wallet = createWallet({ provider: node.provider, head, firstBlock, keyring, sealer, name, after });
-  node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
-  const { provider } = node;
-  const l1ChainId = genesis.params.l1?.chainId ?? 0;
-  const onFrozen = () => node.store.setState({ hasEnded: true });
-  const chain = { provider, firstBlock, head, onFrozen };
-  const bridge = openBridge?.({ ...chain, l1Url: l1.url, l1ChainId, wallet, keyring, after });
+  const hasEnded = () => node.store.getState().hasEnded;
+  const onFrozen = (endedAt?: number) =>
+    node.store.setState({ hasEnded: true, ...(endedAt !== undefined && { endedAt }) });
+  const chain = { provider: node.provider, firstBlock, head, hasEnded, after };
+
+  function openAccount(keyring: Keyring) {
+    const wallet = createWallet({ ...chain, keyring, sealer, name });
+    node.setSigner(signerOf(wallet.account, node.store.getState().chainId));
+    const l1ChainId = genesis.params.l1?.chainId ?? 0;
+    const bridge = openBridge?.({ ...chain, onFrozen, l1Url: l1.url, l1ChainId, wallet, keyring });
+    function close(): void {
+      bridge?.close();
+      keyring.close();
+    }
+    return { wallet, bridge, close };
+  }
+  let [account, isClosed] = [openAccount(firstKeys), false];
+  async function chooseAccount(choice: AccountChoice): Promise<void> {
+    const keyring = await openKeys(choice);
+    if (isClosed) return keyring.close();
+    account.close();
+    account = openAccount(keyring);
+    publish(current());
+  }
+
   const stops = [
-    () => bridge?.close(),
+    () => account.close(),
     exchangeRoots({ session, store: node.store, headsAt: node.headsAt, after }),
     announceProvider(page, node.provider),
     node.close,
-    keyring.close,
   ];
-  void removeUnlistedStores(page.navigator, [genesis, ...recentTables(localMemory())]);
-  return {
+  const current = () => ({
     ...node,
-    wallet,
-    bridge,
+    wallet: account.wallet,
+    bridge: account.bridge,
+    chooseAccount,
     close() {
+      isClosed = true;
       for (const stop of stops) stop();
     },
-  };
+  });
+  void removeUnlistedStores(page.navigator, [genesis, ...recentTables(localMemory())]);
+  return current();
 }
 
 const spawn = (): Worker =>

@@ -10,7 +10,7 @@ const NONE = createStore<EthereumNode | null>(() => null);
 /** Null until the node's code has loaded, and wherever {@link useHasEthereum} is false. */
 export const useEthereum = (): EthereumNode | null => useStore(useTab().ethereum ?? NONE);
 
-type Facts = Pick<EthereumState, "firstBlock" | "hasEnded" | "settledFrom">;
+type Facts = Pick<EthereumState, "firstBlock" | "hasEnded" | "endedAt" | "settledFrom">;
 const NO_FACTS = createStore<Facts>(() => ({ firstBlock: 0, hasEnded: false }));
 
 export const useChainFact = <K extends keyof Facts>(name: K): Facts[K] =>
@@ -18,6 +18,12 @@ export const useChainFact = <K extends keyof Facts>(name: K): Facts[K] =>
 
 /** The number of the oldest Ethereum block that the tab has. */
 export const useFirstBlock = (): number => useChainFact("firstBlock");
+
+/** True for a block after the last output of a frozen portal. The portal pays as if that block had never been. */
+export function useIsUndone(blockNumber: number | undefined): boolean {
+  const endedAt = useChainFact("endedAt");
+  return endedAt !== undefined && blockNumber !== undefined && blockNumber > endedAt;
+}
 
 /** True on a live table with the parameter `evm`. False in the sandbox and in replays. */
 export function useHasEthereum(): boolean {

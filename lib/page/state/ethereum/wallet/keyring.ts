@@ -1,6 +1,7 @@
 /**
- * The throwaway keys that this browser has for one table. Each tab uses a key of its own, so two tabs never compete for a
- * nonce and can pay each other. A tab holds a lock for its key; a new tab takes over the key of a closed tab.
+ * The throwaway keys that this browser has for one table. A tab keeps its key until the user chooses another. A new tab gets a
+ * key that no open tab uses, so that tabs can pay each other and do not compete for a nonce. The lock of a key only tells
+ * other tabs that the key is in use: no tab waits for a lock, or gives up its key because of one.
  */
 import { checksum, fromPublicKey } from "ox/Address";
 import type { Hex } from "ox/Hex";
@@ -9,18 +10,28 @@ import * as z from "zod/mini";
 import { itemsWith, keyPrefix, type LockRequests } from "@/lib/page/state/ethereum/storedKeys";
 import { hexField, hexQuantity, wordField } from "./responses";
 
+/** Of secp256k1 (SEC 2, 2.4.1). */
+const CURVE_ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
+
+/** Only the key cannot be found again, so damage in another field does not lose the account. */
 const keptSchema = z.object({
-  privateKey: wordField,
+  privateKey: wordField.check(z.refine((key) => BigInt(key) > 0n && BigInt(key) < CURVE_ORDER)),
   /** Of the tab that used the key last. */
-  name: z.string(),
+  name: z.catch(z.string(), ""),
   /** The account's latest transactions, newest first. `envelope` is the ID of the table's transaction, for a sealed one. */
-  sent: z.array(
-    z.object({ hash: hexField, title: z.string(), envelope: z.optional(z.string()), after: z.optional(z.number()) }),
+  sent: z.catch(
+    z.array(
+      z.object({ hash: hexField, title: z.string(), envelope: z.optional(z.string()), after: z.optional(z.number()) }),
+    ),
+    [],
   ),
   /** The contracts whose tokens the account has received. The node may no longer have the blocks that say so. */
-  tokens: z.optional(z.array(hexField)),
+  tokens: z.catch(z.optional(z.array(hexField)), undefined),
   /** The L2's logs of the withdrawals that the L1 has not paid yet. */
-  withdrawals: z.optional(z.array(z.object({ blockNumber: hexQuantity, topics: z.array(wordField), data: hexField }))),
+  withdrawals: z.catch(
+    z.optional(z.array(z.object({ blockNumber: hexQuantity, topics: z.array(wordField), data: hexField }))),
+    undefined,
+  ),
 });
 export type Kept = z.output<typeof keptSchema>;
 
@@ -34,6 +45,8 @@ export interface Keyring {
   readonly isKept: boolean;
   /** The browser's other accounts at this table. */
   others(): readonly KeptAccount[];
+  /** The addresses that other tabs are using, which can include the own one. Empty on plain http. */
+  usedElsewhere(): Promise<readonly string[]>;
   keep(changes: Partial<Omit<Kept, "privateKey">>): void;
   /** Lets another tab take the key. */
   close(): void;
@@ -43,56 +56,72 @@ export interface KeyringPlatform {
   readonly local: Pick<Storage, "getItem" | "setItem" | "key" | "length"> | null;
   /** Private to this tab. */
   readonly session: Pick<Storage, "getItem" | "setItem"> | null;
-  /** Undefined on plain http. A new tab then always creates a key, and a duplicated tab shares the key of its original. */
-  readonly locks: LockRequests | undefined;
+  /** Undefined on plain http, where a new tab always creates a key. */
+  readonly locks: (LockRequests & Partial<Pick<LockManager, "query">>) | undefined;
 }
 
-/** After a reload, the lock of the previous page can outlive that page for a moment. */
-const RELOAD_MS = 1_000;
+/** The address of a stored account, or a new account. */
+export type AccountChoice = Hex | "new";
 
-export async function openKeyring(platform: KeyringPlatform, networkId: string, name: string): Promise<Keyring> {
+/** @param choice the user's; default: the account that the tab has had, or else one that no tab uses */
+export async function openKeyring(
+  platform: KeyringPlatform,
+  networkId: string,
+  name: string,
+  choice?: AccountChoice,
+): Promise<Keyring> {
   const { local, session, locks } = platform;
   const prefix = keyPrefix(networkId);
   const all = () => accountsIn(local, prefix);
-  let release = (): void => undefined;
+  const closing = new AbortController();
+  const closed = new Promise<void>((done) => closing.signal.addEventListener("abort", () => done()));
 
   /** Resolves to false if another tab holds the account's lock. */
   const hold = ({ address }: KeptAccount, options: LockOptions) =>
     new Promise<boolean>((tell) => {
-      if (locks === undefined) return tell(true);
+      if (locks === undefined) return tell(false);
       const onLock = (lock: unknown) => {
         tell(lock !== null);
-        if (lock === null) return undefined;
-        return new Promise<void>((done) => {
-          release = done;
-        });
+        return lock === null ? undefined : closed;
       };
       locks.request(prefix + address, options, onLock).catch(() => tell(false));
     });
+  /** The page before a reload, or a duplicate of this tab, may hold the lock for any time. */
+  function use(account: KeptAccount): KeptAccount {
+    void hold(account, { signal: closing.signal });
+    return account;
+  }
 
   async function choose(): Promise<KeptAccount> {
-    const kept = all();
-    const last = kept.find(({ address }) => address === session?.getItem(prefix));
-    if (last !== undefined && (await hold(last, { signal: AbortSignal.timeout(RELOAD_MS) }))) return last;
-    for (const account of locks === undefined ? [] : kept)
+    const kept = choice === "new" ? [] : all();
+    const wanted = kept.find(({ address }) => address === (choice ?? session?.getItem(prefix)));
+    if (wanted !== undefined) return use(wanted);
+    // A validator that returns in a new tab has its name again.
+    for (const account of kept.toSorted((a, b) => Number(b.name === name) - Number(a.name === name)))
       if (await hold(account, { ifAvailable: true })) return account;
     const privateKey = randomPrivateKey();
-    const created = { address: addressOf(privateKey), privateKey, name, sent: [] };
-    await hold(created, { ifAvailable: true });
-    return created;
+    return use({ address: addressOf(privateKey), privateKey, name, sent: [] });
   }
 
   const own = { ...(await choose()), name };
   const { address: ownAddress, ...item } = own;
+  const itemName = prefix + ownAddress;
+  /** Reads the item first, because another tab may use the same account. */
   const keep = (changes: Partial<Kept>) =>
-    write(local, prefix + ownAddress, JSON.stringify(Object.assign(item, changes)));
+    write(local, itemName, JSON.stringify(Object.assign(item, keptIn(local, itemName), changes)));
   write(session, prefix, own.address);
   return {
     own,
-    isKept: keep({}),
+    isKept: keep({ name }),
     others: () => all().filter(({ address }) => address !== ownAddress),
+    async usedElsewhere() {
+      const { held = [], pending = [] } = (await locks?.query?.().catch(() => undefined)) ?? {};
+      const names = [...held, ...pending].flatMap((lock) => (lock.name?.startsWith(prefix) ? lock.name : []));
+      // One of the requests for the own account is this tab's.
+      return names.filter((_, at) => at !== names.indexOf(itemName)).map((it) => it.slice(prefix.length));
+    },
     keep,
-    close: () => release(),
+    close: () => closing.abort(),
   };
 }
 
@@ -103,14 +132,18 @@ function accountsIn(local: KeyringPlatform["local"], prefix: string): KeptAccoun
   return itemsWith(local, prefix)
     .toSorted()
     .flatMap((key) => {
-      try {
-        const kept = keptSchema.parse(JSON.parse(local?.getItem(key) ?? ""));
-        return [{ ...kept, address: addressOf(kept.privateKey) }];
-      } catch {
-        // Another program or version may have written the item.
-        return [];
-      }
+      const kept = keptIn(local, key);
+      return kept === null ? [] : [{ ...kept, address: addressOf(kept.privateKey) }];
     });
+}
+
+function keptIn(local: KeyringPlatform["local"], key: string): Kept | null {
+  try {
+    return keptSchema.parse(JSON.parse(local?.getItem(key) ?? ""));
+  } catch {
+    // Another program may have written the item.
+    return null;
+  }
 }
 
 function write(storage: KeyringPlatform["session"], key: string, value: string): boolean {

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
 import { createProvider } from "@/lib/page/state/ethereum/provider";
 import { type LockRequests, removeKeys } from "@/lib/page/state/ethereum/storedKeys";
-import { type KeyringPlatform, openKeyring } from "./keyring";
+import { type AccountChoice, type KeyringPlatform, openKeyring } from "./keyring";
 import { assetOf, readAmount, readRecipient, refusalWords } from "./payment";
 import SAMPLE from "./sampleToken.json";
 import { signerOf } from "./signer";
@@ -76,18 +76,55 @@ test("each tab has a key of its own, keeps it across a reload, and leaves it to 
   const [ada, ben] = await Promise.all([openKeyring(openTab(), "table", "Ada"), openKeyring(second, "table", "Ben")]);
   expect(ada.others().map(({ name, address }) => [name, address])).toEqual([["Ben", ben.own.address]]);
   expect(ben.own.address).not.toBe(ada.own.address);
-  const duplicate = await openKeyring(
-    { ...second, session: { ...memory(), getItem: () => ben.own.address } },
-    "table",
-    "Cai",
-  );
-  expect(duplicate.own.address).not.toBe(ben.own.address);
   ada.close();
   ben.close();
   await new Promise((resolve) => setTimeout(resolve));
   expect((await openKeyring(second, "table", "Ben")).own.address).toBe(ben.own.address);
   expect((await openKeyring(openTab(), "table", "Dee")).own.address).toBe(ada.own.address);
   expect((await openKeyring(openTab(), "another", "Ada")).others()).toEqual([]);
+});
+
+test("a tab keeps its account while another page holds the lock, until the user chooses another", async () => {
+  const openTab = browser();
+  const tab = openTab();
+  const [ada, ben] = [await openKeyring(tab, "table", "Ada"), await openKeyring(openTab(), "table", "Ben")];
+  const addressWith = async (choice?: AccountChoice) => (await openKeyring(tab, "table", "Ada", choice)).own.address;
+  expect(await addressWith()).toBe(ada.own.address);
+  expect([await addressWith(ben.own.address), await addressWith()]).toEqual([ben.own.address, ben.own.address]);
+  expect([ada.own.address, ben.own.address]).not.toContain(await addressWith("new"));
+});
+
+test("a new tab prefers the account of its name, also if the item's other fields are damaged", async () => {
+  const local = memory();
+  for (const [at, name] of ["Ada", "Ben", "Cai"].entries())
+    local.setItem(
+      `roundtable/ethereum/table/${at}`,
+      JSON.stringify({ privateKey: pad(`0x0${at + 1}`), name, sent: 7 }),
+    );
+  expect((await openKeyring(browser(local)(), "table", "Ben")).own.privateKey).toBe(pad("0x02"));
+});
+
+test("two tabs with one account keep each other's changes", async () => {
+  const tab = browser()();
+  const [first, second] = [await openKeyring(tab, "table", "Ada"), await openKeyring(tab, "table", "Ada")];
+  first.keep({ tokens: [BOB] });
+  second.keep({ name: "Ben" });
+  expect((await openKeyring(tab, "table", "Cai", "new")).others()).toMatchObject([{ name: "Ben", tokens: [BOB] }]);
+});
+
+test("a wallet lists the other accounts with their balances, and sends nothing on a chain that has ended", async () => {
+  const { wallet, granted, open, server } = await fundedWallet();
+  const ben = await open();
+  await expect.poll(() => ben.state().others).toMatchObject([{ address: wallet.account.address, balance: granted }]);
+  const chain = { provider: server.provider, head: () => 1, firstBlock: () => 0, hasEnded: () => true };
+  const ended = createWallet({
+    ...chain,
+    keyring: ben.keyring,
+    sealer: null,
+    name: () => "Ben",
+    after: () => () => {},
+  });
+  await expect(ended.send("Late", { to: BOB }, true)).rejects.toThrow("this chain has ended");
 });
 
 test("a tab ignores a damaged item, and works without storage", async () => {
@@ -266,11 +303,26 @@ test.each([
 test.each<readonly [string, bigint | string]>([
   ["1.5", 150n],
   [".5", 50n],
+  ["1,5", 150n],
+  [",5", 50n],
+  ["0,500", 50n],
+  ["1,2500", 125n],
+  ...[
+    ["1,000", "1000 or 1"],
+    ["10,000", "10000 or 10"],
+    ["1,250", "1250 or 1,25"],
+    ["1,125", "1125 or 1,1250"],
+  ].map(
+    ([text = "", choices]) => [text, `In ${text} the comma can mean thousands or decimals. Enter ${choices}.`] as const,
+  ),
+  ...["1,000,000", "1,000.5", "1.000,5"].map(
+    (text) => [text, "Enter the number without thousands separators, such as 1234.5 or 1234,5."] as const,
+  ),
   ["2.", 200n],
   ["2.01", "You have only 2 EXT."],
   ["0.001", "EXT has at most 2 decimals."],
   ["0.00", "Enter more than 0."],
-  ...["", "-1", "1,5", "1e2"].map((text) => [text, "Enter a number, such as 2 or 0.5."] as const),
+  ...["", "-1", ",", "1e2"].map((text) => [text, "Enter a number, such as 2 or 0.5."] as const),
 ])("the amount %j gives %s", (text, outcome) => {
   const read = readAmount(text, { symbol: "EXT", decimals: 2, balance: 200n });
   expect(read.ok ? read.value : read.error).toBe(outcome);

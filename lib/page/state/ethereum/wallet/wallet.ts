@@ -31,8 +31,20 @@ export interface WalletState {
   readonly tokens: readonly Token[];
   /** Newest first. */
   readonly sent: readonly Sent[];
-  /** The accounts of this browser's other tabs. */
-  readonly others: readonly { readonly address: Hex; readonly name: string }[];
+  /** The other accounts that this browser stores for the table. */
+  readonly others: readonly StoredAccount[];
+  /** Whether another tab uses this account too. */
+  readonly isShared: boolean;
+}
+
+export interface StoredAccount {
+  readonly address: Hex;
+  /** Of the tab that used the account last. */
+  readonly name: string;
+  /** In wei. Null if the node does not answer. */
+  readonly balance: bigint | null;
+  /** Whether another tab uses the account. */
+  readonly isUsed: boolean;
 }
 
 export interface WalletDeps {
@@ -41,6 +53,8 @@ export interface WalletDeps {
   readonly head: () => number | undefined;
   /** The number of the node's oldest block. */
   readonly firstBlock: () => number;
+  /** True once the chain executes no further transaction. */
+  readonly hasEnded?: () => boolean;
   readonly keyring: Keyring;
   /** Null for a wallet that never seals. */
   readonly sealer: Sealer | null;
@@ -58,25 +72,23 @@ const PAUSE_MS = 200;
 /** No block announces a dropped transaction or the account of a new tab. */
 const POLL_MS = 2_000;
 
-export function createWallet({ provider, head, firstBlock, keyring, sealer, name, after }: WalletDeps): Wallet {
+export function createWallet(deps: WalletDeps): Wallet {
+  const { provider, head, firstBlock, keyring, sealer, name, after } = deps;
   const readStage = (sent: Sent) => stageOf(provider, sealer, sent, firstBlock);
-  const account: Account = createAccount(provider, keyring.own, (isSealed) =>
-    awaitTurn(
-      {
-        provider,
-        address: account.address,
-        lastSealed: () => store.getState().sent.find((it) => it.envelope !== undefined),
-        readStage,
-        after,
-      },
-      isSealed,
-    ),
-  );
-  const store = createStore<WalletState>(() => ({
+  const lastSealed = () => store.getState().sent.find((it) => it.envelope !== undefined);
+  const account: Account = createAccount(provider, keyring.own, async (isSealed) => {
+    // The node refuses only when the table has reported the freeze, and it never sees a sealed transaction.
+    if (deps.hasEnded?.()) throw new Error("the portal is frozen, so this chain has ended; escape on the Layer 1");
+    await awaitTurn({ provider, address: account.address, lastSealed, readStage, after }, isSealed);
+  });
+  const store: StoreApi<WalletState> = createStore<WalletState>(() => ({
     balance: null,
     tokens: [],
     sent: keyring.own.sent.map((sent) => ({ ...sent, stage: { type: "unread" } })),
-    others: [],
+    others: keyring
+      .others()
+      .map(({ address, name: theirs }) => ({ address, name: theirs, balance: null, isUsed: false })),
+    isShared: false,
   }));
   const readTokens = tokenReader(provider, keyring.own, firstBlock, (found) => keyring.keep({ tokens: found }));
   const keep = (sent: readonly Sent[]) => keyring.keep({ name: name(), sent: sent.map(({ stage, ...kept }) => kept) });
@@ -91,7 +103,7 @@ export function createWallet({ provider, head, firstBlock, keyring, sealer, name
     store.setState({ balance: await ask(provider, quantityField, "eth_getBalance", account.address, "latest") });
 
   async function refresh(): Promise<void> {
-    store.setState({ others: keyring.others().map(({ address, name: theirs }) => ({ address, name: theirs })) });
+    store.setState(await readOthers(provider, keyring));
     const open = store.getState().sent.filter(({ stage }) => !("blockNumber" in stage));
     const stages = new Map(
       await Promise.all(open.map(async (it) => [it.envelope ?? it.hash, await readStage(it)] as const)),
@@ -131,6 +143,15 @@ export function createWallet({ provider, head, firstBlock, keyring, sealer, name
       return amount;
     },
   };
+}
+
+async function readOthers(node: Requester, keyring: Keyring): Promise<Pick<WalletState, "others" | "isShared">> {
+  const used = await keyring.usedElsewhere();
+  const others = keyring.others().map(async ({ address, name }) => {
+    const balance = await ask(node, quantityField, "eth_getBalance", address, "latest").catch(() => null);
+    return { address, name, balance, isUsed: used.includes(address) };
+  });
+  return { others: await Promise.all(others), isShared: used.includes(keyring.own.address) };
 }
 
 /** Runs `refresh` now, after each new block, and every `POLL_MS`; never twice at once. */
