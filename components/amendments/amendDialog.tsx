@@ -1,6 +1,6 @@
 "use client";
-import { useState } from "react";
 /** P40: the form for an amendment. It shows the old and new values before the validator is asked. */
+import { useState } from "react";
 import { PresetField } from "@/components/landing/choices";
 import { Dialog } from "@/components/ui/dialog";
 import { Field, Input } from "@/components/ui/field";

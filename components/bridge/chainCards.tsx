@@ -1,4 +1,5 @@
 "use client";
+/** The account on each of the two chains, and the forms that move its ether. */
 import { Droplet } from "lucide-react";
 import { type FormEvent, type ReactNode, useState } from "react";
 import { Card, Refusal } from "@/components/ethereum/card";
@@ -7,7 +8,6 @@ import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import type { BridgeOrder } from "@/lib/lab/scenarios/bridgeSight";
 import { etherWords, wholeWords } from "@/lib/page/selectors/etherWords";
-/** The account on each of the two chains, and the forms that move its ether. */
 import { partyWords } from "@/lib/page/state/bridge/inboxWords";
 import { readAmount, readRecipient } from "@/lib/page/state/ethereum/wallet/payment";
 import { useAction } from "@/lib/page/state/ethereum/wallet/useWallet";

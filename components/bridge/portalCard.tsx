@@ -1,4 +1,5 @@
 "use client";
+/** The portal between the two chains: its ether, its inbox with the countdown, and the committee's newest output. */
 import { Check, Snowflake } from "lucide-react";
 import { Card } from "@/components/ethereum/card";
 import { Face } from "@/components/glyphs/face";
@@ -6,7 +7,6 @@ import { Hash } from "@/components/glyphs/hash";
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { etherWords, shortHex, wholeWords } from "@/lib/page/selectors/etherWords";
-/** The portal between the two chains: its ether, its inbox with the countdown, and the committee's newest output. */
 import { inboxWords, partyWords } from "@/lib/page/state/bridge/inboxWords";
 import type { InboxRow } from "@/lib/page/state/bridge/reading";
 import { useLiveView } from "@/lib/page/state/useTab";

@@ -1,12 +1,12 @@
 "use client";
-import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
-import { type ReactNode, useMemo } from "react";
-import { KIND_WORDS, Payload } from "@/components/inspect/payload";
-import { Badge } from "@/components/ui/badge";
 /**
  * The content of a transaction in a final block: its payload, the state of a sealed transaction, an amendment, or the label of a
  * validator's answer. An opened payload is untrusted like any other, and is displayed as text.
  */
+import { KeyRound, Lock, LockOpen, ScrollText } from "lucide-react";
+import { type ReactNode, useMemo } from "react";
+import { KIND_WORDS, Payload } from "@/components/inspect/payload";
+import { Badge } from "@/components/ui/badge";
 import { later } from "@/components/ui/later";
 import { sharesWords, voidCauseWords } from "@/lib/page/selectors/envelopeWords";
 import { payloadLine } from "@/lib/page/selectors/payload";

@@ -1,9 +1,9 @@
 "use client";
+/** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
 import { ArrowLeftRight, Coins, Droplet } from "lucide-react";
 import { useState } from "react";
 import { useViewId } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
-/** This tab's account: its address and balances, the faucet, and the deployment of the sample token. */
 import { cn } from "@/components/ui/cn";
 import { etherWords, SHORT_DIGITS, unitsWords, wholeWords } from "@/lib/page/selectors/etherWords";
 import { useChainFact, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";

@@ -1,11 +1,11 @@
 "use client";
+/** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
 import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useNodeState, useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
 import { AccountCard } from "./accountCard";
-/** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
 import { AccountsCard } from "./accountsCard";
 import { CertificateCard } from "./certificateCard";
 import { ContractsCard } from "./contracts/contractsCard";

@@ -1,8 +1,8 @@
 "use client";
+/** The state of this tab's node, and whether the others have computed the same state. */
 import { ExternalLink, LogOut } from "lucide-react";
 import { Hash } from "@/components/glyphs/hash";
 import { Row, Rows } from "@/components/inspect/rows";
-/** The state of this tab's node, and whether the others have computed the same state. */
 import { useViewId } from "@/components/shell/address";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";

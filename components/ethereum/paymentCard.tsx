@@ -1,10 +1,10 @@
 "use client";
+/** The form for a payment in ether or in one of the account's tokens. */
 import { Send } from "lucide-react";
 import { type FormEvent, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
 import { shortHex, unitsWords } from "@/lib/page/selectors/etherWords";
-/** The form for a payment in ether or in one of the account's tokens. */
 import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 import { assetOf, readAmount, readRecipient } from "@/lib/page/state/ethereum/wallet/payment";
 import { type Token, tokenTransfer } from "@/lib/page/state/ethereum/wallet/token";

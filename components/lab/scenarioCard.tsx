@@ -1,8 +1,8 @@
 "use client";
+/** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
 import { Play as PlayIcon } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
-/** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { sandboxHref } from "@/lib/page/state/lab/labOffer";
 import { useTab, useView } from "@/lib/page/state/useTab";

@@ -1,9 +1,9 @@
 "use client";
+/** The tables that this browser has visited. */
 import { UserPlus, X } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
-/** The tables that this browser has visited. */
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { forget, keysLostWith } from "@/lib/page/state/joining/forgetting";

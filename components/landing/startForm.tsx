@@ -1,4 +1,5 @@
 "use client";
+/** The form to start a table. The defaults are enough to start one. */
 import { useRouter } from "next/navigation";
 import { type FormEvent, type ReactNode, useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
@@ -9,7 +10,6 @@ import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
 import { rememberStarter } from "@/lib/validator/session/seatMemory";
 import type { UserError } from "@/lib/validator/session/state";
-/** The form to start a table. The defaults are enough to start one. */
 import { Choice, ChoiceGroup, PresetField } from "./choices";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";

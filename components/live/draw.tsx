@@ -1,9 +1,9 @@
 "use client";
+/** The draw: the random value and its remainder, which is the proposer's seat. Both are verified by this tab. */
 import { useEffect, useRef } from "react";
 import { Tick } from "@/components/glyphs/provenance";
 import { useIsHurried } from "@/components/motion/useIsHurried";
 import { useMotionLevel } from "@/components/motion/useMotionLevel";
-/** The draw: the random value and its remainder, which is the proposer's seat. Both are verified by this tab. */
 import { cn } from "@/components/ui/cn";
 import { ends } from "@/lib/page/selectors/hashes";
 import { useView } from "@/lib/page/state/useTab";

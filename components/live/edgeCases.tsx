@@ -31,9 +31,9 @@ export function EdgeCases() {
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
     <div role="group" aria-labelledby={title}>
-      <h3 id={title} className="font-semibold">
+      <h2 id={title} className="font-semibold">
         Edge cases
-      </h3>
+      </h2>
       <p className="text-muted text-xs">{missing.find(Boolean) ?? hint}</p>
       <div className="mt-2 grid grid-cols-3 gap-2">
         {EDGE_CASES.map(({ label, sign, scenario: { id } }, at) => (

@@ -1,11 +1,11 @@
 "use client";
+/** What an edge case is about to do, and then why the last round failed. It stays, because a round may last one second. */
 import { ChevronRight } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
-/** What an edge case is about to do, and then why the last round failed. It stays, because a round may last one second. */
 import { asksToResume } from "@/lib/lab/scenarios/people";
 import { type FailureStory, failureStory } from "@/lib/page/selectors/failureStory";
 import { quorumOf } from "@/lib/page/selectors/quorum";

@@ -34,10 +34,10 @@ function Seats() {
   if (table === null) return null;
   return (
     <section>
-      <h3 className="mb-1 flex items-baseline justify-between gap-3 font-semibold">
+      <h2 className="mb-1 flex items-baseline justify-between gap-3 font-semibold">
         {countOf(table.n, "validator")}
         <span className="font-normal text-muted text-xs">{`${table.q} must sign each block`}</span>
-      </h3>
+      </h2>
       <ul className="flex flex-col text-sm">
         {seats.map(({ seat, name, signingKey, head, link, isPractice }) => {
           const control = pausable.find((it) => it.seat === seat);

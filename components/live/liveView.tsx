@@ -1,6 +1,6 @@
 "use client";
-import { Circle } from "lucide-react";
 /** The Live view: the current round, its explanation, and own transactions. */
+import { Circle } from "lucide-react";
 import { Guarded } from "@/components/shell/errorBoundary";
 import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
 import { useWide } from "@/components/shell/useWide";

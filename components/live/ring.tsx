@@ -1,13 +1,13 @@
 "use client";
+/**
+ * The table as a ring: seats in order, with the clock of the round in the middle. Seats and links are
+ * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
+ */
 import { useCallback, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/shell/address";
 import { isShort } from "@/lib/page/selectors/seatSummary";
-/**
- * The table as a ring: seats in order, with the clock of the round in the middle. Seats and links are
- * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
- */
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
 import { AnimationCanvas } from "./animationCanvas";

@@ -1,11 +1,11 @@
 "use client";
+/** Buttons that fill the table with tabs or practice validators, or start it as it is; each says who will have a seat. */
 import { Play, SquarePlus, Users } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
-/** Buttons that fill the table with tabs or practice validators, or start it as it is; each says who will have a seat. */
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
 import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";

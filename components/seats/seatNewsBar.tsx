@@ -1,4 +1,5 @@
 "use client";
+/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
 import { Armchair, ScrollText } from "lucide-react";
 import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/shell/address";
@@ -7,7 +8,6 @@ import { Button } from "@/components/ui/button";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
-/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
 import { ChoiceButton } from "./choiceButton";
 
 export function SeatNewsBar() {

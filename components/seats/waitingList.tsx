@@ -1,9 +1,9 @@
 "use client";
+/** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { nameParts } from "@/lib/page/selectors/names";
 import { seatName } from "@/lib/page/selectors/rounds";
-/** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
 import { seatChoices } from "@/lib/page/selectors/seatNews";
 import { isHere, linkOf } from "@/lib/page/selectors/seatSummary";
 import { useMayChange } from "@/lib/page/state/amending/requests";

@@ -1,12 +1,12 @@
 "use client";
+/**
+ * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
+ */
 import { Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { ReplayBar } from "@/components/replay/replayBar";
 import { SeatNewsBar } from "@/components/seats/seatNewsBar";
-/**
- * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
- */
 import { OfferBar, StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";

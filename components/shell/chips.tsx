@@ -1,9 +1,9 @@
 "use client";
+/** Indicators in the top bar: linked peers, quorum, and the signaling server. */
 import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { countOf } from "@/lib/base/words";
-/** Indicators in the top bar: linked peers, quorum, and the signaling server. */
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { onlineOf } from "@/lib/page/selectors/seatSummary";
 import { useSeatSummaries, useTabState, useView } from "@/lib/page/state/useTab";

@@ -1,8 +1,8 @@
 "use client";
+/** All actions of the page in one table, for the palette, the keyboard and the help. */
 import { useSightUrl } from "@/components/chain/chainAddress";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
-/** All actions of the page in one table, for the palette, the keyboard and the help. */
 import { toast } from "@/components/ui/toaster";
 import { useIsOperator } from "@/lib/page/state/amending/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";

@@ -1,12 +1,12 @@
 "use client";
-import { ChainStrip } from "@/components/chain/strip";
-import { Scrubber } from "@/components/transport/scrubber";
-import { FreezeButton } from "@/components/transport/transport";
-import { useMoment } from "@/components/transport/useMoment";
 /**
  * The bottom of every view: the time slider and the chain. On a phone the slider is displayed only while the view is
  * not live, and in a sandbox never, because its own bar shows the time. In a low window they share a row.
  */
+import { ChainStrip } from "@/components/chain/strip";
+import { Scrubber } from "@/components/transport/scrubber";
+import { FreezeButton } from "@/components/transport/transport";
+import { useMoment } from "@/components/transport/useMoment";
 import { cn } from "@/components/ui/cn";
 import { useTab } from "@/lib/page/state/useTab";
 

@@ -1,4 +1,8 @@
 "use client";
+/**
+ * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
+ * if it is still active.
+ */
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
@@ -7,10 +11,6 @@ import { faultWords } from "@/lib/page/selectors/faultWords";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
-/**
- * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
- * if it is still active.
- */
 import { useViewId } from "./address";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;

@@ -1,12 +1,12 @@
 "use client";
-import { LogOut } from "lucide-react";
-import { useEffect, useRef, useState } from "react";
-import { Button } from "@/components/ui/button";
-import { Dialog } from "@/components/ui/dialog";
 /**
  * Asks before leaving the page abandons pending transactions, and before this validator leaves
  * the network.
  */
+import { LogOut } from "lucide-react";
+import { useEffect, useRef, useState } from "react";
+import { Button } from "@/components/ui/button";
+import { Dialog } from "@/components/ui/dialog";
 import { useMayChange } from "@/lib/page/state/amending/requests";
 import { handOverChoices, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";

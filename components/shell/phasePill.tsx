@@ -40,7 +40,7 @@ export function PhasePill({ className }: { readonly className?: string }) {
       <Glyph kind={sign} className="size-3.5" />
       <span className="font-mono font-semibold">#{height}</span>
       {/* Hidden on phones and in narrow windows. */}
-      <span className="whitespace-nowrap text-muted @min-[48rem]:@max-[56rem]:hidden @max-[24rem]:hidden">
+      <span className="whitespace-nowrap text-muted @min-[48rem]:@max-[56rem]:hidden @max-[27rem]:hidden">
         round {round}
       </span>
       <span className="hidden w-[4.6rem] font-medium @min-[40rem]:inline @min-[48rem]:@max-[56rem]:hidden">

@@ -1,11 +1,11 @@
 "use client";
+/** The invitation to a table: a QR code, links, and the code to read aloud. */
 import { useMemo, useState } from "react";
 import { useChainPage, useSightUrl } from "@/components/chain/chainAddress";
 import { titleOf } from "@/components/inspect/details";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
-/** The invitation to a table: a QR code, links, and the code to read aloud. */
 import { Loading } from "@/components/ui/loading";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
 import { halves } from "@/lib/page/state/joining/roomCode";

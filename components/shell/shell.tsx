@@ -1,4 +1,5 @@
 "use client";
+/** The layout of a table's page: top bar, view, chain, details, and dialogs. */
 import { type RefObject, useEffect, useRef, useState } from "react";
 import { SplitDialog } from "@/components/faults/splitDialog";
 import { Composer } from "@/components/live/composer";
@@ -8,7 +9,6 @@ import { Lobby } from "@/components/lobby/lobby";
 import { StartOverDialog } from "@/components/seats/startOver";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
-/** The layout of a table's page: top bar, view, chain, details, and dialogs. */
 import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";

@@ -1,14 +1,14 @@
 "use client";
+/**
+ * The column at the right of a wide page: the details of the selection, else the Live view's panel or an overview. On other pages the details
+ * open as a sheet.
+ */
 import { X } from "lucide-react";
 import { useRef } from "react";
 import { Details, titleOf } from "@/components/inspect/details";
 import { Overview } from "@/components/inspect/overview";
 import { LivePanel } from "@/components/live/livePanel";
 import { Button } from "@/components/ui/button";
-/**
- * The column at the right of a wide page: the details of the selection, else the Live view's panel or an overview. On other pages the details
- * open as a sheet.
- */
 import { Scroller } from "@/components/ui/scroller";
 import { Sheet } from "@/components/ui/sheet";
 import { useEscape } from "@/components/ui/useEscape";

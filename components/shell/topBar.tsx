@@ -1,4 +1,5 @@
 "use client";
+/** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { Pause, Play, Search, Share2 } from "lucide-react";
 import Link from "next/link";
 import { Mark } from "@/components/theme/mark";
@@ -8,7 +9,6 @@ import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { halves } from "@/lib/page/state/joining/roomCode";
-/** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { PeersChip, ServerChip } from "./chips";
@@ -76,7 +76,7 @@ export function PauseButton() {
       <Button
         size="sm"
         variant={isPaused ? "warn" : "secondary"}
-        className="@min-[26rem]:mr-1 @min-[26rem]:min-w-22 @max-[26rem]:px-2 @max-[26rem]:[&_svg]:hidden"
+        className="@min-[34rem]:mr-1 @min-[34rem]:min-w-22 @max-[34rem]:px-2 @max-[34rem]:[&_svg]:hidden"
         onClick={() => setOwnPaused(tab, !isPaused)}
       >
         {isPaused ? <Play /> : <Pause />} {isPaused ? "Resume" : "Pause"}

@@ -1,10 +1,10 @@
 "use client";
+/** A slider over the whole history, with ticks at failed rounds. */
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { useLastSeq, usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundMark } from "@/lib/trace/roundMarks";
-/** A slider over the whole history, with ticks at failed rounds. */
 import { FreezeButton } from "./transport";
 
 /** Ticks that are drawn. */

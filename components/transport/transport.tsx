@@ -1,9 +1,9 @@
 "use client";
+/** The controls for time travel: freeze and play, and for a view that is not live, steps, speed, and back to live. */
 import { Play, Radio, SkipBack, SkipForward, Snowflake, StepBack, StepForward } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-/** The controls for time travel: freeze and play, and for a view that is not live, steps, speed, and back to live. */
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { SPEEDS, type Speed } from "@/lib/page/state/history/player";

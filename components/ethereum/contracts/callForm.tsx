@@ -1,4 +1,5 @@
 "use client";
+/** The form of a function or constructor: a field for each parameter, and one for ether if it is payable. */
 import { type FormEvent, type ReactNode, useState } from "react";
 import { flushSync } from "react-dom";
 import { EndedHint, SELECT, SealSwitch } from "@/components/ethereum/card";
@@ -7,7 +8,6 @@ import { Field, Input } from "@/components/ui/field";
 import type { AbiType, Callable } from "@/lib/page/contracts/abi";
 import { labelOf } from "@/lib/page/contracts/codec";
 import { blankForm, type Encoded, exampleOf, readForm } from "@/lib/page/contracts/inputs";
-/** The form of a function or constructor: a field for each parameter, and one for ether if it is payable. */
 import { useChainFact } from "@/lib/page/state/ethereum/useEthereum";
 
 /** For a field whose text the browser must not correct. */

@@ -1,10 +1,10 @@
 "use client";
+/** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
 import { ArrowRight } from "lucide-react";
 import { type ReactNode, useCallback } from "react";
 import { useContracts } from "@/components/ethereum/contracts/useContracts";
 import { Section } from "@/components/inspect/rows";
 import { Badge } from "@/components/ui/badge";
-/** The lists of transactions, token transfers and faucet grants. Each row has one line, or two where space is narrow. */
 import { cn } from "@/components/ui/cn";
 import { Skeleton } from "@/components/ui/skeleton";
 import { functionName } from "@/lib/page/contracts/book";
