@@ -3,7 +3,7 @@ import { expect, type Locator, type Page } from "@playwright/test";
 import { type Actor, expectRole, JOIN_MS, type Network } from "./actors";
 import { keepBehind } from "./behind";
 
-export const LAPTOP = { width: 1_366, height: 768 };
+const LAPTOP = { width: 1_366, height: 768 };
 
 /** The buttons of the edge cases, P10's reason, and what the page says afterwards. */
 export const EDGE_CASES = [

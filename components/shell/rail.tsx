@@ -1,4 +1,5 @@
 "use client";
+/** The navigation at the left edge of a wide page. */
 import type { ReactNode } from "react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";

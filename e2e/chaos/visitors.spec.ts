@@ -91,12 +91,12 @@ test("a class of 12, of whom 5 leave for good and 2 arrive late, goes on", async
   for (const { page } of [teacher, ...students, early, late]) await page.context().close();
 });
 
-test("Firefox plays the first minute", async ({ baseURL = "" }) => {
+test("Firefox plays the first minute", async ({ baseURL }) => {
   const executable = findFirefox();
   test.info().skip(executable === undefined, "needs Firefox");
   const firefox = await startFirefox(executable ?? "");
   try {
-    const page = await firefox.open(baseURL);
+    const page = await firefox.open(baseURL ?? "");
     await pressIn(page, "Start a table");
     for (let taken = 1; taken < 4; taken++) {
       await expectText(page, new RegExp(`${taken} of 4 seats taken`));

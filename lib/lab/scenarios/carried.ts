@@ -1,7 +1,7 @@
 /** A block that was attested but not finalized must be proposed again in the next round (P7). */
-import { askWords, blocking, namesOf, toBlock, withholdQuorum } from "./people";
-import type { Scenario, Scene } from "./scenario";
-import { agree, ahead, allFinal, always, carriedBlock, failedRounds, isSafe, some } from "./sight";
+import { askWords, blocking, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
+import type { Act, Scenario, Scene } from "./scenario";
+import { agree, ahead, allFinal, always, carriedBlock, isSafe, some } from "./sight";
 
 export const carried: Scenario = {
   id: "carried",
@@ -13,10 +13,10 @@ export const carried: Scenario = {
       when: always,
       asks: toBlock,
       say: (scene) =>
-        `At height ${ahead(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${askWords(scene, toBlock(scene), "Pause")}`,
-      act: (scene) => withholdQuorum(scene, "finality", "carried"),
-      // A fault that has waited for other people would keep every later round from finalizing too.
-      meanwhile: (scene) => (toBlock(scene).length > 0 && isHeldUp(scene) ? [{ type: "heal" }] : []),
+        `${heightWords(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${askWords(scene, toBlock(scene), "Pause")}`,
+      act: withholdFinality,
+      // Other people take their time to pause. A lasting fault would keep the later round from finalizing too.
+      meanwhile: (scene) => (toBlock(scene).length > 0 && hasPassed(scene) ? withholdFinality(scene) : []),
       expect: {
         text: "A block of one round becomes final in a later one",
         holds: (scene) => carriedBlock(scene) !== undefined,
@@ -38,6 +38,12 @@ export const carried: Scenario = {
   ],
 };
 
-const isHeldUp = (scene: Scene): boolean =>
-  !scene.told.some(({ type }) => type === "heal") &&
-  failedRounds(scene).some(({ certificates }) => certificates.attest);
+function withholdFinality(scene: Scene): readonly Act[] {
+  return withholdQuorum(scene, "finality", 1, `carried at ${ahead(scene)}`);
+}
+
+/** Whether the heights of all faults are final. */
+const hasPassed = ({ told, view }: Scene): boolean =>
+  told.every(
+    (act) => act.type !== "inject" || act.fault.type !== "withhold" || (act.fault.from ?? 0) <= view.tip.height,
+  );

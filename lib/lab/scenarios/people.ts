@@ -8,7 +8,7 @@ export const blockingOf = ({ n, q }: { readonly n: number; readonly q: number })
 export const blocking = ({ view: { table } }: Scene): number => (table === null ? 0 : blockingOf(table));
 
 /** The seats whose people must pause, so that `count` seats outside the cast are silent. Absent seats are silent already. */
-export function toPause({ first, cast }: Scene, count: number): readonly number[] {
+function toPause({ first, cast }: Scene, count: number): readonly number[] {
   const others = (first.table?.validators ?? []).map((_, seat) => seat).filter((seat) => !cast.includes(seat));
   // An observer links with a few validators only.
   const isHeard = (seat: number) => first.seat === null || first.peers.some((peer) => peer.seat === seat);
@@ -30,9 +30,17 @@ const RESUME_WORDS = "can press Resume now.";
 
 export const asksToResume = (narration: string): boolean => narration.includes(RESUME_WORDS);
 
-/** Submits a transaction, and keeps a vote from its quorum: for one round, or until other people have paused. */
-export function withholdQuorum(scene: Scene, what: "attestation" | "finality", text: string): readonly Act[] {
-  const rounds = toBlock(scene).length === 0 ? 1 : null;
+/** The start of a sentence that announces `withholdQuorum`. */
+export const heightWords = (scene: Scene): string =>
+  `${toBlock(scene).length === 0 ? "At" : "From"} height ${ahead(scene)}`;
+
+/** Submits a transaction, and keeps a vote from its quorum for some rounds, or with null until the fault is healed. */
+export function withholdQuorum(
+  scene: Scene,
+  what: "attestation" | "finality",
+  rounds: number | null,
+  text: string,
+): readonly Act[] {
   const fault = { type: "withhold", what, rounds, from: ahead(scene) } as const;
   return [
     ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, text) }) as const),

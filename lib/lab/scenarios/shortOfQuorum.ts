@@ -2,9 +2,9 @@
 
 import type { FailedRoundView } from "@/lib/trace/view";
 import { afterwards } from "./oneMessage";
-import { askWords, blocking, namesOf, toBlock, withholdQuorum } from "./people";
+import { askWords, blocking, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
 import type { Scenario, Scene } from "./scenario";
-import { ahead, always, failedFor, some } from "./sight";
+import { always, failedFor, some } from "./sight";
 
 const NO_QUORUM = 5;
 
@@ -22,8 +22,9 @@ export const shortOfQuorum: Scenario = {
       when: always,
       asks: toBlock,
       say: (scene) =>
-        `At height ${ahead(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will not sign the proposed block, which needs ${scene.view.table?.q} signatures.${askWords(scene, toBlock(scene), "Pause")}`,
-      act: (scene) => withholdQuorum(scene, "attestation", "one short"),
+        `${heightWords(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will not sign the proposed block, which needs ${scene.view.table?.q} signatures.${askWords(scene, toBlock(scene), "Pause")}`,
+      // Other people take their time to pause.
+      act: (scene) => withholdQuorum(scene, "attestation", toBlock(scene).length === 0 ? 1 : null, "one short"),
       expect: {
         text: 'A round is skipped, and the signed reason is "no quorum"',
         holds: (scene) => meant(scene) !== undefined,
