@@ -23,6 +23,7 @@ const EXTERNAL = [
   "playwright",
   "vitest",
   "libsql",
+  "sharp",
   "@roamhq/wrtc",
   "pg-native",
 ];

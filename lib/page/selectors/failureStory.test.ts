@@ -56,6 +56,7 @@ test("one sentence says who draws the proposer", () => {
   const said = (...facts: Parameters<typeof viewOf>[0]) => plain(explainDraw(viewOf([entered(), ...facts])), 0);
   expect(said()).toBe("The random VRF commitment of Ada will draw the proposer.");
   expect(said(drawn(2))).toBe("The random VRF commitment of Ada drew seat 2, so Cai proposes.");
+  expect(said(drawn(0))).toBe("The random VRF commitment of Ada drew seat 0, so Ada also proposes.");
   expect(said(...TIMED_OUT)).toBe("");
   expect(said({ type: "mode", mode: { type: "paused" } })).toBe("");
 });
