@@ -17,25 +17,29 @@ export const browserSeats = (locks: LockManager | undefined, subtle: SubtleCrypt
 
 /** Resolves to a function that releases the lock, or to null if the lock is still taken after `waitMs`. */
 export async function holdLock(locks: LockManager, name: string, waitMs: number): Promise<(() => void) | null> {
-  const ask = (withinMs: number) => requestLock(locks, name, withinMs);
-  if (waitMs === 0 || waitMs === Number.POSITIVE_INFINITY) return ask(waitMs);
-  // On a busy thread, the timeout can overtake the grant of a free lock. A request that does not wait has no timeout.
-  return (await ask(0)) ?? (await ask(waitMs)) ?? ask(0);
+  const takeIfFree = () => requestLock(locks, name, { ifAvailable: true });
+  if (waitMs === Number.POSITIVE_INFINITY) return requestLock(locks, name, {});
+  const free = await takeIfFree();
+  if (free !== null || waitMs === 0) return free;
+  // On a busy thread a timer can overtake the grant, and an abort would discard that grant. The lock manager answers in order,
+  // so the wait ends only with the answer to a later request.
+  const giveUp = new AbortController();
+  async function endWait(): Promise<void> {
+    (await takeIfFree())?.();
+    giveUp.abort();
+  }
+  const timer = setTimeout(() => void endWait(), waitMs);
+  return requestLock(locks, name, { signal: giveUp.signal }).finally(() => clearTimeout(timer));
 }
 
-function requestLock(locks: LockManager, name: string, waitMs: number): Promise<(() => void) | null> {
+function requestLock(locks: LockManager, name: string, options: LockOptions): Promise<(() => void) | null> {
   return new Promise((resolve) => {
     const given = new Promise<void>((release) => {
       const onLock = (lock: Lock | null) => {
         resolve(lock === null ? null : release);
         return lock === null ? undefined : given;
       };
-      locks.request(name, timeoutMs(waitMs), onLock).catch(() => resolve(null));
+      locks.request(name, options, onLock).catch(() => resolve(null));
     });
   });
-}
-
-function timeoutMs(waitMs: number): LockOptions {
-  if (waitMs === 0) return { ifAvailable: true };
-  return waitMs === Number.POSITIVE_INFINITY ? {} : { signal: AbortSignal.timeout(waitMs) };
 }
