@@ -2,7 +2,7 @@
 
 import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
-import { useChainFact, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
+import { useIsAtEnd, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
 import type { Sent } from "@/lib/page/state/ethereum/wallet/stages";
 import { Card } from "./card";
 import { BlockLink, TransactionLink } from "./explorer/links";
@@ -43,7 +43,7 @@ export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
 /** The stage and the hash, as the items of a wrapping row. */
 export function Progress({ sent: { hash, envelope, stage } }: { readonly sent: Sent }) {
   const isUndone = useIsUndone(stage.type === "executed" ? stage.blockNumber : undefined);
-  const isStuck = useChainFact("hasEnded") && ["pending", "sealed", "opening", "lost"].includes(stage.type);
+  const isStuck = useIsAtEnd() && ["pending", "sealed", "opening", "lost"].includes(stage.type);
   const { tone, text, note } = STAGES[isUndone ? "undone" : isStuck ? "ended" : stage.type];
   return (
     <>

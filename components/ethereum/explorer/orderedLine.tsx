@@ -4,7 +4,7 @@ import { type ReactNode, useCallback } from "react";
 import { Badge } from "@/components/ui/badge";
 import { type Ordered, readOrdered } from "@/lib/page/explorer/payments";
 import type { Provider } from "@/lib/page/explorer/rpc";
-import { useChainFact, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
+import { useIsAtEnd, useIsUndone } from "@/lib/page/state/ethereum/useEthereum";
 import { useRead } from "./useRead";
 
 const RESULTS = {
@@ -33,9 +33,9 @@ export function OrderedLine({ id, height, payload, children }: OrderedProps) {
     isFinal,
   );
   const ordered = reading.type === "read" ? reading.value : null;
-  const [isUndone, hasEnded] = [useIsUndone(ordered?.blockNumber), useChainFact("hasEnded")];
+  const [isUndone, isAtEnd] = [useIsUndone(ordered?.blockNumber), useIsAtEnd()];
   if (ordered === null) return children;
-  const result = hasEnded && ordered.result === "waiting" ? "skipped" : ordered.result;
+  const result = isAtEnd && ordered.result === "waiting" ? "skipped" : ordered.result;
   const [tone, text] = RESULTS[isUndone && result === "executed" ? "undone" : result];
   return (
     <>

@@ -5,7 +5,7 @@ import { toHex as decodeRlp } from "ox/Rlp";
 import { etherWords, SHORT_DIGITS, shortHex } from "@/lib/page/selectors/etherWords";
 import { addressWords } from "./address";
 import { readSummary } from "./blocks";
-import { decodeAddress, decodeCall, TRANSFER_TOPIC } from "./decode";
+import { type Decoded, decodeAddress, decodeCall, decodeLog } from "./decode";
 import { ask, firstOf, nullIfPruned, type Provider, type Receipt, type Transaction } from "./rpc";
 import { amountWords, readToken } from "./tokens";
 import { hasFailed } from "./transactions";
@@ -25,19 +25,23 @@ export interface Payment {
 /** B5: the message passer, and the selector of its `initiateWithdrawal`. */
 const WITHDRAWAL = { to: "0x4200000000000000000000000000000000000016", selector: "0xc2b3e5ac" };
 
-/** A token transfer and a withdrawal name their recipient in the input. */
+/**
+ * A token transfer and a withdrawal name their recipient in the input. Such a call can succeed and pay nothing, for example at
+ * an address without code, so after a success only the log of the called contract counts.
+ */
 export function paymentOf({ to, value, input }: Call, receipt: Receipt | null): Payment {
   const plain = { to, amount: BigInt(value), token: null, isWithdrawal: false };
-  const isToPasser = to === WITHDRAWAL.to && input.startsWith(WITHDRAWAL.selector);
-  const target = isToPasser ? decodeAddress(`0x${input.slice(10, 74)}`) : null;
-  if (target !== null) return { ...plain, to: target, isWithdrawal: true };
-  const [recipient, amount] = decodeCall(input)?.args ?? [];
+  const logs = receipt === null || hasFailed(receipt) ? null : receipt.logs.filter(({ address }) => address === to);
+  if (to === WITHDRAWAL.to) {
+    const named = input.startsWith(WITHDRAWAL.selector) ? input.slice(10, 74) : "";
+    const target = decodeAddress(logs === null ? `0x${named}` : (logs[0]?.topics[3] ?? "0x"));
+    return target === null ? plain : { ...plain, to: target, isWithdrawal: true };
+  }
+  const [recipient, asked] = decodeCall(input)?.args ?? [];
   if (to === null || plain.amount > 0n || recipient?.name !== "to" || recipient.kind !== "address") return plain;
-  // A call of `transfer` can succeed and transfer nothing, for example at an address without code.
-  const isIdle = receipt !== null && !hasFailed(receipt) && !receipt.logs.some((it) => it.topics[0] === TRANSFER_TOPIC);
-  return isIdle || amount?.kind !== "tokens"
-    ? plain
-    : { ...plain, to: recipient.value, amount: amount.value, token: to };
+  const isPayment = (event: Decoded | null) => event?.name === "Transfer" && event.args[1]?.value === recipient.value;
+  const amount = logs === null ? asked : logs.map(decodeLog).find(isPayment)?.args[2];
+  return amount?.kind === "tokens" ? { ...plain, to: recipient.value, amount: amount.value, token: to } : plain;
 }
 
 export interface Ordered {
@@ -66,9 +70,12 @@ export async function readOrdered(
     const isPruned = first > 0 && (await readSummary(provider, first)).tableHeight >= height;
     return { words, result: isPruned ? "unknown" : "skipped" };
   }
-  const carrier = await ask(provider, "roundtable_getReceipt", hash);
-  if (carrier?.txId !== undefined && carrier.txId !== id) return { words, result: "repeated" };
-  return { words, result: hasFailed(receipt) ? "failed" : "executed", blockNumber: Number(receipt.blockNumber) };
+  const blockNumber = Number(receipt.blockNumber);
+  // The validator may have pruned the carrier. A block that is older than the row's still shows that there was one.
+  const isOlder = (await readSummary(provider, blockNumber)).tableHeight < height;
+  if (isOlder || ((await ask(provider, "roundtable_getReceipt", hash))?.txId ?? id) !== id)
+    return { words, result: "repeated" };
+  return { words, result: hasFailed(receipt) ? "failed" : "executed", blockNumber };
 }
 
 async function paymentWords(provider: Provider, payment: Payment, { input }: Call): Promise<string> {
@@ -80,7 +87,7 @@ async function paymentWords(provider: Provider, payment: Payment, { input }: Cal
       : `${amountWords(amount, known, SHORT_DIGITS)} ${known?.symbol ?? "units"}`;
   if (to === null) return `deployment with ${paid}`;
   const recipient = shortHex(addressWords(to));
-  if (isWithdrawal) return `${paid} to ${recipient} on the L1`;
+  if (isWithdrawal) return `withdrawal of ${paid} to ${recipient}`;
   return token === null && input !== "0x" ? `call of ${recipient} with ${paid}` : `${paid} to ${recipient}`;
 }
 

@@ -11,8 +11,9 @@ import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provide
 import SAMPLE from "@/lib/page/state/ethereum/wallet/sampleToken.json";
 import { createHistorySearch, readAccount, SEARCHED_BLOCKS_MAX } from "./accounts";
 import { readBlocks, readDerivedBlocks } from "./blocks";
+import { TRANSFER_TOPIC } from "./decode";
 import { paymentOf, readOrdered } from "./payments";
-import type { Provider } from "./rpc";
+import type { Provider, Receipt } from "./rpc";
 import { findInEthereum } from "./search";
 import { readFailure, readTransaction } from "./transactions";
 
@@ -148,6 +149,8 @@ test("a row of the table's chain has a transaction's amount, its recipient and i
     cases.map(([, words, result]) => ({ words, result })),
   );
   expect(await read(present(raws[4], "a transaction"), 3)).toMatchObject({ result: "waiting" });
+  order(raws.slice(0, 1));
+  expect(await read(present(raws[0], "a transaction"), 3)).toMatchObject({ result: "repeated" });
   for (const bytes of ["0x", "0x02", "0x02c0", toHex("pay Ben 5")] as const)
     expect(await read(hexToBytes(bytes))).toBeNull();
 });
@@ -156,4 +159,19 @@ test("a withdrawal pays its target, not the message passer", () => {
   const { to, data = "0x" } = withdrawal({ to: BOB.address });
   const payment = paymentOf({ to, value: "0x5", input: data }, null);
   expect(payment).toMatchObject({ to: BOB.address.toLowerCase(), amount: 5n, isWithdrawal: true });
+});
+
+test("after a success, only the called contract's log makes a call a token transfer or a withdrawal", () => {
+  const [bob, token] = [BOB.address.toLowerCase() as Hex, pad("0x77", { size: 20 })];
+  const paid = (to: Hex, input: Hex, ...logs: readonly object[]) =>
+    paymentOf({ to, value: "0x0", input }, { status: "0x1", logs } as unknown as Receipt);
+  const log = { address: token, topics: [TRANSFER_TOPIC, pad("0x01"), pad(bob)], data: pad("0x04") };
+  expect(paid(token, transfer(5n), log)).toMatchObject({ to: bob, amount: 4n, token });
+  for (const other of [{ address: bob }, { topics: [TRANSFER_TOPIC, pad(bob), pad("0x01")] }])
+    expect(paid(token, transfer(5n), { ...log, ...other })).toMatchObject({ to: token, token: null });
+  const { to, data = "0x" } = withdrawal({ to: bob });
+  // On a chain without a bridge, the message passer's address has no code.
+  expect(paid(to, data)).toMatchObject({ to, isWithdrawal: false });
+  const passed = { address: to, topics: [pad("0x"), pad("0x"), pad(bob), pad(bob)] };
+  expect(paid(to, "0x", passed)).toMatchObject({ to: bob, isWithdrawal: true });
 });

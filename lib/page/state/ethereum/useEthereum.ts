@@ -10,14 +10,20 @@ const NONE = createStore<EthereumNode | null>(() => null);
 /** Null until the node's code has loaded, and wherever {@link useHasEthereum} is false. */
 export const useEthereum = (): EthereumNode | null => useStore(useTab().ethereum ?? NONE);
 
-type Facts = Pick<EthereumState, "firstBlock" | "hasEnded" | "endedAt" | "settledFrom">;
-const NO_FACTS = createStore<Facts>(() => ({ firstBlock: 0, hasEnded: false }));
+type Facts = Pick<EthereumState, "status" | "firstBlock" | "hasEnded" | "endedAt" | "settledFrom">;
+const NO_FACTS = createStore<Facts>(() => ({ status: "starting", firstBlock: 0, hasEnded: false }));
 
 export const useChainFact = <K extends keyof Facts>(name: K): Facts[K] =>
   useStore(useEthereum()?.store ?? NO_FACTS, (facts: Facts) => facts[name]);
 
 /** The number of the oldest Ethereum block that the tab has. */
 export const useFirstBlock = (): number => useChainFact("firstBlock");
+
+/** True if the tab executes nothing more. After a reload, the tab learns of a freeze before it has executed the chain again. */
+export function useIsAtEnd(): boolean {
+  const isLive = useChainFact("status") === "live";
+  return useChainFact("hasEnded") && isLive;
+}
 
 /** True for a block after the last output of a frozen portal. The portal pays as if that block had never been. */
 export function useIsUndone(blockNumber: number | undefined): boolean {
