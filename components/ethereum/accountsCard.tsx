@@ -55,6 +55,11 @@ export function AccountsCard({ node, state: { others, balance, isShared }, onL1 
           </li>
         ))}
       </ul>
+      {!node.wallet.isKept && (
+        <p className="text-fail text-sm">
+          The browser has not stored this tab's key. If you use another account, you lose this one and its ether.
+        </p>
+      )}
       {isShared && (
         <div className="flex flex-wrap items-center justify-between gap-2 border-line border-t pt-3 text-muted text-sm">
           Another tab uses this account too. If both tabs send at once, one transaction is dropped.

@@ -24,8 +24,8 @@ const STORED = {
   ],
 };
 
-test("a withdrawal outlasts its pruned block, and leaves the storage once it is paid", async () => {
-  const items = new Map([[ITEM, JSON.stringify(STORED)]]);
+function browserWith(stored: object) {
+  const items = new Map([[ITEM, JSON.stringify(stored)]]);
   const local = {
     length: 1,
     key: () => ITEM,
@@ -33,7 +33,27 @@ test("a withdrawal outlasts its pruned block, and leaves the storage once it is 
     setItem: (key: string, value: string) => void items.set(key, value),
   };
   items.set(keyPrefix("net"), ADDRESS);
-  const keyring = await openKeyring({ local, session: local, locks: undefined }, "net", "Ada");
+  const open = (choice?: Hex) => openKeyring({ local, session: local, locks: undefined }, "net", "Ada", choice);
+  return { items, open };
+}
+
+test("a tab keeps its account if the chosen one is no longer stored", async () => {
+  expect((await browserWith(STORED).open(padLeft("0x02", 20))).own.address).toBe(ADDRESS);
+});
+
+test("a tab does not erase a withdrawal that another tab with the same account has stored", async () => {
+  const { items, open } = browserWith({ ...STORED, withdrawals: [] });
+  const data = encode(from("uint256, uint256, bytes, bytes32"), [1n, 100_000n, "0x", padLeft("0xbb")]);
+  const node = async () => [{ ...STORED.withdrawals[0], blockNumber: "0x101", data }];
+  const withdrawals = trackWithdrawals(node, await open(), () => 0x100);
+  items.set(ITEM, JSON.stringify(STORED));
+  await withdrawals.upTo(0x105);
+  expect((await open()).own.withdrawals).toMatchObject([{ blockNumber: "0x101" }, { blockNumber: "0x7" }]);
+});
+
+test("a withdrawal outlasts its pruned block, and leaves the storage once it is paid", async () => {
+  const { items, open } = browserWith(STORED);
+  const keyring = await open();
   const searches: unknown[] = [];
   const node = async (_: string, [filter]: readonly unknown[] = []) => {
     searches.push(filter);

@@ -20,18 +20,23 @@ const PAID_SHOWN = 4;
 
 export function trackWithdrawals(
   l2: Call,
-  keyring: Pick<Keyring, "own" | "keep">,
+  keyring: Pick<Keyring, "own" | "stored" | "keep">,
   firstBlock: () => number,
 ): Withdrawals {
   const found = new Map<string, { readonly log: Log; readonly sent: Withdrawal; isPaid: boolean }>();
-  const keep = () => keyring.keep({ withdrawals: [...found.values()].flatMap((it) => (it.isPaid ? [] : it.log)) });
+  const isPaid = ({ withdrawalHash }: Withdrawal) => found.get(withdrawalHash)?.isPaid === true;
+  function keep(): void {
+    // Another tab with this account may have stored a withdrawal from a block that this tab has never had.
+    add(keyring.stored()?.withdrawals ?? []);
+    keyring.keep({ withdrawals: [...found.values()].flatMap((it) => (it.isPaid ? [] : it.log)) });
+  }
   function add(logs: readonly Log[]): void {
     for (const { blockNumber, topics, data } of logs)
       for (const sent of withdrawalsIn({
         blockNumber,
         logs: [{ address: PASSER.address, topics, data, logIndex: "0x0" }],
       }))
-        found.set(sent.withdrawalHash, { log: { blockNumber, topics, data }, sent, isPaid: false });
+        found.set(sent.withdrawalHash, { log: { blockNumber, topics, data }, sent, isPaid: isPaid(sent) });
   }
   add(keyring.own.withdrawals ?? []);
   const filter = { address: PASSER.address, topics: [null, null, padLeft(keyring.own.address).toLowerCase()] };
@@ -48,9 +53,9 @@ export function trackWithdrawals(
         searched = Math.max(searched, to);
       }
       const all = [...found.values()].sort((a, b) => Number(b.sent.nonce - a.sent.nonce));
-      return all.filter(({ isPaid }, at) => !isPaid || at < PAID_SHOWN).map(({ sent }) => sent);
+      return all.filter((it, at) => !it.isPaid || at < PAID_SHOWN).map(({ sent }) => sent);
     },
-    isPaid: ({ withdrawalHash }) => found.get(withdrawalHash)?.isPaid === true,
+    isPaid,
     notePaid(paid) {
       for (const { withdrawalHash } of paid) Object.assign(found.get(withdrawalHash) ?? {}, { isPaid: true });
       if (paid.length > 0) keep();

@@ -47,6 +47,8 @@ export interface Keyring {
   others(): readonly KeptAccount[];
   /** The addresses that other tabs are using, which can include the own one. Empty on plain http. */
   usedElsewhere(): Promise<readonly string[]>;
+  /** The own account as it is stored now. Another tab that uses the account may have changed it. */
+  stored(): Kept | null;
   keep(changes: Partial<Omit<Kept, "privateKey">>): void;
   /** Lets another tab take the key. */
   close(): void;
@@ -94,7 +96,9 @@ export async function openKeyring(
 
   async function choose(): Promise<KeptAccount> {
     const kept = choice === "new" ? [] : all();
-    const wanted = kept.find(({ address }) => address === (choice ?? session?.getItem(prefix)));
+    const find = (wanted?: string | null) => kept.find(({ address }) => address === wanted);
+    // Another tab may have deleted the chosen account since the list was drawn.
+    const wanted = find(choice) ?? find(session?.getItem(prefix));
     if (wanted !== undefined) return use(wanted);
     // A validator that returns in a new tab has its name again.
     for (const account of kept.toSorted((a, b) => Number(b.name === name) - Number(a.name === name)))
@@ -120,6 +124,7 @@ export async function openKeyring(
       // One of the requests for the own account is this tab's.
       return names.filter((_, at) => at !== names.indexOf(itemName)).map((it) => it.slice(prefix.length));
     },
+    stored: () => keptIn(local, itemName),
     keep,
     close: () => closing.abort(),
   };
