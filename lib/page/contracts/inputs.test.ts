@@ -2,6 +2,7 @@
 import { encodeAbiParameters, parseAbiParameters } from "viem";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { readAmount } from "@/lib/page/state/ethereum/wallet/payment";
 import { parseAbi } from "./abi";
 import { decodeValues } from "./codec";
 import { readForm } from "./inputs";
@@ -91,4 +92,9 @@ test("a fixed-point number is a scaled integer, and a function has 24 bytes", ()
   const args = encodeAbiParameters(parseAbiParameters("int168, bytes24"), [-15n * 10n ** 9n, pointer]);
   expect(readForm(creation, { args: ["-1.5", pointer], ether: "" }, 0n)).toMatchObject({ value: { args } });
   expect(decodeValues(creation.inputs, args)).toMatchObject([{ text: "-1.5" }, { text: pointer }]);
+});
+
+test("1.000 of a token with two decimals is refused, not read as 1", () => {
+  const amountOf = (text: string) => readAmount(text, { symbol: "EXT", decimals: 2, balance: 200_000n });
+  expect([amountOf("1.000"), amountOf("1,2500")]).toMatchObject([{ ok: false }, { value: 125n }]);
 });

@@ -54,8 +54,8 @@ export function withDecimalPoint(text: string): Result<string, string> {
 export function readAmount(typed: string, { symbol, decimals, balance }: Asset): Result<bigint, string> {
   const pointed = withDecimalPoint(typed.trim());
   if (!pointed.ok) return pointed;
-  // Zeros at the end are no decimals: they make 1,1250 unambiguous.
-  const text = pointed.value.replace(/(\.\d+?)0+$/, "$1");
+  // The zero that makes 1,1250 unambiguous is no decimal. Those of 1.000 count, because the user may mean a thousand.
+  const text = typed.includes(",") ? pointed.value.replace(/(\.\d+?)0+$/, "$1") : pointed.value;
   if (!/^(\d+\.?\d*|\.\d+)$/.test(text)) return err("Enter a number, such as 2 or 0.5.");
   if ((text.split(".")[1] ?? "").length > decimals) return err(`${symbol} has at most ${decimals} decimals.`);
   const amount = from(text, decimals);
