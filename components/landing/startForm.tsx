@@ -114,7 +114,8 @@ function SettleSwitch(props: Pick<SwitchProps, "checked" | "onChange">) {
       .catch(unasked)
       .then(setObstacle);
   }, []);
-  if (obstacle !== null && obstacle !== "asking")
+  // Any other obstacle can pass, and the submit asks again.
+  if (obstacle !== "asking" && obstacle?.code === "no-practice-l1")
     return (
       <p role="status" title={obstacle.detail} className="-mt-2 ml-5 text-muted text-xs">
         {obstacle.title}, so the chain cannot have a bridge.

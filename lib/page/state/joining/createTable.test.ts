@@ -61,6 +61,7 @@ describe("asking for a table", () => {
 
   test("finds out before the submit whether the server can bridge", async () => {
     expect(await bridgeObstacle(answering(200, { result: "0x1" }))).toBeNull();
+    expect(await bridgeObstacle(answering(429, {}))).toMatchObject({ code: "busy-l1" });
     const proxy = (async () => new Response("<html>", { status: 404 })) as typeof fetch;
     expect(await bridgeObstacle(proxy)).toMatchObject({ code: "no-practice-l1", detail: "got status 404" });
     expect(await bridgeObstacle(() => Promise.reject(new TypeError("offline")))).toMatchObject({ code: "unreachable" });

@@ -20,6 +20,15 @@ const NO_L1 = {
   action: "retry",
 } as const;
 
+const BUSY_L1 = {
+  code: "busy-l1",
+  title: "This server's Layer 1 does not answer now",
+  text: "Try again in a moment, or clear “Settle on a Layer 1” to start the table without a bridge.",
+  action: "retry",
+} as const;
+/** A rate limit, and a proxy's answers while the server restarts. */
+const PASSING_STATUSES = [429, 502, 504];
+
 /** @param form must be valid */
 export async function createTable(
   fetch: typeof globalThis.fetch,
@@ -36,7 +45,8 @@ export async function bridgeObstacle(fetch: typeof globalThis.fetch): Promise<Us
     // A proxy that does not pass the path on answers with a page of its own.
     const { result, error, detail } = Object(await response.json().catch(() => null));
     if (result !== undefined) return null;
-    return { ...NO_L1, detail: String(error?.message ?? detail ?? `got status ${response.status}`) };
+    const words = PASSING_STATUSES.includes(response.status) ? BUSY_L1 : NO_L1;
+    return { ...words, detail: String(error?.message ?? detail ?? `got status ${response.status}`) };
   } catch (cause) {
     return unreachable(cause);
   }
