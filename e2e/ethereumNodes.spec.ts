@@ -145,6 +145,8 @@ test("a tab recovers from a crash and from a damaged store, and deletes a forgot
   const keys = () => page.evaluate(() => Object.keys(localStorage).filter((it) => it.includes("/ethereum/")));
   expect(await keys()).toHaveLength(1);
   await page.getByRole("button", { name: /^Forget / }).click();
+  expect(await keys(), "the page asks first").toHaveLength(1);
+  await page.getByRole("button", { name: "Delete the keys and forget" }).click();
   await expect.poll(keys).toEqual([]);
   await expect.poll(() => page.evaluate(storeNames)).toEqual([]);
 });
