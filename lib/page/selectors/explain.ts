@@ -66,7 +66,12 @@ export function explainDraw(view: View): readonly Part[] {
   const proposer = isSeatNumber(seatName(view, drawn.proposer), drawn.proposer)
     ? "that seat"
     : named(view, drawn.proposer);
-  return [...head, ` drew seat ${drawn.proposer}, so `, proposer, drawn.proposer === committer ? " also proposes." : " proposes."];
+  return [
+    ...head,
+    ` drew seat ${drawn.proposer}, so `,
+    proposer,
+    drawn.proposer === committer ? " also proposes." : " proposes.",
+  ];
 }
 
 /** Modes in which the validator receives nothing, so a countdown or a tally would be out of date. */
