@@ -30,7 +30,9 @@ export function failureStory(now: View, paused: readonly number[] = [], isStalle
   const isPaused = seat !== null && paused.includes(seat);
   const cause = `${atStart(causeOf(view, round, reason))}${isPaused ? ` ${atStart(seatName(view, seat))} is paused.` : ""}`;
   const outcome =
-    stalled === null ? outcomeOf(now, height, round) : `The round cannot end until ${now.table?.q} validators vote.`;
+    stalled === null
+      ? outcomeOf(now, height, round)
+      : `The round cannot end until ${countOf(now.table?.q ?? 0, "validator votes", "validators vote")}.`;
   return { height, round: round.round, words, cause, outcome };
 }
 

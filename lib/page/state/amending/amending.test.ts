@@ -91,7 +91,7 @@ test("the news and the events tell an amendment from a removal", () => {
   const amended = { ...seated, validators: table.validators, paramsBefore: PARAMS };
   const removed = { ...seated, validators: table.validators.toSpliced(1, 1) };
   const told = (fact: TraceFact) => [
-    seatNews(viewWith({}, [fact]), { members: [], online: null }, 0)[0]?.title,
+    seatNews(viewWith({}, [fact, peerUp(1), peerUp(2)]), { members: [], online: null }, 0)[0]?.title,
     eventLine({ ...fact, seq: 1, at: 0, causeSeq: null } as TraceEvent, table).text,
   ];
   expect(told(amended)).toEqual(["The table is amended from #5", "Amendment from height 5: roundMs: 1000 → 2000"]);
