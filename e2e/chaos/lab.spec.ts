@@ -75,7 +75,7 @@ test("what cannot be played says why, and offers the nearest that can", async ({
   const [ada] = (await network.open(1)) as [Actor];
   await openLab(ada.page);
   const card = ada.page.getByRole("article").filter({ hasText: "Partition and heal" });
-  await expect(card.getByText("It needs a table of 4 seats; this one has 1.")).toBeVisible();
+  await expect(card.getByText("It needs a table of 4 to 64 seats; this one has 1.")).toBeVisible();
   await expect(card.getByRole("button", { name: "Run: Partition and heal" })).toBeDisabled();
   await expect(card.getByRole("link", { name: "In the sandbox: Partition and heal" })).toBeVisible();
 
@@ -84,8 +84,8 @@ test("what cannot be played says why, and offers the nearest that can", async ({
   await expect(note).toBeVisible({ timeout: JOIN_MS });
   await expect(note.getByRole("button", { name: "Run “Committer silent” instead" })).toBeVisible();
 
-  await page.goto("/sandbox?preset=fast&seats=7&v=lab&run=partition");
-  const other = page.getByRole("alert").filter({ hasText: "It needs a table of 4 seats; this one has 7." });
+  await page.goto("/sandbox?preset=fast&seats=3&v=lab&run=partition");
+  const other = page.getByRole("alert").filter({ hasText: "It needs a table of 4 to 64 seats; this one has 3." });
   await expect(other).toBeVisible({ timeout: PLAY_MS });
   await other.getByRole("link", { name: "Run “Partition and heal” on a new table" }).click();
   await expect(page.getByRole("region", { name: "Partition and heal" })).toBeVisible({ timeout: PLAY_MS });
