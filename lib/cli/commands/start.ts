@@ -30,6 +30,7 @@ import { connectDatabase, type SharedDatabase } from "@/lib/network/server/share
 import { listenStun, readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { formatAddress } from "@/lib/validator/headless/addresses";
+import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 
 const TYPED = typed("start");
 const USAGE = helpText(
@@ -142,8 +143,7 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
   log.started(`listens at ${formatAddress({ host: hostname, port })}`);
   if (stun?.ok === false) log("warn", stun.error);
-  if (gateway === null)
-    log("warn", "The HTTP API for programs is disabled because the package @roamhq/wrtc is not installed.");
+  if (gateway === null) log("warn", `The HTTP API for programs is disabled because ${whyNoWebRtc()}.`);
 
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
   const ended = gateway?.end();

@@ -32,6 +32,7 @@ import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
+import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 import { type Announcement, announcementOf, announcementText, exposureWarning } from "./announcement";
 import { createControl } from "./control";
 import { evmParamsOf, settledParamsOf } from "./ethereum";
@@ -51,7 +52,9 @@ export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale):
   const environment = readEnvironment(process.env, wanted.host);
   if (!environment.ok) return giveUp(environment.error);
   if (!wanted.isTcpOnly && !isWebRtcInstalled())
-    return giveUp("The package @roamhq/wrtc is not installed. Install it, or add --no-webrtc.");
+    return giveUp(
+      `WebRTC is not available: ${whyNoWebRtc()}. To run a devnet that no browser tab can follow, add --no-webrtc.`,
+    );
   const { hostname, port } = environment.value;
   if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
@@ -256,7 +259,7 @@ const untilStopped = (log: Log): Promise<number> =>
     onUnread(stop);
     void shellEnded().then(() => {
       // Ctrl+C ends npm's shell too.
-      if (!isStopping) log("warn", "The devnet stops, because the npm script that started it has ended.");
+      if (!isStopping) log("warn", "The devnet stops, because the process that started it has ended.");
       stop(0);
     });
   });

@@ -13,6 +13,7 @@ import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 import { createLoans } from "./loans";
 import type { FromGateway, ToGateway } from "./messages";
 
@@ -139,13 +140,5 @@ const spawnGateway = (
     stdio: ["ignore", output, "inherit", "ipc"],
   });
 
-/** Whether WebRTC for Node is installed, including the native module for this platform. Does not load it. */
-export function isWebRtcInstalled(): boolean {
-  try {
-    import.meta.resolve("@roamhq/wrtc");
-    import.meta.resolve(`@roamhq/wrtc-${process.platform}-${process.arch}`);
-    return true;
-  } catch {
-    return false;
-  }
-}
+/** Whether this machine can load WebRTC for Node. Does not load it. */
+export const isWebRtcInstalled = (): boolean => whyNoWebRtc() === null;

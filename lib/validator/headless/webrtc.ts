@@ -1,7 +1,20 @@
 /** Loads WebRTC for Node: a native module, which does not exist for every machine. */
+import nodeModule from "node:module";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { WireOptions } from "./wires";
+
+/** The Linux builds need this minor version of glibc 2. */
+const GLIBC_MINOR_MIN = 34;
+const BUILDS = ["linux-x64", "linux-arm64", "darwin-x64", "darwin-arm64", "win32-x64"];
+
+export interface Machine {
+  /** As in the name of a build. */
+  readonly target: string;
+  /** The version of glibc; undefined on other systems, and with musl. */
+  readonly glibc: string | undefined;
+  readonly isInstalled: boolean;
+}
 
 export async function loadWebRtc(): Promise<Result<WebRtc, string>> {
   try {
@@ -9,12 +22,51 @@ export async function loadWebRtc(): Promise<Result<WebRtc, string>> {
     const loaded: { readonly default?: unknown } = await import("@roamhq/wrtc");
     return ok(loaded.default as WebRtc);
   } catch (cause) {
-    const reason = cause instanceof Error ? cause.message.split("\n")[0] : String(cause);
-    return err(
-      `@roamhq/wrtc has no native module for ${process.platform}-${process.arch} here (${reason}). ` +
-        "It exists for Linux, macOS (x64, arm64) and Windows (x64); on other platforms, add --no-webrtc if the table has no browser tabs.",
-    );
+    const why = whyNoWebRtc() ?? `@roamhq/wrtc cannot load its native module (${loaderError(cause)})`;
+    return err(`WebRTC is not available: ${why}. If the table has no browser tabs, add --no-webrtc.`);
   }
+}
+
+/** Why this machine cannot load the native module, as a clause; null if it can. Does not load the module. */
+export function whyNoWebRtc({ target, glibc, isInstalled }: Machine = thisMachine()): string | null {
+  if (!BUILDS.includes(target)) return `@roamhq/wrtc has no build for ${target}`;
+  // npm installs the Linux build in both of these cases.
+  if (target.startsWith("linux") && !(Number(glibc?.split(".")[1]) >= GLIBC_MINOR_MIN)) {
+    const here = glibc === undefined ? "musl, as Alpine does" : `glibc ${glibc}`;
+    return `@roamhq/wrtc needs glibc 2.${GLIBC_MINOR_MIN} or newer, as in Debian 12 and Ubuntu 22.04, and this system has ${here}`;
+  }
+  return isInstalled ? null : "the optional package @roamhq/wrtc is not installed";
+}
+
+const TARGET = `${process.platform}-${process.arch}`;
+
+function thisMachine(): Machine {
+  // Otherwise the report looks up the name of every open socket's address.
+  Object.assign(process.report, { excludeNetwork: true });
+  const { header }: { header?: { glibcVersionRuntime?: string } } = process.report.getReport();
+  try {
+    buildPath();
+    return { target: TARGET, glibc: header?.glibcVersionRuntime, isInstalled: true };
+  } catch {
+    return { target: TARGET, glibc: header?.glibcVersionRuntime, isInstalled: false };
+  }
+}
+
+/** Looks for the build where the package does, which with pnpm is not where this file would find it. */
+const buildPath = (): string =>
+  nodeModule
+    .createRequire(nodeModule.createRequire(import.meta.url).resolve("@roamhq/wrtc"))
+    .resolve(`@roamhq/wrtc-${TARGET}`);
+
+/** The package hides the system's error, such as a missing shared library, behind a list of paths. */
+function loaderError(hiding: unknown): string {
+  let cause = hiding;
+  try {
+    nodeModule.createRequire(import.meta.url)(buildPath());
+  } catch (fault) {
+    cause = fault;
+  }
+  return String(cause instanceof Error ? cause.message : cause).split("\n")[0] ?? "";
 }
 
 /**
