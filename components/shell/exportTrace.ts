@@ -3,9 +3,8 @@
 import { saveFile } from "@/components/ui/saveFile";
 import { SHOWN_MS, toast } from "@/components/ui/toaster";
 import { countOf } from "@/lib/base/words";
-import { headerOf } from "@/lib/page/state/history/traceHeader";
+import { traceOf } from "@/lib/page/state/history/tabTrace";
 import type { Tab } from "@/lib/page/state/tab";
-import { type Recorded, writeTrace } from "@/lib/trace/traceExport";
 
 /** Gives each export a toast of its own. */
 let exported = 0;
@@ -22,24 +21,11 @@ export async function exportTrace(tab: Tab): Promise<void> {
 }
 
 async function write(tab: Tab): Promise<{ readonly title: string; readonly description: string }> {
-  const recording = await recorded(tab);
-  const { parts, events, steps, digest, isWhole } = await writeTrace(headerOf(tab), tab.history, recording);
+  const { parts, events, steps, digest, isWhole } = await traceOf(tab);
   saveFile(`roundtable-${tab.roomCode}.ndjson`, new Blob([...parts], { type: "application/x-ndjson" }));
   const proof = digest === null ? "The trace has no recorded inputs, so it cannot be verified." : `Digest ${digest}`;
   return {
     title: `Exported ${countOf(events, "event")}, ${countOf(steps, "step")}.`,
     description: isWhole ? proof : `Older events are not included. ${proof}`,
   };
-}
-
-/**
- * A tab that has left cannot request the recorded inputs, but has its events. A replay exports the inputs of its file.
- */
-async function recorded({ session, replay }: Tab): Promise<Recorded> {
-  if (replay !== undefined) return { lines: replay.file.recording, until: Number.POSITIVE_INFINITY };
-  try {
-    return await session.node().ask({ type: "recording" });
-  } catch {
-    return { lines: [], until: 0 };
-  }
 }

@@ -8,11 +8,11 @@ import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 import { type NodeClient, NodeError } from "@/lib/validator/session/node";
 import type { ObserverSession, SessionHandlers } from "./observerSession";
 
-export interface Observer extends Pick<RoundtableApi, "status" | "view" | "on"> {
+export interface Observer extends Pick<SessionApi, "status" | "view" | "on"> {
   /** @throws NodeError where the validator refuses, or there is none */
   readonly ask: NodeClient["ask"];
   readonly link: ObserverSession["link"];

@@ -5,7 +5,7 @@ import type { TableLink } from "@/lib/port/execution";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 import type { NodeClient } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 import { tableLinkOf } from "@/lib/validator/session/tableLink";
@@ -20,7 +20,7 @@ export const sessionLinkOf = (session: Session): SessionLink => ({
   session: () => session.store.getState().self?.session ?? null,
 });
 
-export interface ObserverSession extends Pick<RoundtableApi, "status" | "view" | "on">, Pick<NodeClient, "ask"> {
+export interface ObserverSession extends Pick<SessionApi, "status" | "view" | "on">, Pick<NodeClient, "ask"> {
   /** For the executor of the Ethereum chain. */
   readonly link: Omit<SessionLink, "bind" | "bridgeKey" | "submit" | "report">;
   /** Opens the store and joins the room. */

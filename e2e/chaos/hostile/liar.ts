@@ -4,7 +4,7 @@ import { type BlockId, type Height, idOf, type Round, type Seat } from "@/lib/pr
 import type { Status } from "@/lib/protocol/chain/status";
 import { signedBytes, type Unsigned, type Vote } from "@/lib/protocol/chain/votes";
 import type { SigningKey } from "@/lib/protocol/crypto/signer";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 import type { Sight, Tap } from "./tap";
 
 export interface Liar {
@@ -15,7 +15,7 @@ export interface Liar {
 }
 
 /** Where the validator inside stands. It says so itself only while a neighbour seems to lack something (P13). */
-export async function standing(api: RoundtableApi): Promise<Status> {
+export async function standing(api: SessionApi): Promise<Status> {
   const tip = await api.block(api.status().tip.height);
   if (tip === null) throw new Error("no block yet");
   const height = tip.header.height + 1;

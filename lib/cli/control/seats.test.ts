@@ -3,7 +3,7 @@ import { vitalsAfter } from "@/lib/cli/validator/testing";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { tableOf } from "@/lib/trace/testing/samples";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 import { NO_SEAT_COMMANDS } from "@/lib/validator/session/seatCommands";
 import { createSeats } from "@/lib/validator/session/seatsApi";
 import type { Session } from "@/lib/validator/session/session";
@@ -26,7 +26,7 @@ test("a handover that the operator has confirmed is refused if its successor has
   const session = { store: { getState: () => vitals }, seats } as unknown as Session;
   const validator = {
     session,
-    api: { seats: createSeats(session) } as RoundtableApi,
+    api: { seats: createSeats(session) } as SessionApi,
     vitals: () => vitals,
     hasKeyFile: true,
     origin: "https://table.example.org",
@@ -48,7 +48,7 @@ test("the list has the table's link, with the checkpoint of the last change", as
   const state = { ...vitals, roomCode: "7QK4MZ2X", networkId: hexId(1), checkpoint: null };
   const node = () => ({ ask: async () => state });
   const session = { store: { getState: () => state }, node, seats: NO_SEAT_COMMANDS } as unknown as Session;
-  const api = { seats: createSeats(session) } as RoundtableApi;
+  const api = { seats: createSeats(session) } as SessionApi;
   const validator = { session, api, vitals: () => vitals, hasKeyFile: true, origin: "https://table.example.org" };
   expect(await respondTo('{"action":"list"}', validator)).toMatchObject({
     link: `https://table.example.org/r/7QK4MZ2X#${hexId(1)}.93.${hexId(2)}`,

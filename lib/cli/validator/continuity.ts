@@ -4,7 +4,7 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 
 type Tell = (event: HeadlessEvent) => void;
 
@@ -62,7 +62,7 @@ const GAP_MAX = 1_024;
  */
 export function fillingGap(
   reported: Height | null,
-  api: () => Pick<RoundtableApi, "block" | "view"> | undefined,
+  api: () => Pick<SessionApi, "block" | "view"> | undefined,
   tell: Tell,
 ): (event: HeadlessEvent) => Promise<void> {
   if (reported === null) return async (event) => tell(event);

@@ -18,6 +18,7 @@ import { createPace, measureFrame } from "@/lib/page/state/display/pace";
 import { watchForEthereum } from "@/lib/page/state/ethereum/lazyNode";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import type { Player } from "@/lib/page/state/history/player";
+import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { admitOwn } from "@/lib/page/state/joining/admitOwn";
 import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
@@ -113,7 +114,8 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     lab,
     close: closeControls,
   } = openControls(page, session, practice, devnet, ethereum.store);
-  page.roundtable = createApi(session, pageFaults, ethereum.provider);
+  const exportTrace = () => traceTextOf({ session, roomCode, history: timeTravel.history });
+  page.roundtable = { ...createApi(session, pageFaults, ethereum.provider), exportTrace };
   const stops = [
     ethereum.close,
     closeControls,

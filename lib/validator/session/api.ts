@@ -195,6 +195,14 @@ export interface RoundtableApi {
    */
   trace(): Promise<readonly TraceEvent[]>;
   /**
+   * Writes this tab's trace file, as **Export the trace** does. The page `/replay` opens the file.
+   *
+   * @example
+   * const text = await roundtable.exportTrace();
+   * @returns The content of the `.ndjson` file.
+   */
+  exportTrace(): Promise<string>;
+  /**
    * Subscribes to future events of one type. Events are delivered without delay, even in a background tab.
    *
    * @example
@@ -204,6 +212,13 @@ export interface RoundtableApi {
    * @returns A function that cancels the subscription.
    */
   on<T extends TraceEvent["type"]>(type: T, handler: (event: Extract<TraceEvent, { type: T }>) => void): () => void;
+}
+
+declare global {
+  interface Window {
+    /** Defined on the page of a table, and in the sandbox. */
+    roundtable?: RoundtableApi;
+  }
 }
 
 /** The result of `status()`. */
@@ -245,6 +260,9 @@ export interface Status {
   readonly trouble: UserError | null;
 }
 
+/** All that needs no page. */
+export type SessionApi = Omit<RoundtableApi, "exportTrace">;
+
 export function createApi(
   session: Session,
   faults: Faults = createFaults(
@@ -253,7 +271,7 @@ export function createApi(
   ),
   ethereum: RoundtableApi["ethereum"] = () =>
     Promise.reject(new NodeError("no-ethereum", "this tab has no Ethereum node")),
-): RoundtableApi {
+): SessionApi {
   return {
     status: () => statusOf(session.store.getState()),
     view: () => session.store.getState().view,

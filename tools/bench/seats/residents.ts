@@ -8,12 +8,12 @@ import type { WebRtc } from "@/lib/network/links/link";
 import { openHeadless } from "@/lib/validator/headless/headless";
 import { loadWebRtc } from "@/lib/validator/headless/webrtc";
 import { listenForWires } from "@/lib/validator/headless/wires";
-import type { RoundtableApi } from "@/lib/validator/session/api";
+import type { SessionApi } from "@/lib/validator/session/api";
 import type { Asked, Chain, Look, Wanted } from "./house";
 import { countSends, countWires, type Sends } from "./sends";
 
 interface Resident {
-  readonly api: RoundtableApi;
+  readonly api: SessionApi;
   /** The submission time of each transaction that was submitted to this validator. */
   readonly submittedMs: Map<string, number>;
   readonly finalityMs: number[];

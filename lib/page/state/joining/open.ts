@@ -6,18 +6,11 @@ import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
-import type { RoundtableApi } from "@/lib/validator/session/api";
 import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platform";
 import { rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { createNamesHere, type NamesHere } from "./nameHere";
 import { takeWorker } from "./validatorWorker";
-
-declare global {
-  interface Window {
-    roundtable?: RoundtableApi;
-  }
-}
 
 /** Shared by all sessions of the page, because without a SharedWorker they share one event stream. */
 let platform: TabPlatform | undefined;
