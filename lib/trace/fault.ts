@@ -18,8 +18,11 @@ export type Fault =
   | { readonly type: "delay"; readonly delayMs: number }
   /** This share of the messages it sends is lost. */
   | { readonly type: "loss"; readonly percent: number }
-  /** Exchanges nothing with these seats: one seat is a cut link, several are the other side of a partition. */
-  | { readonly type: "cut"; readonly seats: readonly Seat[] }
+  /**
+   * Exchanges nothing with these seats: one seat is a cut link, several are the other side of a partition. With
+   * `observers` also nothing with observers, which would otherwise relay between the sides.
+   */
+  | { readonly type: "cut"; readonly seats: readonly Seat[]; readonly observers?: boolean }
   /**
    * Dishonest behaviour, which only practice validators may have. Some lies need a false signature, or a second one in a
    * slot. With `namespace`, `censor` omits that namespace instead of the transactions of other validators. With

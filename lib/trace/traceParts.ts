@@ -46,7 +46,7 @@ const slot = { height: whole, round };
 const HASH = /^[0-9a-f]{64}$/;
 const hashOf = <T>(): Shape<T> =>
   kind<T>("32 bytes, hexadecimal", (value) => typeof value === "string" && HASH.test(value));
-export const hash = hashOf<BlockId & TxId & NetworkId & LogRoot & PublicKey>();
+export const hash: Shape<BlockId & TxId & NetworkId & LogRoot & PublicKey> = hashOf();
 export const reason = kind<NullifyReason>(
   "a reason from 1 to 6",
   (value) => typeof value === "number" && Object.hasOwn(NULLIFY_REASONS, value),
@@ -307,7 +307,7 @@ const fault: Shape<Fault> = oneOf<Fault>({
   },
   delay: { delayMs: number },
   loss: { percent: number },
-  cut: { seats: list(seat) },
+  cut: { seats: list(seat), observers: maybe(flag) },
   lie: {
     how: among<Lie>({
       "equivocate proposal": true,

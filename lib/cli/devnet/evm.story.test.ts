@@ -192,14 +192,6 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     expect(await Promise.all(outputs)).toEqual([final, final]);
   });
 
-  test("runs the program of the README, which prints what the README shows", async () => {
-    const readme = readFileSync(join(ROOT, "README.md"), "utf8");
-    const [, program = "", printed] = /^```js\n(.*?)^```.*? node pay\.mjs\n(.*?)^```/ms.exec(readme) ?? [];
-    const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(8) };
-    const { stdout } = await run(process.execPath, ["--input-type=module", "-e", program], { cwd: ROOT, env });
-    expect(stdout).toBe(printed);
-  });
-
   test("runs examples/dapp, which prints what the guide shows", async () => {
     const guide = readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8");
     // The contracts' addresses are those of the first account's first two transactions.

@@ -1,6 +1,7 @@
 /** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
 import type { ActiveFault } from "@/lib/trace/fault";
+import { parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
@@ -38,6 +39,14 @@ export function createOrders([first, ...others]: readonly Session[]): (order: Or
       case "restart":
         own.sessionOf(order.seat).node().post({ type: "restart" });
         return {};
+      case "transaction": {
+        const node = own.sessionOf(order.seat).node();
+        return { transaction: (await node.ask({ type: "transaction", txId: parseTxId(order.id) })).status };
+      }
+      case "block": {
+        const node = own.sessionOf(order.seat).node();
+        return { blockId: (await node.ask({ type: "block", height: order.height })).block?.blockId ?? null };
+      }
       case "inject": {
         const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };
         active = [...active, injected];
@@ -59,5 +68,8 @@ export function createOrders([first, ...others]: readonly Session[]): (order: Or
   };
 }
 
-const refusalOf = (fault: unknown) =>
-  fault instanceof NodeError ? { code: fault.code, detail: fault.message } : { code: "crash", detail: String(fault) };
+function refusalOf(fault: unknown): NonNullable<Outcome["refused"]> {
+  if (fault instanceof NodeError) return { code: fault.code, detail: fault.message };
+  if (fault instanceof TypeError && "code" in fault) return { code: String(fault.code), detail: fault.message };
+  return { code: "crash", detail: String(fault) };
+}

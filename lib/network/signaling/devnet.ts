@@ -4,12 +4,13 @@
  */
 import * as z from "zod/mini";
 import { WITHHELD } from "@/lib/trace/fault";
+import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { countField, seatField } from "./fields";
 
 export const CONTROL_PATH = "/api/devnet";
 
-/** The validator checks the ranges. There are no lies, because a devnet's keys never sign two values. */
+/** The validator checks the ranges. The only lie is censorship, because a devnet's keys never sign two values. */
 const faultSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("pause") }),
   z.object({
@@ -20,7 +21,13 @@ const faultSchema = z.discriminatedUnion("type", [
   }),
   z.object({ type: z.literal("delay"), delayMs: z.number() }),
   z.object({ type: z.literal("loss"), percent: z.number() }),
-  z.object({ type: z.literal("cut"), seats: z.readonly(z.array(z.number())) }),
+  z.object({ type: z.literal("cut"), seats: z.readonly(z.array(z.number())), observers: z.exactOptional(z.boolean()) }),
+  z.object({
+    type: z.literal("lie"),
+    how: z.literal("censor"),
+    namespace: z.exactOptional(z.number()),
+    address: z.exactOptional(z.string()),
+  }),
 ]);
 
 const orderSchema = z.discriminatedUnion("type", [
@@ -31,6 +38,9 @@ const orderSchema = z.discriminatedUnion("type", [
   /** These two are for the scenarios of the lab. */
   z.strictObject({ type: z.literal("submit"), seat: seatField, text: z.string() }),
   z.strictObject({ type: z.literal("restart"), seat: seatField }),
+  /** These two are for the matchers of `roundtable/playwright`. */
+  z.strictObject({ type: z.literal("transaction"), seat: seatField, id: z.string() }),
+  z.strictObject({ type: z.literal("block"), seat: seatField, height: countField }),
 ]);
 export type Order = z.output<typeof orderSchema>;
 
@@ -56,6 +66,10 @@ export const outcomeSchema = z.object({
   healed: z.optional(countField),
   /** The transaction that the order has submitted. */
   sent: z.optional(z.object({ seat: seatField, id: z.string(), duplicate: z.boolean() })),
+  /** The state of the transaction that the order names. */
+  transaction: z.optional(z.custom<TxStatus>()),
+  /** The ID of the final block at the height that the order names; null if the validator has none. */
+  blockId: z.optional(z.nullable(z.string())),
   /** The validators' views by seat, if the order asks for them. They come from the same program as the page. */
   views: z.optional(z.array(z.tuple([seatField, z.custom<View>()]))),
   /** Why a validator has refused the order. */

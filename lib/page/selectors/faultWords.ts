@@ -13,7 +13,7 @@ export function faultWords(fault: Fault): string {
     case "loss":
       return `${fault.percent} % lost`;
     case "cut":
-      return `cut off from seat${fault.seats.length === 1 ? "" : "s"} ${fault.seats.join(", ")}`;
+      return `cut off from seat${fault.seats.length === 1 ? "" : "s"} ${fault.seats.join(", ")}${fault.observers ? " and from observers" : ""}`;
     case "lie":
       if (fault.address !== undefined) return `censors ${fault.address.slice(0, 6)}…${fault.address.slice(-4)}`;
       return fault.namespace === undefined ? LIE_WORDS[fault.how] : `censors namespace ${fault.namespace}`;

@@ -1,7 +1,7 @@
 /**
  * Injects faults into a running validator: checks the request, carries out what tamper.ts makes of each effect, and
  * ends the fault on request, after its time, or when it is done. Effects are intercepted only while there are faults.
- * Only practice seats are given keys here, so that no other key signs twice.
+ * Only practice seats and the seats of a devnet are given keys here, so that no other key signs twice.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { err, ok, type Result } from "@/lib/base/result";

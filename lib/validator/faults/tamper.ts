@@ -68,9 +68,11 @@ export type FaultOf<T extends Fault["type"]> = Extract<Fault, { type: T }>;
 const faultsOf = <T extends Fault["type"]>({ active }: Tampering, type: T): FaultOf<T>[] =>
   active.flatMap(({ fault }) => (fault.type === type ? [fault as FaultOf<T>] : []));
 
-/** True if everything but a hello from this seat is dropped. */
+/** True if everything but a hello from this seat is dropped. @param seat null for an observer */
 export const isDeafTo = (tampering: Tampering, seat: Seat | null): boolean =>
-  seat !== null && faultsOf(tampering, "cut").some(({ seats }) => seats.includes(seat));
+  faultsOf(tampering, "cut").some(({ seats, observers }) =>
+    seat === null ? observers === true : seats.includes(seat),
+  );
 
 export const isPaused = (tampering: Tampering): boolean => faultsOf(tampering, "pause").length > 0;
 

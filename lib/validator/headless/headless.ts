@@ -9,7 +9,7 @@ import type { Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
-import { createApi, type RoundtableApi } from "@/lib/validator/session/api";
+import { createApi, type SessionApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
@@ -17,6 +17,7 @@ import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import { codeOf } from "./processes";
+import { spawnHere } from "./thread";
 import { loadWebRtc, warningOfSockets } from "./webrtc";
 import { listenForWires, type WireOptions } from "./wires";
 
@@ -58,11 +59,13 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly isFounded?: boolean;
   /** Join as a newcomer (P31). A key that is not in `genesis` always does. */
   readonly standIn?: boolean;
+  /** Accepts faults of the type `lie`. Only a devnet sets this. */
+  readonly mayLie?: boolean;
 }
 
 export interface Headless {
   readonly session: Session;
-  readonly api: RoundtableApi;
+  readonly api: SessionApi;
   /** The TCP address at which peers connect; null if the process does not listen. */
   readonly address: string | null;
   /** How many transactions were accepted here and are not final. */
@@ -102,7 +105,7 @@ export async function openHeadless(
   );
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false } = options;
   const session = createSession({
-    platform,
+    platform: options.mayLie ? { ...platform, spawn: () => spawnHere(folder.value.seats, true) } : platform,
     roomCode,
     networkId,
     checkpoint,

@@ -37,6 +37,8 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly verifier?: Verifier;
   /** True in a Node process, which has no page that shows or replays the trace. */
   readonly isHeadless?: boolean;
+  /** True in a devnet, whose validators accept lies as practice validators do. */
+  readonly mayLie?: boolean;
 }
 
 interface Host {
@@ -93,6 +95,7 @@ export async function createHost(
       keep: open.inOrder ? undefined : open.keep,
       submitter: open.submitter,
       isRecorded: !platform.isHeadless,
+      mayLie: platform.mayLie ?? false,
       messageVerifier: createMessageVerifier(verifier, curve),
       clock,
       tracer,

@@ -36,6 +36,8 @@ export interface SupervisorDeps {
   readonly submitter?: SubmitterProof | undefined;
   /** Whether inputs are recorded for a replay. Default: true. */
   readonly isRecorded?: boolean;
+  /** The validator accepts lies although its key is no practice key. */
+  readonly mayLie?: boolean;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly tracer: Tracer;
@@ -188,7 +190,7 @@ async function run(
     onStop: (stop) => void onStopped(supervisor, stop, tip.height),
     injector: supervisor.injector,
     isOfKeyFile: opened.isOfKeyFile ?? false,
-    practice: image.identity.purpose === "practice",
+    practice: image.identity.purpose === "practice" || supervisor.deps.mayLie === true,
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
