@@ -1,6 +1,6 @@
 /** How Next builds and serves the page. */
 import type { NextConfig } from "next";
-import { DATA_POLICY, FILE_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
+import { DATA_POLICY, FILE_POLICY, FRAMED_HEADERS, FRAMED_PATH, SECURITY_HEADERS } from "@/lib/network/http/policy";
 
 const listed = (headers: Readonly<Record<string, string>>) =>
   Object.entries(headers).map(([key, value]) => ({ key, value }));
@@ -15,8 +15,16 @@ const config: NextConfig = {
   typescript: { ignoreBuildErrors: true },
   // A link to a route that does not exist does not compile.
   typedRoutes: true,
+  // Collects the files of Next that a server loads, which the package then has in place of all of Next.
+  output: "standalone",
+  // Writing the build cache and the server's source maps would take a third of a first build.
+  experimental: {
+    turbopackFileSystemCacheForBuild: false,
+    turbopackSourceMaps: process.env.NODE_ENV === "development",
+  },
   headers: async () => [
-    { source: "/:path*", headers: listed(SECURITY_HEADERS) },
+    { source: `/:path((?!${FRAMED_PATH.slice(1)}$).*)`, headers: listed(SECURITY_HEADERS) },
+    { source: FRAMED_PATH, headers: listed(FRAMED_HEADERS) },
     { source: "/api/:path*", headers: listed({ "content-security-policy": DATA_POLICY }) },
     ...["/_next/static/:path*", "/stream.js", "/icon.svg"].map((source) => ({
       source,

@@ -10,7 +10,7 @@ export function proxy(request: NextRequest): NextResponse {
   if (pathname !== request.nextUrl.pathname)
     return NextResponse.redirect(new URL(`${pathname}${request.nextUrl.search}`, request.url));
   const nonce = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64");
-  const policy = pagePolicy(nonce, process.env.NODE_ENV === "development");
+  const policy = pagePolicy(nonce, process.env.NODE_ENV === "development", pathname);
   const headers = new Headers(request.headers);
   headers.set(NONCE_HEADER, nonce);
   // Next reads the nonce from here and puts it on the scripts and styles it writes.

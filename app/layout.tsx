@@ -4,6 +4,7 @@ import { GeistSans } from "geist/font/sans";
 import type { Metadata, Viewport } from "next";
 import { headers } from "next/headers";
 import type { ReactNode } from "react";
+import { NextRoutes } from "@/components/shell/nextRoutes";
 import { Providers } from "@/components/theme/providers";
 import { FIRST_SCRIPT } from "@/lib/network/http/firstScript";
 import { NONCE_HEADER } from "@/lib/network/http/policy";
@@ -40,7 +41,9 @@ export default async function RootLayout({ children }: { readonly children: Reac
       </head>
       {/* text-pretty: no paragraph ends with a single short word. */}
       <body className="text-pretty font-sans antialiased">
-        <Providers nonce={nonce}>{children}</Providers>
+        <Providers nonce={nonce}>
+          <NextRoutes>{children}</NextRoutes>
+        </Providers>
       </body>
     </html>
   );

@@ -1,4 +1,7 @@
 /** The sandbox in a real browser: a play to its end, and a moment that its link makes again somewhere else. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect, type Page } from "@playwright/test";
 import { test } from "./actors";
 
@@ -85,4 +88,26 @@ test("a table with nothing to order says that it is idle, and leaves idle mode b
   await page.getByRole("button", { name: "Leave idle mode" }).click();
   await expect(sentence).toBeHidden();
   await expect(page.getByText("has no transactions to propose. An empty block follows in")).toBeVisible();
+});
+
+test("another site can frame the sandbox, which then leads to no other page; those refuse a frame", async ({
+  page,
+  baseURL,
+}) => {
+  const html = ["/sandbox?v=events&theme=dark", "/replay"].map(
+    (path) => `<iframe src="${baseURL}${path}" width="1200" height="700"></iframe>`,
+  );
+  const slides = createServer((_, response) => response.setHeader("content-type", "text/html").end(html.join("")));
+  await once(slides.listen(0, "127.0.0.1"), "listening");
+  const refusal = page.waitForEvent("console", (message) => message.text().includes("frame-ancestors"));
+  await page.goto(`http://127.0.0.1:${(slides.address() as AddressInfo).port}/`);
+  slides.close().closeAllConnections();
+  await refusal;
+  const frame = page.frameLocator("iframe").first();
+  await expect(frame.getByRole("button", { name: "Export" })).toBeVisible({ timeout: OPENS_MS });
+  await expect(frame.locator("html")).toHaveAttribute("data-theme", "dark");
+  await expect(frame.locator("a[href^='/']")).toHaveCount(0);
+  await frame.getByRole("button", { name: "Search" }).click();
+  await expect(frame.getByRole("option", { name: /Export the trace/ })).toBeVisible();
+  await expect(frame.getByRole("option", { name: /Replay a trace|Share this moment|Present with/ })).toHaveCount(0);
 });

@@ -1,10 +1,10 @@
 "use client";
 /** The Events view: every event of the trace on a line, with a query field, and details on a click. */
 import { Download, FolderOpen, History } from "lucide-react";
-import Link from "next/link";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useId, useMemo, useRef, useState } from "react";
 import { exportTrace } from "@/components/shell/exportTrace";
+import { useRoutes } from "@/components/shell/routes";
 import { ColumnsMenu } from "@/components/table/columnsMenu";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
@@ -52,11 +52,7 @@ export function EventsView() {
           <Button onClick={() => void exportTrace(tab)}>
             <Download /> Export
           </Button>
-          <Button asChild>
-            <Link href="/replay" target="_blank">
-              <FolderOpen /> Open a trace
-            </Link>
-          </Button>
+          <ReplayLink />
         </div>
       </div>
       <EventLog key={session} events={events} isAll={good.length === 0} />
@@ -136,4 +132,15 @@ function useFound(terms: readonly Term[]): FoundEvents {
 function useQuery(): readonly [string, (query: string) => void] {
   const [query, set] = useQueryState("q", parseAsString.withDefault(""));
   return [query, useCallback((next: string) => void set(next === "" ? null : next), [set])];
+}
+
+function ReplayLink() {
+  if (useRoutes() === null) return null;
+  return (
+    <Button asChild>
+      <a href="/replay" target="_blank" rel="noreferrer">
+        <FolderOpen /> Open a trace
+      </a>
+    </Button>
+  );
 }

@@ -1,12 +1,14 @@
 "use client";
 /** Explains why a requested scenario, from a link for instance, cannot run here, and offers one that can. */
 import { Play as PlayIcon } from "lucide-react";
+import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
 import { offerFor } from "@/lib/page/state/lab/labOffer";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 
 export function RefusedNote() {
   const { lab } = useTab();
+  const linkTo = useSandboxLink();
   const refused = useLab((state) => state.refused);
   if (refused === null) return null;
   const offer = offerFor(refused);
@@ -20,7 +22,7 @@ export function RefusedNote() {
       ) : (
         <Button size="sm" asChild>
           {/* A plain link, because another table needs a fresh page. */}
-          <a href={offer.href}>
+          <a href={linkTo(offer.href)}>
             <PlayIcon /> {`Run “${offer.scenario.title}” on a new table`}
           </a>
         </Button>

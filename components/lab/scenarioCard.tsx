@@ -1,6 +1,7 @@
 "use client";
 /** One scenario: what it shows, what it needs, and buttons to start it here or in the sandbox. */
 import { Play as PlayIcon } from "lucide-react";
+import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
 import { useMayChange } from "@/lib/page/state/amending/requests";
@@ -9,6 +10,7 @@ import { useTab, useView } from "@/lib/page/state/useTab";
 
 export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
   const { lab, isSandbox, replay } = useTab();
+  const linkTo = useSandboxLink();
   // Renders again with each block, because its requirements may be met meanwhile.
   useView(({ tip }) => tip.height);
   const mayChange = useMayChange();
@@ -31,7 +33,7 @@ export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
         {(!isSandbox || missing !== null) && (
           <Button size="sm" variant="ghost" asChild>
             {/* A plain link, because another table needs a fresh page. */}
-            <a href={sandboxHref(scenario)} aria-label={`${elsewhere}: ${scenario.title}`}>
+            <a href={linkTo(sandboxHref(scenario))} aria-label={`${elsewhere}: ${scenario.title}`}>
               {elsewhere}
             </a>
           </Button>

@@ -10,6 +10,7 @@ import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { loadToasts } from "@/components/ui/toaster";
 import { hasFailed, type Silence, type SilenceStage, silenceStage } from "@/lib/page/selectors/silence";
+import { watchSight } from "@/lib/page/state/browser/visibility";
 import { type LivingTable, openLivingTable, useLivingState } from "@/lib/page/state/sandbox/livingTable";
 import { TabProvider, useView } from "@/lib/page/state/useTab";
 import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
@@ -77,7 +78,7 @@ function Running({ table, wish }: { readonly table: LivingTable; readonly wish: 
     if (first.current !== null) carryOut(first.current);
     first.current = null;
   }, []);
-  useEffect(() => (place.current === null ? undefined : watchSight(place.current, table.see)), [table]);
+  useEffect(() => (place.current === null ? undefined : watchSight(place.current, table.tab.sandbox.see)), [table]);
   return (
     <div ref={place} className="w-full">
       <LivingFrame
@@ -101,22 +102,6 @@ function Running({ table, wish }: { readonly table: LivingTable; readonly wish: 
       )}
     </div>
   );
-}
-
-/** Tells whether an element is on the screen, also when its tab is hidden or shown. @returns stops it */
-function watchSight(element: HTMLElement, tell: (isSeen: boolean) => void): () => void {
-  let isInWindow = true;
-  const look = () => tell(isInWindow && document.visibilityState === "visible");
-  const watching = new IntersectionObserver((seen) => {
-    isInWindow = seen.at(-1)?.isIntersecting ?? isInWindow;
-    look();
-  });
-  watching.observe(element);
-  document.addEventListener("visibilitychange", look);
-  return () => {
-    watching.disconnect();
-    document.removeEventListener("visibilitychange", look);
-  };
 }
 
 /** How long the end of a story stays, to be read and shared: blocks that follow its decision. */

@@ -2,6 +2,7 @@
 import { departuresOf } from "@/lib/page/ring/flights";
 import { type Colors, type HandMotion, sceneOf, type ToPainter } from "@/lib/page/ring/scene";
 import { RENDER_INTERVAL_MS } from "@/lib/page/selectors/renderInterval";
+import { hasGpu } from "@/lib/page/state/browser/gpu";
 import type { MotionLevel } from "@/lib/page/state/browser/preferences";
 import type { DisplayedView } from "@/lib/page/state/display/displayedView";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -23,12 +24,14 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, motion: 
   canvas.className = "size-full";
   place.append(canvas);
   const port = handOver(canvas);
+  const isCostly = motion === "full" && !hasGpu();
+  document.documentElement.toggleAttribute("data-no-gpu", isCostly);
   const tell = (message: ToPainter) => port.postMessage(message);
 
   function tellScene(): void {
     const { view } = displayed.store.getState();
     const time = { displayedMs: displayed.nowMs(), wallMs: Date.now(), pace: displayed.pace() };
-    tell({ type: "scene", scene: sceneOf(view, time, handMotion(motion), displayed.isBusy()) });
+    tell({ type: "scene", scene: { ...sceneOf(view, time, handMotion(motion), displayed.isBusy()), isCostly } });
   }
 
   // The observer reports the size after layout; reading it earlier would force a layout.

@@ -11,7 +11,7 @@ export function EdgeCases() {
   const tab = useTab();
   const { lab, player, isSandbox } = tab;
   const title = useId();
-  const obstacle = useTabState(edgeObstacle);
+  const obstacle = useTabState((state) => edgeObstacle(state, isSandbox));
   const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
   // What a scenario needs depends on the validators that this browser runs.
   const hasPaused = usePausable().some(({ isPaused }) => isPaused);

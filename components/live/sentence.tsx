@@ -9,8 +9,13 @@ import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
 
-/** @param className its place: in the middle over the ring, at the left in a text */
-export function Sentence({ className = "items-center text-center" }: { readonly className?: string }) {
+interface SentenceProps {
+  /** Its place: in the middle over the ring, at the left in a text. */
+  readonly className?: string;
+  readonly isSmall?: boolean;
+}
+
+export function Sentence({ className = "items-center text-center", isSmall = false }: SentenceProps) {
   const { displayed } = useTab();
   const phase = usePhase(); // The sentence may change by time alone.
   const hasLeft = useTabState(({ left }) => left);
@@ -22,7 +27,8 @@ export function Sentence({ className = "items-center text-center" }: { readonly 
   return (
     <div
       className={cn(
-        "mx-auto flex min-h-26 w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance sm:min-h-18 md:h-18",
+        "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance",
+        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-26 sm:min-h-18 md:h-18",
         className,
       )}
     >

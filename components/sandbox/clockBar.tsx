@@ -9,6 +9,7 @@ import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { useSandboxState } from "@/lib/page/state/useTab";
 import { SETTINGS, type Standing } from "@/lib/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/port/sandboxLink";
+import { EmbedButton } from "./embedButton";
 import { NetworkMenu } from "./networkMenu";
 import { Rewind } from "./rewind";
 import { SettingsMenu } from "./settingsMenu";
@@ -24,12 +25,10 @@ const SPEEDS = [0.001, 0.01, 0.1, 0.25, 0.5, 1, 2, 5, 20, 100] as const;
 
 export function ClockBar({ sandbox, onFork, onOpen }: ClockBarProps) {
   const failed = useSandboxState(sandbox, (state) => state.failed);
-  const problems = useSandboxState(sandbox, (state) => state.problems);
   const isOpen = useSandboxState(sandbox, ({ standing }) => standing !== null);
   return (
     <section aria-label="Sandbox clock" className="border-fault/40 border-b border-dashed bg-panel px-3 py-1.5 text-sm">
-      {failed !== null && <p className="text-fail">{`The sandbox has stopped: ${failed}. Reload to restart it.`}</p>}
-      {problems.length > 0 && <p className="text-warn">{`Parts of the link were invalid: ${problems.join("; ")}.`}</p>}
+      <Problems sandbox={sandbox} />
       {isOpen ? (
         <div className="flex flex-wrap items-center gap-2">
           <b className="font-semibold text-fault">Sandbox</b>
@@ -43,6 +42,7 @@ export function ClockBar({ sandbox, onFork, onOpen }: ClockBarProps) {
             <Button size="sm" variant="ghost" onClick={onFork}>
               <GitFork /> Fork
             </Button>
+            <EmbedButton sandbox={sandbox} />
             <LinkButton sandbox={sandbox} />
           </span>
         </div>
@@ -57,14 +57,32 @@ interface PartProps {
   readonly sandbox: Sandbox;
 }
 
+export function Problems({ sandbox }: PartProps) {
+  const failed = useSandboxState(sandbox, (state) => state.failed);
+  const problems = useSandboxState(sandbox, (state) => state.problems);
+  return (
+    <>
+      {failed !== null && <p className="text-fail">{`The sandbox has stopped: ${failed}. Reload to restart it.`}</p>}
+      {problems.length > 0 && <p className="text-warn">{`Parts of the link were invalid: ${problems.join("; ")}.`}</p>}
+    </>
+  );
+}
+
+export function RunButton({ sandbox }: PartProps) {
+  const isRunning = useSandboxState(sandbox, ({ standing }) => (standing?.speed ?? 0) > 0);
+  return (
+    <Button size="sm" onClick={() => sandbox.run(isRunning ? 0 : 1)}>
+      {isRunning ? <Pause /> : <Play />} {isRunning ? "Freeze" : "Run"}
+    </Button>
+  );
+}
+
 export function Drive({ sandbox }: PartProps) {
   const speed = useSandboxState(sandbox, ({ standing }) => standing?.speed ?? 0);
   const isRunning = speed > 0;
   return (
     <span className="flex flex-wrap items-center gap-1">
-      <Button size="sm" onClick={() => sandbox.run(isRunning ? 0 : 1)}>
-        {isRunning ? <Pause /> : <Play />} {isRunning ? "Freeze" : "Run"}
-      </Button>
+      <RunButton sandbox={sandbox} />
       <Tooltip label="One event">
         <Button size="icon" variant="ghost" aria-label="Step one event" onClick={() => sandbox.step("event")}>
           <StepForward />
@@ -149,7 +167,7 @@ function LinkButton({ sandbox }: PartProps) {
         size="sm"
         variant="ghost"
         label="Copy a link to this moment"
-        text={() => `${window.location.origin}/sandbox?${query()}`}
+        text={() => `${window.location.origin}${window.location.pathname}?${query()}`}
         disabled={why !== null}
         aria-describedby={why === null ? undefined : id}
       />

@@ -1,10 +1,12 @@
 "use client";
-import dynamic from "next/dynamic";
-import { NuqsAdapter } from "nuqs/adapters/next/app";
+/** Opens the sandbox that the address describes: its clock controls above the views of a table, or its compact form. */
+import { NuqsAdapter } from "nuqs/adapters/react";
 import { useEffect, useMemo, useState } from "react";
+import { RoutesContext, useRoutes } from "@/components/shell/routes";
 import { cn } from "@/components/ui/cn";
-/** Opens the sandbox that the address describes, with its clock controls above the views of a table. */
+import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { Instant } from "@/lib/port/sandbox";
 import { parseInstant } from "@/lib/port/sandboxLink";
@@ -12,38 +14,48 @@ import { ClockBar } from "./clockBar";
 import { Fork } from "./fork";
 import { useSandbox } from "./useSandbox";
 
-const Shell = dynamic(() => import("@/components/shell/shell").then(({ Shell: Loaded }) => Loaded), {
-  ssr: false,
-  loading: () => <Loading what="the views" />,
-});
+const LOADING = <Loading what="the views" />;
+const Shell = later(() => import("@/components/shell/shell").then((it) => it.Shell), LOADING, false);
+const Compact = later(() => import("./compact").then((it) => it.Compact), LOADING, false);
 
 export function SandboxPage() {
   const [query, setQuery] = useState<string | null>(null);
   useEffect(() => setQuery(window.location.search), []);
   const address = useMemo(() => (query === null ? null : new URLSearchParams(query)), [query]);
   const moment = useMemo(() => (address === null ? null : parseInstant(address)), [address]);
-  const tab = useSandbox(moment, address?.get("run") ?? null);
-  const [fork, setFork] = useState<Instant | null>(null);
+  const isCompact = address !== null && !["0", null].includes(address.get("compact"));
+  const tab = useSandbox(moment, address?.get("run") ?? null, isCompact);
+  const routes = useRoutes();
   if (tab === null) return <Loading what="the sandbox" className="min-h-dvh" />;
+  function reopen(settings: string): void {
+    window.history.replaceState(null, "", `?${settings}`);
+    setQuery(`?${settings}`);
+  }
   return (
     <NuqsAdapter>
-      <div className="flex min-h-dvh flex-col md:h-dvh">
-        <ClockBar
-          sandbox={tab.sandbox}
-          onFork={() => setFork(tab.sandbox.store.getState().standing?.instant ?? null)}
-          onOpen={(settings) => {
-            window.history.replaceState(null, "", `?${settings}`);
-            setQuery(`?${settings}`);
-          }}
-        />
-        {fork !== null && <Fork instant={fork} original={tab.sandbox} onClose={() => setFork(null)} />}
-        {/* With a fork open, the table keeps its minimum height, and the page scrolls if the window is low. */}
-        <div className={cn("min-h-0 flex-1 [&>div]:md:h-full", fork !== null && "md:min-h-160")}>
-          <TabProvider value={tab}>
-            <Shell />
-          </TabProvider>
-        </div>
-      </div>
+      <RoutesContext value={window.top === window ? routes : null}>
+        <TabProvider value={tab}>
+          {isCompact ? <Compact sandbox={tab.sandbox} /> : <Full tab={tab} onOpen={reopen} />}
+        </TabProvider>
+      </RoutesContext>
     </NuqsAdapter>
+  );
+}
+
+function Full({ tab: { sandbox }, onOpen }: { readonly tab: SandboxTab; readonly onOpen: (query: string) => void }) {
+  const [fork, setFork] = useState<Instant | null>(null);
+  return (
+    <div className="flex min-h-dvh flex-col md:h-dvh">
+      <ClockBar
+        sandbox={sandbox}
+        onFork={() => setFork(sandbox.store.getState().standing?.instant ?? null)}
+        onOpen={onOpen}
+      />
+      {fork !== null && <Fork instant={fork} original={sandbox} onClose={() => setFork(null)} />}
+      {/* With a fork open, the table keeps its minimum height, and the page scrolls if the window is low. */}
+      <div className={cn("min-h-0 flex-1 [&>div]:md:h-full", fork !== null && "md:min-h-160")}>
+        <Shell />
+      </div>
+    </div>
   );
 }

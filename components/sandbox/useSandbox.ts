@@ -1,37 +1,44 @@
 "use client";
 /** Opens a sandbox at a moment, and starts a scenario if one is named. */
 import { useEffect, useState } from "react";
+import { REDUCED_MOTION } from "@/components/motion/useMotionLevel";
 import { scenarioOf } from "@/lib/lab/scenarios/all";
+import { watchSight } from "@/lib/page/state/browser/visibility";
 import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import type { Opened } from "@/lib/port/sandboxLink";
 
 /**
  * @param moment the same object while the table is the same; null while it is unknown
+ * @param isCompact the form for other sites, which does not start by itself if the reader prefers reduced motion
  * @throws the error that kept it from opening, for the page's error boundary
  */
-export function useSandbox(moment: Opened | null, run: string | null): SandboxTab | null {
+export function useSandbox(moment: Opened | null, run: string | null, isCompact = false): SandboxTab | null {
   const [tab, setTab] = useState<SandboxTab | null>(null);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
   useEffect(() => {
     if (moment === null) return;
     let isGone = false;
     let opened: SandboxTab | null = null;
+    let stopWatching = (): void => undefined;
     const open = async () => {
       const { openSandboxTab } = await import("@/lib/page/state/sandbox/sandboxTab");
       if (isGone) return;
       opened = openSandboxTab(window, moment);
       setTab(opened);
+      stopWatching = watchSight(document.documentElement, opened.sandbox.see);
+      const isStill = isCompact && window.matchMedia(REDUCED_MOTION).matches;
       // A link to a moment shows that moment; a new table starts running.
-      if (moment.instant.events === 0) opened.sandbox.run(1);
+      if (!isStill && (moment.instant.events === 0 || scenarioOf(run ?? "") !== undefined)) opened.sandbox.run(1);
       beginPlay(opened, run);
     };
     open().catch((reason: unknown) => setFault({ reason }));
     return () => {
       isGone = true;
+      stopWatching();
       opened?.close();
       setTab(null);
     };
-  }, [moment, run]);
+  }, [moment, run, isCompact]);
   if (fault !== null) throw fault.reason;
   return tab;
 }
@@ -43,7 +50,6 @@ const BLOCKS_BEFORE_START = 2;
 function beginPlay({ sandbox, lab }: SandboxTab, id: string | null): void {
   if (id === null) return;
   if (scenarioOf(id) === undefined) return void lab.run(id);
-  sandbox.run(1);
   const stop = sandbox.store.subscribe(({ standing }) => {
     if ((standing?.view.tip.height ?? 0) < BLOCKS_BEFORE_START) return;
     stop();

@@ -1,10 +1,10 @@
 "use client";
 /** Starting over: the button that creates and offers a new table, its question in the menu, and the offer that others see. */
 import { RotateCcw } from "lucide-react";
-import { useRouter } from "next/navigation";
 import { useState } from "react";
 import { Bar } from "@/components/shell/bar";
 import { usePerspective } from "@/components/shell/perspective";
+import { useRoutes } from "@/components/shell/routes";
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
 import { errorToast } from "@/components/ui/toaster";
@@ -18,10 +18,10 @@ import type { TabState } from "@/lib/validator/session/state";
 function useMoving() {
   const tab = useTab();
   const { session } = usePerspective()?.own ?? tab;
-  const router = useRouter();
+  const routes = useRoutes();
   function moveTo(code: string): void {
     rememberName(sessionMemory(), code, session.store.getState().name);
-    router.push(`/r/${code}`);
+    routes?.openTable(code);
   }
   return { session, moveTo };
 }

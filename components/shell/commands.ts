@@ -15,6 +15,7 @@ import { useSelection, useViewId } from "./address";
 import { keepTyping } from "./earlyTyping";
 import { exportTrace } from "./exportTrace";
 import { withOwnKeys } from "./ownKeys";
+import { useRoutes } from "./routes";
 import { COMPOSER_ID, type ShellState, useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { useViews } from "./views";
@@ -40,6 +41,7 @@ export function useCommands(): readonly Command[] {
   const [, setView] = useViewId();
   const [, select] = useSelection();
   const { next: nextTheme, setTheme } = useThemeChoice();
+  const hasRoutes = useRoutes() !== null;
   const seats = useView(({ table }) => table?.n ?? 0);
   const canVote = useLiveView(({ seat, mode }) => seat !== null && mode.type !== "observing");
   const isPaused = useLiveView(({ mode }) => mode.type === "paused");
@@ -118,7 +120,8 @@ export function useCommands(): readonly Command[] {
     { id: "search", title: "Search", group: "Page", keys: "/", shows: "/", run: search },
     { id: "help", title: "Shortcuts", group: "Page", keys: "Shift+?", shows: "?", run: () => shell.open("help") },
   ];
-  return offeredBy(tab, withOwnKeys(usual, own), seats > 0);
+  const reachable = usual.filter(({ id }) => hasRoutes || !NEED_ROUTES.has(id));
+  return offeredBy(tab, withOwnKeys(reachable, own), seats > 0);
 }
 
 /** Leaves out what makes no sense here. */
@@ -131,6 +134,7 @@ function offeredBy({ isSandbox, replay }: Tab, all: readonly Command[], hasTable
   return replay === undefined ? here : here.filter(({ group, id }) => group !== "Validator" && !LIVE_ONLY.has(id));
 }
 
+const NEED_ROUTES: ReadonlySet<string> = new Set(["moment", "present", "sandbox", "replay"]);
 const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "rouse", "present"]);
 const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present"]);
 const TABLE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "leave"]);

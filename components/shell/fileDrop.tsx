@@ -14,6 +14,7 @@ import { beginsLikeArtifact, offerArtifact } from "@/lib/page/state/ethereum/art
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
+import { useRoutes } from "./routes";
 
 const FileCheck = later(
   () => import("@/components/chainView/fileCheck").then((it) => it.FileCheck),
@@ -23,6 +24,7 @@ const FileCheck = later(
 export function FileDrop() {
   const [dropped, setDropped] = useState<File | null>(null);
   const replay = useReplayActions();
+  const routes = useRoutes();
   const hasEthereum = useHasEthereum();
   const [, openView] = useViewId();
   async function take(file: File): Promise<void> {
@@ -33,6 +35,8 @@ export function FileDrop() {
     }
     if (kind !== "trace") return setDropped(file);
     if (replay !== null) return replay.open(file);
+    if (routes === null)
+      return void toast(`${file.name} is a trace`, { description: "The Replay page of a Roundtable server opens it." });
     toast(`${file.name} is a trace`, {
       description: "Drop it on the Replay page. This table keeps running.",
       action: { label: "Open Replay", onClick: () => window.open("/replay", "_blank", "noreferrer") },

@@ -1,7 +1,6 @@
 "use client";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { Pause, Play, Search, Share2 } from "lucide-react";
-import Link from "next/link";
 import { Mark } from "@/components/theme/mark";
 import { Transport } from "@/components/transport/transport";
 import { Button } from "@/components/ui/button";
@@ -13,6 +12,7 @@ import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { PeersChip, ServerChip } from "./chips";
 import { PhasePill } from "./phasePill";
+import { useRoutes } from "./routes";
 import { SelfMenu } from "./selfMenu";
 import { useShell } from "./shellState";
 import { modKey } from "./spellings";
@@ -87,19 +87,21 @@ export function PauseButton() {
 
 function Title() {
   const { roomCode } = useTab();
+  const routes = useRoutes();
   const name = useView(({ table }) => table?.name ?? null);
   const introduced = useTabState(({ room }) => room?.name ?? null);
   return (
     <div className="flex min-w-0 items-center gap-2.5">
-      <Link
-        href="/"
-        // Few go back there, and the server would render it for everybody who opens a table.
-        prefetch={false}
-        aria-label="Roundtable, start page"
-        className="touchable flex shrink-0 items-center justify-center p-1.5"
-      >
-        <Mark />
-      </Link>
+      {routes === null ? (
+        <Mark className="m-1.5 size-5 shrink-0" />
+      ) : (
+        <routes.HomeLink
+          aria-label="Roundtable, start page"
+          className="touchable flex shrink-0 items-center justify-center p-1.5"
+        >
+          <Mark />
+        </routes.HomeLink>
+      )}
       {/* In a lobby a phone has room for it, and somebody who has scanned a code sees where it led. */}
       <h1
         className={cn(

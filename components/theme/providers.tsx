@@ -6,6 +6,7 @@ import { Toaster } from "@/components/ui/toaster";
 import { TooltipProvider } from "@/components/ui/tooltip";
 import { loadPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
+import { AskedThemeContext, useAskedTheme } from "./askedTheme";
 
 interface ProvidersProps {
   /** The nonce of the page's content security policy. */
@@ -13,21 +14,26 @@ interface ProvidersProps {
   readonly children: ReactNode;
 }
 
-export const Providers = ({ nonce, children }: ProvidersProps) => (
-  <ThemeProvider
-    attribute="data-theme"
-    defaultTheme="system"
-    disableTransitionOnChange
-    enableColorScheme={false}
-    {...(nonce === undefined ? {} : { nonce })}
-  >
-    <TooltipProvider>
-      {children}
-      <Toaster />
-      <PreferencesOnPage />
-    </TooltipProvider>
-  </ThemeProvider>
-);
+export function Providers({ nonce, children }: ProvidersProps) {
+  const asked = useAskedTheme();
+  return (
+    <ThemeProvider
+      attribute="data-theme"
+      defaultTheme="system"
+      disableTransitionOnChange
+      enableColorScheme={false}
+      {...(nonce === undefined ? {} : { nonce })}
+    >
+      <AskedThemeContext value={asked}>
+        <TooltipProvider>
+          {children}
+          <Toaster />
+          <PreferencesOnPage />
+        </TooltipProvider>
+      </AskedThemeContext>
+    </ThemeProvider>
+  );
+}
 
 /** Writes the preferences to the root element, where the style sheet reads them. */
 function PreferencesOnPage() {

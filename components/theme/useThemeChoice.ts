@@ -1,7 +1,8 @@
 "use client";
 /** The chosen theme; "system" until hydration, as on the server. */
 import { useTheme } from "next-themes";
-import { useSyncExternalStore } from "react";
+import { useContext, useSyncExternalStore } from "react";
+import { AskedThemeContext } from "./askedTheme";
 
 export const THEMES = ["system", "light", "dark"] as const;
 export type Theme = (typeof THEMES)[number];
@@ -14,10 +15,15 @@ export interface ThemeChoice {
 }
 
 export function useThemeChoice(): ThemeChoice {
-  const { theme: kept, setTheme } = useTheme();
+  const { theme: kept, setTheme: keep } = useTheme();
+  const [asked, dropAsked] = useContext(AskedThemeContext);
   const isMounted = useSyncExternalStore(never, yes, no);
-  const theme = THEMES.find((name) => isMounted && name === kept) ?? "system";
+  const theme = THEMES.find((name) => isMounted && name === (asked ?? kept)) ?? "system";
   const next = THEMES[(THEMES.indexOf(theme) + 1) % THEMES.length] ?? "system";
+  function setTheme(chosen: Theme): void {
+    dropAsked();
+    keep(chosen);
+  }
   return { theme, next, setTheme };
 }
 

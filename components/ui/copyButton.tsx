@@ -1,7 +1,7 @@
 "use client";
 /** Copies a text and confirms it in place. If the browser refuses, the text is displayed for manual copying. */
 import { Check, Copy } from "lucide-react";
-import { useEffect, useState } from "react";
+import { type ReactNode, useEffect, useState } from "react";
 import { Button, type ButtonProps } from "./button";
 import { copyText } from "./copyText";
 
@@ -12,8 +12,9 @@ export function CopyButton({
   text,
   label,
   children,
+  icon = <Copy />,
   ...rest
-}: ButtonProps & { readonly text: string | (() => string); readonly label: string }) {
+}: ButtonProps & { readonly text: string | (() => string); readonly label: string; readonly icon?: ReactNode }) {
   const [copied, setCopied] = useState(false);
   const [refused, setRefused] = useState<string | null>(null);
   useEffect(() => {
@@ -39,7 +40,7 @@ export function CopyButton({
     );
   return (
     <Button aria-label={copied ? "Copied" : label} onClick={({ currentTarget }) => void copy(currentTarget)} {...rest}>
-      {copied ? <Check className="text-final" /> : <Copy />}
+      {copied ? <Check className="text-final" /> : icon}
       {children}
     </Button>
   );

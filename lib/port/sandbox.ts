@@ -107,6 +107,8 @@ export type ToSandbox =
   /** Chooses the seat whose events and view are reported. */
   | { readonly type: "observe"; readonly seat: Seat }
   /** Whether the views of all seats are needed; in a large table copying them costs more than all else together. */
+  /** The clock waits while the page does not show the table. */
+  | { readonly type: "see"; readonly isSeen: boolean }
   | { readonly type: "survey"; readonly all: boolean }
   /** The page has rendered this many batches, in `tookMs` milliseconds. */
   | { readonly type: "drawn"; readonly batches: number; readonly tookMs: number }

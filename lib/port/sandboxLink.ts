@@ -51,14 +51,27 @@ export const formatInstant = (instant: Instant): string | null =>
 
 function queryOf({ settings, commands, events }: Instant): string {
   const query = new URLSearchParams({ x: String(LINK_VERSION), rules: String(RULES_VERSION) });
-  for (const key of Object.keys(SETTINGS) as (keyof Settings)[])
-    if (settings[key] !== SETTINGS[key]) query.set(key, String(settings[key]));
+  addSettings(query, settings);
   if (settings.sealing) query.set("sealing", "1");
   if (settings.ethereum) query.set("ethereum", "1");
   if (commands.length > 0)
     query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
   query.set("events", String(events));
   return query.toString();
+}
+
+/** The query that starts a table with these settings from its beginning. It stays valid in other releases. */
+export function formatSettings(settings: Settings): URLSearchParams {
+  const query = new URLSearchParams();
+  addSettings(query, settings);
+  if (!settings.sealing) query.set("sealing", "0");
+  if (settings.ethereum) query.set("ethereum", "1");
+  return query;
+}
+
+function addSettings(query: URLSearchParams, settings: Settings): void {
+  for (const key of Object.keys(SETTINGS) as (keyof Settings)[])
+    if (settings[key] !== SETTINGS[key]) query.set(key, String(settings[key]));
 }
 
 export interface Opened {

@@ -19,6 +19,7 @@ function served(tookMs = 1) {
   return {
     serve,
     told,
+    timers: () => due.length,
     beat(times: number) {
       for (let i = 0; i < times; i++) {
         nowMs += 33.37;
@@ -87,4 +88,23 @@ test("a transaction that a paused seat refused is in no link, and is no duplicat
   expect(standing()?.instant.commands.map(({ command }) => command.type)).toEqual(["inject"]);
   expect(submitted(3, 1)).toMatchObject({ submitted: { duplicate: false } });
   expect(submitted(4, 3)).toMatchObject({ submitted: { duplicate: true } });
+});
+
+test("a table that is frozen or unseen sets no timer, and goes on from the same moment", () => {
+  const { serve, beat, timers, standing } = served();
+  serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 0 }, seat: 0 });
+  expect(timers()).toBe(0);
+  serve({ type: "run", speed: 1 });
+  beat(30);
+  serve({ type: "see", isSeen: false });
+  const hiddenMs = standing()?.wallMs ?? 0;
+  beat(300);
+  expect([timers(), standing()?.wallMs]).toEqual([0, hiddenMs]);
+  serve({ type: "see", isSeen: true });
+  beat(15);
+  expect((standing()?.wallMs ?? 0) - hiddenMs).toBeGreaterThan(300);
+  expect((standing()?.wallMs ?? 0) - hiddenMs).toBeLessThan(700);
+  serve({ type: "run", speed: 0 });
+  beat(1);
+  expect(timers()).toBe(0);
 });

@@ -31,6 +31,8 @@ export interface SandboxPlatform {
 const SLICE_MS = 16;
 /** Leaves a third of the time to the page, which may share a processor with the worker and its garbage collector. */
 const PAUSE_MS = 8;
+/** The pause of a table that is on time and no faster than real time. The page gets a batch at most half as often. */
+const REST_MS = 50;
 /** Virtual time until an empty block in idle mode (P14). */
 const IDLE_BLOCK_MS = 60_000;
 /** Events between two looks at the clock. */
@@ -39,43 +41,54 @@ const CHUNK = 32;
 export function createSandboxHost(platform: SandboxPlatform, dapp?: Dapp): (message: ToSandbox) => void {
   const { post, nowMs, after } = platform;
   let feed: PageFeed | null = null;
+  let isSeen = true;
+  let isDue = false;
 
-  /** Advances for one slice, then pauses so that messages are handled. */
+  /** Advances for one slice, then pauses so that messages are handled. A clock that stands still needs no timer. */
   function runSlice(): void {
-    if (feed === null) return;
-    move(feed, nowMs);
+    isDue = false;
+    if (feed === null || !isSeen || feed.pace.speed() === 0) return;
+    const isOnTime = move(feed, nowMs);
     tell(feed, nowMs(), false, post);
-    after(PAUSE_MS, runSlice);
+    plan(isOnTime && feed.pace.speed() <= 1 ? REST_MS : PAUSE_MS);
+  }
+
+  function plan(delayMs: number): void {
+    if (!isDue) after(delayMs, runSlice);
+    isDue = true;
   }
 
   return (message) => {
     if (message.type === "open") {
-      const isFirst = feed === null;
       feed = createPageFeed(openInstant(message.instant, dapp), message.seat);
       tell(feed, nowMs(), true, post);
-      if (isFirst) runSlice();
+    } else if (message.type === "see") {
+      if (message.isSeen !== isSeen) feed?.pace.jump();
+      isSeen = message.isSeen;
     } else if (feed !== null) onMessage(feed, message, platform);
+    if (isSeen && feed !== null && feed.pace.speed() > 0) plan(PAUSE_MS);
   };
 }
 
-/** Advances virtual time until it is where the speed wants it, or the slice is over. */
-function move(feed: PageFeed, nowMs: () => number): void {
+/** Advances virtual time until it is where the speed wants it, or the slice is over. Returns whether it got there. */
+function move(feed: PageFeed, nowMs: () => number): boolean {
   const { timeline, pace } = feed;
   const { sandbox } = timeline;
   const startedMs = nowMs();
   const untilMs = pace.due(startedMs, sandbox.world.nowMs);
-  if (untilMs === null) return;
+  if (untilMs === null) return true;
   while (nextMs(sandbox) <= untilMs && nowMs() - startedMs < SLICE_MS) {
     note(feed, advance(sandbox, untilMs, CHUNK));
     keep(timeline);
   }
   if (nextMs(sandbox) > untilMs) sandbox.world.nowMs = Math.max(sandbox.world.nowMs, untilMs);
   pace.reached(nowMs(), sandbox.world.nowMs);
+  return nextMs(sandbox) > untilMs;
 }
 
 function onMessage(
   feed: PageFeed,
-  message: Exclude<ToSandbox, { type: "open" }>,
+  message: Exclude<ToSandbox, { type: "open" | "see" }>,
   { post, nowMs }: Pick<SandboxPlatform, "post" | "nowMs">,
 ): void {
   const { timeline, pace } = feed;

@@ -28,6 +28,11 @@ describe("the policy of a page", () => {
     for (const name of ["base-uri", "frame-ancestors"]) expect(policy.get(name)).toEqual(["'none'"]);
   });
 
+  test("lets other sites frame the sandbox alone", () => {
+    const paths = ["/sandbox", "/sandbox/x", "/", "/r/sandbox"];
+    expect(paths.filter((path) => !pagePolicy("", false, path).includes("frame-ancestors"))).toEqual(["/sandbox"]);
+  });
+
   test("is loosened for development, where React evaluates strings", () => {
     const loose = directives(pagePolicy("bm9uY2U=", true));
     expect(loose.get("script-src")).toContain("'unsafe-eval'");

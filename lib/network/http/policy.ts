@@ -6,15 +6,17 @@
 /** The request header that passes the nonce to a page. */
 export const NONCE_HEADER = "x-nonce";
 
-/** Headers sent with every response. */
-export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
+/** The only page that other sites may show in a frame. It holds no secret and no seat. */
+export const FRAMED_PATH = "/sandbox";
+
+/** The headers of that page. */
+export const FRAMED_HEADERS: Readonly<Record<string, string>> = {
   "x-content-type-options": "nosniff",
-  "x-frame-options": "DENY",
   // A room's URL is all that is needed to join it, so the URL must not leak as a referrer.
   "referrer-policy": "no-referrer",
   "cross-origin-opener-policy": "same-origin",
   "cross-origin-embedder-policy": "require-corp",
-  "cross-origin-resource-policy": "same-origin",
+  "cross-origin-resource-policy": "cross-origin",
   "origin-agent-cluster": "?1",
   "permissions-policy": [
     ...["accelerometer", "camera", "display-capture", "geolocation", "gyroscope", "hid", "magnetometer", "microphone"],
@@ -22,6 +24,13 @@ export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
   ]
     .map((feature) => `${feature}=()`)
     .join(", "),
+};
+
+/** The headers of every other response. */
+export const SECURITY_HEADERS: Readonly<Record<string, string>> = {
+  ...FRAMED_HEADERS,
+  "x-frame-options": "DENY",
+  "cross-origin-resource-policy": "same-origin",
 };
 
 /**
@@ -49,7 +58,7 @@ export const SONNER_STYLES = [
  * React's server rendering uses them and they cannot contain selectors.
  * @param isDevelopment React's development build needs `eval`, and its tools write markup and styles
  */
-export function pagePolicy(nonce: string, isDevelopment: boolean): string {
+export function pagePolicy(nonce: string, isDevelopment: boolean, path = "/"): string {
   const styles = [`'nonce-${nonce}'`, ...SONNER_STYLES.map((hash) => `'${hash}'`)].join(" ");
   return [
     "default-src 'none'",
@@ -63,7 +72,8 @@ export function pagePolicy(nonce: string, isDevelopment: boolean): string {
     "manifest-src 'self'",
     "form-action 'self'",
     "base-uri 'none'",
-    "frame-ancestors 'none'",
+    // `frame-ancestors *` would exclude slides that are opened as a file.
+    ...(path === FRAMED_PATH ? [] : ["frame-ancestors 'none'"]),
     ...(isDevelopment ? [] : ["require-trusted-types-for 'script'", "trusted-types default"]),
   ].join("; ");
 }

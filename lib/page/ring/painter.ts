@@ -33,6 +33,8 @@ export interface PainterClock extends FrameClock {
 const BUSY_PAUSE_MS = 200;
 const CROWDED_PAUSE_MS = 80;
 const CROWD = 16;
+/** Without a GPU, every frame of the canvas is composed by the CPU. */
+const COSTLY_PAUSE_MS = 125;
 
 export function createPainter(surface: Surface, clock: PainterClock): Painter {
   const brush = surface.getContext("2d");
@@ -52,7 +54,7 @@ export function createPainter(surface: Surface, clock: PainterClock): Painter {
     paintHand(brush, scene, displayedMs(scene, clock.wallMs()), colors);
     const flying = flights.current(nowMs);
     for (const flight of flying) paintFlight(brush, flight, scene.seats, nowMs, colors);
-    const leastMs = scene.isBusy ? BUSY_PAUSE_MS : flying.length > CROWD ? CROWDED_PAUSE_MS : 0;
+    const leastMs = leastPauseMs(scene, flying.length);
     if (flying.length > 0) return frames.follow(leastMs);
     const handMs = handPauseMs(scene, clock.wallMs(), 2 * Math.PI * CLOCK_RADIUS * scale);
     frames.later(handMs === null ? null : Math.max(leastMs, handMs));
@@ -87,4 +89,10 @@ export function createPainter(surface: Surface, clock: PainterClock): Painter {
       frames.request();
     },
   };
+}
+
+function leastPauseMs({ isBusy, isCostly }: Scene, flights: number): number {
+  if (isBusy) return BUSY_PAUSE_MS;
+  if (isCostly) return COSTLY_PAUSE_MS;
+  return flights > CROWD ? CROWDED_PAUSE_MS : 0;
 }

@@ -35,6 +35,8 @@ export interface Scene {
   readonly hand: HandMotion;
   /** The page is short of time. */
   readonly isBusy: boolean;
+  /** No GPU draws the page. */
+  readonly isCostly?: boolean;
 }
 
 /**

@@ -17,3 +17,19 @@ export const pageVisibility = (page: Document): Visibility => ({
 
 /** For recordings and sandboxes, which draw every step. */
 export const ALWAYS_VISIBLE: Visibility = { isVisible: () => true, onVisible: () => () => {} };
+
+/** Tells whether an element is on the screen, also when its tab is hidden or shown. Returns a function that stops watching. */
+export function watchSight(element: HTMLElement, tell: (isSeen: boolean) => void): () => void {
+  let isInWindow = true;
+  const look = () => tell(isInWindow && document.visibilityState === "visible");
+  const watching = new IntersectionObserver((seen) => {
+    isInWindow = seen.at(-1)?.isIntersecting ?? isInWindow;
+    look();
+  });
+  watching.observe(element);
+  document.addEventListener("visibilitychange", look);
+  return () => {
+    watching.disconnect();
+    document.removeEventListener("visibilitychange", look);
+  };
+}

@@ -16,11 +16,11 @@ export const isEdgeCase = (play: Play | null): play is Play =>
   EDGE_CASES.some(({ scenario }) => scenario === play?.scenario);
 
 /** Why no edge case can be played now, as a sentence; null if the table is ready. */
-export function edgeObstacle(state: TabState): string | null {
+export function edgeObstacle(state: TabState, isSandbox = false): string | null {
   const { view, left } = state;
   if (left) return "This tab has left the table.";
   if (view.table?.f === 0)
-    return "A table needs 4 seats to survive a fault. Open its link in more tabs, and add their seats.";
+    return `A table needs 4 seats to survive a fault.${isSandbox ? "" : " Open its link in more tabs, and add their seats."}`;
   if (view.mode.type === "paused") return "Resume your validator to watch a round fail.";
   return quorumOf(state) === "missing" ? "The table needs a quorum to recover from a failed round." : null;
 }

@@ -21,8 +21,6 @@ export interface LivingTable {
   readonly tab: SandboxTab;
   readonly store: StoreApi<LivingState>;
   run(isRunning: boolean): void;
-  /** The table's clock is paused while the table is not visible. */
-  see(isSeen: boolean): void;
   /** Silences the validator whose turn is next, and starts the clock. */
   silence(): void;
   close(): void;
@@ -59,7 +57,6 @@ export async function openLivingTable(page: Window & typeof globalThis): Promise
   delete page.roundtable;
   const { sandbox, session } = tab;
   const store = createStore<LivingState>(() => ({ isRunning: false, silence: null, isSilent: false }));
-  let isSeen = true;
   let payments = 0;
   let paymentsMax = PAYMENTS_AT_ONCE;
   let paidMs = 0;
@@ -69,12 +66,10 @@ export async function openLivingTable(page: Window & typeof globalThis): Promise
     await tab.submit(paymentOf(payments++));
   }
 
-  const move = () => sandbox.run(isSeen && store.getState().isRunning ? LIVING_SPEED : 0);
-
   function run(isRunning: boolean): void {
     paymentsMax = payments + PAYMENTS_AT_ONCE;
     store.setState({ isRunning });
-    move();
+    sandbox.run(isRunning ? LIVING_SPEED : 0);
   }
 
   function onView(): void {
@@ -100,10 +95,6 @@ export async function openLivingTable(page: Window & typeof globalThis): Promise
     tab,
     store,
     run,
-    see(isNowSeen) {
-      isSeen = isNowSeen;
-      move();
-    },
     silence() {
       const { view } = session.store.getState();
       const seat = nextToSilence(view);

@@ -31,6 +31,8 @@ export interface SandboxState {
 export interface Sandbox {
   readonly store: StoreApi<SandboxState>;
   run(speed: number): void;
+  /** The clock waits while the table is hidden or off screen, and keeps its speed. */
+  see(isSeen: boolean): void;
   step(until: "event" | "round"): void;
   seek(events: number): void;
   observe(seat: number): void;
@@ -124,6 +126,7 @@ export function createSandboxClient(
   return {
     store,
     run: (speed) => post({ type: "run", speed }),
+    see: (isSeen) => post({ type: "see", isSeen }),
     step: (until) => post({ type: "step", until }),
     seek: (events) => post({ type: "seek", events }),
     observe: (seat) => post({ type: "observe", seat }),

@@ -1,7 +1,9 @@
 /** The page's state for a sandbox. It has the interface of a live table, so that every view can display both. */
 
+import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
+import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { createLab, type Stage } from "@/lib/page/state/lab/lab";
 import { createLoad, loadClock } from "@/lib/page/state/lab/load";
@@ -20,6 +22,8 @@ import { createSandboxSession } from "./sandboxSession";
 export interface SandboxTab extends Tab {
   readonly sandbox: Sandbox;
 }
+
+const ROOM_CODE = "SANDBOX";
 
 /** @param moment as parsed from the URL (sandboxLink.ts) */
 export function openSandboxTab(page: Window & typeof globalThis, { instant, problems }: Opened): SandboxTab {
@@ -48,7 +52,8 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     ...loadClock(page),
   });
   const faults = createSandboxFaults(sandbox);
-  page.roundtable = createApi(session, faults);
+  const exportTrace = () => traceTextOf({ session, roomCode: ROOM_CODE, history: timeTravel.history });
+  page.roundtable = { ...createApi(session, faults), exportTrace };
   const stops = [
     session.onEvents(submissions.take),
     sandbox.store.subscribe(({ standing: now }, { standing: before }) => {
@@ -57,7 +62,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     lab.store.subscribe(({ play }) => sandbox.survey(play?.state === "running")),
   ];
   return {
-    roomCode: "SANDBOX",
+    roomCode: ROOM_CODE,
     session,
     displayed,
     log: timeTravel.log,
@@ -86,11 +91,14 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
 const spawnSandbox = (): Worker =>
   new Worker(new URL("../../../lab/sandbox/worker.ts", import.meta.url), { type: "module", name: "sandbox" });
 
+/** Without a GPU, other threads spend this much on a frame and on the frames of the ring that follow it. */
+const COMPOSING_MS = 32;
+
 const createScreen = (page: Window & typeof globalThis): Screen => ({
   nowMs: () => page.performance.now(),
   draw(run, onDrawn) {
     let batches = 0;
-    measureFrame(page)((tookMs) => onDrawn(batches, tookMs));
+    measureFrame(page)((tookMs) => onDrawn(batches, tookMs + (lacksGpu() ? COMPOSING_MS : 0)));
     // This callback runs later in the same frame, so its duration is included in the measurement.
     page.requestAnimationFrame(() => {
       batches = run();

@@ -1,0 +1,73 @@
+"use client";
+/** The sandbox for a frame of 640 × 400 px: the ring, the three edge cases, and why a round failed. */
+import { Maximize2 } from "lucide-react";
+import { useEffect } from "react";
+import { EdgeCases } from "@/components/live/edgeCases";
+import { FailureCard } from "@/components/live/failureCard";
+import { Ring } from "@/components/live/ring";
+import { Sentence } from "@/components/live/sentence";
+import { Mark } from "@/components/theme/mark";
+import { Button } from "@/components/ui/button";
+import { loadToasts } from "@/components/ui/toaster";
+import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
+import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
+import { useLab, useTab, useView } from "@/lib/page/state/useTab";
+import { Problems, RunButton } from "./clockBar";
+
+export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
+  const hasTable = useView(({ table }) => table !== null);
+  const isPlaying = useLab(({ play }) => play?.state === "running");
+  useEffect(loadToasts, []);
+  useEffect(() => {
+    if (isPlaying) sandbox.run(1);
+  }, [isPlaying, sandbox]);
+  return (
+    <main className="grid min-h-dvh content-start gap-x-3 px-3 py-2 min-[36rem]:h-dvh min-[36rem]:grid-cols-[minmax(0,1fr)_18.5rem] min-[36rem]:grid-rows-[minmax(0,1fr)]">
+      <div className="flex min-h-0 flex-col">
+        <Ring className="min-h-72 flex-1 min-[36rem]:mb-6 min-[36rem]:min-h-0 max-[36rem]:mb-6" />
+        {hasTable && <Sentence isSmall />}
+      </div>
+      <div className="flex min-h-0 flex-col gap-2 overflow-y-auto p-0.5 *:shrink-0">
+        <header className="flex items-center gap-1.5">
+          <Mark />
+          <h1 className="mr-auto font-semibold">Roundtable</h1>
+          <RunButton sandbox={sandbox} />
+          <Button size="icon" variant="ghost" asChild>
+            <a href={fullAddress()} target="_blank" rel="noreferrer" aria-label="Open the full sandbox in a new tab">
+              <Maximize2 />
+            </a>
+          </Button>
+        </header>
+        <Problems sandbox={sandbox} />
+        {hasTable && <EdgeCases />}
+        {hasTable && <Story />}
+      </div>
+    </main>
+  );
+}
+
+/** An edge case has its card. Another scenario has its narration, until the user closes it. */
+function Story() {
+  const { lab } = useTab();
+  const title = useLab(({ play }) => (isEdgeCase(play) ? undefined : lab.store.getState().play?.scenario.title));
+  const text = useLab(({ play, refused }) => refused?.why ?? (title && (play?.why ?? play?.said.at(-1))));
+  if (text === undefined) return <FailureCard />;
+  return (
+    <section
+      aria-label="Scenario"
+      className="flex flex-col items-start gap-1.5 rounded-lg border border-line p-3 text-sm"
+    >
+      {title !== undefined && <h2 className="font-semibold">{title}</h2>}
+      <p aria-live="polite">{text}</p>
+      <Button size="sm" onClick={lab.clear}>
+        Close
+      </Button>
+    </section>
+  );
+}
+
+function fullAddress(): string {
+  const query = new URLSearchParams(window.location.search);
+  query.delete("compact");
+  return `?${query}`;
+}

@@ -1,0 +1,30 @@
+"use client";
+/** Copies the `<iframe>` that shows this run on another site. */
+import { Code } from "lucide-react";
+import { useThemeChoice } from "@/components/theme/useThemeChoice";
+import { CopyButton } from "@/components/ui/copyButton";
+import { Tooltip } from "@/components/ui/tooltip";
+import { embedCode } from "@/lib/page/state/sandbox/embed";
+import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
+import { useTab } from "@/lib/page/state/useTab";
+import { SETTINGS } from "@/lib/port/sandbox";
+
+export function EmbedButton({ sandbox }: { readonly sandbox: Sandbox }) {
+  const { lab } = useTab();
+  const { theme } = useThemeChoice();
+  function code(): string {
+    const { standing } = sandbox.store.getState();
+    const settings = { ...(standing?.instant.settings ?? SETTINGS), ...standing?.network };
+    const scenario = lab.store.getState().play?.scenario.id ?? null;
+    return embedCode(window.location.origin + window.location.pathname, { settings, scenario, theme });
+  }
+  return (
+    <Tooltip label="Copies an <iframe> with these settings and this scenario">
+      <span>
+        <CopyButton size="sm" variant="ghost" label="Embed" text={code} icon={<Code />}>
+          Embed
+        </CopyButton>
+      </span>
+    </Tooltip>
+  );
+}
