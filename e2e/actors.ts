@@ -1,41 +1,20 @@
 /**
- * Tabs as actors: `const [ada, ben, cai, dee] = await network.open(4)`, and then a test reads as a story. An actor is a
- * real tab with a real validator; what it does and knows goes through `window.roundtable` or what a person sees.
+ * Our tests' layer on `roundtable/playwright`: `const [ada, ben, cai, dee] = await network.open(4)`. It adds what only
+ * tests of the product need: tabs in a lobby or another context, tabs behind the one in sight, and a check of the consoles.
  */
 
-import { type BrowserContext, test as base, expect, type Page } from "@playwright/test";
-import type { TraceEvent } from "@/lib/trace/trace";
+import type { BrowserContext, Page } from "@playwright/test";
+import { test as base, expect, type Tab, type TableOptions } from "@/lib/playwright/index";
+import { tables } from "@/lib/playwright/matchers";
+import { JOIN_MS, tabOf } from "@/lib/playwright/tab";
+import { createTable, nameAt, untilRole, visit } from "@/lib/playwright/tabs";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
-import { createTable } from "@/tools/harness/tables";
 import { type Workspace, withWorkspace } from "@/tools/harness/workspace";
 import { keepBehind } from "./behind";
 
-export interface RoomOptions {
-  readonly seats?: number;
-  readonly preset?: "fast" | "live" | "lecture" | "whitepaper";
-  readonly params?: Record<string, unknown>;
-  /** Of the genesis. Default: the oldest that has the parameters. */
-  readonly version?: 2 | 3;
-  /** Open to programs over HTTP. */
-  readonly api?: boolean;
-}
-
-export interface Actor {
-  readonly page: Page;
-  readonly name: string;
-  status(): Promise<Status>;
-  submit(text: string): Promise<{ readonly id: string; readonly duplicate: boolean }>;
-  /** Pauses and goes on by program; the buttons are tried by the tests of the page. */
-  pause(): Promise<void>;
-  resume(): Promise<void>;
-  reload(): Promise<void>;
-  /** The ids of the final transactions up to a height, in order, from the first block or that after another height on. */
-  order(height: number, after?: number): Promise<string[]>;
-  /** The id of the final block at that height, null if it is not final here. */
-  blockId(height: number): Promise<string | null>;
-  /** What this life of the tab's validator has recorded of these types, oldest first. */
-  trace<T extends TraceEvent["type"]>(...types: T[]): Promise<Extract<TraceEvent, { type: T }>[]>;
-}
+export { JOIN_MS };
+export type Actor = Tab;
+export type RoomOptions = TableOptions & { readonly seats?: number };
 
 export interface Network {
   readonly context: BrowserContext;
@@ -54,15 +33,6 @@ export interface Network {
   adopt(page: Page): Actor;
 }
 
-/**
- * Where a test names no preset: few empty blocks. Each takes four tabs a quarter of a second of processor time, and a
- * transaction does not wait for one.
- */
-const CALM = { roundMs: 3_000, idleMs: 2_000 };
-
-const NAMES = "ada ben cai dee eve fay gus hal ida joe kim leo mia ned oda pia".split(" ");
-/** Joining, founding and linking on a machine that does other things as well. */
-export const JOIN_MS = 60_000;
 /** The pauses between a tab's attempts to come back double up to 15 s. */
 export const BACK_ONLINE_MS = 60_000;
 /** Messages of a browser that say nothing about us. */
@@ -84,21 +54,17 @@ export const test = base.extend<{ network: Network; workspace: Workspace }>({
  */
 export function createNetwork(context: BrowserContext, origin: string, isWindow = false): Network {
   const mishaps: string[] = [];
-  let tabs = 0;
+  const tabs: Actor[] = [];
   const network: Network = {
     context,
     origin,
     mishaps,
-    room: (options = {}) =>
-      createTable(
-        origin,
-        options.preset === undefined ? { ...options, preset: "fast", params: { ...CALM, ...options.params } } : options,
-      ),
+    room: (options) => createTable(origin, options),
     async open(seats, options = {}) {
       const code = await network.room({ ...options, seats });
       const actors: Actor[] = [];
       for (let i = 0; i < seats; i++) actors.push(await network.tab(code, "?new"));
-      await Promise.all(actors.map((actor) => expectRole(actor, "validating")));
+      await untilRole(actors, "validating");
       return actors;
     },
     async tab(code, query = "", inside = context) {
@@ -108,60 +74,22 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
     },
     async visit(page, code, query = "") {
       const actor = network.adopt(page);
-      await page.goto(`${origin}/r/${code}${query}`);
-      await atHand(page);
+      await visit(actor, `${origin}/r/${code}${query}`);
       return actor;
     },
     adopt(page) {
-      const name = NAMES[tabs++] ?? `tab ${tabs}`;
+      const name = nameAt(tabs.length).toLowerCase();
       page.on("pageerror", (error) => mishaps.push(`${name}: ${error.message}`));
       page.on("console", (message) => {
         if (message.type() === "error" && !HARMLESS.test(message.text())) mishaps.push(`${name}: ${message.text()}`);
       });
-      return actorOf(page, name);
+      const actor = tabOf(page, name);
+      tabs.push(actor);
+      tables.set(actor, tabs);
+      return actor;
     },
   };
   return network;
-}
-
-/** What a tab can be asked comes with its scripts, a moment after its document. */
-async function atHand(page: Page): Promise<void> {
-  await page.waitForFunction(() => window.roundtable !== undefined, undefined, { timeout: JOIN_MS });
-}
-
-function actorOf(page: Page, name: string): Actor {
-  return {
-    page,
-    name,
-    status: () => page.evaluate(() => (window.roundtable as RoundtableApi).status()),
-    submit: (text) => page.evaluate((payload) => (window.roundtable as RoundtableApi).submit(payload), text),
-    pause: () => page.evaluate(() => (window.roundtable as RoundtableApi).pause()),
-    resume: () => page.evaluate(() => (window.roundtable as RoundtableApi).resume()),
-    async reload() {
-      await page.reload();
-      await atHand(page);
-    },
-    order: (height, after = 0) =>
-      page.evaluate(
-        async ([from, until]) => {
-          const ids: string[] = [];
-          for (let at = from; at <= until; at++)
-            ids.push(...((await (window.roundtable as RoundtableApi).block(at))?.txIds ?? []));
-          return ids;
-        },
-        [after + 1, height] as const,
-      ),
-    blockId: (height) =>
-      page.evaluate(async (at) => (await (window.roundtable as RoundtableApi).block(at))?.blockId ?? null, height),
-    async trace<T extends TraceEvent["type"]>(...types: T[]) {
-      // As text, because Playwright looks at every field of an object several times.
-      const events = await page.evaluate(async (wanted) => {
-        const all = await (window.roundtable as RoundtableApi).trace();
-        return JSON.stringify(all.filter(({ type }) => (wanted as string[]).includes(type)));
-      }, types);
-      return JSON.parse(events) as Extract<TraceEvent, { type: T }>[];
-    },
-  };
 }
 
 /**
@@ -178,11 +106,7 @@ export const keepChannelsInPage = (context: BrowserContext): Promise<unknown> =>
     };
   });
 
-export async function expectRole(actor: Actor, role: Status["role"]): Promise<void> {
-  await expect
-    .poll(async () => (await statusOrNull(actor))?.role, { message: `${actor.name} is ${role}`, timeout: JOIN_MS })
-    .toBe(role);
-}
+export const expectRole = (actor: Actor, role: Status["role"]): Promise<void> => untilRole([actor], role);
 
 /** It watches and hears the others: whom all seats refused sits down a second time, and only then is let in. */
 export async function expectGuest(actor: Actor): Promise<void> {
@@ -205,14 +129,8 @@ export async function expectTrouble(actor: Actor, code: string): Promise<NonNull
 }
 
 /** All have the block that the furthest of them has now. */
-export async function expectSameTip(...actors: readonly Actor[]): Promise<void> {
-  const height = Math.max(...(await Promise.all(actors.map(async (actor) => (await actor.status()).tip.height))));
-  const idsThere = () => Promise.all(actors.map((actor) => actor.blockId(height)));
-  await expect
-    .poll(async () => (await idsThere()).includes(null), { message: `all reach height ${height}`, timeout: JOIN_MS })
-    .toBe(false);
-  expect(new Set(await idsThere()).size, `one block at height ${height}`).toBe(1);
-}
+export const expectSameTip = (...actors: readonly Actor[]): Promise<void> =>
+  expect(actors).toAgree({ timeout: JOIN_MS });
 
 /** The chain has come at least that much further. A table at rest makes a block a minute, and more for who asks (P14). */
 export async function expectBlocks(actor: Actor, more: number, timeoutMs = JOIN_MS): Promise<void> {

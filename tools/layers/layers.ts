@@ -314,6 +314,12 @@ export const LAYERS = {
     packages: ["node:*", "next", "esbuild", "tar", "tsx", "pino", "prom-client", "zod", "ox"],
     tests: ["tools"],
   },
+  "lib/playwright": {
+    what: "the fixture for other projects' Playwright tests, and for ours: tabs, devnets and matchers",
+    program: "page",
+    folders: ["base", "protocol/chain", "trace", "network/signaling", "validator/session", "page/selectors", "cli"],
+    packages: ["@playwright/test", "node:*"],
+  },
   tools: {
     what: "the developers' commands: tests, simulation campaigns, chaos, benchmarks, packaging",
     program: "page",
@@ -323,6 +329,8 @@ export const LAYERS = {
       "next",
       "playwright",
       "esbuild",
+      "postcss",
+      "@tailwindcss/postcss",
       "sharp",
       "tar",
       "tsx",

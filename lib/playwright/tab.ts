@@ -1,0 +1,78 @@
+/** A real tab as a {@link Validator}. All that it does and knows goes through `window.roundtable`. */
+import type { Page } from "@playwright/test";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { RoundtableApi, Status } from "@/lib/validator/session/api";
+import type { Validator } from "./validator";
+
+export interface Tab extends Validator {
+  readonly page: Page;
+  /** The summary that `window.roundtable.status()` returns. */
+  status(): Promise<Status>;
+  /** The tab keeps its seat and its votes. Resolves when the page has loaded again. */
+  reload(): Promise<void>;
+  /** Closes the tab, as a person who leaves does. */
+  close(): Promise<void>;
+  /** The IDs of the final transactions in the blocks above `after` and up to `height`, in order. */
+  order(height: number, after?: number): Promise<string[]>;
+  /** The events of these types since the page was loaded, oldest first. */
+  trace<T extends TraceEvent["type"]>(...types: T[]): Promise<Extract<TraceEvent, { type: T }>[]>;
+}
+
+/** Loading, founding and linking, on a machine that does other things as well. */
+export const JOIN_MS = 60_000;
+/** A hidden page has no frames, by which Playwright would poll. */
+export const POLLING = { timeout: JOIN_MS, polling: 50 };
+
+/** The page's global, for the functions that run there. */
+declare const roundtable: RoundtableApi;
+
+export async function untilLoaded(page: Page): Promise<void> {
+  await page.waitForFunction(() => window.roundtable !== undefined, undefined, POLLING);
+}
+
+export function tabOf(page: Page, name: string): Tab {
+  const inject: Tab["inject"] = (fault) => page.evaluate((given) => roundtable.faults.inject(given), fault);
+  return {
+    page,
+    name,
+    inject,
+    delay: (delayMs) => inject({ type: "delay", delayMs }),
+    status: () => page.evaluate(() => roundtable.status()),
+    // As text, because Playwright visits every field of an object several times.
+    view: async () => JSON.parse(await page.evaluate(() => JSON.stringify(roundtable.view()))),
+    submit: (text) => page.evaluate((payload) => roundtable.submit(payload), text),
+    transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
+    blockId: (height) => page.evaluate(async (at) => (await roundtable.block(at))?.blockId ?? null, height),
+    pause: () => page.evaluate(() => roundtable.pause()),
+    resume: () => page.evaluate(() => roundtable.resume()),
+    heal: () =>
+      page.evaluate(async () => {
+        roundtable.resume();
+        await roundtable.faults.healAll();
+      }),
+    async reload() {
+      await page.reload();
+      await untilLoaded(page);
+    },
+    close: () => page.close(),
+    order: (height, after = 0) =>
+      page.evaluate(
+        async ([from, until]) => {
+          const ids: string[] = [];
+          for (let at = from; at <= until; at++) ids.push(...((await roundtable.block(at))?.txIds ?? []));
+          return ids;
+        },
+        [after + 1, height] as const,
+      ),
+    async trace(...types) {
+      const events = await page.evaluate(
+        async (wanted) => JSON.stringify((await roundtable.trace()).filter(({ type }) => wanted.includes(type))),
+        types as string[],
+      );
+      return JSON.parse(events);
+    },
+  };
+}
+
+/** Resolves to a file that `/replay` opens. */
+export const traceFileOf = ({ page }: Tab): Promise<string> => page.evaluate(() => roundtable.exportTrace());

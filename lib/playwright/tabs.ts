@@ -1,0 +1,67 @@
+/** Creates tables on a server, and opens their tabs. */
+import type { Page } from "@playwright/test";
+import type { Params, Preset } from "@/lib/protocol/chain/params";
+import type { Status } from "@/lib/validator/session/api";
+import { POLLING, type Tab, tabOf, untilLoaded } from "./tab";
+import { waitingOf } from "./waiting";
+
+/** The fields of `POST /api/rooms`. */
+export interface TableOptions {
+  /** Default: `fast`, with fewer empty blocks. */
+  readonly preset?: Preset;
+  /** Overrides parameters of the preset, such as `roundMs`. */
+  readonly params?: { readonly [Name in keyof Params]?: unknown };
+  /** The genesis version. Default: the oldest that has the parameters. */
+  readonly version?: 2 | 3;
+  /** Opens the table to programs over HTTP. */
+  readonly api?: boolean;
+}
+
+/** An empty block costs four tabs a quarter of a second of CPU time, and a transaction does not wait for one. */
+const CALM = { roundMs: 3_000, idleMs: 2_000 };
+
+const NAMES = "Ada Ben Cai Dee Eve Fay Gus Hal Ida Joe Kim Leo Mia Ned Oda Pia".split(" ");
+
+/** The name of a test's tab, by the number of tabs before it. */
+export const nameAt = (index: number): string => NAMES[index] ?? `Tab ${index + 1}`;
+
+/** Resolves to the table's code. */
+export async function createTable(origin: string, options: TableOptions & { seats?: number } = {}): Promise<string> {
+  const wanted = options.preset ? options : { ...options, preset: "fast", params: { ...CALM, ...options.params } };
+  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(wanted) };
+  const response = await fetch(`${origin}/api/rooms`, request).catch((cause: unknown) => {
+    throw new Error(`The Roundtable server at ${origin} does not respond.`, { cause });
+  });
+  const text = await response.text();
+  if (response.status !== 201) throw new Error(`The server did not create the table: ${response.status} ${text}`);
+  return JSON.parse(text).code;
+}
+
+export async function visit({ page }: Tab, link: string): Promise<void> {
+  await page.goto(link);
+  await untilLoaded(page);
+}
+
+/** Makes a tab of a new page. The tab has its name at the table too, so that pages, traces and messages agree. */
+export async function namedTab(page: Page, name: string, code: string): Promise<Tab> {
+  // Animations would take more CPU time than the validator.
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.addInitScript(
+    ([key, value]) => {
+      if (location.pathname.startsWith("/r/") && sessionStorage.getItem(key) === null)
+        sessionStorage.setItem(key, value);
+    },
+    [`roundtable/name/${code}`, name] as const,
+  );
+  return tabOf(page, name);
+}
+
+/** @throws Error with what the tabs are waiting for, if one of them does not reach any of these roles in time */
+export async function untilRole(tabs: readonly Tab[], ...roles: readonly Status["role"][]): Promise<void> {
+  const hasRole = (wanted: readonly string[]) => wanted.includes(window.roundtable?.status().role ?? "");
+  try {
+    await Promise.all(tabs.map(({ page }) => page.waitForFunction(hasRole, roles, POLLING)));
+  } catch (cause) {
+    throw new Error(`Not every tab is ${roles.join(" or ")}.\n\n${await waitingOf(tabs)}`, { cause });
+  }
+}
