@@ -1,16 +1,29 @@
 /** The package as a file, outside of the sources. Run by `npm test -- package`; from git it is tried by `npm run chaos`. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/actors";
 import { installCommand } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
+import { expectEmbeddedSandbox } from "./embedded";
 import { expectNothingPrivate, expectPastedCommands } from "./offered";
 import { submitThroughKills } from "./outside";
+import { expectOwnTests } from "./ownTests";
 import { must, openShell } from "./people";
 import { makePackage, NEWEST_NODE, newestNode, packageHome, removePackage } from "./setup";
 import { expectToWork } from "./works";
+
+const INSTALLED_BYTES_MAX = 150e6;
+
+const versionOf = (name: string): string =>
+  JSON.parse(readFileSync(join(ROOT, "node_modules", name, "package.json"), "utf8")).version;
+
+const bytesIn = (folder: string): number =>
+  readdirSync(folder, { recursive: true, encoding: "utf8" }).reduce(
+    (sum, path) => sum + statSync(join(folder, path)).size,
+    0,
+  );
 
 // One after the other, so that the package is made once. An installation takes seconds, on a busy machine a minute or two.
 test.describe.configure({ mode: "default", timeout: 600_000 });
@@ -19,6 +32,21 @@ test.afterAll(removePackage);
 
 test("a program with nothing but the two packages loses nothing while the gateway is killed", async ({ context }) => {
   await submitThroughKills({ packages: packageHome(), context, seats: 1, transactions: 400 });
+});
+
+test("an empty project runs its own Playwright tests, and embeds the sandbox", async ({ context, page }) => {
+  const shell = openShell(join(packageHome(), "tests"));
+  const own = ["@playwright/test", "@types/node"].map((name) => `${name}@${versionOf(name)}`).join(" ");
+  await must(shell, `npm init --yes && npm install --save-dev ../roundtable-${VERSION}.tgz`);
+  expect(bytesIn(join(shell.folder, "node_modules"))).toBeLessThan(INSTALLED_BYTES_MAX);
+  await must(shell, `npm install --save-dev ${own}`);
+  // The package had no `exports` in release 1.2.0.
+  await must(
+    shell,
+    `node -e 'for (const path of ["package", "package.json", "dist/cli.mjs"]) require.resolve("roundtable/" + path)'`,
+  );
+  await expectOwnTests(shell, page);
+  await expectEmbeddedSandbox(shell, context);
 });
 
 test("npx ./roundtable-X.tgz start", async ({ context }) => {

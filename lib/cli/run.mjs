@@ -24,6 +24,8 @@ const EXTERNAL = [
   "vitest",
   "libsql",
   "sharp",
+  "postcss",
+  "@tailwindcss/postcss",
   "@roamhq/wrtc",
   "pg-native",
 ];

@@ -1,18 +1,20 @@
 /**
- * Assembles `dist`, the content of the package: the built page, the `roundtable` command, the SDK's tarball, and the
- * file list from which an installed package can repack itself (offers.ts). A server offers these packages for download.
+ * Assembles `dist`, the content of the package: the built page, the `roundtable` command, the Playwright fixture, the
+ * static sandbox, the SDK's tarball, and the file list from which an installed package can repack itself (offers.ts). A server offers these packages for download.
  */
 import { createHash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { build } from "esbuild";
-import { VERSION } from "@/lib/base/version";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
-import { type Contents, LIST } from "@/lib/cli/build/offers";
+import { type Contents, fileName, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { ROOT } from "@/lib/cli/tools";
 import { bundledIn, licensesOf, pageFiles } from "./licenses";
+import { copyNext } from "./nextRuntime";
+import { buildFixture } from "./playwrightFixture";
 import { packSdk } from "./sdkPackage";
+import { buildStaticSandbox } from "./staticSandbox";
 
 const BUILT = resolve(ROOT, ".next");
 const COMMAND = "lib/cli/commands/roundtable.ts";
@@ -25,7 +27,6 @@ const BESIDE = ["package.json", "README.md", "LICENSE"];
 const NEEDED = /^(BUILD_ID|server|.+\.json)$/;
 /** Files for debugging, and those that npm would drop. */
 const LEFT_OUT = /\.(map|nft\.json|orig)$|[\\/]\.[^\\/]+$/;
-const FINGERPRINT_DIGITS = 12;
 
 /**
  * Requires an up-to-date build.
@@ -41,7 +42,14 @@ export async function assemblePackage(folder: string): Promise<void> {
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);
-  const [{ tarball }, ...bundled] = await Promise.all([packSdk(), bundleCommand(dist), pageFiles()]);
+  const [{ tarball }, ...bundled] = await Promise.all([
+    packSdk(),
+    bundleCommand(dist),
+    pageFiles(),
+    copyNext(dist),
+    buildFixture(join(dist, "playwright")),
+    buildStaticSandbox(join(dist, "sandbox")),
+  ]);
   writeFileSync(join(dist, "LICENSES.txt"), licensesOf(bundled.flat()));
   const sdkFile = fileName("roundtable-sdk", createHash("sha256").update(tarball).digest("hex"));
   writeFileSync(join(dist, sdkFile), tarball);
@@ -51,8 +59,6 @@ export async function assemblePackage(folder: string): Promise<void> {
   const files = [...BESIDE, LIST, ...filesIn(dist).map((path) => `dist/${path}`)];
   writeFileSync(join(folder, LIST), JSON.stringify({ file, sdkFile, files } satisfies Contents));
 }
-
-const fileName = (name: string, hash: string): string => `${name}-${VERSION}-${hash.slice(0, FINGERPRINT_DIGITS)}.tgz`;
 
 const copy = (from: string, to: string): void =>
   cpSync(from, to, { recursive: true, dereference: true, filter: (path) => !LEFT_OUT.test(path) });
@@ -92,7 +98,7 @@ async function bundleCommand(dist: string): Promise<readonly string[]> {
   const { metafile } = await build({
     metafile: true,
     absWorkingDir: ROOT,
-    entryPoints: { cli: COMMAND, evmWorker: "lib/gateway/evm/worker.ts", "next.config": "next.config.ts" },
+    entryPoints: { cli: COMMAND, evmWorker: "lib/gateway/evm/worker.ts" },
     outdir: dist,
     outExtension: { ".js": ".mjs" },
     bundle: true,
@@ -100,7 +106,7 @@ async function bundleCommand(dist: string): Promise<readonly string[]> {
     format: "esm",
     platform: "node",
     target: "node20.19",
-    // Next.js must be the version that made the build. WebRTC and SQLite are native code. pg-native is an optional
+    // Next.js is copied beside the bundle. WebRTC and SQLite are native code. pg-native is an optional
     // dependency of pg.
     external: ["next", "@roamhq/wrtc", "libsql", "pg-native"],
     // Some bundled packages are CommonJS, and load Node's built-in modules with `require`.

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, resolve } from "node:path";
+import { join, posix, resolve } from "node:path";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 
 /** `import … from "./x"` and `export … from "./x"`, over as many lines as they take. */
@@ -15,7 +15,17 @@ type Kept = Readonly<Record<string, string>>;
  * Returns the text for each entry, by the entry's file name without `.ts`.
  * @throws Error if a declaration needs a file of another folder
  */
-export function declarations(entries: readonly string[], kept: Kept): ReadonlyMap<string, string> {
+export const declarations = (entries: readonly string[], kept: Kept): ReadonlyMap<string, string> =>
+  emitDeclarations(entries, (read) => {
+    const modules = entries.map((entry) => entry.replace(/\.ts$/, ""));
+    return new Map(modules.map((module) => [posix.basename(module), joined(module, read, kept)]));
+  });
+
+/** Returns what TypeScript declares for a module, such as `lib/sdk/index`. */
+export type ReadDeclarations = (module: string) => string;
+
+/** Runs TypeScript on the entries and all that they import. */
+export function emitDeclarations<T>(entries: readonly string[], use: (read: ReadDeclarations) => T): T {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-types-"));
   try {
     const config = join(folder, "tsconfig.json");
@@ -41,23 +51,22 @@ export function declarations(entries: readonly string[], kept: Kept): ReadonlyMa
     };
     writeFileSync(config, JSON.stringify(project));
     execFileSync(process.execPath, [toolEntry("typescript"), "-p", config], { stdio: "inherit" });
-    const paths = entries.map((entry) => join(folder, "out", entry.replace(/\.ts$/, "")));
-    return new Map(paths.map((path) => [basename(path), joined(path, kept)]));
+    return use((module) => readFileSync(join(folder, "out", `${module}.d.ts`), "utf8"));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
 /** A file after those that it names. */
-function joined(path: string, kept: Kept, seen = new Set<string>()): string {
+function joined(path: string, read: ReadDeclarations, kept: Kept, seen = new Set<string>()): string {
   if (seen.has(path)) return "";
   seen.add(path);
-  const text = readFileSync(`${path}.d.ts`, "utf8").replace(/(?<=\bfrom ")[^"]+(?=")/g, (name) => kept[name] ?? name);
+  const text = read(path).replace(/(?<=\bfrom ")[^"]+(?=")/g, (name) => kept[name] ?? name);
   const others = Array.from(text.matchAll(/\bfrom "(?!\.\/\w+")([^"]+)"/g), ([, name = ""]) => name);
   const foreign = others.find((name) => !Object.values(kept).includes(name));
   if (foreign !== undefined) throw new Error(`got a type of ${foreign} in ${path}, want those of the package alone`);
   const needed = Array.from(text.matchAll(FROM_BESIDE), ([, file = ""]) =>
-    joined(resolve(dirname(path), file), kept, seen),
+    joined(posix.join(path, "..", file), read, kept, seen),
   );
   return `${needed.join("")}${text.replace(FROM_BESIDE, "")}`;
 }

@@ -1,16 +1,13 @@
 /**
  * Assembles the package's content. npm runs this file as `prepare` for `npm pack` and for an installation from git. npm
- * also runs it after `npm ci` in the checkout, where it does nothing. The build runs it with a folder as its argument,
- * to create the package that the server offers for download.
+ * also runs it after `npm ci` in the checkout, where it does nothing.
  */
 import { realpathSync } from "node:fs";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { ROOT } from "@/lib/cli/tools";
 import { assemblePackage } from "@/tools/build/assemble";
 
-const [folder] = process.argv.slice(2);
-if (folder !== undefined) await assemblePackage(folder);
-else if (isPackageWanted(process.env)) process.exitCode = await pack();
+if (isPackageWanted(process.env)) process.exitCode = await pack();
 
 /** False for `npm ci` and `npm install` in the checkout. Every other command that runs `prepare` needs a package. */
 function isPackageWanted({

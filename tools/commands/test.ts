@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
-import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
+import { buildWithOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { ROOT, runScript, runTool } from "@/lib/cli/tools";
 import { findBrowser } from "@/tools/browser/browser";
@@ -54,7 +54,7 @@ const STEPS: readonly Step[] = [
   { name: "unit", run: () => vitest(["fast"]) },
   { name: "seeds", run: () => runScript("tools/commands/sim.ts", SAMPLE) },
   // An up-to-date build is not rebuilt, because a running server may be using it.
-  { name: "build", run: async () => (isBundleFresh() ? 0 : buildBundle()) },
+  { name: "build", run: () => buildWithOffers() },
   {
     name: "stories",
     run: () =>

@@ -5,8 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
-import { IS_PACKAGE, QUIET_ENV, ROOT, run, runScript, toolEntry } from "@/lib/cli/tools";
-import { OFFERED } from "./offers";
+import { IS_PACKAGE, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { addEarlierParts, keepParts } from "./parts";
 
 const NEXT = resolve(ROOT, ".next");
@@ -28,7 +27,7 @@ const SOURCES = [
 ];
 
 /**
- * Builds the page, and the packages that the server offers. Resolves to the exit code.
+ * Builds the page. The packages that the server offers are made of it later (offers.ts). Resolves to the exit code.
  * @param output receives the standard output of the page's build
  */
 export async function buildBundle(output: NodeJS.WriteStream = process.stdout): Promise<number> {
@@ -44,16 +43,15 @@ export async function buildBundle(output: NodeJS.WriteStream = process.stdout): 
   });
   if (code !== 0) return code;
   addEarlierParts(NEXT);
-  // Runs in a separate process, so that the server does not import the bundler. The page works without the packages.
-  if ((await runScript("tools/commands/pack.ts", [OFFERED])) !== 0)
-    console.error("The packages could not be built, so the server will not offer them for download.");
   writeFileSync(STAMP, fingerprint);
   return 0;
 }
 
 /** In the package there are no sources, so its build is always fresh. */
-export const isBundleFresh = (): boolean =>
-  IS_PACKAGE || (existsSync(STAMP) && readFileSync(STAMP, "utf8") === sourcesFingerprint(ROOT));
+export const isBundleFresh = (): boolean => IS_PACKAGE || builtFingerprint() === sourcesFingerprint(ROOT);
+
+/** The fingerprint of the sources of a checkout's build; null without a finished build. */
+export const builtFingerprint = (): string | null => (existsSync(STAMP) ? readFileSync(STAMP, "utf8") : null);
 
 /** SHA-256 of the file names and contents, in hexadecimal. Test files are skipped because they are not bundled. */
 export function sourcesFingerprint(root: string): string {

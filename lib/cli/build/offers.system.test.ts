@@ -14,7 +14,7 @@ import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
 import { installCommand, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
-import { offerPackages, packagePath } from "@/lib/network/server/front/packages";
+import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/network/server/front/packages";
 import { type Contents, LIST, readOffers } from "./offers";
 
 const home = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
@@ -135,4 +135,23 @@ test("a build that is replaced or unreadable while the server runs is not offere
   expect(logged.at(-1)).toContain("ENOENT");
   build("running");
   expect((await fetch(url)).status).toBe(200);
+});
+
+test("a download that is not ready waits, under the names that the start page shows meanwhile", async () => {
+  let finish = (_offers: Offers | null): void => undefined;
+  const made = new Promise<Offers | null>((resolve) => {
+    finish = resolve;
+  });
+  answer = offerPackages({ file: "roundtable-1.0.0-late.tgz", made }, () => undefined);
+  const download = async (name: PackageName) => {
+    const arrived = once(server, "request");
+    const response = fetch(`${origin}${packagePath(name)}`);
+    await arrived;
+    return { response };
+  };
+  const waiting = [await download("roundtable"), await download("roundtable-sdk")];
+  build("late");
+  finish(readOffers(folder));
+  for (const { response } of waiting) expect((await response).headers.get("content-type")).toBe("application/gzip");
+  expect(packagePath("roundtable-sdk")).toBe("/packages/sdk.tgz");
 });

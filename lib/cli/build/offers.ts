@@ -1,9 +1,14 @@
-/** Reads the packages that a server offers for download, from the list that assemble.ts writes into the package. */
+/**
+ * The packages that a server offers for download. An installed package reads them from the list that assemble.ts has
+ * written. A checkout assembles them after its server has begun to listen.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
-import type { Offers } from "@/lib/network/server/front/packages";
+import { VERSION } from "@/lib/base/version";
+import { IS_PACKAGE, programArgs, ROOT, run } from "@/lib/cli/tools";
+import type { Offers, PackageName, PendingOffers } from "@/lib/network/server/front/packages";
+import { buildBundle, builtFingerprint, isBundleFresh } from "./bundle";
 import { tarballOf } from "./tarball";
 
 /** Where a checkout keeps the content of its package: inside the build, so that the next build removes it. */
@@ -18,6 +23,36 @@ export interface Contents {
   /** Every file of the package. Files that appear in its folder later, such as `.data`, are never packed. */
   readonly files: readonly string[];
 }
+
+const FINGERPRINT_DIGITS = 12;
+
+export const fileName = (name: PackageName, hash: string): string =>
+  `${name}-${VERSION}-${hash.slice(0, FINGERPRINT_DIGITS)}.tgz`;
+
+/** Builds a checkout's page and its packages, as far as they are missing or stale. Resolves to the exit code. */
+export async function buildWithOffers(output: NodeJS.WriteStream = process.stdout): Promise<number> {
+  const code = isBundleFresh() ? 0 : await buildBundle(output);
+  return code !== 0 || readOffers() !== null ? code : assemble();
+}
+
+/** The offers of a server that is starting; null if there is no build. @param signal ends the assembly */
+export function openOffers(signal: AbortSignal): Offers | PendingOffers | null {
+  const offers = readOffers();
+  const fingerprint = builtFingerprint();
+  if (offers !== null || IS_PACKAGE || fingerprint === null || !isBundleFresh()) return offers;
+  const made = assemble(signal).then((code) => {
+    if (code !== 0 && !signal.aborted) console.error("The packages could not be built, so the server offers none.");
+    return builtFingerprint() === fingerprint ? readOffers() : null;
+  });
+  return { file: fileName("roundtable", fingerprint), made };
+}
+
+/** Runs in a separate process, so that the server does not import the bundler. */
+const assemble = (signal?: AbortSignal): Promise<number> =>
+  run(process.execPath, [...programArgs("tools/commands/offer.ts")], {
+    stdio: ["ignore", "ignore", "inherit"],
+    signal,
+  });
 
 /** Returns null if the build has no packages. @param folder contains `package.json` and `dist` */
 export function readOffers(folder = IS_PACKAGE ? resolve(ROOT, "..") : OFFERED): Offers | null {

@@ -25,6 +25,7 @@ const COMMANDS = {
   follow: () => import("./follow"),
   verify: () => import("./verify"),
   health: () => import("./health"),
+  "export-sandbox": () => import("./exportSandbox"),
 } as const;
 type Name = keyof typeof COMMANDS;
 const NAMES = Object.keys(COMMANDS) as Name[];

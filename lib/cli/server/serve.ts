@@ -1,7 +1,8 @@
 /** Answers the web server's requests for `start` and `devnet`: static files, packages, the API and the pages. */
+import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
-import { readOffers } from "@/lib/cli/build/offers";
+import { openOffers } from "@/lib/cli/build/offers";
 import { ROOT } from "@/lib/cli/tools";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
 import { createFiles } from "@/lib/network/server/front/files";
@@ -19,7 +20,8 @@ export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" |
 /** Returns a function that stops the server. Event streams stay open for hours, so it closes them forcibly. */
 export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => void {
   const files = createFiles(resolve(ROOT, ".next", "static"));
-  const packages = offerPackages(readOffers(), (line) => console.error(line));
+  const stopping = new AbortController();
+  const packages = offerPackages(openOffers(stopping.signal), (line) => console.error(line));
   const front = createFront(server, {
     ...deps,
     answerFile: (request, response) => files(request, response) || packages(request, response),
@@ -34,6 +36,7 @@ export function serve({ server }: Listening, { pages, endpoints, ...deps }: Serv
     void receive(request, response);
   });
   return () => {
+    stopping.abort();
     server.close();
     server.closeAllConnections();
   };
@@ -46,7 +49,10 @@ export interface Pages {
 
 /** Loads Next.js, which renders the pages. */
 export async function openPages({ hostname, port }: Listening): Promise<Pages> {
-  Object.assign(process.env, { NEXT_TELEMETRY_DISABLED: "1", NODE_ENV: "production" });
+  // As in the server of Next's standalone output: the build's configuration spares Next its compiler.
+  const { config } = JSON.parse(readFileSync(resolve(ROOT, ".next", "required-server-files.json"), "utf8"));
+  const settings = { NEXT_TELEMETRY_DISABLED: "1", __NEXT_PRIVATE_STANDALONE_CONFIG: JSON.stringify(config) };
+  Object.assign(process.env, { ...settings, NODE_ENV: "production" });
   // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
   const { default: next } = await import("next");
   const app = next({ dev: false, dir: ROOT, hostname, port });
@@ -60,6 +66,6 @@ export async function openPages({ hostname, port }: Listening): Promise<Pages> {
  */
 export async function buildIfStale(output: NodeJS.WriteStream = process.stdout): Promise<boolean> {
   if (isBundleFresh()) return true;
-  console.log("The build is missing or older than the sources. Building now, which takes about a minute.");
+  console.log("The build is missing or older than the sources. Building now, which takes up to a minute.");
   return (await buildBundle(output)) === 0;
 }

@@ -5,8 +5,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { extract } from "tar";
 import type { OptionSpec } from "@/lib/cli/arguments";
-import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
-import { type Contents, LIST, OFFERED } from "@/lib/cli/build/offers";
+import { buildWithOffers, type Contents, LIST, OFFERED } from "@/lib/cli/build/offers";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 
 export const PACKAGE_OPTION = {
@@ -23,8 +22,7 @@ export const commandIn = (packageFolder: string): string => join(packageFolder, 
  * @throws Error if the build fails, or the folder contains no package
  */
 export async function findPackage(given: string): Promise<string> {
-  if (given === "" && !isBundleFresh() && (await buildBundle(process.stderr)) !== 0)
-    throw new Error("The build failed.");
+  if (given === "" && (await buildWithOffers(process.stderr)) !== 0) throw new Error("The build failed.");
   const folder = given === "" ? OFFERED : resolve(given);
   if (!existsSync(commandIn(folder))) throw new Error(`${commandIn(folder)} does not exist.`);
   return folder;

@@ -18,11 +18,19 @@ export interface Offer {
 }
 export type Offers = Readonly<Record<PackageName, Offer>>;
 
+/** Packages that are still being assembled. */
+export interface PendingOffers {
+  /** The file name that the server's own package will have. The SDK's name depends on its content. */
+  readonly file: string;
+  /** Resolves to null if the assembly has failed. */
+  readonly made: Promise<Offers | null>;
+}
+
 const FOLDER = "/packages/";
 const HEADERS = { ...SECURITY_HEADERS, "content-security-policy": DATA_POLICY };
 
-/** Next's bundle has its own copy of this module, so the start page finds the offers in the process's globals. */
-const shared = globalThis as { roundtableOffers?: Offers | null };
+/** Next's bundle has its own copy of this module, so the start page finds the file names in the process's globals. */
+const shared = globalThis as { roundtableOffers?: Readonly<Record<PackageName, Pick<Offer, "file">>> | null };
 
 /** The path of a package on this server; null on the development server, which offers none. */
 export function packagePath(name: PackageName): string | null {
@@ -31,7 +39,24 @@ export function packagePath(name: PackageName): string | null {
 }
 
 /** @param offers null if the build has no packages @param report receives a line for the log */
-export function offerPackages(offers: Offers | null, report: (line: string) => void): AnswerFile {
+export function offerPackages(offers: Offers | PendingOffers | null, report: (line: string) => void): AnswerFile {
+  if (offers === null || !("made" in offers)) return offerMade(offers, report);
+  shared.roundtableOffers = { roundtable: { file: offers.file }, "roundtable-sdk": { file: "roundtable-sdk.tgz" } };
+  const answering = offers.made.then((made) => offerMade(made, report));
+  return (request, response) => {
+    if (!request.url?.startsWith(FOLDER)) return false;
+    // The server would otherwise take a long wait for a client that has stopped reading.
+    const { timeout = 0 } = request.socket;
+    request.socket.setTimeout(0);
+    void answering.then((answer) => {
+      request.socket.setTimeout(timeout);
+      answer(request, response);
+    });
+    return true;
+  };
+}
+
+function offerMade(offers: Offers | null, report: (line: string) => void): AnswerFile {
   shared.roundtableOffers = offers;
   const offered = Object.entries(offers ?? {}).map(([name, offer]) => ({ name, file: offer.file, load: once(offer) }));
   const current = offered.map(({ file }) => `${FOLDER}${file}`).join(" and ") || "no packages";
@@ -61,7 +86,7 @@ interface Tarball {
   readonly etag: string;
 }
 
-/** All requests share one copy in memory, about 4 MB. */
+/** All requests share one copy in memory, about 11 MB. */
 function once({ read }: Offer): () => Promise<Tarball> {
   let made: Promise<Tarball> | undefined;
   return () => {

@@ -1,0 +1,75 @@
+/** Another project's Playwright tests on the installed package: those of the manual, the example, and one that fails. */
+import { cpSync, mkdirSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, type Page } from "@playwright/test";
+import { launchOptions } from "@/e2e/launch";
+import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { read } from "@/tools/checks/docPages";
+import { blocksIn } from "@/tools/checks/markdown";
+import { must, type Shell } from "./people";
+
+const STRICT = { strict: true, noUncheckedIndexedAccess: true, module: "nodenext", noEmit: true, types: ["node"] };
+
+const FAILING = `import { test as theirs, mergeTests } from "@playwright/test";
+import { expect, test as ours } from "roundtable/playwright";
+
+mergeTests(theirs, ours)("one of two cannot go on", async ({ roundtable }) => {
+  const [ada, ben] = await roundtable.open(2);
+  const seat: number | null | undefined = await ada.page.evaluate(() => window.roundtable?.status().seat);
+  // @ts-expect-error A table of two has no third tab.
+  void ([ada, ben] as const)[2];
+  await ben.pause();
+  const { id } = await ada.submit(\`from seat \${seat}\`);
+  await expect(ada).not.toFinalize(id, { timeout: 200 });
+  await expect(ada).toFinalize(id, { timeout: 200 });
+});`;
+
+/**
+ * @param shell in a CommonJS project that has the package, `@playwright/test` and Node's types
+ * @param page at the server whose `/replay` opens the trace
+ */
+export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
+  const write = (name: string, text = ""): void => writeFileSync(join(shell.folder, name), text);
+  const [tabs, devnet, ...unknown] = blocksIn(read("docs/guides/playwright.md"), "js");
+  expect([blocksIn(read("README.md"), "js"), read("examples/playwright/tabs.spec.ts"), unknown]).toEqual([
+    [tabs],
+    tabs,
+    [],
+  ]);
+  for (const name of ["playwright", "dapp"])
+    cpSync(join(ROOT, "examples", name), join(shell.folder, name), { recursive: true });
+  write("devnet.spec.ts", devnet);
+  write("failing.spec.ts", FAILING);
+  write("tsconfig.json", JSON.stringify({ compilerOptions: STRICT }));
+  const config = { workers: 2, timeout: 120_000, reporter: "list", use: { launchOptions: await launchOptions() } };
+  write("playwright.config.mjs", `export default ${JSON.stringify(config)};`);
+  await must(shell, `node "${toolEntry("typescript")}"`);
+
+  const temporary = join(shell.folder, "tmp");
+  mkdirSync(temporary);
+  // An app's own variables must not reach Roundtable.
+  const { said } = await shell.run(`TMPDIR="${temporary}" PORT=1 DATABASE_URL=none NO_COLOR=1 npx playwright test`);
+  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}3 passed/);
+  expect(said).toMatch(
+    /not final at Ada\.\s+Ada: seat \d.*The transaction is \w+ here\.\s+Ben: seat \d.* It is paused\./,
+  );
+  expect(workingFolders().filter((folder) => folder.startsWith(temporary))).toEqual([]);
+  expect(readdirSync(temporary).filter((name) => name.startsWith("roundtable"))).toEqual([]);
+
+  const trace = /test-results\/\S+\/Ada\.ndjson/.exec(said)?.[0] ?? "";
+  expect(readFileSync(join(shell.folder, trace), "utf8")).toContain('"Ben"');
+  await page.goto("/replay");
+  await page.locator("input[type=file]").setInputFiles(join(shell.folder, trace));
+  await expect(page.getByRole("group", { name: "Validators" })).toContainText("Ben");
+}
+
+/** Of all processes; none where there is no `/proc`. */
+function workingFolders(): readonly string[] {
+  return (process.platform === "linux" ? readdirSync("/proc") : []).flatMap((pid) => {
+    try {
+      return readlinkSync(`/proc/${pid}/cwd`);
+    } catch {
+      return [];
+    }
+  });
+}

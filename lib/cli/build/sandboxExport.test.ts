@@ -1,0 +1,32 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { exportSandbox, SANDBOX_MARK } from "./sandboxExport";
+
+const home = mkdtempSync(join(tmpdir(), "roundtable-export-"));
+afterAll(() => rmSync(home, { recursive: true }));
+
+function built(name: string): string {
+  mkdirSync(join(home, name, `sandbox-${name}`), { recursive: true });
+  writeFileSync(join(home, name, `sandbox-${name}`, "page.js"), "");
+  writeFileSync(join(home, name, "index.html"), `${SANDBOX_MARK}${name}`);
+  return join(home, name);
+}
+
+test("an export creates its folder, and a later one keeps the files that open pages need", () => {
+  const target = join(home, "slides", "week 3");
+  for (const name of ["old", "new"]) expect(exportSandbox(built(name), target).ok).toBe(true);
+  expect(readdirSync(target)).toEqual(["index.html", "sandbox-new", "sandbox-old"]);
+  expect(readFileSync(join(target, "index.html"), "utf8")).toBe(`${SANDBOX_MARK}new`);
+});
+
+test("an export refuses to replace another page, or a file in place of the folder", () => {
+  const blog = join(home, "blog");
+  mkdirSync(blog);
+  writeFileSync(join(blog, "index.html"), "<h1>My blog</h1>");
+  expect(exportSandbox(built("any"), blog)).toMatchObject({ error: expect.stringContaining("is not a sandbox") });
+  expect(exportSandbox(built("any"), join(blog, "index.html")).ok).toBe(false);
+  expect(readdirSync(blog)).toEqual(["index.html"]);
+  expect(readFileSync(join(blog, "index.html"), "utf8")).toBe("<h1>My blog</h1>");
+});

@@ -1,0 +1,20 @@
+/** Assembles the package that a checkout's server offers for download (lib/cli/build/offers.ts). */
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { constants, setPriority } from "node:os";
+import { isBundleFresh } from "@/lib/cli/build/bundle";
+import { OFFERED } from "@/lib/cli/build/offers";
+import { assemblePackage } from "@/tools/build/assemble";
+
+// The server's first visitors come first.
+setPriority(constants.priority.PRIORITY_LOW);
+// Several servers may share the checkout, and none may see half a package.
+const draft = mkdtempSync(`${OFFERED}-`);
+try {
+  await assemblePackage(draft);
+  if (!isBundleFresh()) throw new Error("The sources have changed since the build. Restart the server.");
+  renameSync(draft, OFFERED);
+} catch (fault) {
+  if (!existsSync(OFFERED)) throw fault;
+} finally {
+  rmSync(draft, { recursive: true, force: true });
+}
