@@ -30,6 +30,10 @@ const TYPED_FILES = [
   "lib/validator/session/api.ts",
   "lib/validator/session/faults.ts",
   "lib/validator/session/seatsApi.ts",
+  "lib/playwright/roundtable.ts",
+  "lib/playwright/tab.ts",
+  "lib/playwright/tabs.ts",
+  "lib/playwright/devnet.ts",
 ];
 
 export interface Page {
@@ -67,7 +71,7 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
     function: (name) => callEntry(named(name)),
     methods: (name, prefix) => paragraphs(methodsOf(name).map((method) => callEntry(method, prefix))),
     types: (...names) => paragraphs(names.map((name) => typeEntry(named(name)))),
-    command: (name) => commandEntry(helpOf(name).replace(/npm (?:run )?(\w+)(?: --(?= ))?/, "roundtable $1")),
+    command: (name) => commandEntry(helpOf(name).replace(/npm (?:run )?([\w-]+)(?: --(?= ))?/, "roundtable $1")),
     "commands-except": (...names) =>
       paragraphs(
         [...helps].flatMap(([name, help]) => (names.includes(name) ? [] : [`### ${name}`, commandEntry(help)])),
