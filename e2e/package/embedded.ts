@@ -11,9 +11,9 @@ import { must, type Shell } from "./people";
 const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
 const COMPRESSED_BYTES_MAX = 700_000;
 const FAILURES = {
-  "Fails to commit": /No commitment from/,
-  "Fails to propose": /No proposal from/,
-  "Too few signatures": /Only 2 of 3/,
+  "Fails to commit": /no commitment from/i,
+  "Fails to propose": /no proposal from/i,
+  "Too few signatures": /only 2 of 3/i,
 };
 
 /** @param shell in a project that has the package */
