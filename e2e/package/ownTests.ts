@@ -11,13 +11,22 @@ import { must, type Shell } from "./people";
 const STRICT = { strict: true, noUncheckedIndexedAccess: true, module: "nodenext", noEmit: true, types: ["node"] };
 
 const FAILING = `import { test as theirs, mergeTests } from "@playwright/test";
-import { expect, test as ours } from "roundtable/playwright";
+import { expect, type Tab, test as ours } from "roundtable/playwright";
 
-mergeTests(theirs, ours)("one of two cannot go on", async ({ roundtable }) => {
-  const [ada, ben] = await roundtable.open(2);
+const test = mergeTests(theirs, ours).extend<{ tabs: [Tab, Tab] }>({
+  tabs: [async ({ roundtable }, use) => use(await roundtable.open(2)), { timeout: 100_000 }],
+});
+
+test("one of two cannot go on", async ({ roundtable, tabs: [ada, ben] }) => {
+  await roundtable.partition([ada], [ben]);
+  await roundtable.partition([ben], [ada]);
+  await expect.poll(async () => (await ada.view()).faults).toMatchObject([{ fault: { observers: true } }]);
+  await roundtable.heal();
+  await ben.reload();
+  await expect(async () => expect(ada).not.toFinalize(\`0x\${"0".repeat(64)}\`)).rejects.toThrow("Ethereum");
   const seat: number | null | undefined = await ada.page.evaluate(() => window.roundtable?.status().seat);
-  // @ts-expect-error A table of two has no third tab.
-  void ([ada, ben] as const)[2];
+  // @ts-expect-error A devnet without an Ethereum chain has no such endpoint.
+  void (async () => (await roundtable.devnet()).rpc);
   await ben.pause();
   const { id } = await ada.submit(\`from seat \${seat}\`);
   await expect(ada).not.toFinalize(id, { timeout: 200 });

@@ -6,7 +6,7 @@ import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { CONTROL_PATH, type Order, type Outcome } from "@/lib/network/signaling/devnet";
 import { seatName } from "@/lib/page/selectors/rounds";
 import type { Preset } from "@/lib/protocol/chain/params";
-import { FAULT_MS_MAX } from "@/lib/trace/fault";
+import { FAULT_MS_MAX, type Fault } from "@/lib/trace/fault";
 import { partition, type Several, type Validator } from "./validator";
 
 export interface DevnetOptions<Seats extends number = number, HasEvm extends boolean = boolean> {
@@ -26,7 +26,7 @@ export interface Devnet<Seats extends number = number>
   extends Pick<Announcement, "url" | "link" | "api" | "networkId" | "code"> {
   /** In the order of their seats. */
   readonly validators: Several<Validator, Seats>;
-  /** Cuts every link between two groups. The gateway, and so every client, stays with the first group. */
+  /** As `roundtable.partition`. The gateway, and so every client, stays with the first group. */
   partition(...groups: readonly (readonly Validator[])[]): Promise<void>;
   /** Resumes all validators, and ends all faults. */
   heal(): Promise<void>;
@@ -38,7 +38,7 @@ export interface EvmDevnet<Seats extends number = number> extends Devnet<Seats>,
   readonly chainId: number;
   /** Funded accounts, whose keys are public. */
   readonly accounts: Several<NonNullable<Announcement["accounts"]>[number], 10>;
-  /** Every validator leaves out the Ethereum transactions that name this address, as recipient or in their data. */
+  /** Every validator leaves out the Ethereum transactions that name this address, as recipient or in their data. A transaction does not name its sender. */
   censor(address: string): Promise<void>;
 }
 
@@ -56,6 +56,7 @@ export async function devnetOf(announced: Announcement): Promise<Devnet> {
   const validators = views.map(([seat, view]) => validatorOf(ask, seat, seatName(view, seat)));
   const namespace = views[0]?.[1].table?.params.evm?.namespace;
   async function censor(address: string): Promise<void> {
+    if (!/^0x[0-9a-f]{40}$/i.test(address)) throw new TypeError(`censor got "${address}", want an Ethereum address.`);
     const fault = { type: "lie", how: "censor", namespace: namespace ?? 0, address: address.toLowerCase() } as const;
     await Promise.all(validators.map((validator) => validator.inject(fault)));
   }
@@ -70,7 +71,7 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
     const allowed = fault.type === "lie" ? ({ ...fault, how: "censor" } as const) : fault;
     return present((await ask({ type: "inject", seat, fault: allowed, forMs: FAULT_MS_MAX })).injected, "the fault");
   };
-  async function end(type?: "pause"): Promise<void> {
+  async function end(type?: Fault["type"]): Promise<void> {
     for (const { id, fault, ...at } of (await ask({ type: "list" })).faults)
       if (at.seat === seat && fault.type === (type ?? fault.type)) await ask({ type: "heal", seat, id });
   }
@@ -80,7 +81,7 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
     delay: (delayMs) => inject({ type: "delay", delayMs }),
     pause: async () => void (await inject({ type: "pause" })),
     resume: () => end("pause"),
-    heal: () => end(),
+    heal: end,
     async submit(text) {
       const { id, duplicate } = present((await ask({ type: "submit", seat, text })).sent, "the transaction");
       return { id, duplicate };

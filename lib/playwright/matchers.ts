@@ -1,7 +1,6 @@
 /** `toFinalize` and `toAgree`. Each waits for something to happen; with `.not`, it must not happen during the wait. */
 import { setTimeout } from "node:timers/promises";
 import { expect as base, type Expect, type ExpectMatcherState, type MatcherReturnType } from "@playwright/test";
-import { idIn } from "@/lib/page/selectors/finds";
 import type { Validator } from "./validator";
 import { firstLineOf, inTime, waitingOf } from "./waiting";
 
@@ -14,6 +13,7 @@ export interface MatcherOptions {
 const WAIT_MS = 20_000;
 const NEGATED_MS = 3_000;
 const POLL_MS = 50;
+const ETHEREUM_HINT = "For the hash of an Ethereum transaction, poll eth_getTransactionReceipt.";
 
 /** The validators of each one's table. What the others wait for explains what this one waits for. */
 export const tables = new WeakMap<Validator, readonly Validator[]>();
@@ -35,8 +35,10 @@ const MATCHERS = {
     options: MatcherOptions = {},
   ) {
     const validators = validatorsIn(received);
-    if (typeof id !== "string" || idIn(id) === null)
-      throw new TypeError(`toFinalize got ${JSON.stringify(id)}, want the id that submit() has returned.`);
+    if (typeof id !== "string" || !/^[0-9a-f]{64}$/i.test(id))
+      throw new TypeError(
+        `toFinalize got ${JSON.stringify(id)}, want the id that submit() has returned. ${ETHEREUM_HINT}`,
+      );
     async function look(): Promise<Finding> {
       const states = await Promise.all(validators.map((validator) => validator.transaction(id)));
       const lacking = validators.filter((_, at) => states[at]?.type !== "final");

@@ -6,7 +6,7 @@ import { type Devnet, type DevnetOptions, devnetArgs, devnetOf, type EvmDevnet }
 import { tables } from "./matchers";
 import { JOIN_MS, type Tab, traceFileOf } from "./tab";
 import { createTable, nameAt, namedTab, type TableOptions, untilRole, visit } from "./tabs";
-import { partition, type Several, type Validator } from "./validator";
+import { isOpen, partition, type Several, type Validator } from "./validator";
 import { inTime, isTab, waitingOf } from "./waiting";
 
 export interface Roundtable {
@@ -18,7 +18,7 @@ export interface Roundtable {
   devnet<Seats extends number = 4, HasEvm extends boolean = false>(
     options?: DevnetOptions<Seats, HasEvm>,
   ): Promise<HasEvm extends true ? EvmDevnet<Seats> : Devnet<Seats>>;
-  /** Cuts every link between two groups. Observers stay with the first group. */
+  /** Leaves each validator only the links within its group, in place of an earlier partition. Observers stay with the first group. */
   partition(...groups: readonly (readonly Validator[])[]): Promise<void>;
   /** Resumes all validators of this test, and ends their faults. */
   heal(): Promise<void>;
@@ -91,8 +91,6 @@ export async function withRoundtable(
   }
 }
 
-const isOpen = (validator: Validator): boolean => !(isTab(validator) && validator.page.isClosed());
-
 /** Wraps a function so that its time does not count against the test's timeout, which then measures the test alone. */
 const timeApart =
   (info: TestInfo) =>
@@ -100,7 +98,10 @@ const timeApart =
   async (...args: Args): Promise<T> => {
     if (info.timeout === 0) return start(...args);
     const [allowedMs, startedMs] = [2 * JOIN_MS, performance.now()];
-    info.setTimeout(info.timeout + allowedMs);
+    const beforeMs = info.timeout;
+    info.setTimeout(beforeMs + allowedMs);
+    // In a fixture with its own timeout, Playwright has changed that timeout, which cannot be read.
+    if (info.timeout === beforeMs) return start(...args);
     try {
       return await start(...args);
     } finally {

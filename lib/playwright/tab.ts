@@ -1,5 +1,6 @@
 /** A real tab as a {@link Validator}. All that it does and knows goes through `window.roundtable`. */
 import type { Page } from "@playwright/test";
+import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
 import type { Validator } from "./validator";
@@ -8,7 +9,7 @@ export interface Tab extends Validator {
   readonly page: Page;
   /** The summary that `window.roundtable.status()` returns. */
   status(): Promise<Status>;
-  /** The tab keeps its seat and its votes. Resolves when the page has loaded again. */
+  /** The tab keeps its seat and its votes, but not its pause or its faults. Resolves when it has rejoined its table. */
   reload(): Promise<void>;
   /** Closes the tab, as a person who leaves does. */
   close(): Promise<void>;
@@ -31,7 +32,21 @@ export async function untilLoaded(page: Page): Promise<void> {
 }
 
 export function tabOf(page: Page, name: string): Tab {
-  const inject: Tab["inject"] = (fault) => page.evaluate((given) => roundtable.faults.inject(given), fault);
+  /** The page's own list is updated in batches, too late for the next call. */
+  let faults: readonly ActiveFault[] = [];
+  async function inject(fault: Fault): Promise<ActiveFault> {
+    const active = await page.evaluate((given) => roundtable.faults.inject(given), fault);
+    // A worker that has restarted numbers its faults from 1 again.
+    faults = [...faults.filter(({ id }) => id < active.id), active];
+    return active;
+  }
+  async function heal(type?: Fault["type"]): Promise<void> {
+    const ended = faults.filter(({ fault }) => fault.type === (type ?? fault.type));
+    faults = faults.filter((active) => !ended.includes(active));
+    if (type === undefined) await page.evaluate(() => roundtable.faults.healAll());
+    else for (const active of ended) await page.evaluate((given) => roundtable.faults.heal(given), active);
+    if (type === undefined || type === "pause") await page.evaluate(() => roundtable.resume());
+  }
   return {
     page,
     name,
@@ -44,13 +59,10 @@ export function tabOf(page: Page, name: string): Tab {
     transaction: (id) => page.evaluate((txId) => roundtable.transaction(txId), id),
     blockId: (height) => page.evaluate(async (at) => (await roundtable.block(at))?.blockId ?? null, height),
     pause: () => page.evaluate(() => roundtable.pause()),
-    resume: () => page.evaluate(() => roundtable.resume()),
-    heal: () =>
-      page.evaluate(async () => {
-        roundtable.resume();
-        await roundtable.faults.healAll();
-      }),
+    resume: () => heal("pause"),
+    heal,
     async reload() {
+      faults = [];
       await page.reload();
       await untilLoaded(page);
     },

@@ -53,7 +53,12 @@ export async function namedTab(page: Page, name: string, code: string): Promise<
     },
     [`roundtable/name/${code}`, name] as const,
   );
-  return tabOf(page, name);
+  const tab = tabOf(page, name);
+  async function reload(): Promise<void> {
+    await tab.reload();
+    await page.waitForFunction(() => window.roundtable?.view().table, undefined, POLLING);
+  }
+  return { ...tab, reload };
 }
 
 /** @throws Error with what the tabs are waiting for, if one of them does not reach any of these roles in time */

@@ -1,11 +1,12 @@
 /** What a test can do with a validator, whether it runs in a tab or in a devnet. */
+import type { Page } from "@playwright/test";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 export interface Validator {
   readonly name: string;
-  /** Resolves when this validator has stored the transaction. Equal texts are the same transaction. */
+  /** Resolves when this validator has stored the transaction. Equal texts are the same transaction. A paused validator refuses. */
   submit(text: string): Promise<{ readonly id: string; readonly duplicate: boolean }>;
   /** The validator stops reading and voting. Its links stay open, so the others see silence. */
   pause(): Promise<void>;
@@ -13,10 +14,10 @@ export interface Validator {
   resume(): Promise<void>;
   /** Delays everything that this validator sends, by 1 to 30,000 ms. */
   delay(delayMs: number): Promise<ActiveFault>;
-  /** Injects a fault, such as `{ type: "loss", percent: 20 }`. A fault ends by itself after five minutes. */
+  /** Injects a fault, such as `{ type: "loss", percent: 20 }`. Of the lies, only `censor` works, and only on a devnet. */
   inject(fault: Fault): Promise<ActiveFault>;
-  /** Resumes this validator, and ends its faults. */
-  heal(): Promise<void>;
+  /** Resumes this validator and ends its faults, or ends only the faults of one type. */
+  heal(type?: Fault["type"]): Promise<void>;
   /** The state of a transaction at this validator, such as `pooled` or `final`. */
   transaction(id: string): Promise<TxStatus>;
   /** The ID of the final block at that height; null if this validator has none. */
@@ -32,18 +33,27 @@ export type Several<T, Count extends number, Found extends readonly T[] = []> = 
     ? Found
     : Several<T, Count, [...Found, T]>;
 
-/** Cuts every link between two groups. Observers, such as a gateway, stay with the first group. */
+/** False for a tab that has been closed. */
+export const isOpen = (validator: Validator & { readonly page?: Page }): boolean => !validator.page?.isClosed();
+
+/**
+ * Replaces an earlier partition. Each validator keeps only its links within its group. Observers, such as a gateway, stay
+ * with the first group.
+ */
 export async function partition(...groups: readonly (readonly Validator[])[]): Promise<void> {
   const members = groups.flat();
   if (groups.length < 2 || groups.some(({ length }) => length === 0) || new Set(members).size < members.length)
     throw new TypeError("A partition needs two or more groups, none of them empty, and no validator in two groups.");
-  const views = new Map(await Promise.all(members.map(async (member) => [member, await member.view()] as const)));
-  const n = [...views.values()][0]?.table?.n ?? 0;
-  if (members.length !== n || [...views.values()].some(({ seat }) => seat === null))
-    throw new TypeError(`A partition needs each of the table's ${n} validators in a group, and no observer.`);
+  const open = members.filter(isOpen);
+  const views = new Map(await Promise.all(open.map(async (member) => [member, await member.view()] as const)));
+  const all = [...views.values()];
+  if (all.some(({ seat, table }) => seat === null || table?.networkId !== all[0]?.table?.networkId))
+    throw new TypeError("A partition needs validators of one table, and no observer.");
+  await Promise.all(open.map((member) => member.heal("cut")));
+  const everySeat = Array.from({ length: all[0]?.table?.n ?? 0 }, (_, seat) => seat);
   const cuts = groups.flatMap((group, at) => {
-    const seats = members.flatMap((other) => (group.includes(other) ? [] : (views.get(other)?.seat ?? [])));
-    return group.map((member) => member.inject({ type: "cut", seats, observers: at > 0 }));
+    const seats = everySeat.filter((seat) => !group.some((member) => views.get(member)?.seat === seat));
+    return group.filter(isOpen).map((member) => member.inject({ type: "cut", seats, observers: at > 0 }));
   });
   await Promise.all(cuts);
 }

@@ -1,14 +1,22 @@
 /** Assembles the package that a checkout's server offers for download (lib/cli/build/offers.ts). */
-import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { constants, setPriority } from "node:os";
+import { dirname } from "node:path";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { OFFERED } from "@/lib/cli/build/offers";
+import { PROCESSES } from "@/lib/validator/headless/processes";
 import { assemblePackage } from "@/tools/build/assemble";
 
 // The server's first visitors come first.
 setPriority(constants.priority.PRIORITY_LOW);
 // Several servers may share the checkout, and none may see half a package.
-const draft = mkdtempSync(`${OFFERED}-`);
+const draft = `${OFFERED}-${process.pid}`;
+// An assembly that was interrupted has left its draft.
+for (const name of readdirSync(dirname(OFFERED))) {
+  const pid = /^offered-(\d+)$/.exec(name)?.[1];
+  if (pid !== undefined && !PROCESSES.isRunning(Number(pid)))
+    rmSync(`${OFFERED}-${pid}`, { recursive: true, force: true });
+}
 try {
   await assemblePackage(draft);
   if (!isBundleFresh()) throw new Error("The sources have changed since the build. Restart the server.");
