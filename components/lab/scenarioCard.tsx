@@ -20,7 +20,8 @@ export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
     <article className="flex w-full flex-col gap-2 rounded-lg border border-line bg-panel p-4">
       <h3 className="font-semibold">{scenario.title}</h3>
       <p className="flex-1 text-muted text-sm">{scenario.sees}</p>
-      {missing !== null && <p className="text-sm text-warn">{missing}</p>}
+      {/* The advice after a colon is for tables of tabs. */}
+      {missing !== null && <p className="text-sm text-warn">{isSandbox ? missing.replace(/: .*/, ".") : missing}</p>}
       <div className="flex flex-wrap gap-2">
         <Button
           size="sm"

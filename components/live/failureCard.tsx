@@ -13,7 +13,8 @@ import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
-export function FailureCard() {
+/** @param hasDetails false where no panel could show the details of the round */
+export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boolean }) {
   const { lab } = useTab();
   const paused = usePausedSeats();
   const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
@@ -38,7 +39,7 @@ export function FailureCard() {
       )}
     >
       {isFailure ? (
-        <Story story={story} />
+        <Story story={story} hasDetails={hasDetails} />
       ) : isComing ? (
         <>
           <p role="status" className="text-balance">
@@ -58,23 +59,33 @@ export function FailureCard() {
   );
 }
 
-function Story({ story: { height, round, words, cause, outcome } }: { readonly story: FailureStory }) {
+function Story({ story, hasDetails }: { readonly story: FailureStory; readonly hasDetails: boolean }) {
+  const { height, round, words, cause, outcome } = story;
   const [, select] = useSelection();
+  const title = (
+    <>
+      <Glyph kind="failed" className="mt-0.5" />
+      <span className="min-w-0 flex-1">
+        <span className="block font-normal text-muted text-xs">{`Last failed: #${height} round ${round}`}</span>
+        <span className="block font-semibold first-letter:uppercase">{words}</span>
+      </span>
+    </>
+  );
   return (
     <>
-      <Button
-        variant="ghost"
-        size="sm"
-        className="-mx-1.5 -mt-1 h-auto! items-start! justify-start! whitespace-normal! px-1.5! py-1 text-left text-ink!"
-        onClick={() => select({ type: "round", height, round })}
-      >
-        <Glyph kind="failed" className="mt-0.5" />
-        <span className="min-w-0 flex-1">
-          <span className="block font-normal text-muted text-xs">{`Last failed: #${height} round ${round}`}</span>
-          <span className="block font-semibold first-letter:uppercase">{words}</span>
-        </span>
-        <ChevronRight className="mt-0.5 text-muted" />
-      </Button>
+      {hasDetails ? (
+        <Button
+          variant="ghost"
+          size="sm"
+          className="-mx-1.5 -mt-1 h-auto! items-start! justify-start! whitespace-normal! px-1.5! py-1 text-left text-ink!"
+          onClick={() => select({ type: "round", height, round })}
+        >
+          {title}
+          <ChevronRight className="mt-0.5 text-muted" />
+        </Button>
+      ) : (
+        <p className="flex gap-1.5">{title}</p>
+      )}
       <p>{cause}</p>
       <p className="text-muted">{outcome}</p>
     </>

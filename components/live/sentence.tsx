@@ -23,7 +23,8 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
   const explained = useView((view) => explain(view, displayed.nowMs()));
   const draw = useView(explainDraw);
   const isOver = hasLeft && !isHeld;
-  const hasDraw = !isOver && draw.length > 0;
+  // The button of idle mode needs the room.
+  const hasDraw = !isOver && draw.length > 0 && !(isSmall && phase === "rest");
   return (
     <div
       className={cn(

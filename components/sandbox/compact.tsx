@@ -11,37 +11,47 @@ import { Button } from "@/components/ui/button";
 import { loadToasts } from "@/components/ui/toaster";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
-import { useLab, useTab, useView } from "@/lib/page/state/useTab";
+import { useLab, useSandboxState, useTab, useView } from "@/lib/page/state/useTab";
 import { Problems, RunButton } from "./clockBar";
 
 export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);
   const isPlaying = useLab(({ play }) => play?.state === "running");
+  const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
   useEffect(loadToasts, []);
   useEffect(() => {
     if (isPlaying) sandbox.run(1);
   }, [isPlaying, sandbox]);
+  // In a narrow frame the controls come first, because the frame may end below them.
   return (
-    <main className="grid min-h-dvh content-start gap-x-3 px-3 py-2 min-[36rem]:h-dvh min-[36rem]:grid-cols-[minmax(0,1fr)_18.5rem] min-[36rem]:grid-rows-[minmax(0,1fr)]">
-      <div className="flex min-h-0 flex-col">
-        <Ring className="min-h-72 flex-1 min-[36rem]:mb-6 min-[36rem]:min-h-0 max-[36rem]:mb-6" />
-        {hasTable && <Sentence isSmall />}
-      </div>
-      <div className="flex min-h-0 flex-col gap-2 overflow-y-auto p-0.5 *:shrink-0">
-        <header className="flex items-center gap-1.5">
-          <Mark />
-          <h1 className="mr-auto font-semibold">Roundtable</h1>
-          <RunButton sandbox={sandbox} />
-          <Button size="icon" variant="ghost" asChild>
-            <a href={fullAddress()} target="_blank" rel="noreferrer" aria-label="Open the full sandbox in a new tab">
-              <Maximize2 />
-            </a>
-          </Button>
-        </header>
+    <main className="grid min-h-dvh content-start gap-x-3 gap-y-2 px-3 py-2 min-[36rem]:h-dvh min-[36rem]:grid-cols-[minmax(0,1fr)_18.5rem] min-[36rem]:grid-rows-[auto_auto_minmax(0,1fr)]">
+      <header className="flex items-center gap-1.5 min-[36rem]:col-start-2">
+        <Mark />
+        <h1 className="mr-auto font-semibold">Roundtable</h1>
+        <RunButton sandbox={sandbox} />
+        <Button size="icon" variant="ghost" asChild>
+          <a href={fullAddress()} target="_blank" rel="noreferrer" aria-label="Open the full sandbox in a new tab">
+            <Maximize2 />
+          </a>
+        </Button>
+      </header>
+      <div className="min-[36rem]:col-start-2">
         <Problems sandbox={sandbox} />
         {hasTable && <EdgeCases />}
-        {hasTable && <Story />}
       </div>
+      <div className="flex min-h-0 flex-col min-[36rem]:col-start-1 min-[36rem]:row-span-3 min-[36rem]:row-start-1">
+        {/* No details panel could show a selected seat. */}
+        <div inert className="mb-6 flex min-h-64 flex-1 min-[36rem]:min-h-0">
+          <Ring className="flex-1" />
+        </div>
+        {hasTable &&
+          (isWaiting ? (
+            <p className="flex h-17 items-center justify-center">Press Run to start.</p>
+          ) : (
+            <Sentence isSmall />
+          ))}
+      </div>
+      <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">{hasTable && <Story />}</div>
     </main>
   );
 }
@@ -51,7 +61,7 @@ function Story() {
   const { lab } = useTab();
   const title = useLab(({ play }) => (isEdgeCase(play) ? undefined : lab.store.getState().play?.scenario.title));
   const text = useLab(({ play, refused }) => refused?.why ?? (title && (play?.why ?? play?.said.at(-1))));
-  if (text === undefined) return <FailureCard />;
+  if (text === undefined) return <FailureCard hasDetails={false} />;
   return (
     <section
       aria-label="Scenario"

@@ -3,6 +3,7 @@
 import { Code } from "lucide-react";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { CopyButton } from "@/components/ui/copyButton";
+import { toast } from "@/components/ui/toaster";
 import { Tooltip } from "@/components/ui/tooltip";
 import { embedCode } from "@/lib/page/state/sandbox/embed";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
@@ -16,6 +17,10 @@ export function EmbedButton({ sandbox }: { readonly sandbox: Sandbox }) {
     const { standing } = sandbox.store.getState();
     const settings = { ...(standing?.instant.settings ?? SETTINGS), ...standing?.network };
     const scenario = lab.store.getState().play?.scenario.id ?? null;
+    if (window.location.protocol !== "https:")
+      toast("Other people may be unable to load this frame", {
+        description: `Its address is ${window.location.origin}. For a public site, publish the files of “roundtable export-sandbox” there, and press Embed in that copy.`,
+      });
     return embedCode(window.location.origin + window.location.pathname, { settings, scenario, theme });
   }
   return (

@@ -2,7 +2,7 @@
 /** Opens the sandbox that the address describes: its clock controls above the views of a table, or its compact form. */
 import { NuqsAdapter } from "nuqs/adapters/react";
 import { useEffect, useMemo, useState } from "react";
-import { RoutesContext, useRoutes } from "@/components/shell/routes";
+import { RoutesContext, useRoutes, withTheme } from "@/components/shell/routes";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
@@ -20,7 +20,16 @@ const Compact = later(() => import("./compact").then((it) => it.Compact), LOADIN
 
 export function SandboxPage() {
   const [query, setQuery] = useState<string | null>(null);
-  useEffect(() => setQuery(window.location.search), []);
+  useEffect(() => {
+    // Back and Forward also change the view, which must not start the table again.
+    const follow = () =>
+      setQuery((known) =>
+        known !== null && isSameRun(known, window.location.search) ? known : window.location.search,
+      );
+    follow();
+    window.addEventListener("popstate", follow);
+    return () => window.removeEventListener("popstate", follow);
+  }, []);
   const address = useMemo(() => (query === null ? null : new URLSearchParams(query)), [query]);
   const moment = useMemo(() => (address === null ? null : parseInstant(address)), [address]);
   const isCompact = address !== null && !["0", null].includes(address.get("compact"));
@@ -28,8 +37,9 @@ export function SandboxPage() {
   const routes = useRoutes();
   if (tab === null) return <Loading what="the sandbox" className="min-h-dvh" />;
   function reopen(settings: string): void {
-    window.history.replaceState(null, "", `?${settings}`);
-    setQuery(`?${settings}`);
+    const next = withTheme(`?${settings}`);
+    window.history.replaceState(null, "", next);
+    setQuery(next);
   }
   return (
     <NuqsAdapter>
@@ -40,6 +50,11 @@ export function SandboxPage() {
       </RoutesContext>
     </NuqsAdapter>
   );
+}
+
+function isSameRun(a: string, b: string): boolean {
+  const runOf = (query: string): string => JSON.stringify(parseInstant(new URLSearchParams(query)).instant);
+  return runOf(a) === runOf(b);
 }
 
 function Full({ tab: { sandbox }, onOpen }: { readonly tab: SandboxTab; readonly onOpen: (query: string) => void }) {

@@ -9,10 +9,11 @@ import { formatSelection, parseSelection, type Selection, sameSelection } from "
 import { useHasEthereum, useHasL1 } from "@/lib/page/state/ethereum/useEthereum";
 import { type ViewId, viewIdIn } from "./viewIds";
 
-/** Each view is an entry in the browser's history, so that Back leads to the previous view. */
+/** Each view is an entry in the browser's history, so that Back leads to the previous view. A frame adds no entries, because they would
+ * belong to the page around it. */
 export const view = createParser<ViewId>({ parse: viewIdIn, serialize: String })
   .withDefault("live")
-  .withOptions({ history: "push" });
+  .withOptions({ history: typeof window === "undefined" || window.top === window ? "push" : "replace" });
 export const selection = createParser<Selection>({
   parse: parseSelection,
   serialize: formatSelection,

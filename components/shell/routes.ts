@@ -18,5 +18,11 @@ export const useRoutes = (): Routes | null => useContext(RoutesContext);
 /** Adapts a link to `/sandbox?…` to a sandbox that may have another path. */
 export function useSandboxLink(): (href: string) => string {
   const routes = useRoutes();
-  return (href) => (routes === null ? href.slice(href.indexOf("?")) : href);
+  return (href) => withTheme(routes === null ? href.slice(href.indexOf("?")) : href);
+}
+
+/** Adds the theme that this page's address asks for. @param href has a query */
+export function withTheme(href: string): string {
+  const theme = new URLSearchParams(window.location.search).get("theme");
+  return theme === null ? href : `${href}&theme=${encodeURIComponent(theme)}`;
 }

@@ -1,5 +1,5 @@
 "use client";
-/** The theme that `?theme=` asks for. It is not stored, because a link is not the user's choice, and it ends with one. */
+/** The theme that `?theme=` asks for. It is not stored, and applies until the user chooses a theme. */
 import { createContext, useEffect, useState } from "react";
 
 type Asked = readonly [theme: string | null, drop: () => void];
