@@ -8,6 +8,7 @@ import { databaseMetrics } from "@/lib/network/postgres/health";
 import { NULLIFY_REASONS, type NullifyReason } from "@/lib/protocol/chain/votes";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
+import { silentSeats } from "@/lib/trace/phase";
 import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "./evm/signals";
 import { REASONS, whyNotReady } from "./readiness";
 import type { GatewayTable } from "./table";
@@ -109,6 +110,9 @@ function addTableGauges(registry: Registry, tables: Tables): void {
           this.set({ table: table.room, fault }, Number(isThere));
     },
   });
+  gauge("silent_seats", "Validators that have let a round time out, and have not voted since", ({ observer }) =>
+    silentSeats(observer.view()),
+  );
   gauge("mempool_transactions", "Pending transactions in the mempool", ({ observer }) => observer.view().pool.waiting);
   gauge("log_used_ratio", "Size of the log as a fraction of maxLogSize; absent in genesis version 3", ({ archive }) =>
     archive === null || archive.config.params.dedupWindow !== undefined
@@ -239,9 +243,10 @@ function createWatch(registry: Registry): Metrics["watch"] {
   const submitted = counter("transactions_submitted_total", "Submitted transactions, by result", "result");
   const failed = counter(
     "rounds_failed_total",
-    "Rounds that produced no block, by the reason that most validators gave",
+    "Rounds that produced no block, without skipped rounds, by the reason that most validators gave",
     "reason",
   );
+  const skipped = counter("rounds_skipped_total", "Rounds that ended at once, because their leader was silent");
   const evidence = counter("evidence_total", "Equivocations detected: a validator signed two conflicting messages");
   const finality = new Histogram({
     name: "roundtable_finality_duration_seconds",
@@ -273,8 +278,14 @@ function createWatch(registry: Registry): Metrics["watch"] {
         acceptedMs.delete(id);
       }
     });
+    let isSkipped = false;
+    observer.on("skipped", () => {
+      isSkipped = true;
+    });
     observer.on("certified", ({ certificate }) => {
-      if (certificate.type === "nullify") failed.inc({ table, reason: commonest(certificate.reasons) });
+      if (isSkipped) skipped.inc({ table });
+      else if (certificate.type === "nullify") failed.inc({ table, reason: commonest(certificate.reasons) });
+      isSkipped = false;
     });
     observer.on("accused", () => evidence.inc({ table }));
   };

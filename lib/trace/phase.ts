@@ -1,5 +1,6 @@
 /** What the current round is waiting for. `rest`: the table is in idle mode. */
-import type { RoundView, View, VoteView } from "./view";
+import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
+import type { RoundView, Silence, View, VoteView } from "./view";
 
 export type Phase =
   | "lobby"
@@ -67,3 +68,14 @@ const isIdle = ({ table }: View, { idleMs }: RoundView): boolean => table !== nu
 /** P10: once f + 1 seats have voted to nullify a round, the others do so too, however much of its time is left. */
 const isGivenUp = ({ table }: View, { nullified, certificates }: RoundView): boolean =>
   certificates.nullify || (table !== null && nullified.length > table.n - table.q);
+
+/** P44: the number of seats whose turns are skipped. */
+export const silentSeats = ({ seats }: View): number => seats.filter(({ silence }) => silence !== undefined).length;
+
+/** P44: the silence for which the current round is being skipped, if it is. */
+export function skippedNow(view: View): Silence | undefined {
+  const round = currentRound(view);
+  if (round === undefined || round.proposal !== null || round.certificates.attest) return undefined;
+  if (isIdle(view, round) || round.round >= SKIPPED_ROUNDS_MAX || hasTimedOut(view, round)) return undefined;
+  return view.seats[round.drawn?.proposer ?? round.committer]?.silence;
+}

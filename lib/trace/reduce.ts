@@ -9,7 +9,15 @@ import { countCheck } from "./reduceChecks";
 import { countDelay } from "./reduceDelays";
 import { reducePool } from "./reducePool";
 import { closeHeight, reduceRounds } from "./reduceRounds";
-import { countBlock, countClock, countFailedRound, countFault, countProposal, countVote } from "./reduceSeats";
+import {
+  countBlock,
+  countClock,
+  countFailedRound,
+  countFault,
+  countProposal,
+  countSilence,
+  countVote,
+} from "./reduceSeats";
 import { changeSeats } from "./reduceSet";
 import type { BlockSummary, TableView, TraceEvent } from "./trace";
 import { EMPTY_AGENDA, EMPTY_SEAT, type PeerView, RECENT_BLOCKS_MAX, TRACKED_TXS_MAX, type View } from "./view";
@@ -78,6 +86,7 @@ function apply(view: View, event: TraceEvent): View {
     case "counted":
       return countVote({ ...view, rounds: reduceRounds(view, event) }, event.seat, event.height);
     case "drawn":
+    case "skipped":
     case "certified":
     case "refused":
       return { ...view, rounds: reduceRounds(view, event) };
@@ -136,6 +145,9 @@ function apply(view: View, event: TraceEvent): View {
         ...view,
         seats: view.seats.map((it, seat) => (seat === event.seat ? { ...it, evidence: it.evidence + 1 } : it)),
       };
+    case "silent":
+    case "heardAgain":
+      return countSilence(view, event);
     case "peerUp":
     case "peerDown":
     case "links":

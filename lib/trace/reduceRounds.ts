@@ -11,7 +11,7 @@ type RoundEvent = Extract<TraceEvent, { type: RoundFact["type"] }>;
 /** Rounds kept of one height, so that a table without a quorum does not fill the page's memory. */
 const ROUNDS_SHOWN_MAX = 64;
 
-type Known = Pick<View, "table" | "rounds">;
+type Known = Pick<View, "table" | "rounds"> & Partial<Pick<View, "seats">>;
 
 export function reduceRounds(known: Known, event: RoundEvent): readonly RoundView[] {
   switch (event.type) {
@@ -44,6 +44,10 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
       return patch(known, event, () => ({ refused: { code: event.code, detail: event.detail } }));
     case "counted":
       return patch(known, event, (round) => withVote(round, event));
+    case "skipped": {
+      const { seat, height, round } = event;
+      return patch(known, event, () => ({ skipped: known.seats?.[seat]?.silence ?? { seat, height, round } }));
+    }
     case "certified": {
       const { type } = event.certificate;
       return patch(known, event.certificate, ({ certificates }) => ({
@@ -59,7 +63,11 @@ export function closeHeight(view: View): Pick<View, "failed"> {
   const decidedIn = blocks.findLast((block) => block.height === height)?.finalRound;
   const until = decidedIn ?? currentRound(view)?.round ?? 0;
   const over = rounds.filter(({ round, enteredAt }) => enteredAt > 0 && round < until);
-  return { failed: [...failed, ...over.map((round) => ({ ...round, height }))].slice(-FAILED_ROUNDS_MAX) };
+  const all = [...failed, ...over.map((round) => ({ ...round, height }))];
+  const kept = all.slice(-FAILED_ROUNDS_MAX);
+  // Skipped rounds must not displace the failure that explains them.
+  const cause = all.findLast(({ skipped }) => skipped === undefined);
+  return { failed: cause === undefined || kept.includes(cause) ? kept : [cause, ...kept.slice(1)] };
 }
 
 function withVote(

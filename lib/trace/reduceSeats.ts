@@ -2,7 +2,7 @@
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import { currentRound } from "./phase";
 import type { BlockSummary, TraceEvent } from "./trace";
-import { RECENT_BLOCKS_MAX, type SeatView, type View } from "./view";
+import { EMPTY_SEAT, RECENT_BLOCKS_MAX, type SeatView, type View } from "./view";
 
 /** A proposal shows that the round's committer has committed and that the drawn seat has proposed. */
 export function countProposal(view: View, at: Round, proposer: Seat): View {
@@ -30,6 +30,15 @@ export function countFailedRound(view: View): View {
       return { ...it, committed, missedProposals: it.missedProposals + (seat === drawn.proposer ? 1 : 0) };
     }),
   };
+}
+
+export function countSilence(view: View, event: Extract<TraceEvent, { type: "silent" | "heardAgain" }>): View {
+  const { silence: _, ...heard } = view.seats[event.seat] ?? EMPTY_SEAT;
+  const changed =
+    event.type === "silent"
+      ? { ...heard, silence: { seat: event.seat, height: event.height, round: event.round } }
+      : heard;
+  return { ...view, seats: view.seats.map((it, seat) => (seat === event.seat ? changed : it)) };
 }
 
 /** A block that is final by descent has no certificate that this tab checked, so nobody counts as missing. */

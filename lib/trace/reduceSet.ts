@@ -12,7 +12,9 @@ export function changeSeats(
   const n = validators.length;
   // An event from a file may name a set that no table can have.
   if (table === null || n < 1 || paramsFault(params ?? table.params, n) !== undefined) return view;
-  const before = new Map(table.validators.map(({ signingKey }, i) => [signingKey, seats[i]]));
+  // P44: a new set has no silent leaders.
+  const heard = seats.map(({ silence: _, ...rest }) => rest);
+  const before = new Map(table.validators.map(({ signingKey }, i) => [signingKey, heard[i]]));
   const seatOf = new Map(peers.map((it) => [it.peer, it.seat]));
   return {
     ...view,

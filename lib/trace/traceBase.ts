@@ -50,6 +50,7 @@ import {
   type PoolView,
   type RoundView,
   type SeatView,
+  type Silence,
   type View,
   type VoteView,
 } from "./view";
@@ -58,6 +59,8 @@ type Plain = Readonly<Record<string, unknown>>;
 
 const vote: Fields<VoteView> = { seat, at: moment };
 const fault = orNull(record<{ code: string; detail: string }>({ code: text, detail: text }));
+const silence = maybe(record<Silence>({ seat, height: whole, round }));
+
 const ROUND: Fields<RoundView> = {
   round,
   enteredAt: moment,
@@ -80,6 +83,7 @@ const ROUND: Fields<RoundView> = {
   finality: list(record<VoteView>(vote)),
   nullified: list(record<RoundView["nullified"][number]>({ ...vote, reason })),
   certificates: record<RoundView["certificates"]>({ attest: flag, nullify: flag, finality: flag }),
+  skipped: silence,
 };
 
 const SEAT: Fields<SeatView> = {
@@ -93,6 +97,7 @@ const SEAT: Fields<SeatView> = {
   votedAt: orNull(whole),
   clockOffMs: orNull(number),
   delaysMs: list(number),
+  silence,
 };
 
 const PEER: Fields<PeerView> = {

@@ -110,6 +110,8 @@ const ROUND_EVENTS = {
     blockId: orNull(blockId),
     reason: orNull(reason),
   },
+  /** The nullification certificate that follows ends the round of this silent leader early (P44). */
+  skipped: { ...slot, seat },
   certified: { certificate },
   /** This validator refused a proposal. */
   refused: { ...slot, blockId, code: text, detail: text },
@@ -249,6 +251,9 @@ const PEER_EVENTS = {
   limited: peer,
   /** Two signed values in one slot (P18). */
   accused: { ...slot, seat },
+  /** This leader has let this round time out, so its rounds are skipped until `heardAgain` (P44). */
+  silent: { ...slot, seat },
+  heardAgain: { seat },
 };
 
 const EVENTS = {

@@ -95,6 +95,15 @@ export interface RoundView {
   readonly finality: readonly VoteView[];
   readonly nullified: readonly (VoteView & { readonly reason: NullifyReason })[];
   readonly certificates: { readonly attest: boolean; readonly nullify: boolean; readonly finality: boolean };
+  /** Present if the round was nullified early, because its leader was silent (P44). */
+  readonly skipped?: Silence | undefined;
+}
+
+/** A leader that has not voted since it let this round time out. */
+export interface Silence {
+  readonly seat: Seat;
+  readonly height: Height;
+  readonly round: Round;
 }
 
 export interface VoteView {
@@ -156,6 +165,8 @@ export interface SeatView {
   readonly clockOffMs: number | null;
   /** Its latest proposal delays (reduceDelays.ts), newest last, at most {@link DELAY_SAMPLES_MAX}. */
   readonly delaysMs: readonly number[];
+  /** Present while its turns are skipped (P44). */
+  readonly silence?: Silence | undefined;
 }
 
 /** A seat without any events. */

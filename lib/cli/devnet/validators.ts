@@ -63,7 +63,7 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
       folder,
       name,
       watch: false,
-      mayLie: true,
+      isDevnet: true,
       addresses: { isTcpOnly },
     });
     if (!opened.ok) {

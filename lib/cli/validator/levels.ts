@@ -14,5 +14,8 @@ const LEVELS: Partial<Record<HeadlessEvent["event"], LogLevel>> = {
   "disk-full": "warn",
 };
 
-export const levelOf = (told: HeadlessEvent): LogLevel =>
-  told.event === "readiness" && told.reason !== null ? "warn" : (LEVELS[told.event] ?? "info");
+export function levelOf(told: HeadlessEvent): LogLevel {
+  if (told.event === "readiness" && told.reason !== null) return "warn";
+  // The round that made its leader silent has had the warning.
+  return told.event === "round-failed" && told.skipped ? "info" : (LEVELS[told.event] ?? "info");
+}

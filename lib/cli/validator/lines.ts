@@ -2,7 +2,8 @@
 import { unreachable } from "@/lib/base/assert";
 import { countOf } from "@/lib/base/words";
 import { missingWords, seatWords } from "@/lib/validator/headless/attendance";
-import type { HeadlessEvent, Member } from "@/lib/validator/headless/events";
+import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import type { Member } from "@/lib/validator/headless/failedRounds";
 import { changeWords } from "@/lib/validator/session/amendments";
 
 export function lineOf(event: HeadlessEvent): string {
@@ -35,6 +36,8 @@ export function lineOf(event: HeadlessEvent): string {
       return `block ${event.height} ${short(event.id)}: ${countOf(event.txCount, "transaction")}, ${votes}${round}`;
     }
     case "round-failed": {
+      if (event.skipped)
+        return `round ${event.round} of height ${event.height} skipped: ${event.waitedFor ? seatWords(event.waitedFor.seat, event.waitedFor.name) : "its leader"} is silent`;
       const reasons = Object.entries(event.reasons).map(([reason, seats]) => `${reason} (seats ${seats.join(", ")})`);
       const waited = event.waitedFor ? ` waiting for ${seatWords(event.waitedFor.seat, event.waitedFor.name)}` : "";
       return `round ${event.round} of height ${event.height} failed${waited}: ${reasons.join("; ")}${rejectedWords(event)}`;

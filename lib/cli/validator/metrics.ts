@@ -5,6 +5,7 @@ import { VERSION } from "@/lib/base/version";
 import { DIFFERS_GAUGE, differingSeats, STATE_GAUGES } from "@/lib/gateway/evm/signals";
 import { DELAY_GAUGES } from "@/lib/trace/delayGauges";
 import { seatDelays } from "@/lib/trace/lateness";
+import { silentSeats } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { connectedSeats } from "@/lib/validator/headless/attendance";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
@@ -35,6 +36,7 @@ const GAUGES: readonly (readonly [
   ["seats", "Size of the validator set", ({ table }) => table?.n],
   ["quorum", "Validators that form a quorum", ({ table }) => table?.q],
   ["connected_seats", "Connected validators, including this one", (view) => connectedSeats(view).size],
+  ["silent_seats", "Validators whose rounds this one skips, because they have stopped voting", silentSeats],
   ["stuck", "1 while lost stores keep the table from a quorum", (_, vitals) => stuckIn(vitals) !== null],
   [
     "pending_motions",
@@ -190,13 +192,14 @@ export function createValidatorMetrics(vitals: () => Vitals, restarts: number): 
   counter("restarts_total", "Restarts of the validator process after a crash").inc(restarts);
   const signed = counter("blocks_signed_total", "Final blocks whose certificate has this validator's vote");
   const proposed = counter("blocks_proposed_total", "Final blocks that this validator proposed");
-  const failed = counter("rounds_failed_total", "Rounds that produced no block");
+  const failed = counter("rounds_failed_total", "Rounds that produced no block, without skipped rounds");
+  const skipped = counter("rounds_skipped_total", "Rounds that ended at once, because their leader was silent");
   const warnings = counter("warnings_total", "Warnings, by the code that the log shows", "code");
   return {
     contentType: registry.contentType,
     read: () => registry.metrics(),
     count(event) {
-      if (event.event === "round-failed") failed.inc();
+      if (event.event === "round-failed") (event.skipped ? skipped : failed).inc();
       else if (event.event === "warning") warnings.inc({ code: event.code });
       else if (event.event === "block" && event.signers !== null) {
         const { seat } = view();

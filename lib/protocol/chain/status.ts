@@ -33,6 +33,8 @@ export interface SeenOfRound {
 /** 8 192 rounds per height, which take more than a day in every preset (P14, P23). */
 export const NULLIFIED_BYTES_MAX = 1024;
 export const ROUNDS_MAX = 8 * NULLIFIED_BYTES_MAX;
+/** P44: from this round on every leader gets its whole deadline, so liveness does not depend on which seats seem silent. */
+export const SKIPPED_ROUNDS_MAX = 16;
 
 export function roundsToBitmap(rounds: Iterable<Round>): Bytes {
   const known = [...rounds];

@@ -40,7 +40,7 @@ describe("P14: on entering a round", () => {
     [4, [1, 1, 2, 2, 4, 4, 8, 8, 16, 16, 16]],
     [7, [1, 1, 1, 2, 2, 2, 4, 4, 4, 8]],
   ])("a table of %i doubles its deadlines every f + 1 rounds, to sixteen times at most: %j", (n, factors) => {
-    const seat = createTestSeat({ n, seat: null });
+    const seat = createTestSeat({ n, seat: null, params: { clearingMs: 200 } });
     expect(deadlines(seat, factors.length)).toEqual(factors.map((factor) => factor * roundMs));
   });
 

@@ -2,10 +2,11 @@
  * P14: the timeouts of a round. Each validator measures them on its own monotonic clock, from the moment that it enters
  * the round. Certificates move validators from round to round, so round changes do not need synchronized wall clocks.
  */
-import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
+import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Timer, TimerKind } from "./effect";
+import { awaitedLeader, skippedLeader } from "./silent";
 import { isLarge } from "./spread";
 import type { HeightState, State } from "./state";
 
@@ -27,16 +28,16 @@ const STATUS_FIRST_MAX_MS = 5_000;
 export const STATUS_MAX_MS = 30_000;
 
 /**
- * True if the current round is waiting for a leader that is not connected to this validator. The leader is first the
- * committer (the validator that sends the round's VRF commitment), and then the proposer that the commitment selects. A
- * longer deadline would not have saved such a round, so its failure does not lengthen later deadlines.
+ * True if the current round is waiting for a leader that is silent (P44), or not connected to this validator. A longer
+ * deadline would not have saved such a round, so its failure does not lengthen later deadlines.
  */
-export function isLeaderless(table: ChainConfig, { seat, peers, current }: State): boolean {
-  const { commitment = null, proposal = null } = current.rounds.get(current.round) ?? {};
-  if (seat === null || proposal !== null) return false;
-  const leader =
-    commitment === null ? committerOf(table, current.height, current.round) : proposerOf(table, commitment.beta);
-  return leader !== seat && ![...peers.values()].some((peer) => peer.seat === leader);
+export function isLeaderless(table: ChainConfig, state: State): boolean {
+  const { seat, peers } = state;
+  if (skippedLeader(table, state) !== null) return true;
+  const leader = awaitedLeader(table, state);
+  return (
+    seat !== null && leader !== null && leader !== seat && ![...peers.values()].some((peer) => peer.seat === leader)
+  );
 }
 
 /**

@@ -19,12 +19,13 @@ const N = 7;
 const PROPOSER = 3;
 const ROUND = { round: 0 };
 const QUORUM = [0, 2, 3, 4, 5].slice(0, quorum(N));
-const FAR: readonly Seat[] = [];
+/** With seat 1 they are one more than a quorum. */
+const NEAR = [0, 2, PROPOSER, 4, 5];
 
 /** A seat that has just attested the proposal of seat 3. */
 function voter(near: readonly Seat[], n = N, roundMs = 4_000): { seat: TestSeat; made: BuiltBlock } {
   const seat = createTestSeat({ seat: 1, n, params: { roundMs } });
-  for (const other of near) seat.dispatch({ type: "near", peer: peerOf(other) });
+  for (const other of near.filter((it) => it < n)) seat.dispatch({ type: "near", peer: peerOf(other) });
   const made = block(seat.table, PROPOSER, ROUND);
   seat.hear(PROPOSER, proposal(seat.table, PROPOSER, made, ROUND));
   seat.check(made);
@@ -39,7 +40,7 @@ describe("P35: a seat votes", () => {
     ["the table is large", N, 4_000],
     ["its rounds are quick", 4, 1_000],
   ])("to the proposer alone if that is near and %s, in both phases", (_, n, roundMs) => {
-    const { seat, made } = voter([PROPOSER], n, roundMs);
+    const { seat, made } = voter(NEAR, n, roundMs);
     const first = seat.store();
     expect([votesTo(first, PROPOSER), votesTo(first, 2), said(first)]).toEqual([["attest"], [], []]);
     seat.hear(PROPOSER, attested(made.blockId, QUORUM, ROUND));
@@ -48,14 +49,15 @@ describe("P35: a seat votes", () => {
   });
 
   test.each([
-    ["the proposer is far", [2, 4], N, 4_000],
-    ["the table is small and has time", [PROPOSER, 2], 5, 1_001],
+    ["the proposer is far", [0, 2, 4, 5, 6], N, 4_000],
+    ["the near validators are no quorum", [2, PROPOSER, 4], N, 4_000],
+    ["the table is small and has time", NEAR, 5, 1_001],
   ])("to everybody if %s", (_, near, n, roundMs) => {
     expect(said(voter(near, n, roundMs).seat.store())).toMatchObject([{ type: "attest", seat: 1 }]);
   });
 
   test("to everybody, what it has said and what comes later, if the proposer takes long", () => {
-    const { seat, made } = voter([PROPOSER]);
+    const { seat, made } = voter(NEAR);
     seat.store();
     expect(said(seat.fire("collect"))).toMatchObject([{ type: "attest", seat: 1 }]);
     seat.hear(2, attested(made.blockId, QUORUM, ROUND));
@@ -63,7 +65,7 @@ describe("P35: a seat votes", () => {
   });
 
   test("to everybody at once if the proposer is gone", () => {
-    const { seat } = voter([PROPOSER, 2]);
+    const { seat } = voter(NEAR);
     seat.store();
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(2) }))).toEqual([]);
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toMatchObject([{ type: "attest" }]);
@@ -72,8 +74,15 @@ describe("P35: a seat votes", () => {
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toEqual([]);
   });
 
+  test("to everybody at once if the near validators are no quorum any more", () => {
+    const { seat } = voter(NEAR);
+    seat.store();
+    const votes = [2, 4].map((other) => said(seat.dispatch({ type: "peerDown", peer: peerOf(other) })));
+    expect(votes).toMatchObject([[], [{ type: "attest" }]]);
+  });
+
   test("to everybody now and then, so that it is not taken for gone", () => {
-    const { seat, made } = voter([PROPOSER]);
+    const { seat, made } = voter(NEAR);
     seat.wait(20_000);
     expect(said(seat.store())).toMatchObject([{ type: "attest" }]);
     seat.hear(PROPOSER, attested(made.blockId, QUORUM, ROUND));
@@ -83,7 +92,7 @@ describe("P35: a seat votes", () => {
 
 test("P35: a proposer that has not collected the votes of three heights in a row gets one try a minute", () => {
   const seat = createTestSeat({ seat: 1, n: N });
-  seat.dispatch({ type: "near", peer: peerOf(PROPOSER) });
+  for (const other of NEAR) seat.dispatch({ type: "near", peer: peerOf(other) });
   let parent = seat.state.tip;
   const toAll = [1, 2, 3, 4, 5, 6, 7, 8].map((height) => {
     if (height === 6) seat.wait(60_000);
@@ -116,16 +125,16 @@ describe("P35: the proposer", () => {
   }
 
   test("sends everybody the certificate when its last vote has come, and no vote of its own", () => {
-    expect(collected([4])).toEqual({ own: ["propose"], told: ["certificate"] });
+    expect(collected(NEAR)).toEqual({ own: ["propose"], told: ["certificate"] });
   });
 
-  test("leaves it to the votes if nobody is near", () => {
-    expect(collected(FAR)).toEqual({ own: ["propose", "attest"], told: [] });
+  test("leaves it to the votes if the near validators are no quorum", () => {
+    expect(collected([0, 2, 4])).toEqual({ own: ["propose", "attest"], told: [] });
   });
 });
 
 test("P35: seats that the proposer has told of a decision are told by nobody else, and observers by all", () => {
-  const { seat, made } = voter([PROPOSER]);
+  const { seat, made } = voter(NEAR);
   const certificate = finalized(made.blockId, QUORUM, ROUND);
   seat.dispatch({ type: "peerUp", peer: peerOf(99), seat: null });
   seat.hear(PROPOSER, certificate);

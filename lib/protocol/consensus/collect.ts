@@ -58,12 +58,12 @@ export function sendVote(context: StepContext, vote: Vote): void {
   emit(context, { type: "schedule", timer: timerFor(current, "collect", collectMs(context.table, current)) });
 }
 
-/** True if this validator is relying on this peer to collect the votes of the current round. */
-export const isCollector = (context: StepContext, peer: PeerId): boolean =>
-  context.state.current.phase.collectScheduled && collectorOf(context, currentRound(context)) === peer;
+/** True if this validator has kept a vote of the current round for a collector, and that round has none any more. */
+export const hasLostCollector = (context: StepContext): boolean =>
+  context.state.current.phase.collectScheduled && !isCollected(context, currentRound(context));
 
 /**
- * Falls back to broadcasting, because collection has timed out or the proposer has disconnected. Broadcasts the votes
+ * Falls back to broadcasting, because collection has timed out or lacks its proposer or its quorum. Broadcasts the votes
  * that this validator has cast in the current round. Its later votes in the round will be broadcast too.
  */
 export function voteToAll(context: StepContext): void {
@@ -107,17 +107,18 @@ const collectorOf = ({ state, table }: StepContext, { proposal }: RoundState): P
   proposal === null ? null : collectorAt(state, table, proposal.proposal.seat);
 
 /**
- * Returns the collector of the votes in a round with this proposer. If the proposer is another validator, returns its
- * peer ID, provided that the link has low latency and the proposer has not reached `UNCOLLECTED_MAX`. If this validator
- * is the proposer, returns "own", provided that it has a low-latency link to any validator. Otherwise returns null, and
- * the votes are broadcast.
+ * Returns the collector of the votes in a round with this proposer: "own", or the peer ID of a proposer that is near and
+ * has not reached `UNCOLLECTED_MAX`. Returns null if the votes are broadcast. Collection needs this validator and its near
+ * validators to be a quorum, because the other sites would otherwise wait a round trip for each certificate.
  */
 function collectorAt({ seat, peers }: State, table: ChainConfig, proposer: Seat): PeerId | "own" | null {
   if (!mayBeCollected(table.n, table.params.roundMs)) return null;
+  let collector: PeerId | "own" | null = proposer === seat ? "own" : null;
+  let near = seat === null ? 0 : 1;
   for (const [id, peer] of peers) {
     if (!peer.isNear || peer.seat === null) continue;
-    if (proposer === seat) return "own";
-    if (peer.seat === proposer) return peer.uncollected < UNCOLLECTED_MAX ? id : null;
+    near++;
+    if (collector === null && peer.seat === proposer && peer.uncollected < UNCOLLECTED_MAX) collector = id;
   }
-  return null;
+  return near >= table.q ? collector : null;
 }

@@ -7,6 +7,7 @@ import { BUNDLED_NULLIFICATIONS_MAX, type CheckedCommitment, type ProposalBundle
 import { type Proposal, sameValue } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
 import { failsDoubleSignCheck } from "./memory";
+import { clearSilent } from "./silent";
 import { FUTURE_ROUNDS_MAX, withSeat } from "./state";
 import { draftRound, note, roundOf, type StepContext } from "./stepContext";
 import { accuse, takeCertificate } from "./tally";
@@ -25,6 +26,7 @@ export function takeCommitment(context: StepContext, commitment: CheckedCommitme
     committer: seat,
     proposer: proposerOf(context.table, commitment.beta),
   });
+  clearSilent(context, seat);
 }
 
 export function takeProposal(

@@ -32,6 +32,8 @@ export interface Durable {
   /** P36: the seat listens first, without a time limit, so that it votes only after an honest validator has started. */
   readonly mustHearOthers?: boolean;
   readonly revival?: Revival | undefined;
+  /** P44: skip silent leaders also at a table with a clearing phase. */
+  readonly alwaysSkips?: boolean;
 }
 
 export function restore(durable: Durable, now: Instant, table: ChainConfig): StepResult {
@@ -53,6 +55,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     restFrom: height + heightsUntilIdle(table),
     peers: new Map(),
     heardMs: now.monotonicMs,
+    silent: [],
+    alwaysSkips: durable.alwaysSkips ?? false,
     accused: new Set(durable.accused),
     accusedAt: new Map(),
     ...(durable.revival !== undefined && durable.revival.height >= table.from && { revival: durable.revival }),

@@ -20,6 +20,7 @@ import {
 import { isCollected, judgeCollector } from "./collect";
 import type { EntryCause, TimerKind } from "./effect";
 import { failsDoubleSignCheck } from "./memory";
+import { markSilent } from "./silent";
 import { isToTell } from "./spread";
 import { freshPhase, type HeightState } from "./state";
 import { broadcastStatus, sendStatus, spreadStatus } from "./status";
@@ -27,7 +28,11 @@ import { currentRound, draftHeight, draftPhase, draftState, emit, note, type Ste
 import { countNear } from "./tally";
 
 export function enterRound(context: StepContext, round: Round, cause: EntryCause): void {
-  if (cause === "nullified" && isLeaderless(context.table, context.state)) draftHeight(context).leaderless++;
+  if (cause === "nullified") {
+    // In this order: if the deadline is too short, the round that creates a mark must lengthen it.
+    if (isLeaderless(context.table, context.state)) draftHeight(context).leaderless++;
+    markSilent(context);
+  }
   beginRound(context, round, cause);
   // All leave idle mode together.
   if (cause === "roused") broadcastStatus(context);

@@ -13,6 +13,7 @@ import { deadlineMs } from "./clock";
 import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
 import { carriable, isSkipped, revivalAt } from "./revival";
 import { enterRound, schedule, startGrace } from "./rounds";
+import { skippedLeader } from "./silent";
 import { spread } from "./spread";
 import { finalityIn, type RoundState, type State } from "./state";
 import { sendStatus } from "./status";
@@ -193,15 +194,27 @@ function isTimely(context: StepContext, blockId: BlockId): boolean {
   return false;
 }
 
-/** P10. */
+/** P10, P44. */
 function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { height, round, phase } = context.state.current;
-  if (at.mine.resolved !== null || !(phase.deadlinePassed || isGivenUp(context, at))) return false;
-  const reason = phase.deadlinePassed ? reasonOf(context) : 6;
+  if (at.mine.resolved !== null) return false;
+  const isSkipping = skippedLeader(context.table, context.state) !== null;
+  if (!(phase.deadlinePassed || isSkipping || isGivenUp(context, at))) return false;
+  const reason = phase.deadlinePassed || isSkipping ? reasonOf(context) : 6;
   noteObjection(context, at);
   draftMine(context, round).resolved = "nullify";
   persist(context, { type: "nullify", height, round, seat, reason }, []);
+  if (isSkipping) commitToNext(context, seat);
   return true;
+}
+
+/** P44: the next round's commitment travels beside the nullify votes, and not after them. */
+function commitToNext(context: StepContext, seat: Seat): void {
+  const { tip, current } = context.state;
+  const [height, round] = [current.height, current.round + 1];
+  if (committerOf(context.table, height, round) !== seat || roundOf(context, round).commitment !== null) return;
+  draftMine(context, round).proved = true;
+  emit(context, { type: "prove", height, round, seed: tip.seed });
 }
 
 /** Says why this seat has not attested a valid block. The verdict on an invalid block has its own note. */

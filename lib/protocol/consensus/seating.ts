@@ -18,6 +18,7 @@ export function changeSeats(context: StepContext, { seat, peers, mayHaveVoted }:
   next.seat = seat;
   next.peers = renumbered;
   next.accusedAt = new Map();
+  next.silent = [];
   if (state.revival !== undefined) next.revival = undefined;
   if (seat === null) {
     if (state.seat !== null) emit(context, { type: "standDown", reason: "replaced" }); // P32

@@ -37,6 +37,10 @@ export interface State {
   readonly peers: ReadonlyMap<PeerId, PeerState>;
   /** When this seat last sent a vote to everybody (P35). */
   readonly heardMs: number;
+  /** P44: the seats whose rounds this validator skips. */
+  readonly silent: readonly Seat[];
+  /** P44: the host wants silent leaders skipped also at a table with a clearing phase. */
+  readonly alwaysSkips: boolean;
   /** Seats against which there is evidence, as "seat/height" (P18). */
   readonly accused: ReadonlySet<string>;
   /** P18: for seats with more evidence than is kept, the last height that was counted. */
@@ -76,7 +80,7 @@ export interface HeightState {
   readonly baseStep: number;
   /** P14: the seats that led every slow round which has raised the exponent since it was 0; null if none has. */
   readonly slowLeaders: readonly Seat[] | null;
-  /** P14: how many rounds of this height failed while their leader was disconnected. */
+  /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;

@@ -24,7 +24,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { answerStatus } from "./answerStatus";
 import { onAnswered, onBlockChecked } from "./blocks";
-import { isCollector, voteToAll } from "./collect";
+import { hasLostCollector, voteToAll } from "./collect";
 import type { Effect } from "./effect";
 import { onForked } from "./fork";
 import { onBuilt, onProved, onStored } from "./hostReplies";
@@ -101,10 +101,10 @@ function apply(context: StepContext, input: Input): void {
     case "linked":
       return changePeer(context, input.peer, { linkedAt: context.state.current.height });
     case "peerDown": {
-      if (isCollector(context, input.peer)) voteToAll(context);
       const peers = new Map(context.state.peers);
       peers.delete(input.peer);
       draftState(context).peers = peers;
+      if (hasLostCollector(context)) voteToAll(context);
       return;
     }
     case "woke":

@@ -127,6 +127,8 @@ const copyOfState = (state: State): Draft<State> => ({
   restFrom: state.restFrom,
   peers: state.peers,
   heardMs: state.heardMs,
+  silent: state.silent,
+  alwaysSkips: state.alwaysSkips,
   accused: state.accused,
   accusedAt: state.accusedAt,
   revival: state.revival,

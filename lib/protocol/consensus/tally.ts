@@ -8,9 +8,11 @@ import { type Evidence, evidenceOf } from "@/lib/protocol/chain/evidence";
 import type { BlockId, Height, Round } from "@/lib/protocol/chain/ids";
 import { type SlotMessage, sameValue, type Vote } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
+import { deadlineMs } from "./clock";
 import { sendCertificate } from "./collect";
 import { haltIfForked } from "./fork";
 import { failsDoubleSignCheck } from "./memory";
+import { clearSilent, skippedLeader } from "./silent";
 import { EVIDENCE_PER_SEAT_MAX, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
 import {
   type Draft,
@@ -40,6 +42,7 @@ function tally(context: StepContext, vote: Vote): void {
   const votes = withSeat<Vote | null>(votesBySeat(at, vote.type), vote.seat, vote);
   keepVotes(context, vote, votes);
   noteCounted(context, vote);
+  clearSilent(context, vote.seat);
   if (certificateIn(at, vote.type) === null) certify(context, vote, votes);
 }
 
@@ -112,10 +115,20 @@ function record(context: StepContext, certificate: Certificate): boolean {
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return false; // P24
   if (certificateIn(roundOf(context, certificate.round), certificate.type) !== null) return false;
   hold(draftRound(context, certificate.round), certificate);
+  if (certificate.type === "nullify" && certificate.round === current.round) noteSkipped(context);
   note(context, { type: "certified", certificate });
   if (certificate.type !== "nullify")
     wantBlock(context, { blockId: certificate.blockId, header: null, txIds: null, holders: certificate.signers });
   return true;
+}
+
+/** P44: a silent leader's round that has lasted half its deadline has failed, because too few validators skip. */
+function noteSkipped(context: StepContext): void {
+  const { table, state, now } = context;
+  const { height, round, enteredAtMs } = state.current;
+  const seat = skippedLeader(table, state);
+  if (seat !== null && now.monotonicMs - enteredAtMs < deadlineMs(table, state.current, round) / 2)
+    note(context, { type: "skipped", height, round, seat });
 }
 
 function hold(round: Draft<RoundState>, certificate: Certificate): void {

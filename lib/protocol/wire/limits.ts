@@ -33,6 +33,8 @@ export const EDGE_TILE_BYTES_MAX = 11 * KIB;
 export const EXECUTOR_BYTES_MAX = 320 * KIB;
 /** Transactions up to this size are sent to the other seats unasked; larger ones are announced. */
 export const PUSHED_TX_BYTES_MAX = KIB;
+/** The same for the node that a transaction was submitted to, since no peer can have it yet. */
+export const OWN_PUSHED_TX_BYTES_MAX = 16 * KIB;
 
 /**
  * The level that a peer must have announced before it gets a message that older releases cannot decode. A peer that has

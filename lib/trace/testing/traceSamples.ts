@@ -154,6 +154,9 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   peerDown: [{ type: "peerDown", ...neighbour, code: "silent", detail: "nothing was heard" }],
   blamed: [{ type: "blamed", ...neighbour, code: "bad-signature", detail: "got 1, want 2" }],
   limited: [{ type: "limited", ...neighbour, seat: null }],
+  silent: [{ type: "silent", ...slot, seat: 2 }],
+  skipped: [{ type: "skipped", ...slot, seat: 2 }],
+  heardAgain: [{ type: "heardAgain", seat: 2 }],
   accused: [{ type: "accused", ...slot, seat: 2 }],
 };
 

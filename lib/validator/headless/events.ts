@@ -4,12 +4,12 @@
  */
 
 import type { BlockId, Height, NetworkId, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
-import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
 import { logWarningOf } from "@/lib/trace/logWarning";
-import type { Mode, TraceEvent, ValidatorView } from "@/lib/trace/trace";
+import type { Mode, TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import type { Self, TabState, UserError } from "@/lib/validator/session/state";
 import { type Missing, seatWords } from "./attendance";
+import { failedRound, type Known, learn, type Member, membersOf, nothingKnown, type RoundFailed } from "./failedRounds";
 import { createMilestones, type Milestone } from "./milestones";
 
 export type HeadlessEvent =
@@ -68,19 +68,7 @@ export type HeadlessEvent =
       /** Seats whose finality votes were verified here; null for a block that came by sync. */
       readonly signers: readonly Seat[] | null;
     }
-  | {
-      readonly event: "round-failed";
-      readonly height: Height;
-      readonly round: Round;
-      readonly reasons: Readonly<Record<string, Seat[]>>;
-      /** The validator whose commitment or proposal did not arrive. */
-      readonly waitedFor?: Member;
-      /**
-       * The proposer whose block was rejected, with the cause if this node has rejected the block too. With the code
-       * `wrong-proposer`, only the detail names the seat.
-       */
-      readonly rejected?: Partial<Member> & { readonly code?: string; readonly detail?: string };
-    }
+  | RoundFailed
   /** `validator` is the name of the validator in `seat`. */
   | {
       readonly event: "peer-up";
@@ -128,29 +116,13 @@ export type HeadlessEvent =
     }
   | { readonly event: "stopped" };
 
-export interface Member extends ValidatorView {
-  readonly seat: Seat;
-}
-
-/** What names the validators in an event. The store's view is not enough, because events arrive before it changes. */
-interface Known {
-  validators: readonly ValidatorView[];
-  /** The first height that `validators` decide. */
-  from: Height;
-  /** The seat whose message the current round is waiting for, and the reason that voters give if it does not arrive. */
-  leader: { readonly height: Height; readonly round: Round; readonly seat: Seat; readonly reason: string } | null;
-  /** The newest proposal, and the newest one that this node has rejected. */
-  proposed: Extract<TraceEvent, { type: "proposed" }> | null;
-  refused: Extract<TraceEvent, { type: "refused" }> | null;
-}
-
 /** Reports the events of a session from now on. */
 export function report(session: Session, tell: (event: HeadlessEvent) => void): void {
   session.store.subscribe((state, before) => {
     for (const event of changes(state, before)) tell(event);
   });
   const milestoneOf = createMilestones();
-  const known: Known = { validators: [], from: 1, leader: null, proposed: null, refused: null };
+  const known = nothingKnown();
   let lastMode = "";
   for (const type of REPORTED)
     session.onEvent(type, (event) => {
@@ -169,28 +141,6 @@ export function report(session: Session, tell: (event: HeadlessEvent) => void): 
     });
 }
 
-const isProposed = (
-  { proposed }: Known,
-  { height, round }: { readonly height: Height; readonly round: Round },
-): boolean => proposed?.height === height && proposed.round === round;
-
-function learn(known: Known, event: TraceEvent): void {
-  if (event.type === "proposed") [known.proposed, known.refused] = [event, null];
-  // Any seat can send a proposal out of turn, which must not count against the round's proposer.
-  if (event.type === "refused" && !(event.code === "wrong-proposer" && isProposed(known, event))) known.refused = event;
-  if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
-  else if (event.type === "sets") known.from = event.from;
-  else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
-  else if (event.type === "entered" && event.cause !== "roused")
-    known.leader = { ...event, seat: event.committer, reason: "no-commitment" };
-  else if (event.type === "drawn" && isLed(known, event))
-    known.leader = { ...event, seat: event.proposer, reason: "no-proposal" };
-  else if (event.type === "proposed" && isLed(known, event)) known.leader = null;
-}
-
-const isLed = ({ leader }: Known, { height, round }: { readonly height: Height; readonly round: Round }): boolean =>
-  leader?.height === height && leader.round === round;
-
 const REPORTED = [
   "began",
   "sets",
@@ -203,6 +153,7 @@ const REPORTED = [
   "disputed",
   "mode",
   "final",
+  "skipped",
   "certified",
   "peerUp",
   "peerDown",
@@ -341,9 +292,6 @@ function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
 const prunedDetail = (firstKept: Height): string =>
   `cannot catch up: every connected peer has pruned the blocks before height ${firstKept}; connect a peer that has them`;
 
-const membersOf = (validators: readonly ValidatorView[]): readonly Member[] =>
-  validators.map(({ name, signingKey }, seat) => ({ seat, name, signingKey }));
-
 const without = (members: readonly Member[], others: readonly Member[]): readonly Member[] =>
   members.filter(({ signingKey }) => !others.some((other) => other.signingKey === signingKey));
 
@@ -351,39 +299,4 @@ function modeEvent(mode: Mode): HeadlessEvent {
   if (mode.type === "stopped") return { event: "mode", mode: mode.type, why: mode.detail };
   const { type, ...more } = mode;
   return { event: "mode", mode: type, ...more };
-}
-
-function failedRound(
-  certificate: Extract<TraceEvent, { type: "certified" }>["certificate"],
-  known: Known,
-): HeadlessEvent | null {
-  if (certificate.type !== "nullify") return null;
-  const { height, round, signers } = certificate;
-  const reasons: Record<string, Seat[]> = {};
-  for (const [i, seat] of signers.entries()) {
-    const reason = certificate.reasons[i];
-    const word = reason === undefined ? "unknown" : NULLIFY_REASONS[reason];
-    reasons[word] = [...(reasons[word] ?? []), seat];
-  }
-  // A node that has just connected lacks messages that the voters received, and must not blame their sender.
-  const leader = isLed(known, certificate) ? known.leader : null;
-  const waitedFor = membersOf(known.validators).find(({ seat }) => seat === leader?.seat && leader.reason in reasons);
-  const rejected = rejectedIn(known, certificate, "invalid-proposal" in reasons);
-  return {
-    event: "round-failed",
-    height,
-    round,
-    reasons,
-    ...(waitedFor && { waitedFor }),
-    ...(rejected && { rejected }),
-  };
-}
-
-function rejectedIn(known: Known, slot: { readonly height: Height; readonly round: Round }, isInvalid: boolean) {
-  const { validators, proposed, refused } = known;
-  const cause = refused && { code: refused.code, detail: refused.detail };
-  if (proposed === null || !isProposed(known, slot))
-    return refused?.height === slot.height && refused.round === slot.round && cause;
-  const member = membersOf(validators).find(({ seat }) => seat === proposed.proposer);
-  return refused?.blockId === proposed.blockId ? { ...member, ...cause } : isInvalid && member;
 }

@@ -59,8 +59,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   readonly isFounded?: boolean;
   /** Join as a newcomer (P31). A key that is not in `genesis` always does. */
   readonly standIn?: boolean;
-  /** Accepts faults of the type `lie`. Only a devnet sets this. */
-  readonly mayLie?: boolean;
+  /** A devnet's validator accepts faults of the type `lie`, and skips silent leaders only where a tab would (P44). */
+  readonly isDevnet?: boolean;
 }
 
 export interface Headless {
@@ -105,7 +105,7 @@ export async function openHeadless(
   );
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false } = options;
   const session = createSession({
-    platform: options.mayLie ? { ...platform, spawn: () => spawnHere(folder.value.seats, true) } : platform,
+    platform: options.isDevnet ? { ...platform, spawn: () => spawnHere(folder.value.seats, true) } : platform,
     roomCode,
     networkId,
     checkpoint,

@@ -8,7 +8,7 @@ import { serveHost } from "@/lib/validator/worker/serve";
 import { createNodeVerifier, withNodeSigning } from "./ed25519";
 import { openLocalChannel } from "./localChannel";
 
-export function spawnHere(seats: Seats, mayLie = false): WorkerLike {
+export function spawnHere(seats: Seats, isDevnet = false): WorkerLike {
   const { port1: page, port2: here } = openLocalChannel();
   const served = serveHost({
     seats,
@@ -16,7 +16,7 @@ export function spawnHere(seats: Seats, mayLie = false): WorkerLike {
     verifier: createNodeVerifier(),
     withSigning: withNodeSigning,
     isHeadless: true,
-    mayLie,
+    isDevnet,
     // Node runs these callbacks after the promises of the present task, without a turn of the event loop.
     defer: (run) => void Promise.resolve(run).then(process.nextTick),
     post: (message) => here.postMessage(message, []),

@@ -50,6 +50,8 @@ export interface Boot {
   readonly restarted: boolean;
   /** P36: true if the keys come from a key file, and so may outlive the store. */
   readonly isOfKeyFile?: boolean;
+  /** P44: skip silent leaders also at a table with a clearing phase. */
+  readonly alwaysSkips?: boolean;
 }
 
 /** Returns the validator set that the genesis defines. */
@@ -76,6 +78,7 @@ export function bootNode(
     retention = KEEP_EVERYTHING,
     restarted,
     isOfKeyFile = false,
+    alwaysSkips = false,
   }: Boot,
   now: Instant,
 ): { node: NodeState; effects: NodeEffect[] } {
@@ -97,6 +100,7 @@ export function bootNode(
       // The mempool is not loaded yet. The `pool` input below reports its real size.
       poolWaiting: 0,
       restarted,
+      alwaysSkips,
       revival: image.revival,
       mustHearOthers: isOfKeyFile && tip === null,
     },

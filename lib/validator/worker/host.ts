@@ -37,8 +37,8 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly verifier?: Verifier;
   /** True in a Node process, which has no page that shows or replays the trace. */
   readonly isHeadless?: boolean;
-  /** True in a devnet, whose validators accept lies as practice validators do. */
-  readonly mayLie?: boolean;
+  /** True in a devnet, whose validators accept lies, and show failures as tabs do (P44). */
+  readonly isDevnet?: boolean;
 }
 
 interface Host {
@@ -95,7 +95,8 @@ export async function createHost(
       keep: open.inOrder ? undefined : open.keep,
       submitter: open.submitter,
       isRecorded: !platform.isHeadless,
-      mayLie: platform.mayLie ?? false,
+      mayLie: platform.isDevnet ?? false,
+      alwaysSkips: platform.isHeadless === true && !platform.isDevnet,
       messageVerifier: createMessageVerifier(verifier, curve),
       clock,
       tracer,

@@ -56,6 +56,8 @@ export interface StartDeps {
   readonly name: string;
   readonly checkpoint: Checkpoint | null;
   readonly inOrder: boolean;
+  /** P44: skip silent leaders also at a table with a clearing phase. */
+  readonly alwaysSkips?: boolean;
   readonly keep: Keep | undefined;
   readonly submitter: SubmitterProof | null;
   /** P32: its seat was given to somebody else. */
@@ -94,6 +96,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     log,
     signingKey,
     isOfKeyFile: deps.isOfKeyFile,
+    alwaysSkips: deps.alwaysSkips ?? false,
     submitter: deps.submitter,
     newcomer: newcomer as Validator | null,
   };

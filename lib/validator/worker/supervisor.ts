@@ -38,6 +38,7 @@ export interface SupervisorDeps {
   readonly isRecorded?: boolean;
   /** The validator accepts lies although its key is no practice key. */
   readonly mayLie?: boolean;
+  readonly alwaysSkips?: boolean;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
   readonly tracer: Tracer;
@@ -194,6 +195,7 @@ async function run(
     name: supervisor.deps.name,
     checkpoint: supervisor.deps.checkpoint,
     inOrder: supervisor.deps.inOrder,
+    alwaysSkips: supervisor.deps.alwaysSkips ?? false,
     isRecorded: supervisor.deps.isRecorded ?? true,
     keep: supervisor.deps.keep,
     submitter: supervisor.deps.submitter ?? null,

@@ -23,7 +23,7 @@ import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/
 import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { heldTx } from "@/lib/protocol/mempool/early";
 import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
-import { txsInBlock } from "@/lib/validator/machine/state/blockSize";
+import { txsNow } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, seatedPeers } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
@@ -43,7 +43,7 @@ export function buildBlock(context: Context, build: Build): void {
   const { height, round, commitment, wallMs } = build;
   const { tip } = node.core;
   const { params } = node.table;
-  const txs = Math.min(txsInBlock(node.table, node.blockTxsMax, round), proposalLimit(node.table) - tip.logSize);
+  const txs = Math.min(txsNow(node), proposalLimit(node.table) - tip.logSize);
   const capped = params.sealedMax
     ? { max: envelopesInBlock(node, height), has: (tx: Transaction) => isEnvelope(params, tx) }
     : undefined;

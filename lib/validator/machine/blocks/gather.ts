@@ -3,7 +3,7 @@
  * computes this batching delay.
  */
 import { poolSize } from "@/lib/protocol/mempool/pool";
-import { txsInBlock } from "@/lib/validator/machine/state/blockSize";
+import { txsNow } from "@/lib/validator/machine/state/blockSize";
 import type { Context } from "@/lib/validator/machine/state/context";
 import { proposalDelayMs } from "@/lib/validator/machine/state/pacing";
 import type { Build } from "@/lib/validator/machine/state/state";
@@ -18,7 +18,7 @@ export function gatherBlock(context: Context, build: Build): void {
   node.answering.isAwaited = false;
   const wholeMs = proposalDelayMs(node);
   const leftMs = Math.ceil(Math.min(wholeMs, node.core.current.enteredAtMs + wholeMs - now.monotonicMs));
-  const isFull = poolSize(node.pool) >= txsInBlock(node.table, node.blockTxsMax, build.round);
+  const isFull = poolSize(node.pool) >= txsNow(node);
   if (leftMs <= 0 || isFull) return buildBlock(context, build);
   node.gathering = build;
   out.push({ type: "schedule", timer: { type: "gather" }, delayMs: leftMs });

@@ -12,6 +12,7 @@ import { isLarge } from "@/lib/protocol/consensus/spread";
 import { forgetOrder } from "@/lib/protocol/mempool/early";
 import {
   guestIds,
+  isOwn,
   laneOf,
   ownIds,
   ownSize,
@@ -29,7 +30,7 @@ import {
 import type { Predecessor } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, towardsSeats } from "@/lib/validator/machine/state/context";
 import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
-import { mayOffer, writesByRounds } from "@/lib/validator/machine/state/pacing";
+import { mayOffer, ownPushedBytesMax, writesByRounds } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import { storeExpired } from "./window";
@@ -76,7 +77,8 @@ export function forward(context: Context): void {
   for (const id of new Set(node.outbox)) {
     const tx = pooledTx(node.pool, id);
     if (tx === undefined) continue;
-    if (maySubmit(node) && encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX) small.set(id, tx);
+    const bytesMax = isOwn(node.pool, id) ? ownPushedBytesMax(node) : PUSHED_TX_BYTES_MAX;
+    if (maySubmit(node) && encodedTxBytes(tx) <= bytesMax) small.set(id, tx);
     else large.push(id);
   }
   node.outbox = [];

@@ -5,7 +5,12 @@ import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { poolSize } from "@/lib/protocol/mempool/pool";
-import { BODIES_PER_MESSAGE_BYTES, IDS_PER_MESSAGE_MAX, PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
+import {
+  BODIES_PER_MESSAGE_BYTES,
+  IDS_PER_MESSAGE_MAX,
+  OWN_PUSHED_TX_BYTES_MAX,
+  PUSHED_TX_BYTES_MAX,
+} from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { LOOK_UPS_PER_PEER_MAX } from "@/lib/validator/machine/state/state";
@@ -186,9 +191,24 @@ describe("P19: gossip", () => {
     expect(node.dispatch(FLUSH)).toEqual([]);
   });
 
+  test("sends its own medium transactions in full, and announces those that it relays", () => {
+    const node = linked();
+    const [own, relayed] = [txOf("own", PUSHED_TX_BYTES_MAX + 1), txOf("relayed", PUSHED_TX_BYTES_MAX + 1)];
+    expect(sentTo(submit(node, own), 2)).toEqual([{ type: "transactions", txs: [own] }]);
+    all(node, node.hear(OBSERVER, { type: "transactions", txs: [relayed] }));
+    expect(sentTo(node.dispatch(FLUSH), 2)).toEqual([{ type: "announce", ids: [idIn(table, relayed)] }]);
+  });
+
+  test("announces its own medium transactions while it has a long backlog", () => {
+    const node = linked();
+    const txs = Array.from({ length: 110 }, (_, i) => txOf(`medium ${i}`, 10_000));
+    const sent = sentTo(all(node, node.dispatch({ type: "submit", request: 1, txs })), 2);
+    expect([bodiesIn(sent).length, idsIn(sent, "announce").length]).toEqual([0, txs.length]);
+  });
+
   test("announces large transactions, and sends them on request", () => {
     const node = linked();
-    const large = txOf("large", PUSHED_TX_BYTES_MAX + 1);
+    const large = txOf("large", OWN_PUSHED_TX_BYTES_MAX + 1);
     const id = idIn(table, large);
     expect(sentTo(submit(node, large), 2)).toEqual([{ type: "announce", ids: [id] }]);
     expect(sentTo(node.hear(2, { type: "want", ids: [id, hashOf("unknown")] }), 2)).toEqual([

@@ -70,6 +70,10 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
   // Halve the limit for each failed round at this height, in case the proposed block was too large.
   Math.min(params.maxBlockTxs, Math.max(BLOCK_TXS_MIN, Math.floor(sizeMax / 2 ** Math.min(round, 16))));
 
+/** The same for the current round. A round that has failed for lack of a leader says nothing about the size (P44). */
+export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): number =>
+  txsInBlock(table, blockTxsMax, current.round - current.leaderless);
+
 /**
  * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` to finalize.
  */

@@ -7,7 +7,7 @@ import { spend, type TokenRate } from "@/lib/base/tokenBucket";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
 import { ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
-import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
+import { OWN_PUSHED_TX_BYTES_MAX, PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { gatherMs } from "./gatherTime";
 import type { NodeState } from "./state";
 
@@ -56,9 +56,17 @@ export function mayOffer(node: NodeState): boolean {
   });
 }
 
+/** With a longer backlog, an announcement costs no latency, and lets each peer fetch at the pace of its link. */
+const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
+
+/** The size up to which this node sends its own transactions in full. */
+export const ownPushedBytesMax = ({ pool }: NodeState): number =>
+  ownBytes(pool) <= PUSHED_BACKLOG_BYTES_MAX ? OWN_PUSHED_TX_BYTES_MAX : PUSHED_TX_BYTES_MAX;
+
 /** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
 export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
-  const cost = txs.some((tx) => encodedTxBytes(tx) > PUSHED_TX_BYTES_MAX) ? ANNOUNCED_COST : 1;
+  const bytesMax = ownPushedBytesMax(node);
+  const cost = txs.some((tx) => encodedTxBytes(tx) > bytesMax) ? ANNOUNCED_COST : 1;
   const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
   const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
   const busyMs = (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);

@@ -1,0 +1,116 @@
+import { describe, expect, test } from "vitest";
+import { committerOf } from "@/lib/protocol/chain/delegation";
+import type { Effect } from "./effect";
+import { attestation, block, commitment, nullified, nullifyVote, proposal, status } from "./testing/testMessages";
+import { createTestSeat, type TestSeat, type TestSeatOptions, votesAsked } from "./testing/testSeat";
+
+const N = 7;
+/** At height 1, seat r mod 7 commits in round r. */
+const SILENT = 0;
+const OTHERS = [2, 3, 4, 5, 6];
+
+/** Seat 1, after round 0 has failed without the commitment of seat 0. */
+function afterFailure(options: TestSeatOptions = {}): TestSeat {
+  const seat = createTestSeat({ seat: 1, n: N, ...options });
+  seat.fire("deadline");
+  seat.store();
+  seat.hear(2, nullified(OTHERS, { round: 0 }));
+  return seat;
+}
+
+/** The others nullify the rounds before `round`, all at once. Returns the effects of entering `round`. */
+const jumpTo = (seat: TestSeat, round: number): readonly Effect[] =>
+  seat.hear(2, nullified(OTHERS, { round: round - 1 }));
+
+const reasons = (effects: readonly Effect[]): number[] =>
+  effects.flatMap((effect) =>
+    effect.type === "persist" && effect.vote.type === "nullify" ? [effect.vote.reason] : [],
+  );
+
+describe("P44: a validator marks", () => {
+  test("the committer whose commitment did not come", () => {
+    const seat = afterFailure();
+    expect(committerOf(seat.table, 1, 0)).toBe(SILENT);
+    expect(seat.state.silent).toEqual([SILENT]);
+  });
+
+  test("the proposer whose proposal did not come, and not its committer", () => {
+    const seat = createTestSeat({ seat: 1, n: N });
+    seat.hear(0, commitment(seat.table, 3, { round: 0 }));
+    seat.hear(2, nullified([0, 2, 4, 5, 6], { round: 0 }));
+    expect(seat.state.silent).toEqual([3]);
+  });
+
+  test("no leader that has voted to nullify the round, or has proposed", () => {
+    const voted = createTestSeat({ seat: 1, n: N });
+    voted.hear(2, nullified([0, 2, 3, 4, 5], { round: 0 }));
+    const proposed = createTestSeat({ seat: 1, n: N });
+    proposed.hear(0, proposal(proposed.table, 0, block(proposed.table, 0, { round: 0 }), { round: 0 }));
+    proposed.hear(2, nullified(OTHERS, { round: 0 }));
+    expect([voted.state.silent, proposed.state.silent]).toEqual([[], []]);
+  });
+
+  test("never itself", () => {
+    expect(afterFailure({ seat: SILENT, voteFloor: 2 }).state.silent).toEqual([]);
+  });
+
+  test("at a table with a clearing phase only if its host asks for it", () => {
+    const params = { clearingMs: 200 };
+    expect(afterFailure({ params }).state.silent).toEqual([]);
+    expect(afterFailure({ params, alwaysSkips: true }).state.silent).toEqual([SILENT]);
+  });
+});
+
+describe("P44: a mark", () => {
+  test.each<[string, (seat: TestSeat) => Parameters<TestSeat["hear"]>[1]]>([
+    ["a vote", (seat) => attestation(SILENT, block(seat.table, 2, { round: 1 }).blockId, { round: 1 })],
+    ["a late vote", () => nullifyVote(SILENT, { round: 0 })],
+    ["a vote inside a certificate", () => nullified([SILENT, 2, 3, 4, 5], { round: 1 })],
+    ["a commitment", (seat) => commitment(seat.table, 2, { round: 7 })],
+  ])("ends with %s of that seat", (_, message) => {
+    const seat = afterFailure();
+    seat.hear(SILENT, message(seat));
+    expect(seat.state.silent).toEqual([]);
+  });
+
+  test("outlasts a Status, which a validator also sends while it catches up", () => {
+    const seat = afterFailure();
+    seat.hear(SILENT, status());
+    expect(seat.state.silent).toEqual([SILENT]);
+  });
+});
+
+describe("P44: a round", () => {
+  test("of a silent committer is nullified at once, and the next committer commits ahead", () => {
+    const effects = jumpTo(afterFailure(), 7);
+    expect(reasons(effects)).toEqual([1]);
+    expect(effects.filter(({ type }) => type === "prove")).toMatchObject([{ height: 1, round: 8 }]);
+  });
+
+  test("of a silent proposer is nullified as soon as the commitment draws it", () => {
+    const seat = afterFailure();
+    expect(votesAsked(jumpTo(seat, 2))).toEqual([]);
+    expect(reasons(seat.hear(2, commitment(seat.table, SILENT, { round: 2 })))).toEqual([2]);
+  });
+
+  test("from 16 on has its whole deadline", () => {
+    const seat = afterFailure();
+    const votes = [13, 16].map((round) => {
+      jumpTo(seat, round);
+      return reasons(seat.hear(2, commitment(seat.table, SILENT, { round })));
+    });
+    expect(votes).toEqual([[2], []]);
+  });
+
+  test("that is skipped does not lengthen the deadlines, but the round that made the mark does", () => {
+    const seat = afterFailure();
+    expect(seat.state.current.leaderless).toBe(0);
+    seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));
+    jumpTo(seat, 2);
+    const factors = [3, 4].map((round) => {
+      jumpTo(seat, round);
+      return (seat.pending("deadline")?.delayMs ?? 0) / seat.table.params.roundMs;
+    });
+    expect(factors).toEqual([1, 2]);
+  });
+});
