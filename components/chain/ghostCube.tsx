@@ -14,6 +14,19 @@ export interface GhostCubeProps {
 
 export const GhostCube = memo(function GhostCube({ ghost, isSelected, onSelect }: GhostCubeProps) {
   const { height, round, words, blockId } = ghost;
+  if (ghost.isSkipped)
+    return (
+      <button
+        type="button"
+        tabIndex={-1}
+        title={words}
+        aria-label={`Round ${round} of block ${height}. ${words}`}
+        onClick={() => onSelect(height, round)}
+        className="flex h-11 w-6 shrink-0 items-center justify-center tall:h-[4.75rem]"
+      >
+        <span className="h-4 w-0.5 rounded-full bg-edge" />
+      </button>
+    );
   return (
     <button
       type="button"

@@ -20,7 +20,7 @@ import { Skeleton } from "@/components/ui/skeleton";
 import { countOf } from "@/lib/base/words";
 import type { BlockRow } from "@/lib/page/selectors/blockFacts";
 import { asOf } from "@/lib/page/selectors/pastSeats";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useView } from "@/lib/page/state/useTab";
 import { useBlockRow } from "./useBlock";
@@ -135,7 +135,7 @@ function Line({ book, height, isSelected, href, onOpen }: LineProps) {
 function About({ row }: { readonly row: BlockRow }) {
   const proposer = useView((view) => seatName(asOf(view, row.height), row.proposer));
   const seats = useView(({ table }) => table?.n ?? 0);
-  const failed = row.failedRounds ?? 0;
+  const failed = useView((view) => (row.failedRounds ?? 0) - skippedAt(view, row.height));
   return (
     <span className="flex w-full items-center gap-1.5 text-muted text-xs">
       <Tick of={row.from} className="size-3" />

@@ -3,7 +3,7 @@
 import { Glyph, SIGNS } from "@/components/glyphs/glyph";
 import { usePhaseSign } from "@/components/shell/phasePill";
 import { cn } from "@/components/ui/cn";
-import { failedRounds } from "@/lib/page/selectors/rounds";
+import { failedRounds, isFailure, skippedAt } from "@/lib/page/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound, presentUnknown } from "@/lib/trace/phase";
 import { Draw } from "./draw";
@@ -13,7 +13,8 @@ export function Centre() {
   const isUnknown = useView(presentUnknown) !== null;
   const height = useView((view) => view.height);
   const round = useView((view) => currentRound(view)?.round ?? 0);
-  const failed = useView((view) => failedRounds(view).length);
+  const failed = useView((view) => failedRounds(view).filter(isFailure).length);
+  const skipped = useView((view) => skippedAt(view, view.height));
   return (
     <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center">
       {!isUnknown && (
@@ -21,6 +22,7 @@ export function Centre() {
           <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted">
             round {round}
             {failed > 0 && <span className="text-fail">{` · ${failed} failed`}</span>}
+            {skipped > 0 && ` · ${skipped} skipped`}
           </span>
           <span className="font-semibold text-[clamp(1.25rem,6.6cqw,2.5rem)] leading-none tracking-tight">
             #{height}

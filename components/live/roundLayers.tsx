@@ -1,6 +1,6 @@
 "use client";
 /** The layers of the ring that show the current round: its clock, and the tallies of its votes. */
-import { failedRounds, tallyOf } from "@/lib/page/selectors/rounds";
+import { failedRounds, isFailure, tallyOf } from "@/lib/page/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import { ClockSvg } from "./clockSvg";
@@ -8,7 +8,7 @@ import { GaugesSvg } from "./gaugesSvg";
 
 export function Clock() {
   const round = useView(currentRound);
-  const failed = useView(failedRounds);
+  const failed = useView((view) => failedRounds(view).filter(isFailure));
   return round === undefined ? null : <ClockSvg round={round} failed={failed} />;
 }
 

@@ -9,7 +9,13 @@ import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { seatPoint } from "@/lib/page/ring/ringPlan";
 import { isSeatNumber } from "@/lib/page/selectors/names";
-import { LINK_WORDS, type SeatLink, type SeatSummary, seatWords } from "@/lib/page/selectors/seatSummary";
+import {
+  LINK_WORDS,
+  type SeatLink,
+  type SeatSummary,
+  SKIPPED_WORDS,
+  seatWords,
+} from "@/lib/page/selectors/seatSummary";
 import { isCrowd, placeAt, seatSize } from "./ringFrame";
 
 export interface SeatNodeProps {
@@ -91,6 +97,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         rttMs={summary.rttMs}
         isPractice={summary.isPractice}
         isPaused={isPaused}
+        isSkipped={summary.isSkipped}
         duty={isProposer ? "proposer" : isCommitter ? "committer" : null}
         isChosen={isSelected || isFocus}
         n={n}
@@ -127,7 +134,7 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
 /** The topmost seat has the clock below it, so its label stands beside it, unless the table is crowded. */
 const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
 
-type SeatLabelProps = Pick<SeatSummary, "seat" | "name" | "link" | "rttMs" | "isPractice"> & {
+type SeatLabelProps = Pick<SeatSummary, "seat" | "name" | "link" | "rttMs" | "isPractice" | "isSkipped"> & {
   /** Its name is displayed at a crowded table too. */
   readonly isChosen: boolean;
   readonly isPaused: boolean;
@@ -137,7 +144,7 @@ type SeatLabelProps = Pick<SeatSummary, "seat" | "name" | "link" | "rttMs" | "is
 };
 
 const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
-  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, duty, n } = props;
+  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, isSkipped, duty, n } = props;
   const isNormal = !isPaused && (link === "linked" || link === "self");
   const state = isPaused
     ? "paused"
@@ -167,10 +174,11 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
         <span className="truncate font-medium">{name}</span>
       </span>
-      {duty !== null && (
+      {isSkipped && <span className="w-max max-w-full text-warn">{SKIPPED_WORDS}</span>}
+      {!isSkipped && duty !== null && (
         <span className={cn("font-medium", duty === "proposer" ? "text-propose" : "text-commit")}>{duty}</span>
       )}
-      {(duty === null || !isNormal) && (
+      {!isSkipped && (duty === null || !isNormal) && (
         <span
           // A small ring leaves out the normal states.
           className={cn(

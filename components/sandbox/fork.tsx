@@ -6,6 +6,7 @@ import { X } from "lucide-react";
 import { useMemo } from "react";
 import { Ring } from "@/components/live/ring";
 import { Button } from "@/components/ui/button";
+import { isFailure } from "@/lib/page/selectors/rounds";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { TabProvider, useSandboxState } from "@/lib/page/state/useTab";
 import type { Instant, Standing } from "@/lib/port/sandbox";
@@ -79,7 +80,7 @@ const FIGURES: readonly (readonly [string, (standing: Standing) => string])[] = 
   ["events", ({ instant }) => String(instant.events)],
   ["final blocks", ({ view }) => String(view.tip.height)],
   ["last block", ({ view }) => view.tip.id.slice(0, 8)],
-  ["failed rounds", ({ view }) => String(view.failed.length)],
+  ["failed rounds", ({ view }) => String(view.failed.filter(isFailure).length)],
   ["digest", ({ digest }) => digest.slice(0, 8)],
 ];
 

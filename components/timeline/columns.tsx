@@ -33,11 +33,19 @@ interface ColumnChipProps {
 const INKS = {
   final: "text-final",
   failed: "text-fail",
+  skipped: "text-muted",
   carried: "text-propose",
   open: "text-muted",
   left: "text-muted",
 } as const;
-const SIGNS = { final: "final", failed: "failed", carried: "carried", open: "wait", left: null } as const;
+const SIGNS = {
+  final: "final",
+  failed: "failed",
+  skipped: null,
+  carried: "carried",
+  open: "wait",
+  left: null,
+} as const;
 
 function ColumnChip({ column, left, right }: ColumnChipProps) {
   const { height, round, outcome, words } = column;

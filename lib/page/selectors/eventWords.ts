@@ -147,6 +147,12 @@ type Other = Exclude<
 
 function otherWords(event: Other, name: (seat: number | null) => string): string {
   switch (event.type) {
+    case "silent":
+      return `${name(event.seat)} let round ${event.height}/${event.round} time out, so its turns are skipped`;
+    case "skipped":
+      return `Round ${event.height}/${event.round} is skipped, because ${name(event.seat)} is silent`;
+    case "heardAgain":
+      return `${name(event.seat)} takes part again, and gets its turns`;
     case "began":
       return `The validator starts at height ${event.tip.height}`;
     case "sets":

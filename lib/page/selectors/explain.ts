@@ -4,11 +4,11 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { currentRound, hasTimedOut, phaseOf, presentUnknown } from "@/lib/trace/phase";
+import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
 import { atStart, isSeatNumber } from "./names";
-import { failureOf, seatName, tallyOf } from "./rounds";
+import { failureOf, isFailure, seatName, skippedAt, skipWords, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
 
 export type Part =
@@ -29,6 +29,8 @@ export function explain(view: View, nowMs: number): readonly Part[] {
   const words = NOT_RECEIVING[view.mode.type];
   if (words !== undefined)
     return [`Your validator ${words}. This was the state in round ${round.round} of #${view.height}.`];
+  const silence = skippedNow(view);
+  if (silence !== undefined) return [`${skipWords(view, silence)}.`];
   switch (phaseOf(view, nowMs)) {
     case "lobby":
       return ["The table has not started yet."];
@@ -197,7 +199,8 @@ const LONG_MS = 5_000;
  */
 export function announcement(before: View, view: View): string | null {
   const announced = view.blocks.findLast(
-    ({ height, txCount, finalRound }) => height > before.tip.height && (txCount > 0 || (finalRound ?? 0) > 0),
+    ({ height, txCount, finalRound }) =>
+      height > before.tip.height && (txCount > 0 || (finalRound ?? 0) > skippedAt(view, height)),
   );
   if (announced !== undefined)
     return `Block ${announced.height} is final, ${countOf(announced.txCount, "transaction")}.`;
@@ -205,5 +208,6 @@ export function announcement(before: View, view: View): string | null {
   const ended = before.rounds.find(({ round }) => now !== undefined && round === now.round - 1);
   if (view.height !== before.height || ended === undefined || currentRound(before)?.round !== ended.round) return null;
   const failed = view.rounds.find(({ round }) => round === ended.round) ?? ended;
+  if (!isFailure(failed)) return null;
   return `Round ${ended.round} of block ${view.height} failed: ${failureOf(view, failed).words}.`;
 }

@@ -15,6 +15,7 @@ describe("the ghost of a failed block", () => {
       round: 0,
       words: "no commitment from Ada",
       blockId: null,
+      isSkipped: false,
     });
     expect(ghostBefore(viewOf([...failing, entered(1, "nullified")]), 1, null)?.blockId).toBe(PROPOSED);
   });

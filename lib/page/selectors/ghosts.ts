@@ -2,7 +2,7 @@
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failedRounds, failureOf } from "./rounds";
+import { failedRounds, failureOf, isFailure } from "./rounds";
 
 export interface Ghost {
   readonly height: number;
@@ -11,6 +11,7 @@ export interface Ghost {
   readonly words: string;
   /** Null if no block was proposed. */
   readonly blockId: BlockId | null;
+  readonly isSkipped: boolean;
 }
 
 /**
@@ -36,4 +37,5 @@ const ghostOf = (view: View, height: number, round: RoundView): Ghost => ({
   round: round.round,
   words: failureOf(view, round).words,
   blockId: round.proposal?.blockId ?? null,
+  isSkipped: !isFailure(round),
 });

@@ -2,6 +2,7 @@
 import { countOf } from "@/lib/base/words";
 import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
+import { skippedAt } from "./rounds";
 
 export interface Absence {
   readonly awayMs: number;
@@ -40,7 +41,7 @@ export function absenceSince({ atMs, height, round }: Departure, view: View, now
   ends.push({ height: view.tip.height + 1, failed: roundsOver(view) });
   const failedRounds = ends.reduce((sum, end) => {
     const before = end.height === height + 1 ? round : 0;
-    return sum + Math.max(0, (end.failed ?? 0) - before);
+    return sum + Math.max(0, (end.failed ?? 0) - before - skippedAt(view, end.height));
   }, 0);
   if (blocks === 0 && failedRounds === 0) return null;
   return { awayMs, blocks, failedRounds, isExact: missed.length >= blocks && ends.every((end) => end.failed !== null) };

@@ -1,7 +1,7 @@
 /** Wording and tallies of rounds: why one failed, how its votes stand, and when its phase may change. */
 import { countOf } from "@/lib/base/words";
 import { currentRound, type Phase } from "@/lib/trace/phase";
-import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import type { RoundView, Silence, View, VoteView } from "@/lib/trace/view";
 import { calledIn } from "./names";
 import { asOf } from "./pastSeats";
 
@@ -67,6 +67,8 @@ export interface Failure {
 /** The reason that most seats signed, except for "followed the others". */
 export function failureOf(now: View, round: RoundView & { readonly height?: number }): Failure {
   const view = round.height === undefined ? now : asOf(now, round.height);
+  if (round.skipped !== undefined)
+    return { reason: round.drawn === null ? 1 : 2, words: skipWords(view, round.skipped), seat: round.skipped.seat };
   const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
   const reason = REASONS[counts.indexOf(Math.max(...counts))] ?? 5;
   const proposer = round.drawn?.proposer ?? null;
@@ -93,6 +95,10 @@ export function failureOf(now: View, round: RoundView & { readonly height?: numb
   }
 }
 
+/** P44. */
+export const skipWords = (view: View, { seat, height, round }: Silence): string =>
+  `Skipped: ${seatName(view, seat)} has not voted since round ${height}/${round}`;
+
 /** Votes are counted after the round too, so a quorum may have arrived after its deadline. */
 const tooFew = ({ length }: readonly VoteView[], q: number, what: string): string =>
   length >= q ? `the ${what}s came too late` : `only ${length} of ${countOf(q, what)}`;
@@ -104,6 +110,15 @@ export function failedRounds(view: View): readonly RoundView[] {
   return view.rounds.filter(({ round, enteredAt }) => enteredAt > 0 && round < current.round);
 }
 
+/** False for a round that was skipped for a silent leader (P44). */
+export const isFailure = ({ skipped }: RoundView): boolean => skipped === undefined;
+
+/** The number of rounds of a height that this tab has seen skipped. */
+export const skippedAt = (view: View, height: number): number =>
+  (height === view.height ? view.rounds : view.failed.filter((it) => it.height === height)).filter(
+    (it) => !isFailure(it),
+  ).length;
+
 /** A failed round of this height or of an earlier one; undefined if this tab did not see it fail. */
 export const failedRound = (view: View, height: number, number: number): RoundView | undefined =>
   height === view.height
@@ -112,9 +127,9 @@ export const failedRound = (view: View, height: number, number: number): RoundVi
 
 /** The last failed round, of this height or of an earlier one. */
 export function lastFailed(view: View): { readonly height: number; readonly round: RoundView } | null {
-  const here = failedRounds(view).at(-1);
+  const here = failedRounds(view).findLast(isFailure);
   if (here !== undefined) return { height: view.height, round: here };
-  const before = view.failed.at(-1);
+  const before = view.failed.findLast(isFailure);
   return before === undefined ? null : { height: before.height, round: before };
 }
 

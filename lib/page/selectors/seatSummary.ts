@@ -29,6 +29,8 @@ export interface SeatSummary {
   /** The last final block that it is known to have voted for. Certificates hold only the votes of the first quorum. */
   readonly head: BlockId | null;
   readonly evidence: number;
+  /** P44. */
+  readonly isSkipped: boolean;
 }
 
 export type SeatLink =
@@ -58,6 +60,8 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
   unknown: "unknown",
 };
 
+export const SKIPPED_WORDS = "silent: its turns are skipped";
+
 /** The part of a tab's state that comes from the server. */
 export interface ServerPresence {
   readonly members: readonly Presence[];
@@ -85,6 +89,7 @@ export function seatSummaries(view: View, serverPresence: ServerPresence): reado
       nullified: round?.nullified.find((vote) => vote.seat === seat)?.reason ?? null,
       head: view.blocks.findLast((block) => hasVotedFor(block, view, seat))?.id ?? null,
       evidence: view.seats[seat]?.evidence ?? 0,
+      isSkipped: view.seats[seat]?.silence !== undefined,
     };
   });
 }
@@ -181,6 +186,7 @@ export function seatWords(summary: SeatSummary): string {
     summary.votedFinal && "voted final",
     summary.nullified !== null && "voted to skip the round",
     summary.evidence > 0 && "signed twice",
+    summary.isSkipped && "its turns are skipped",
   ];
   const rtt = rttMs === null ? "" : ` ${Math.round(rttMs)} ms`;
   return [

@@ -17,6 +17,7 @@ describe("rounds that failed, and whose silence it was", () => {
     expect(silencesOf(view)).toEqual({
       rounds: 3,
       failed: 2,
+      skipped: 0,
       causes: [
         { seat: 0, words: "Ada", rounds: 1 },
         { seat: 2, words: "Cai", rounds: 1 },
@@ -29,9 +30,10 @@ describe("rounds that failed, and whose silence it was", () => {
     expect(silencesOf(view)).toEqual({
       rounds: 4,
       failed: 3,
+      skipped: 0,
       causes: [{ seat: null, words: "not seen here", rounds: 3 }],
     });
-    expect(silencesOf(viewOf([entered()]))).toEqual({ rounds: 0, failed: 0, causes: [] });
+    expect(silencesOf(viewOf([entered()]))).toEqual({ rounds: 0, failed: 0, skipped: 0, causes: [] });
   });
 });
 

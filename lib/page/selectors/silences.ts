@@ -2,12 +2,14 @@
 import { countOf } from "@/lib/base/words";
 import type { RoundView, View } from "@/lib/trace/view";
 import { asOf } from "./pastSeats";
-import { failedRounds, failureOf, seatName } from "./rounds";
+import { failedRounds, failureOf, isFailure, seatName } from "./rounds";
 
 export interface Silences {
   /** Rounds of the newest blocks and of the current height, the current round not counted. */
   readonly rounds: number;
   readonly failed: number;
+  /** Rounds that ended at once, because their leader was silent (P44). */
+  readonly skipped: number;
   /** Most rounds first. */
   readonly causes: readonly Cause[];
 }
@@ -20,7 +22,12 @@ export interface Cause {
 }
 
 /** "2 of the last 50 rounds failed" */
-export function failedWords({ rounds, failed }: Pick<Silences, "rounds" | "failed">): string {
+export function failedWords({
+  rounds,
+  failed,
+  skipped = 0,
+}: Pick<Silences, "rounds" | "failed"> & { skipped?: number }): string {
+  if (skipped > 0) return `${failedWords({ rounds, failed })}, and ${countOf(skipped, "was", "were")} skipped`;
   if (rounds === 1) return failed === 0 ? "The last round did not fail" : "The last round failed";
   return `${failed === 0 ? "None" : failed} of the last ${countOf(rounds, "round")} failed`;
 }
@@ -42,12 +49,14 @@ export function silencesOf(view: View): Silences {
     counts.set(words, { seat, words, rounds: (counts.get(words)?.rounds ?? 0) + 1 });
   }
   const causes = [...counts.values()];
-  const failed = Math.max(before + here.length, seen.length);
-  const unseen = failed - seen.length;
+  const ended = Math.max(before + here.length, seen.length);
+  const skipped = seen.filter((round) => !isFailure(round)).length;
+  const unseen = ended - seen.length;
   if (unseen > 0) causes.push({ seat: null, words: "not seen here", rounds: unseen });
   return {
-    rounds: failed + view.blocks.length,
-    failed,
+    rounds: ended + view.blocks.length,
+    failed: ended - skipped,
+    skipped,
     causes: causes.toSorted((a, b) => b.rounds - a.rounds),
   };
 }

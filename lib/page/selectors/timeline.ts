@@ -5,6 +5,7 @@
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EventSign } from "./eventWords";
+import { calledIn } from "./names";
 import { createSeatFaults, type SeatFaults } from "./seatFaults";
 import { whyFailed } from "./whyFailed";
 
@@ -24,7 +25,7 @@ export interface Column {
   /** Null for the current round. */
   readonly endMs: number | null;
   /** `left`: it ended, but these events do not show how. */
-  readonly outcome: "open" | "final" | "failed" | "carried" | "left";
+  readonly outcome: "open" | "final" | "failed" | "skipped" | "carried" | "left";
   /** "✓ 3/4 in 1.42 s", "✕ no commitment (seat 2)" */
   readonly words: string;
   readonly seq: number;
@@ -56,12 +57,22 @@ interface Open {
   readonly byRound: Map<string, number>;
   /** Index of the first event of each column. */
   readonly begins: number[];
+  readonly silentSince: Map<number, string>;
   readonly failed: { readonly column: number; readonly height: number; readonly round: number }[];
 }
 
 export function timelineOf(events: readonly TraceEvent[], table: View["table"], self: number | null): Timeline {
   const seatFaults = createSeatFaults();
-  const open: Open = { columns: [], marks: [], stretches: [], seatFaults, byRound: new Map(), begins: [], failed: [] };
+  const open: Open = {
+    columns: [],
+    marks: [],
+    stretches: [],
+    seatFaults,
+    byRound: new Map(),
+    begins: [],
+    failed: [],
+    silentSince: new Map(),
+  };
   for (const [at, event] of events.entries()) {
     column(open, event, at, table);
     mark(open, event, self);
@@ -83,6 +94,11 @@ function column(open: Open, event: TraceEvent, at: number, table: View["table"])
     open.begins.push(at);
     open.byRound.set(`${height}/${round}`, open.columns.length);
     open.columns.push({ height, round, startMs: event.at, endMs: null, outcome: "open", words: "…", seq: event.seq });
+  } else if (event.type === "silent") open.silentSince.set(event.seat, `round ${event.height}/${event.round}`);
+  else if (event.type === "skipped") {
+    const since = open.silentSince.get(event.seat) ?? "an earlier round";
+    const words = `Skipped: ${calledIn(table?.validators, event.seat)} has not voted since ${since}`;
+    end(open, open.byRound.get(`${event.height}/${event.round}`) ?? -1, event.at, "skipped", words);
   } else if (event.type === "final" && last >= 0 && open.columns[last]?.height === event.block.height) {
     const { signers } = event.block;
     const took = ((event.at - (open.columns[last] as Column).startMs) / 1_000).toFixed(2);

@@ -1,0 +1,41 @@
+/** P44: what the page says about a silent validator and its skipped rounds. */
+import { expect, test } from "vitest";
+import { silentSeats } from "@/lib/trace/phase";
+import { counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import { announcement, explain } from "./explain";
+import { ghostBefore } from "./ghosts";
+import { failedWords, silencesOf } from "./silences";
+
+const SKIPPED = "Skipped: Cai has not voted since round 1/0";
+const failure: TraceFact[] = [
+  entered(0),
+  drawn(2),
+  counted("nullify", 1, { reason: 2 }),
+  { type: "silent", height: 1, round: 0, seat: 2 },
+  entered(1, "nullified"),
+];
+const skipping = [...failure, drawn(2, 1)];
+const skipped: TraceFact[] = [...skipping, { type: "skipped", height: 1, round: 1, seat: 2 }, entered(2, "nullified")];
+
+test("the first failure is explained and announced as any other", () => {
+  expect(announcement(viewOf(failure.slice(0, 3)), viewOf(failure))).toBe(
+    "Round 0 of block 1 failed: no proposal from Cai.",
+  );
+});
+
+test("a skipped round says since when its leader is silent, and is not announced", () => {
+  expect(explain(viewOf(skipping), 0)).toEqual([`${SKIPPED}.`]);
+  expect(ghostBefore(viewOf(skipped), 1, null)).toMatchObject({ round: 1, words: SKIPPED, isSkipped: true });
+  expect(announcement(viewOf(skipping), viewOf(skipped))).toBeNull();
+});
+
+test("failed and skipped rounds are counted separately", () => {
+  expect(failedWords(silencesOf(viewOf(skipped)))).toBe("1 of the last 2 rounds failed, and 1 was skipped");
+});
+
+test("a seat is silent until it is heard again", () => {
+  expect(
+    [skipped, [...skipped, { type: "heardAgain", seat: 2 } as const]].map((it) => silentSeats(viewOf(it))),
+  ).toEqual([1, 0]);
+});
