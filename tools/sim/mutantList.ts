@@ -13,6 +13,7 @@ import { KEY_FILE_MUTANTS } from "./keyFileMutants";
 import { LIVENESS_MUTANTS } from "./livenessMutants";
 import { edit, type Mutant } from "./mutant";
 import { SEAT_MUTANTS } from "./seatMutants";
+import { SILENCE_MUTANTS } from "./silenceMutants";
 import { STATE_MUTANTS } from "./stateMutants";
 import { WINDOW_MUTANTS } from "./windowMutants";
 
@@ -104,8 +105,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "protocol/consensus/rules",
-        "at.mine.resolved !== null || !(phase",
-        'at.mine.resolved === "nullify" || !(phase',
+        "at.mine.resolved !== null) return false;\n  const isSkipping",
+        'at.mine.resolved === "nullify") return false;\n  const isSkipping',
       ),
     ],
   },
@@ -292,6 +293,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,
+  ...SILENCE_MUTANTS,
   ...WINDOW_MUTANTS,
   ...FORGERY_MUTANTS,
   ...KEY_FILE_MUTANTS,

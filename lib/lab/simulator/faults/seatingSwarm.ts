@@ -11,7 +11,7 @@ import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
 import { mixedDials } from "./envelopeMixes";
 import { envelopeDials } from "./envelopeSwarm";
 import { historyDials } from "./historySwarm";
-import { lateRoundsOf } from "./lateRoundSwarm";
+import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { dialsOf } from "./swarm";
 import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
@@ -23,6 +23,8 @@ const SEATS_MAX = 7;
 const HISTORY_EVERY = 12;
 /** One seed in this many is a run about illegal proposals in later rounds. */
 const LATE_ROUNDS_EVERY = 24;
+/** One seed in this many is a run in which a height has more than sixteen rounds. */
+const LONG_HEIGHT_EVERY = 48;
 /** One seed in this many is a run with envelopes. */
 const ENVELOPES_EVERY = 24;
 /** In one run about changes in this many, the keys are in key files. */
@@ -54,6 +56,7 @@ const sometimesShared = (seed: number, dials: Dials): Dials =>
 
 function ordinaryOf(seed: number, seats?: number): Dials {
   if (seed % LATE_ROUNDS_EVERY === LATE_ROUNDS_EVERY - 2 && seats === undefined) return lateRoundsOf(seed);
+  if (seed % LONG_HEIGHT_EVERY === 16 && seats === undefined) return longHeightOf(seed);
   const random = randomStream(seed, "seating");
   const isChanging = chance(random, SHARE);
   const awayMs = awayOf(random, 0.3);

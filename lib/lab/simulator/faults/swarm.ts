@@ -66,7 +66,19 @@ export function dialsOf(seed: number, seats?: number, adapt: (drawn: Params) => 
     weak: weaknesses(random, n, chaosMs),
     script: null,
   };
-  return { ...dials, network: { ...dials.network, near: n > 3 && chance(random, 0.5) } };
+  const near = n > 3 && chance(random, 0.5);
+  const skipping = pick(random, [0, -1, integer(random, 0, 2 ** 16 - 1)]);
+  const sites = n > 1 && chance(random, 0.2) && sitesOf(random, n, dials.network.delay.meanMs);
+  return { ...dials, skipping, network: { ...dials.network, near, ...(sites && { sites }) } };
+}
+
+/** Each pair of sites has its own delay, in each direction. */
+function sitesOf(random: Random, seats: number, meanMs: number): NonNullable<NetworkDials["sites"]> {
+  const sites = Array.from({ length: integer(random, 2, 4) }, (_, site) => site);
+  return {
+    ofHosts: Array.from({ length: seats }, () => pick(random, sites)),
+    delaysMs: sites.map((from) => sites.map((to) => (from === to ? 1 : integer(random, 1, 2 * meanMs)))),
+  };
 }
 
 function paramsOf(random: Random, seats: number): Params {

@@ -76,6 +76,7 @@ export function boot(world: World, host: Host): void {
     checkpoint: host.checkpoint ?? null,
     retention: retentionOf(world, host),
     submitter: submitterProofOf(world, host),
+    alwaysSkips: (((world.dials.skipping ?? 0) >> host.index) & 1) === 1,
   };
   const isOfKeyFile = world.dials.keyFiles === true && signingKey !== null;
   const booted = bootNode(

@@ -50,7 +50,7 @@ function mustWait(world: World, host: Host, from: number, { epoch, allowance, wa
   if (at > 0) waiting.unshift(...waiting.splice(at, 1));
   const waitMs = takeMessage(allowance, instantOf(world, host).monotonicMs);
   if (waitMs === 0) return false;
-  judgeLimited(world, host, world.hosts[from] as Host, waiting.length);
+  judgeLimited(world, host, world.hosts[from] as Host, waiting);
   const { index, incarnation, clock } = host;
   const allowed = { type: "allowed", host: index, incarnation, from, epoch } as const;
   put(world.heap, world.nowMs + Math.ceil(waitMs / clock.rate), allowed);

@@ -4,6 +4,7 @@
  */
 
 import { sessionOf } from "@/lib/lab/simulator/hosts/submitters";
+import { siteOf } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { integer } from "@/lib/lab/simulator/world/random";
@@ -58,7 +59,9 @@ export function onLinkUp(world: World, { pair, a, b, epoch }: Extract<SimEvent, 
 
 function introduce(world: World, host: Host, other: Host, epoch: number): void {
   tell(world, host, peerUp(other, epoch));
-  if (world.dials.network.near) tell(world, host, { type: "near", peer: peerOf(other.index, epoch) });
+  const { network } = world.dials;
+  const isNear = network.sites ? siteOf(network, host.index) === siteOf(network, other.index) : network.near;
+  if (isNear) tell(world, host, { type: "near", peer: peerOf(other.index, epoch) });
 }
 
 /** The input carries the peer's key. Its seat is looked up when the receiver handles the input (events.ts). */

@@ -6,7 +6,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import { drawFault } from "@/lib/lab/simulator/faults/draws";
 import { withFalseRanges } from "@/lib/lab/simulator/faults/falseRanges";
-import type { DelayKind } from "@/lib/lab/simulator/world/dials";
+import { type DelayKind, siteOf } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/lib/lab/simulator/world/random";
 import { count, type Host, isOlder, type Link, type World } from "@/lib/lab/simulator/world/world";
@@ -54,9 +54,16 @@ function sendInOrder(world: World, from: Host, to: number, link: Link, sent: Wir
   if (message === null) return;
   // Healing ends a clog, and no later message may overtake this one.
   const cloggedMs = Math.min(link.cloggedUntilMs, world.dials.chaosMs);
-  link.controlMs = Math.max(world.nowMs + delayMs(world, link.random), cloggedMs, link.controlMs ?? 0);
+  link.controlMs = Math.max(world.nowMs + delayMs(world, link.random, from.index, to), cloggedMs, link.controlMs ?? 0);
   if (message.type === "hello") link.cloggedUntilMs = Math.max(link.cloggedUntilMs, link.controlMs);
-  put(world.heap, link.controlMs, { type: "deliver", from: from.index, to, epoch: link.epoch, message });
+  put(world.heap, link.controlMs, {
+    type: "deliver",
+    from: from.index,
+    to,
+    epoch: link.epoch,
+    message,
+    sentMs: world.nowMs,
+  });
 }
 
 /** Ends a partition. */
@@ -68,12 +75,12 @@ export function mend(world: World): void {
 
 function transmit(world: World, from: number, to: number, link: Link, message: WireMessage): void {
   const { nowMs, dials, healed } = world;
-  let atMs = nowMs + delayMs(world, link.random);
+  let atMs = nowMs + delayMs(world, link.random, from, to);
   if (!healed && dials.network.bandwidth > 0) atMs += queueing(world, link, message);
   if (link.cloggedUntilMs > atMs) atMs = link.cloggedUntilMs;
   if (!drawFault(world, link.random, "reordering", dials.network.reordering)) atMs = Math.max(atMs, link.lastArrivalMs);
   link.lastArrivalMs = Math.max(atMs, link.lastArrivalMs);
-  put(world.heap, atMs, { type: "deliver", from, to, epoch: link.epoch, message });
+  put(world.heap, atMs, { type: "deliver", from, to, epoch: link.epoch, message, sentMs: world.nowMs });
 }
 
 /** How long the link is busy with earlier messages and this one. */
@@ -94,10 +101,12 @@ const DISTRIBUTIONS: Readonly<Record<DelayKind, (random: Random, meanMs: number)
 };
 
 /** After healing the network is synchronous: delays have a bound. */
-function delayMs(world: World, random: Random): number {
-  const { delay, healedDelayMs } = world.dials.network;
+function delayMs(world: World, random: Random, from: number, to: number): number {
+  const { network } = world.dials;
+  const { delay, healedDelayMs, sites } = network;
+  const meanMs = sites?.delaysMs[siteOf(network, from) ?? 0]?.[siteOf(network, to) ?? 0] ?? delay.meanMs;
   const { roundMs } = world.dials.params;
-  const drawnMs = DISTRIBUTIONS[delay.kind](random, delay.meanMs);
+  const drawnMs = DISTRIBUTIONS[delay.kind](random, meanMs);
   if (world.healed) return Math.floor(Math.min(drawnMs, healedDelayMs));
   if (drawnMs > roundMs) world.faults.set("long delay", (world.faults.get("long delay") ?? 0) + 1);
   return Math.floor(Math.min(drawnMs, 3 * roundMs));
@@ -106,7 +115,11 @@ function delayMs(world: World, random: Random): number {
 /** Whether a partition, or the script of a Twins scenario, drops the message. */
 function isSilenced(world: World, from: number, to: number, message: WireMessage): boolean {
   if (world.cut.size > 0 && world.cut.has(`${from}>${to}`)) return true;
-  const { script } = world.dials;
+  const { script, network } = world.dials;
+  if (network.longHeights !== undefined && !world.healed) {
+    const { absent, rounds } = network.longHeights;
+    return from === absent || to === absent || (message.type === "proposal" && message.bundle.proposal.round < rounds);
+  }
   if (script === null || world.healed) return false;
   const [only, ...more] = script.groups;
   if (only !== undefined && more.length === 0) return only[from] !== only[to];

@@ -12,6 +12,8 @@ const AFTER_REPEATS: TokenRate = { burst: 6, perSecond: 2 };
 const AFTER_SEAT_REQUESTS: TokenRate = { burst: 33, perSecond: 1 };
 /** A partition or a pause can deliver many changed standings at once, and a few messages then wait behind them. */
 const WAITING_MAX = 64;
+/** After a pause or a clogged link, the messages of minutes arrive at once, however slowly they were sent. */
+const RECENT_MS = 10_000;
 
 /** The host has handled this message, with these effects. */
 export function judgeAmplification(
@@ -35,8 +37,9 @@ export function judgeAmplification(
 }
 
 /** The sender has used up its allowance at this host, so its messages wait. */
-export function judgeLimited(world: World, host: Host, sender: Host, waiting: number): void {
+export function judgeLimited(world: World, host: Host, sender: Host, waiting: readonly Delivery[]): void {
   if (!isCorrect(sender)) return mark(world, "a faulty peer used up its message allowance");
-  if (world.oracle.judging && isCorrect(host) && waiting > WAITING_MAX)
-    fail("S37", `${waiting} messages of host ${sender.index} wait for its allowance at host ${host.index}`);
+  const { length } = waiting.filter(({ sentMs = world.nowMs }) => world.nowMs - sentMs <= RECENT_MS);
+  if (world.oracle.judging && isCorrect(host) && length > WAITING_MAX)
+    fail("S37", `${length} messages of host ${sender.index} wait for its allowance at host ${host.index}`);
 }

@@ -33,22 +33,23 @@ export function judgeEntry(world: World, host: Host, note: Entered): void {
   const step = [1, 2, 4, 8, 16].indexOf((deadlineMs - idleExtraMs) / roundMs);
   if (step < 0) fail("L1", `a round of ${deadlineMs} ms, ${idleExtraMs} of them rest, is no doubling of ${roundMs}`);
   const sameHeight = book.height === height;
-  const { admission, answered } = book;
-  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, answered });
+  const { admission, answered, silence } = book;
+  if (!sameHeight) world.oracle.hosts.set(host.index, { ...freshHostBook(), admission, answered, silence });
   const entry = hostBook(world.oracle, host.index);
   // A host restores its own proposals from disk without a trace note. So does a second tab, on its first start.
   if (cause === "restart" || cause === "start")
     for (const own of host.node?.core.current.own ?? []) if (own.type === "propose") entry.proposed.add(own.round);
   // A height begins with some number of doublings. The round length then doubles every f + 1 rounds, up to sixteen
-  // times the base length. With more than five seats it also doubles with every round that had a proposal.
+  // times the base length. With more than five seats it also doubles with every round that had a proposal. A round
+  // whose leader was silent before does not count.
   const proposed = n > 5 ? [...entry.proposed].filter((earlier) => earlier < round).length : 0;
-  const doublings = Math.max(proposed, Math.floor(round / (f + 1)));
+  const doublings = Math.max(proposed, Math.floor((round - entry.skipped) / (f + 1)));
   entry.baseStep ??= step < 4 ? step - doublings : null;
   // A round that failed while a validator was disconnected may not count.
   const linked = new Set([host.seat, ...[...(host.node?.core.peers.values() ?? [])].map(({ seat }) => seat)]);
   linked.delete(null);
   if (sameHeight && cause === "nullified" && linked.size < n) entry.excused++;
-  const least = Math.max(proposed, Math.floor((round - entry.excused) / (f + 1)));
+  const least = Math.max(proposed, Math.floor(Math.max(0, round - entry.excused - entry.skipped) / (f + 1)));
   if (entry.baseStep !== null && (step > entry.baseStep + doublings || step < Math.min(4, entry.baseStep + least)))
     fail(
       "L1",
@@ -92,7 +93,10 @@ const isReliedOn = (world: World, host: Host, height: Height): boolean =>
 
 /** A correct host has a nullification certificate for this round. Fails if the round should have decided. */
 export function judgeNullified(world: World, height: Height, round: Round): void {
-  if (world.healed && isGood(world, height, round) && !mayLackAnswers(world, height, round))
+  if (!world.healed || !isGood(world, height, round)) return;
+  // P44: a validator that returns may lose a turn.
+  if (heightBook(world.oracle, height).skipped.has(round)) return mark(world, "a correct leader was skipped");
+  if (!mayLackAnswers(world, height, round))
     fail(
       "L1",
       `${height}/${round} was nullified, though its committer and its proposer are correct and it was long enough`,

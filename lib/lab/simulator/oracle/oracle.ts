@@ -31,6 +31,7 @@ import { judgeRevival, noteRevivalRequest } from "./revivals";
 import { judgeApproval, noteDecision, noteSharedVouches, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
+import { judgeSilence, noteSilence } from "./silence";
 import { fail, freshHostBook, hostBook } from "./state";
 import {
   judgeForgetful,
@@ -97,6 +98,7 @@ export const observe = {
     if (input.type === "written" && input.purpose.type === "requests") noteRequestsStored(world, host);
     judgeVigilance(world, host);
     judgeAwake(world, host);
+    judgeSilence(world, host);
     judgeBehaviour(world, host, input, witnessed.behaviour, effects);
     judgeForgetful(world, host, input, witnessed.seen);
     markInput(world, host, input, witnessed.seen, effects);
@@ -188,6 +190,7 @@ export const observe = {
 
 function onNote(world: World, host: Host, note: NodeNote): void {
   markNote(world, host, note);
+  noteSilence(world, host, note);
   if (note.type === "entered") judgeEntry(world, host, note);
   else if (note.type === "proposed") hostBook(world.oracle, host.index).proposed.add(note.round);
   else if (note.type === "pooled") notePooled(world, host, note.ids);

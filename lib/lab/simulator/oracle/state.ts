@@ -192,6 +192,8 @@ export interface HeightBook {
   /** Certificates that were checked already. */
   readonly checked: Set<string>;
   readonly rounds: Map<Round, RoundBook>;
+  /** The rounds that a correct host has nullified early, because it had marked their leader (P44). */
+  readonly skipped: Set<Round>;
   /** The oracle's own draws. */
   readonly drawn: Map<Round, Seat>;
   /** The transaction IDs of each proposed block. Filled only in runs about the window. */
@@ -243,6 +245,9 @@ export interface HostBook {
   baseStep: number | null;
   /** Rounds of this height that failed while the host had no link to some validator. */
   excused: number;
+  /** Rounds of this height that the host left while it awaited a silent leader (P44). */
+  skipped: number;
+  readonly silence: SilenceBook;
   /** The rounds of this height for which the host has the proposal (P14). */
   readonly proposed: Set<Round>;
   /** "seat/round/kind" → the verified vote that the host has received at this height since it started (S9). */
@@ -251,6 +256,22 @@ export interface HostBook {
   readonly conflicts: Set<Seat>;
   /** "peer/kind" → the times of the last two Status messages that the host answered (P13). */
   readonly answered: Map<string, readonly number[]>;
+}
+
+/** What a host knows about silent leaders (silence.ts). */
+export interface SilenceBook {
+  readonly marks: Set<Seat>;
+  isIdle: boolean;
+  /** By "height/round". */
+  readonly rounds: Map<string, SeenRound>;
+}
+
+export interface SeenRound {
+  readonly height: Height;
+  proposer: Seat | null;
+  hasBlock: boolean;
+  isNullified: boolean;
+  readonly nullifiers: Set<Seat>;
 }
 
 export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
@@ -315,6 +336,7 @@ export function heightBook({ heights }: Oracle, height: Height): HeightBook {
       certified: new Map(),
       checked: new Set(),
       rounds: new Map(),
+      skipped: new Set(),
       drawn: new Map(),
       contents: new Map(),
       headerRounds: new Map(),
@@ -333,6 +355,8 @@ export const freshHostBook = (): HostBook => ({
   deadlineMs: 0,
   baseStep: null,
   excused: 0,
+  skipped: 0,
+  silence: { marks: new Set(), isIdle: false, rounds: new Map() },
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),

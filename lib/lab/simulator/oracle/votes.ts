@@ -16,6 +16,7 @@ import { bitsIn, drawOf, faultyMax, quorumOf } from "./ownCodec";
 import type { Seen } from "./recogniseMarks";
 import { judgeRevived, judgeSkippedVotes } from "./revivals";
 import { faultyAt, seatAt, sizeAt } from "./setBooks";
+import { skippedLeader } from "./silence";
 import { fail, type HeightBook, heightBook, hostBook, type ProposalBook } from "./state";
 
 const kindOf = ({ type }: Pick<SlotMessage, "type">): "propose" | "attest" | "resolve" =>
@@ -91,7 +92,7 @@ function isLed(
   return true;
 }
 
-/** P10: a validator nullifies only after its own deadline for the round, or after f + 1 other validators have. */
+/** P10: a validator nullifies only after its own deadline, after f + 1 other validators have, or for a silent leader (P44). */
 function judgeNullification(
   world: World,
   host: Host,
@@ -105,6 +106,10 @@ function judgeNullification(
     return;
   }
   const { enteredAtMs, deadlineMs, ...at } = hostBook(world.oracle, host.index);
+  if (at.height === height && at.round === round && reason <= 2 && skippedLeader(world, host) !== null) {
+    book.skipped.add(round);
+    return mark(world, "a silent leader was skipped");
+  }
   // One millisecond allows for rounding on a drifting clock.
   const elapsedMs = (world.nowMs - enteredAtMs) * host.clock.rate + 1;
   if (at.height !== height || at.round !== round || elapsedMs < deadlineMs)

@@ -42,6 +42,8 @@ export interface Dials {
   readonly amendments?: AmendmentDials;
   /** Liars and faulty observers repeat valid messages (repeaters.ts). `hasObserver` adds a faulty observer that does only that. */
   readonly repeats?: { readonly everyMs: number; readonly hasObserver: boolean };
+  /** P44: bit i is set if host i skips silent leaders also where the table has a clearing phase. */
+  readonly skipping?: number;
   /** Which hosts are connected in each round of the first heights; null if that is random. */
   readonly script: Script | null;
 }
@@ -72,6 +74,10 @@ export interface NetworkDials {
   readonly deathEveryMs: number;
   /** The validators treat each other as near, so proposers aggregate the votes (P35). */
   readonly near?: boolean;
+  /** Until healing, this host is cut off, and the proposals of the rounds below `rounds` are lost. */
+  readonly longHeights?: { readonly absent: number; readonly rounds: number };
+  /** Host i is at the site at index i mod length. Hosts of one site are near, and this replaces `near` and the mean delay. */
+  readonly sites?: { readonly ofHosts: readonly number[]; readonly delaysMs: readonly (readonly number[])[] };
 }
 
 export type DelayKind = "constant" | "uniform" | "exponential" | "log-normal" | "pareto";
@@ -314,3 +320,6 @@ export const calmDials = (seats: number, params: Params): Dials => ({
   weak: [],
   script: null,
 });
+
+export const siteOf = ({ sites }: NetworkDials, host: number): number | undefined =>
+  sites?.ofHosts[host % sites.ofHosts.length];

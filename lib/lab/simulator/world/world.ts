@@ -182,6 +182,7 @@ export interface Delivery {
   readonly message: WireMessage;
   /** The sender has just sent the same message on this link (repeaters.ts). */
   readonly isRepeat?: true;
+  readonly sentMs?: number;
 }
 
 /** One direction of a link. */

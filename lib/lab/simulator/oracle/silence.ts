@@ -1,0 +1,100 @@
+/**
+ * P44: the oracle's own marks of silent leaders, for each host, from the votes and commitments that the host has taken. L19:
+ * the host has exactly these marks, and skips the rounds of marked leaders without waiting.
+ */
+import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
+import type { Seat } from "@/lib/protocol/chain/ids";
+import type { NodeNote } from "@/lib/validator/machine/state/effect";
+import { drawOf } from "./ownCodec";
+import { paramsAt, seatAt, setAt } from "./setBooks";
+import { fail, hostBook, type SeenRound, type SilenceBook } from "./state";
+
+const SKIPPED_ROUNDS_MAX = 16;
+
+/** Call before the note of a new round has changed the host's book. */
+export function noteSilence(world: World, host: Host, note: NodeNote): void {
+  const { silence } = hostBook(world.oracle, host.index);
+  switch (note.type) {
+    case "counted":
+      if (note.kind === "nullify") seenOf(silence, note).nullifiers.add(note.seat);
+      return clear(world, silence, note.seat);
+    case "drawn":
+      seenOf(silence, note).proposer = note.proposer;
+      return clear(world, silence, note.committer);
+    case "proposed":
+      seenOf(silence, note).hasBlock = true;
+      return;
+    case "certified":
+      if (note.certificate.type === "attest") seenOf(silence, note.certificate).hasBlock = true;
+      if (note.certificate.type === "nullify") seenOf(silence, note.certificate).isNullified = true;
+      return;
+    case "entered":
+      return onEntered(world, host, note);
+    default:
+      return;
+  }
+}
+
+function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "entered" }>): void {
+  const book = hostBook(world.oracle, host.index);
+  const { silence, height } = book;
+  if (note.cause === "nullified") {
+    if (skippedLeader(world, host) !== null) book.skipped++;
+    const [leader, seen] = [awaitedLeader(world, host), seenOf(silence, book)];
+    const skips = paramsAt(world, height).clearingMs === 0 || ((world.dials.skipping ?? 0) >> host.index) & 1;
+    if (skips && leader !== null && seen.isNullified && !seen.nullifiers.has(leader) && leader !== host.node?.core.seat)
+      silence.marks.add(leader);
+  }
+  if (note.height !== height) {
+    if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) silence.marks.clear();
+    for (const [key, seen] of silence.rounds) if (seen.height < note.height) silence.rounds.delete(key);
+  }
+  silence.isIdle = note.idleMs > paramsAt(world, note.height).idleMs;
+  if (note.round >= SKIPPED_ROUNDS_MAX && silence.marks.size > 0)
+    mark(world, "round 16 was reached with a silent leader");
+}
+
+function clear(world: World, { marks }: SilenceBook, seat: Seat): void {
+  if (marks.delete(seat)) mark(world, "a silent leader was heard again");
+}
+
+function seenOf({ rounds }: SilenceBook, { height, round }: { height: number; round: number }): SeenRound {
+  const key = `${height}/${round}`;
+  const seen = rounds.get(key) ?? {
+    height,
+    proposer: null,
+    hasBlock: false,
+    isNullified: false,
+    nullifiers: new Set(),
+  };
+  rounds.set(key, seen);
+  return seen;
+}
+
+function awaitedLeader(world: World, host: Host): Seat | null {
+  const book = hostBook(world.oracle, host.index);
+  const { hasBlock, proposer } = seenOf(book.silence, book);
+  if (hasBlock || book.proposed.has(book.round)) return null;
+  return proposer ?? drawOf(world, book.height, book.round)?.committer ?? null;
+}
+
+/** The leader against whose mark the host may nullify its current round at once; null if there is none. */
+export function skippedLeader(world: World, host: Host): Seat | null {
+  const { silence, round } = hostBook(world.oracle, host.index);
+  if (silence.marks.size === 0 || silence.isIdle || round >= SKIPPED_ROUNDS_MAX) return null;
+  const leader = awaitedLeader(world, host);
+  return leader !== null && silence.marks.has(leader) ? leader : null;
+}
+
+/** L19, after each input. */
+export function judgeSilence(world: World, host: Host): void {
+  const core = host.node?.core;
+  const { marks } = hostBook(world.oracle, host.index).silence;
+  if (core === undefined || marks.size + core.silent.length === 0) return;
+  if (core.silent.length !== marks.size || core.silent.some((seat) => !marks.has(seat)))
+    fail("L19", `host ${host.index} skips seats [${core.silent}], but seats [${[...marks]}] are silent`);
+  const { height, round, rounds, decision } = core.current;
+  const isVoting = core.seat !== null && core.mode.type === "active" && core.voteFloor <= height && !core.revival;
+  if (isVoting && decision === null && skippedLeader(world, host) !== null && !rounds.get(round)?.mine.resolved)
+    fail("L19", `seat ${seatAt(world, height, host)} waits in ${height}/${round} for a leader that is silent`);
+}
