@@ -22,10 +22,10 @@ const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
   ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
 });
 
-test("each way has its own row, with the median of the runs' ratios and not the ratio of the medians", () => {
+test("each way has its own row, and a ratio is the ratio of the two medians beside it", () => {
   const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
   expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| tabs | 50 | 100 / 400 (0.50) | 200 / 400 (1.00) | 50 / 100 (0.50) |",
+    "| tabs | 50 | 100 / 400 (0.25) | 200 / 400 (0.50) | 50 / 100 (0.50) |",
     "| HTTP | 50 | 20 / 40 (0.50) | 20 / 40 (0.50) | 50 / 100 (0.50) |",
   ]);
 });
@@ -61,7 +61,7 @@ test("the comparison across sites is the first row of the README's headline", ()
     ours: { ...API_FIGURES, finalityMs: { p50: 300, p99: 1 } },
   };
   const [, , first] = headlineTable({ runs: [apiRun(50, 20), far] }).split("\n");
-  expect(first).toMatch(/^\| HTTP, sites 50 ms apart +\| 0\.75 × at 50 tx\/s /);
+  expect(first).toMatch(/^\| HTTP, sites 50 ms apart +\| +0\.75 × at 50 tx\/s /);
 });
 
 test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {

@@ -8,10 +8,10 @@ import { SITE_DELAY_MS } from "./sites";
 import { figure, markdownTable } from "./table";
 
 /**
- * How transactions reach the table: sent to the gateway of four headless validators at distant sites, submitted inside four
- * tabs, or sent to the gateway of four headless validators without a delay between them.
+ * How transactions reach the table: sent to the gateway of four headless validators at distant sites, the same with one
+ * validator stopped, submitted inside four tabs, or sent to the gateway of four validators without a delay between them.
  */
-export const WAYS = ["sites", "tabs", "api"] as const;
+export const WAYS = ["sites", "down", "tabs", "api"] as const;
 
 export type Way = (typeof WAYS)[number];
 
@@ -21,7 +21,7 @@ export const PATHS = ["webServer", "gateway"] as const;
 /** Roundtable's half of a run. A stored run without a `way` is a run of the tabs. */
 export type Ours =
   | { readonly way?: "tabs"; readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs"> }
-  | { readonly way: "sites"; readonly ours: ApiFigures }
+  | { readonly way: "sites" | "down"; readonly ours: ApiFigures }
   | { readonly way: "api"; readonly path: (typeof PATHS)[number]; readonly ours: ApiFigures };
 
 export type BesideRun = Source &
@@ -50,10 +50,7 @@ const loadsOf = (runs: readonly BesideRun[]): readonly BesideRun[] =>
         WAYS.indexOf(wayOf(a)) - WAYS.indexOf(wayOf(b)) || Number(a.visible) - Number(b.visible) || a.rate - b.rate,
     );
 
-/**
- * One row for each way and load. A ratio is the median of the runs' ratios, and not the ratio of the two medians beside
- * it: a machine's speed drifts, but the halves of a run follow each other directly and so see about the same speed.
- */
+/** One row for each way and load, with the medians of its runs and their ratio. */
 export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
   const rows = loadsOf(runs).map((load) => [
     nameOf(load) + lossesOf(runs, load),
@@ -74,11 +71,15 @@ export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
       `${compare(runs, load, of).ratio.toFixed(2)} × at ${figure(load.rate)} tx/s`;
     return [[nameOf(low), cell(low, p50), `${cell(high, tps)} offered`]];
   });
-  return markdownTable([["relative to CometBFT", "median latency", "throughput"], ...rows]);
+  return markdownTable([
+    ["relative to CometBFT", "median latency (lower is better)", "throughput (higher is better)"],
+    ...rows,
+  ]);
 }
 
 function nameOf(run: BesideRun): string {
   if (run.way === "sites") return `HTTP, sites ${SITE_DELAY_MS} ms apart`;
+  if (run.way === "down") return "sites, one of four stopped";
   if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
   return run.visible ? "tabs, all visible" : "tabs";
 }
@@ -103,11 +104,9 @@ const tps: Of = (figures) => figures.tps;
 
 function compare(runs: readonly BesideRun[], load: BesideRun, of: Of) {
   const alike = runs.filter((run) => isAlike(run, load));
-  return {
-    ours: Math.round(median(alike.map(({ ours }) => of(ours)))),
-    theirs: Math.round(median(alike.map(({ theirs }) => of(theirs)))),
-    ratio: median(alike.map(({ ours, theirs }) => of(ours) / of(theirs))),
-  };
+  const medianAt = (side: "ours" | "theirs"): number => Math.round(median(alike.map((run) => of(run[side]))));
+  const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
+  return { ours, theirs, ratio: ours / theirs };
 }
 
 const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));

@@ -8,12 +8,13 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { err, ok, type Result } from "@/lib/base/result";
 import { ROOT } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { openWorkspace } from "@/tools/harness/workspace";
-import type { Sites } from "./sites";
+import { OUTAGE_SETTLES_MS, type Sites } from "./sites";
 
 const COMETBFT_VERSION = "0.38.19";
 const MODULE = `github.com/cometbft/cometbft/cmd/cometbft@v${COMETBFT_VERSION}`;
@@ -100,6 +101,7 @@ export async function startCometBft(program: string, overrides: Settings, sites?
       const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${dialed[other]}`]));
       const env = settingsOf({
         ...SETTINGS,
+        ...(sites?.hasOutage && OUTAGE_SETTINGS),
         ...overrides,
         "rpc.laddr": `tcp://${rpc(i)}`,
         "p2p.laddr": `tcp://${p2p(i)}`,
@@ -108,6 +110,7 @@ export async function startCometBft(program: string, overrides: Settings, sites?
       return start(program, args, { env: { ...GO_RUNTIME, ...env }, stdout: "ignore", stderr: "ignore" });
     });
     for (const [i, node] of nodes.entries()) await node.until("CometBFT's first block", () => hasBlock(rpc(i)));
+    if (sites?.hasOutage) await Promise.all([nodes.at(-1)?.end("SIGKILL"), pause(OUTAGE_SETTLES_MS)]);
     return { urls: homes.map((_, i) => `ws://${rpc(i)}/websocket`), stop };
   } catch (fault) {
     await stop();
@@ -140,6 +143,13 @@ const SETTINGS = {
   "p2p.addr_book_strict": "false",
   "p2p.allow_duplicate_ip": "true",
   log_level: "error",
+};
+
+/** With a node down, a quarter of the heights wait for these timeouts. They are as short as the delay between sites allows. */
+const OUTAGE_SETTINGS = {
+  "consensus.timeout_propose": "300ms",
+  "consensus.timeout_prevote": "50ms",
+  "consensus.timeout_precommit": "50ms",
 };
 
 /** Under a heavy load, the nodes flush their links less often, so that each write carries more messages. */

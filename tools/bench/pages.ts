@@ -10,7 +10,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
-import { seatsTable } from "@/tools/bench/seats/results";
+import { degradedTable, seatsTable } from "@/tools/bench/seats/results";
 import { besideTable, headlineTable } from "./beside";
 import { bridgeTable } from "./bridge";
 import type { Machine, Source } from "./origin";
@@ -34,6 +34,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       evm: captioned(evmTable, readFigures("evm")),
       sealed: captioned(sealedTable, readFigures("sealed")),
       seats: captioned(seatsTable, readFigures("seats")),
+      degraded: captioned(degradedTable, readFigures("seats")),
       bridge: captioned(bridgeTable, readFigures("bridge")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },

@@ -11,14 +11,19 @@ import { promisify } from "node:util";
 /** The delay in one direction. */
 export const SITE_DELAY_MS = 50;
 
+/** The time that a system gets to notice a stopped node, before the load begins. */
+export const OUTAGE_SETTLES_MS = 3_000;
+
 export interface Sites {
+  /** The node at the last site is to be killed before the load begins. */
+  readonly hasOutage: boolean;
   /** Returns the address of a new relay to a port on loopback at this site. */
   relay(port: number, site: number): Promise<string>;
   /** Places a process group at a site, so that its connections to relays of that site have no delay. */
   place(group: number, site: number): void;
 }
 
-export async function withSites<T>(use: (sites: Sites) => Promise<T>): Promise<T> {
+export async function withSites<T>(use: (sites: Sites) => Promise<T>, { hasOutage = false } = {}): Promise<T> {
   const servers: Server[] = [];
   const siteOfGroup = new Map<number, number>();
   async function relay(port: number, site: number): Promise<string> {
@@ -31,7 +36,7 @@ export async function withSites<T>(use: (sites: Sites) => Promise<T>): Promise<T
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
   try {
-    return await use({ relay, place: (group, site) => void siteOfGroup.set(group, site) });
+    return await use({ hasOutage, relay, place: (group, site) => void siteOfGroup.set(group, site) });
   } finally {
     for (const server of servers) server.close();
   }

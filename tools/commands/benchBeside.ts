@@ -34,7 +34,7 @@ const OPTIONS = {
     what: "make all four tabs visible; by default, three are in the background",
   },
   peer: { type: "list", what: "CometBFT settings to override, such as consensus.create_empty_blocks=false" },
-  package: { ...PACKAGE_OPTION, what: `for the ways sites and api: ${PACKAGE_OPTION.what}` },
+  package: { ...PACKAGE_OPTION, what: `for all ways but tabs: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
   save: { type: "flag", what: "replace the results in bench/beside.json, and update the docs" },
 } as const satisfies Record<string, OptionSpec>;
@@ -63,15 +63,17 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
       /** The ways without a delay share one run of CometBFT. */
       let near: LoadFigures | undefined;
       for (const way of ways.value) {
-        if (way !== "sites") near ??= await runNodes(program, peer.value, load);
-        const far = () => withSites((sites) => runNodes(program, peer.value, load, sites));
-        const theirs = way === "sites" || near === undefined ? await far() : near;
+        const isFar = way === "sites" || way === "down";
+        const outage = { hasOutage: way === "down" };
+        if (!isFar) near ??= await runNodes(program, peer.value, load);
+        const far = () => withSites((sites) => runNodes(program, peer.value, load, sites), outage);
+        const theirs = isFar || near === undefined ? await far() : near;
         const half: Ours =
           way === "tabs"
             ? await runTabs(rate, options)
             : way === "api"
               ? { way, path, ours: await measurePath(folder, path, load) }
-              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites)) };
+              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), outage) };
         runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
         console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
       }

@@ -1,14 +1,15 @@
 /**
- * `npm run bench:seats`: measures simulated tables of increasing size with internet-like delays. With `--real`, it
- * measures real headless validators on this machine instead.
+ * `npm run bench:seats`: measures simulated tables of increasing size with internet-like delays, and tables that are not
+ * ideal. With `--real`, it measures real headless validators on this machine instead.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { commandNow, originNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
+import { SITUATIONS, simulateDegraded } from "@/tools/bench/seats/degraded";
 import { measureReal, paceOf } from "@/tools/bench/seats/real";
-import { type RealSeatsResults, realSeatsTable, seatsTable } from "@/tools/bench/seats/results";
+import { degradedTable, type RealSeatsResults, realSeatsTable, seatsTable } from "@/tools/bench/seats/results";
 import { type SeatsRun, simulateSeats } from "@/tools/bench/seats/simulate";
 import { writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
@@ -46,8 +47,9 @@ function simulate(sizes: readonly number[], { seconds, json, save }: Wanted): nu
     console.error(`… ${size} seats`);
     runs.push(simulateSeats(size, seconds));
   }
-  const results = { ...sourceNow(), command: commandNow("bench:seats"), runs };
-  console.log(json ? JSON.stringify(results, null, 1) : seatsTable(results));
+  const degraded = SITUATIONS.filter(({ seats }) => seats <= Math.max(...sizes)).map(simulateDegraded);
+  const results = { ...sourceNow(), command: commandNow("bench:seats"), runs, degraded };
+  console.log(json ? JSON.stringify(results, null, 1) : `${seatsTable(results)}\n\n${degradedTable(results)}`);
   if (save) keepFigures("seats", results);
   return 0;
 }

@@ -29,7 +29,7 @@ const rowsOf = (...runs: ApiRun[]): string[] =>
     .slice(2)
     .map((line) => line.replace(/ +/g, " "));
 
-test("each path shows the median of its ratios to the gateway's port, and the sum of its faults", () => {
+test("each path shows the ratio of its median to that of the gateway's port, and the sum of its faults", () => {
   const turns = [
     { gateway: figures(100), webServer: figures(110), sdk: figures(400, { refused: 2 }) },
     { gateway: figures(50), webServer: figures(100), sdk: figures(60, { lost: 1 }) },
@@ -37,8 +37,8 @@ test("each path shows the median of its ratios to the gateway's port, and the su
   ];
   expect(rowsOf(run({ part: "paths", rate: 50, turns }), large)).toEqual([
     "| 50 tx/s at the gateway's port | p50 50 ms |",
-    "| 50 tx/s through the web server | p50 100 ms, ratio 1.20 |",
-    "| 50 tx/s through the SDK, verified | p50 60 ms, ratio 1.30, 5 refused, 1 lost |",
+    "| 50 tx/s through the web server | p50 100 ms, ratio 2.00 |",
+    "| 50 tx/s through the SDK, verified | p50 60 ms, ratio 1.20, 5 refused, 1 lost |",
     "| 64 KiB transactions, finalized | 13.1 MB/s |",
   ]);
 });

@@ -109,18 +109,18 @@ function rowsOf(measured: Measurement): readonly Row[] {
 
 const latencyRow = (what: string, of: readonly ApiFigures[]): Row => ({
   what,
-  result: `p50 ${figure(Math.round(median(of.map(p50))))} ms`,
+  result: `p50 ${figure(latencyMs(of))} ms`,
   of,
 });
 
-/** @param baseline the runs of the same turns as `of`, in the same order */
 function ratioRow(what: string, of: readonly ApiFigures[], baseline: readonly ApiFigures[]): Row {
-  const ratio = median(of.map((run, turn) => p50(run) / p50(baseline[turn])));
+  const ratio = latencyMs(of) / latencyMs(baseline);
   const result = `${latencyRow(what, of).result}, ratio ${ratio.toFixed(2)}`;
   return { what, result, of };
 }
 
-const p50 = (run: ApiFigures | undefined): number => run?.finalityMs.p50 ?? Number.POSITIVE_INFINITY;
+const latencyMs = (runs: readonly ApiFigures[]): number =>
+  Math.round(median(runs.map(({ finalityMs }) => finalityMs.p50 ?? Number.POSITIVE_INFINITY)));
 const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));
 const sum = (runs: readonly Counts[], name: keyof Counts): number =>
   runs.reduce((total, run) => total + (run[name] ?? 0), 0);

@@ -1,9 +1,10 @@
 /** Runs the table of the API benchmarks: the web server with its gateway, and four headless validator processes. */
 
 import { randomBytes } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import { present } from "@/lib/base/assert";
 import type { Client } from "@/lib/sdk/api";
-import type { Sites } from "@/tools/bench/sites";
+import { OUTAGE_SETTLES_MS, type Sites } from "@/tools/bench/sites";
 import { freePort } from "@/tools/harness/ports";
 import { responds } from "@/tools/harness/process";
 import { createTable } from "@/tools/harness/tables";
@@ -78,6 +79,7 @@ export async function withTable<T>(
     const path = `/api/v1/tables/${code}`;
     for (const each of [web, ...validators])
       await each.until(`block ${READY_HEIGHT}`, () => responds(`${gateway}${path}/blocks/${READY_HEIGHT}`));
+    if (sites?.hasOutage) await Promise.all([validators.at(-1)?.end("SIGKILL"), pause(OUTAGE_SETTLES_MS)]);
     return await use({
       gateway: { url: gateway + path, headers },
       webServer: { url: server + path, headers },

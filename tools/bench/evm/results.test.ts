@@ -7,7 +7,7 @@ const rowsOf = (measurement: Measurement): string[] =>
     .slice(4)
     .map((line) => line.replace(/ +/g, " "));
 
-test("each turn's devnet is compared with the best interval of anvil in that turn", () => {
+test("the devnet is compared with the best of anvil's rows", () => {
   const turn = (devnet: number, ...figures: number[]) => ({
     devnet,
     anvil: figures.map((tps, at) => ({ blockSeconds: at + 1, tps })),
@@ -16,7 +16,7 @@ test("each turn's devnet is compared with the best interval of anvil in that tur
     [
       "| transfers: anvil, a block every 1 s | 200 tx/s | |",
       "| transfers: anvil, a block every 2 s | 300 tx/s | |",
-      "| transfers: devnet | 100 tx/s | 0.50 × anvil's best |",
+      "| transfers: devnet | 100 tx/s | 0.33 × anvil's best |",
     ],
   );
 });

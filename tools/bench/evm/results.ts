@@ -37,9 +37,11 @@ function rowsOf(measured: Measurement): string[][] {
     case "transfers": {
       const { turns } = measured;
       const tps = (of: (turn: TransferFigures) => number): string => `${figure(Math.round(median(turns, of)))} tx/s`;
-      const ratio = median(turns, ({ devnet, anvil }) => devnet / Math.max(...anvil.map((mode) => mode.tps)));
+      const modes = turns[0]?.anvil ?? [];
+      const best = Math.max(...modes.map((_, at) => median(turns, ({ anvil }) => anvil[at]?.tps ?? 0)));
+      const ratio = median(turns, ({ devnet }) => devnet) / best;
       return [
-        ...(turns[0]?.anvil ?? []).map(({ blockSeconds }, at) => [
+        ...modes.map(({ blockSeconds }, at) => [
           `transfers: anvil, a block every ${blockSeconds} s`,
           tps(({ anvil }) => anvil[at]?.tps ?? 0),
           "",
@@ -49,8 +51,9 @@ function rowsOf(measured: Measurement): string[][] {
     }
     case "latency": {
       const { turns, rate } = measured;
-      const p50 = (name: keyof LatencyFigures): string => `p50 ${Math.round(median(turns, (turn) => turn[name]))} ms`;
-      const extraMs = Math.round(median(turns, ({ devnet, api }) => devnet - api));
+      const ms = (name: keyof LatencyFigures): number => Math.round(median(turns, (turn) => turn[name]));
+      const p50 = (name: keyof LatencyFigures): string => `p50 ${ms(name)} ms`;
+      const extraMs = ms("devnet") - ms("api");
       const extra = `API ${extraMs < 0 ? "−" : "+"} ${Math.abs(extraMs)} ms`;
       return [
         [`latency at ${rate} tx/s: anvil, automine`, p50("anvil"), ""],
@@ -64,7 +67,7 @@ function rowsOf(measured: Measurement): string[][] {
         `restart after ${figure(transfers[name])} transfers`,
         `${(median(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s`,
       ];
-      const ratio = median(turns, ({ short, long }) => long / short);
+      const ratio = median(turns, ({ long }) => long) / median(turns, ({ short }) => short);
       return [
         [...cells("short"), ""],
         [...cells("long"), `${ratio.toFixed(2)} × the row above`],
@@ -75,7 +78,9 @@ function rowsOf(measured: Measurement): string[][] {
       const row = (name: keyof SnapshotFigures, what: string): string[] => [
         `${figure(accounts)} accounts: ${what}`,
         `${(median(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s of CPU`,
-        name === "replay" ? "" : `${median(turns, (turn) => turn[name] / turn.replay).toFixed(2)} × the replay`,
+        name === "replay"
+          ? ""
+          : `${(median(turns, (turn) => turn[name]) / median(turns, ({ replay }) => replay)).toFixed(2)} × the replay`,
       ];
       return [row("replay", "replay"), row("loading", "loading a snapshot"), row("serving", "serving that snapshot")];
     }
@@ -84,7 +89,7 @@ function rowsOf(measured: Measurement): string[][] {
       const row = (name: keyof DiskFigures["old"], what: string): string[] => [
         `${what}, 10 windows of ${figure(window)}`,
         `${(median(turns, ({ old }) => old[name]) / 2 ** 20).toFixed(1)} MiB`,
-        `${median(turns, ({ young, old }) => old[name] / young[name]).toFixed(2)} × after 2 windows`,
+        `${(median(turns, ({ old }) => old[name]) / median(turns, ({ young }) => young[name])).toFixed(2)} × after 2 windows`,
       ];
       return [row("all", "disk: a pruning validator"), row("chain", "disk: only its Ethereum chain")];
     }

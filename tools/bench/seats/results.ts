@@ -1,6 +1,7 @@
 /** The results of `npm run bench:seats`, and their tables. */
 import type { Machine, Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
+import type { DegradedRun } from "./degraded";
 import type { RealRun } from "./real";
 import type { SeatsRun } from "./simulate";
 
@@ -8,6 +9,7 @@ import type { SeatsRun } from "./simulate";
 export interface SeatsResults extends Source {
   readonly command: string;
   readonly runs: readonly SeatsRun[];
+  readonly degraded: readonly DegradedRun[];
 }
 
 /** The results with `--real`. */
@@ -34,6 +36,12 @@ export function seatsTable({ command, runs }: Pick<SeatsResults, "command" | "ru
   ];
   return `\`${command}\`:\n\n${markdownTable([head, ...rows])}`;
 }
+
+export const degradedTable = ({ degraded }: Pick<SeatsResults, "degraded">): string =>
+  markdownTable([
+    ["table", "p50/p90, ms"],
+    ...degraded.map(({ name, finalityMs: { p50, p90 } }) => [name, `${figure(p50 ?? 0)}/${figure(p90 ?? 0)}`]),
+  ]);
 
 export function realSeatsTable({ runs }: Pick<RealSeatsResults, "runs">): string {
   const rows = runs.map((run) => [

@@ -30,7 +30,7 @@ export interface SeatsRun {
 
 const SEATS_LOAD = { delayMs: 50, perSecond: 10, bytes: 250 } as const;
 /** Enough time for all links to open and for the first blocks to be finalized. */
-const WARM_MS = 3_000;
+export const WARM_MS = 3_000;
 const SEED = 1;
 
 export function simulateSeats(seats: number, seconds: number): SeatsRun {
@@ -61,7 +61,7 @@ export function simulateSeats(seats: number, seconds: number): SeatsRun {
 }
 
 /** Processes events up to `untilMs`, and calls `tell` after each event. */
-function advance(world: World, untilMs: number, tell: (event: SimEvent) => void): void {
+export function advance(world: World, untilMs: number, tell: (event: SimEvent) => void): void {
   while (peekMs(world.heap) <= untilMs) {
     const { atMs, event } = present(take(world.heap), "an event that is due");
     world.nowMs = atMs;
@@ -92,15 +92,14 @@ function createTraffic({ table }: World) {
 }
 
 /** Submits transactions to the validators in turn, and looks for each in the blocks that its validator stores. */
-function createWatch(world: World) {
+export function createWatch(world: World, bytes: number = SEATS_LOAD.bytes) {
   const submittedMs = world.hosts.map(() => new Map<string, number>());
   const seen = world.hosts.map(({ disk }) => disk.blocks.length);
   const finalityMs: number[] = [];
   return {
     finalityMs,
-    submit(number: number): void {
-      const host = present(world.hosts[number % world.hosts.length], "a seat");
-      const payload = new Uint8Array(SEATS_LOAD.bytes);
+    submit(number: number, host = present(world.hosts[number % world.hosts.length], "a seat")): void {
+      const payload = new Uint8Array(bytes);
       new DataView(payload.buffer).setUint32(0, number);
       const tx = { version: 1, namespace: 0, salt: new Uint8Array(0), payload };
       submittedMs[host.index]?.set(txIdOf(world.table.networkId, tx), world.nowMs);
