@@ -16,6 +16,8 @@ export interface BlockCubeProps {
   readonly block: BlockSummary;
   readonly proposer: string;
   readonly seats: number;
+  /** The rounds of its height that were skipped (P44). */
+  readonly skipped?: number;
   readonly isSelected: boolean;
   /** Opens the block in a new tab. */
   readonly href: string | undefined;
@@ -23,7 +25,7 @@ export interface BlockCubeProps {
 }
 
 export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
-  const { block, proposer, seats, isSelected, href, onSelect } = props;
+  const { block, proposer, seats, skipped = 0, isSelected, href, onSelect } = props;
   const { height, id, txCount, signers, finalAtMs } = block;
   return (
     <BlockLink
@@ -31,7 +33,7 @@ export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
       isPressed={isSelected}
       tabIndex={isSelected ? 0 : -1}
       onOpen={() => onSelect(height)}
-      aria-label={blockWords(block, proposer)}
+      aria-label={blockWords(block, proposer, skipped)}
       style={hashStyle(id)}
       className={cn(
         "hash-ink keep-colors relative flex h-11 w-26 shrink-0 flex-col justify-between overflow-hidden rounded-md border border-line bg-panel py-1 pr-1.5 pl-2.5 text-left text-xs transition-colors hover:border-edge tall:h-[4.75rem] tall:w-30 tall:py-1.5 tall:pr-2 tall:pl-3",
@@ -49,7 +51,7 @@ export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
       <span className="flex items-center gap-1.5 text-faint">
         <Tick of={groundsOf(block) === "verified" ? "verified" : "reported"} className="size-3" />
         <SignaturePips signers={signers} seats={seats} />
-        <Failures rounds={block.finalRound ?? 0} />
+        <Failures rounds={Math.max(0, (block.finalRound ?? 0) - skipped)} />
         <Age sinceMs={finalAtMs} className="ml-auto w-10 text-right" />
       </span>
     </BlockLink>

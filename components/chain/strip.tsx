@@ -10,7 +10,7 @@ import { useSelection } from "@/components/shell/address";
 import { newestBlocks } from "@/lib/page/selectors/catchUp";
 import { type Ghost, ghostBefore } from "@/lib/page/selectors/ghosts";
 import { asOf } from "@/lib/page/selectors/pastSeats";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import type { BlockSummary } from "@/lib/trace/trace";
 import { BlockCube } from "./blockCube";
@@ -33,6 +33,7 @@ export function ChainStrip() {
         block,
         proposer: seatName(asOf(view, block.height), block.proposer),
         ghost: ghostBefore(view, block.height, block.id),
+        skipped: skippedAt(view, block.height),
       })),
   );
   const blocks = useStill(newest, isHeld);
@@ -65,13 +66,14 @@ export function ChainStrip() {
         onKeyDown={moveFocus}
         className="flex w-max gap-1.5 [--step:6.875rem] tall:[--step:7.875rem] px-2 py-1.5 [direction:ltr] tall:px-3 tall:py-2"
       >
-        {blocks.map(({ block, proposer, ghost: failed }) => (
+        {blocks.map(({ block, proposer, ghost: failed, skipped }) => (
           <Fragment key={block.height}>
             {failed !== null && <GhostCube ghost={failed} isSelected={isRound(failed)} onSelect={onPending} />}
             <BlockCube
               block={block}
               proposer={proposer}
               seats={seats}
+              skipped={skipped}
               isSelected={block.height === selected}
               href={hrefOf(block.height)}
               onSelect={onBlock}
@@ -111,6 +113,7 @@ const Newer = ({ count }: { readonly count: number }) => (
 );
 
 interface Cube {
+  readonly skipped: number;
   readonly block: BlockSummary;
   readonly proposer: string;
   readonly ghost: Ghost | null;

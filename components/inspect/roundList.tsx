@@ -4,7 +4,7 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { usePhaseSign } from "@/components/shell/phasePill";
 import { countOf } from "@/lib/base/words";
-import { failedRounds, failureOf } from "@/lib/page/selectors/rounds";
+import { failedRounds, failureOf, isFailure } from "@/lib/page/selectors/rounds";
 import { useView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import { Section } from "./rows";
@@ -15,7 +15,11 @@ const FAILED_MAX = 4;
 export function RoundList() {
   const height = useView((view) => view.height);
   const failed = useView((view) =>
-    failedRounds(view).map((round) => ({ round: round.round, words: failureOf(view, round).words })),
+    failedRounds(view).map((round) => ({
+      round: round.round,
+      words: failureOf(view, round).words,
+      sign: isFailure(round) ? ("failed" as const) : ("wait" as const),
+    })),
   );
   const current = useView((view) => currentRound(view)?.round ?? null);
   const { sign, words } = usePhaseSign();
@@ -25,10 +29,10 @@ export function RoundList() {
   return (
     <Section title={`Rounds of #${height}`}>
       <ol className="flex flex-col gap-1 text-sm">
-        {hidden > 0 && <li className="text-faint">{`${countOf(hidden, "earlier round")} failed too`}</li>}
-        {failed.slice(-FAILED_MAX).map(({ round, words }) => (
+        {hidden > 0 && <li className="text-faint">{`${countOf(hidden, "earlier round")} ended without a block`}</li>}
+        {failed.slice(-FAILED_MAX).map(({ round, words, sign: ended }) => (
           <li key={round}>
-            <RoundLine onClick={open(round)} sign="failed" number={round} words={words} />
+            <RoundLine onClick={open(round)} sign={ended} number={round} words={words} />
           </li>
         ))}
         {current !== null && (

@@ -60,12 +60,12 @@ function Phases({ view }: { readonly view: View }) {
 }
 
 function Silences({ view }: { readonly view: View }) {
-  const { rounds, failed, causes } = silencesOf(view);
+  const { rounds, failed, skipped, causes } = silencesOf(view);
   const [, select] = useSelection();
   if (rounds === 0) return null;
   const most = Math.max(1, ...causes.map((cause) => cause.rounds));
   return (
-    <Section title={failedWords({ rounds, failed })}>
+    <Section title={failedWords({ rounds, failed, skipped })}>
       <ul className="flex flex-col text-sm">
         {causes.map(({ seat, words, rounds: count }) => (
           <Bar

@@ -9,7 +9,7 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import type { Play, Verdict } from "@/lib/lab/scenarios/play";
-import { failedRounds } from "@/lib/page/selectors/rounds";
+import { failedRounds, isFailure } from "@/lib/page/selectors/rounds";
 import { useLab, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { Exhibits } from "./exhibits";
@@ -81,8 +81,8 @@ function FailedRound({ sinceMs }: { readonly sinceMs: number }) {
 }
 
 function failedSince(view: View, sinceMs: number): { readonly height: number; readonly round: number } | null {
-  const here = failedRounds(view).at(-1);
-  const last = here === undefined ? view.failed.at(-1) : { ...here, height: view.height };
+  const here = failedRounds(view).findLast(isFailure);
+  const last = here === undefined ? view.failed.findLast(isFailure) : { ...here, height: view.height };
   return last === undefined || last.enteredAt <= sinceMs ? null : { height: last.height, round: last.round };
 }
 

@@ -2,7 +2,7 @@
 /** The five steps of a round, with the current one marked. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { failedRounds, failureOf, seatName, type Tally, tallyOf } from "@/lib/page/selectors/rounds";
+import { failedRounds, failureOf, isFailure, seatName, type Tally, tallyOf } from "@/lib/page/selectors/rounds";
 import { usePhase, useWholeView } from "@/lib/page/state/useTab";
 import { currentRound, type Phase } from "@/lib/trace/phase";
 
@@ -54,7 +54,7 @@ export function Phases() {
   const step = phase === "rest" ? "propose" : phase;
   const view = useWholeView();
   const round = currentRound(view);
-  const failed = failedRounds(view).at(-1);
+  const failed = failedRounds(view).findLast(isFailure);
   const who: Partial<Record<Phase, string>> =
     round === undefined
       ? {}

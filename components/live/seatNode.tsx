@@ -178,7 +178,7 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
       {!isSkipped && duty !== null && (
         <span className={cn("font-medium", duty === "proposer" ? "text-propose" : "text-commit")}>{duty}</span>
       )}
-      {!isSkipped && (duty === null || !isNormal) && (
+      {((!isSkipped && duty === null) || !isNormal) && (
         <span
           // A small ring leaves out the normal states.
           className={cn(

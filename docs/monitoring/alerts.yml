@@ -94,6 +94,14 @@ groups:
           severity: critical
         annotations:
           summary: "A seat of table {{ $labels.table }} signed two things in one slot"
+      # An average, because a Status clears an old mark for a moment.
+      - alert: SeatSilent
+        expr: avg_over_time(roundtable_silent_seats[5m]) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A validator of table {{ $labels.table }} has stopped voting"
       - alert: ProposerLate
         expr: roundtable_proposer_late == 1
         for: 10m

@@ -69,7 +69,7 @@ groups:
         annotations:
           summary: "Lost stores keep the table of {{ $labels.instance }} from a quorum; see roundtable revive"
       - alert: ValidatorsMissing
-        expr: roundtable_validator_seat_missing == 1
+        expr: roundtable_validator_seat_missing == 1 or max_over_time(roundtable_validator_seat_silent[2m]) == 1
         for: 10m
         labels:
           severity: warning

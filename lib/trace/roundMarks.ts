@@ -7,15 +7,19 @@ export interface RoundMark {
   readonly at: number;
   readonly height: number;
   readonly round: number;
-  /** True if the round before it, at the same height, was nullified. */
+  /** True if the round before it, at the same height, was nullified and not skipped. */
   readonly afterFailure: boolean;
+  /** P44: the round has ended at once, because its leader was silent. */
+  readonly isSkipped?: true;
 }
 
-/** Adds a mark if the event starts a round; else returns the same array. */
+/** Adds a mark if the event starts a round, and notes a skip; else returns the same array. */
 export function pushMark(marks: readonly RoundMark[], event: TraceEvent): readonly RoundMark[] {
+  const last = marks.at(-1);
+  if (event.type === "skipped" && last !== undefined) return marks.with(-1, { ...last, isSkipped: true });
   if (event.type !== "entered" || event.cause === "roused") return marks;
   const { seq, at, height, round, cause } = event;
-  return [...marks, { seq, at, height, round, afterFailure: cause === "nullified" }];
+  return [...marks, { seq, at, height, round, afterFailure: cause === "nullified" && !last?.isSkipped }];
 }
 
 /**

@@ -105,8 +105,8 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
     edits: [
       edit(
         "protocol/consensus/rules",
-        "at.mine.resolved !== null) return false;\n  const isSkipping",
-        'at.mine.resolved === "nullify") return false;\n  const isSkipping',
+        "at.mine.resolved !== null) return false;\n  const skips",
+        'at.mine.resolved === "nullify") return false;\n  const skips',
       ),
     ],
   },

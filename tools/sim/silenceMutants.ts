@@ -6,23 +6,15 @@ const SILENT = "protocol/consensus/silent";
 export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "silent mark never cleared",
-    edits: [edit(SILENT, "if (!silent.includes(seat)) return;", "if (seat >= 0) return;")],
+    edits: [edit(SILENT, "  draftState(context).silent = silent.filter((each) => each !== mark);\n", "")],
   },
   {
-    name: "silent mark cleared by a Status",
-    edits: [
-      edit(
-        "protocol/consensus/answerStatus",
-        "  learnIdleFrom(context, status);\n",
-        `  learnIdleFrom(context, status);
-  const heard = context.state.peers.get(from)?.seat;
-  draftState(context).silent = context.state.silent.filter((seat) => seat !== heard);\n`,
-      ),
-    ],
+    name: "young silent mark cleared by a Status",
+    edits: [edit(SILENT, " && mark.atMs <= sinceMs)", ")")],
   },
   {
     name: "leader skipped without a silent mark",
-    edits: [edit(SILENT, "leader !== null && silent.includes(leader) ? leader : null", "leader")],
+    edits: [edit(SILENT, "silent.find(({ seat }) => seat === leader)", "leader === null ? undefined : silent[0]")],
   },
   {
     name: "silent leader skipped in round 16",

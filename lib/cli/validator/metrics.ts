@@ -111,6 +111,16 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
     },
   ],
   [
+    "seat_silent",
+    "1 if the validator with this `seat` and `name` has let a round time out, and has not voted since",
+    ["seat", "name"],
+    (vitals) =>
+      bySeat(
+        vitals,
+        vitals.view.seats.flatMap(({ silence }) => silence?.seat ?? []),
+      ),
+  ],
+  [
     "seat_missing",
     "1 if the validator with this `seat` and `name` is not connected, or has not voted in an overdue round",
     ["seat", "name"],

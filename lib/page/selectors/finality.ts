@@ -9,12 +9,13 @@ export const groundsOf = ({ signers }: Pick<BlockSummary, "signers">): Grounds =
   signers === null ? "descent" : "verified";
 
 /** The description of a final block for screen readers. */
-export function blockWords(block: BlockSummary, proposer: string): string {
+export function blockWords(block: BlockSummary, proposer: string, skipped = 0): string {
   const { height, txCount, signers, finalRound } = block;
   const grounds =
     signers === null
       ? "final with a later block, signatures not checked here"
       : `final with ${countOf(signers.length, "signature")}`;
-  const rounds = finalRound === null || finalRound === 0 ? "" : `, after ${countOf(finalRound, "failed round")}`;
+  const failed = (finalRound ?? 0) - skipped;
+  const rounds = failed <= 0 ? "" : `, after ${countOf(failed, "failed round")}`;
   return `Block ${height}, ${countOf(txCount, "transaction")}, proposed by ${proposer}, ${grounds}${rounds}`;
 }

@@ -1,6 +1,7 @@
 /** P44: what the page says about a silent validator and its skipped rounds. */
 import { expect, test } from "vitest";
 import { silentSeats } from "@/lib/trace/phase";
+import { pushMark } from "@/lib/trace/roundMarks";
 import { counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { announcement, explain } from "./explain";
@@ -32,6 +33,11 @@ test("a skipped round says since when its leader is silent, and is not announced
 
 test("failed and skipped rounds are counted separately", () => {
   expect(failedWords(silencesOf(viewOf(skipped)))).toBe("1 of the last 2 rounds failed, and 1 was skipped");
+});
+
+test("the scrubber stops at the failure, and not at the skipped round", () => {
+  const events = skipped.map((fact, seq) => ({ ...fact, seq, at: seq, causeSeq: null }));
+  expect(events.reduce(pushMark, []).map(({ afterFailure }) => afterFailure)).toEqual([false, true, false]);
 });
 
 test("a seat is silent until it is heard again", () => {

@@ -35,6 +35,7 @@ interface RoundEvents {
   readonly drawn: Of<"drawn"> | undefined;
   readonly proposed: Of<"proposed"> | undefined;
   readonly refused: Of<"refused"> | undefined;
+  readonly skipped: Of<"skipped"> | undefined;
   readonly attested: readonly Of<"counted">[];
   readonly votedFinal: readonly Of<"counted">[];
   readonly nullified: readonly Of<"counted">[];
@@ -75,6 +76,7 @@ function eventsOf(events: readonly TraceEvent[], height: number, round: number):
     drawn: find("drawn"),
     proposed: find("proposed"),
     refused: find("refused"),
+    skipped: find("skipped"),
     attested: counted.filter(({ kind }) => kind === "attest"),
     votedFinal: counted.filter(({ kind }) => kind === "finality"),
     nullified: counted.filter(({ kind }) => kind === "nullify"),
@@ -150,6 +152,11 @@ function cause(reason: number, seat: number | null, seen: RoundEvents, name: Nam
   const within = seen.entered === undefined ? "in time" : `within ${(seen.entered.deadlineMs / 1_000).toFixed(1)} s`;
   const who = seat === null ? "the drawn seat" : withSeat(name(seat), seat);
   const missing = (text: string): WhyStep => ({ text, seq: null });
+  if (seen.skipped !== undefined) {
+    const silent = withSeat(name(seen.skipped.seat), seen.skipped.seat);
+    const text = `Nobody waited for ${silent}, which had let an earlier round time out and had not voted since.`;
+    return [{ text, seq: seen.skipped.seq }];
+  }
   switch (reason) {
     case 1:
       return [missing(`No commitment from ${who} arrived ${within}.`)];

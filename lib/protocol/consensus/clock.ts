@@ -6,7 +6,7 @@ import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Timer, TimerKind } from "./effect";
-import { awaitedLeader, skippedLeader } from "./silent";
+import { awaitedLeader, isSkipping } from "./silent";
 import { isLarge } from "./spread";
 import type { HeightState, State } from "./state";
 
@@ -33,7 +33,7 @@ export const STATUS_MAX_MS = 30_000;
  */
 export function isLeaderless(table: ChainConfig, state: State): boolean {
   const { seat, peers } = state;
-  if (skippedLeader(table, state) !== null) return true;
+  if (isSkipping(table, state)) return true;
   const leader = awaitedLeader(table, state);
   return (
     seat !== null && leader !== null && leader !== seat && ![...peers.values()].some((peer) => peer.seat === leader)

@@ -128,8 +128,9 @@ describe("P35: the proposer", () => {
     expect(collected(NEAR)).toEqual({ own: ["propose"], told: ["certificate"] });
   });
 
-  test("leaves it to the votes if the near validators are no quorum", () => {
-    expect(collected([0, 2, 4])).toEqual({ own: ["propose", "attest"], told: [] });
+  test("sends its vote too if the near validators are no quorum, and only its vote if nobody is near", () => {
+    expect(collected([0, 2, 4])).toEqual({ own: ["propose", "attest"], told: ["certificate"] });
+    expect(collected([])).toEqual({ own: ["propose", "attest"], told: [] });
   });
 });
 

@@ -94,9 +94,15 @@ export function judgeCollector(context: StepContext): void {
   }
 }
 
-/** Broadcasts a certificate that this validator has built from votes, if this validator collects the round's votes. */
+/**
+ * Broadcasts a certificate that this validator has built from votes, if it is the round's proposer and may have been the only
+ * one to get some of them. One near validator is enough for that, because it may see a near quorum or run an earlier release.
+ */
 export function sendCertificate(context: StepContext, certificate: Certificate): void {
-  if (certificate.type !== "nullify" && collectorOf(context, roundOf(context, certificate.round)) === "own")
+  const { state, table } = context;
+  if (certificate.type === "nullify" || !mayBeCollected(table.n, table.params.roundMs)) return;
+  const isProposer = roundOf(context, certificate.round).proposal?.proposal.seat === state.seat;
+  if (isProposer && [...state.peers.values()].some(({ isNear, seat }) => isNear && seat !== null))
     emit(context, { type: "broadcast", message: { type: "certificate", certificate } });
 }
 

@@ -13,7 +13,7 @@ import { deadlineMs } from "./clock";
 import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
 import { carriable, isSkipped, revivalAt } from "./revival";
 import { enterRound, schedule, startGrace } from "./rounds";
-import { skippedLeader } from "./silent";
+import { isSkipping } from "./silent";
 import { spread } from "./spread";
 import { finalityIn, type RoundState, type State } from "./state";
 import { sendStatus } from "./status";
@@ -198,13 +198,13 @@ function isTimely(context: StepContext, blockId: BlockId): boolean {
 function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
   const { height, round, phase } = context.state.current;
   if (at.mine.resolved !== null) return false;
-  const isSkipping = skippedLeader(context.table, context.state) !== null;
-  if (!(phase.deadlinePassed || isSkipping || isGivenUp(context, at))) return false;
-  const reason = phase.deadlinePassed || isSkipping ? reasonOf(context) : 6;
+  const skips = isSkipping(context.table, context.state);
+  if (!(phase.deadlinePassed || skips || isGivenUp(context, at))) return false;
+  const reason = phase.deadlinePassed || skips ? reasonOf(context) : 6;
   noteObjection(context, at);
   draftMine(context, round).resolved = "nullify";
   persist(context, { type: "nullify", height, round, seat, reason }, []);
-  if (isSkipping) commitToNext(context, seat);
+  if (skips) commitToNext(context, seat);
   return true;
 }
 

@@ -22,6 +22,13 @@ function afterFailure(options: TestSeatOptions = {}): TestSeat {
 const jumpTo = (seat: TestSeat, round: number): readonly Effect[] =>
   seat.hear(2, nullified(OTHERS, { round: round - 1 }));
 
+const marked = ({ state }: TestSeat): number[] => state.silent.map(({ seat }) => seat);
+
+const notes = (effects: readonly Effect[]): string[] =>
+  effects.flatMap((effect) =>
+    effect.type === "note" && /^(silent|skipped)$/.test(effect.note.type) ? [effect.note.type] : [],
+  );
+
 const reasons = (effects: readonly Effect[]): number[] =>
   effects.flatMap((effect) =>
     effect.type === "persist" && effect.vote.type === "nullify" ? [effect.vote.reason] : [],
@@ -31,14 +38,14 @@ describe("P44: a validator marks", () => {
   test("the committer whose commitment did not come", () => {
     const seat = afterFailure();
     expect(committerOf(seat.table, 1, 0)).toBe(SILENT);
-    expect(seat.state.silent).toEqual([SILENT]);
+    expect(marked(seat)).toEqual([SILENT]);
   });
 
   test("the proposer whose proposal did not come, and not its committer", () => {
     const seat = createTestSeat({ seat: 1, n: N });
     seat.hear(0, commitment(seat.table, 3, { round: 0 }));
     seat.hear(2, nullified([0, 2, 4, 5, 6], { round: 0 }));
-    expect(seat.state.silent).toEqual([3]);
+    expect(marked(seat)).toEqual([3]);
   });
 
   test("no leader that has voted to nullify the round, or has proposed", () => {
@@ -47,17 +54,17 @@ describe("P44: a validator marks", () => {
     const proposed = createTestSeat({ seat: 1, n: N });
     proposed.hear(0, proposal(proposed.table, 0, block(proposed.table, 0, { round: 0 }), { round: 0 }));
     proposed.hear(2, nullified(OTHERS, { round: 0 }));
-    expect([voted.state.silent, proposed.state.silent]).toEqual([[], []]);
+    expect([marked(voted), marked(proposed)]).toEqual([[], []]);
   });
 
   test("never itself", () => {
-    expect(afterFailure({ seat: SILENT, voteFloor: 2 }).state.silent).toEqual([]);
+    expect(marked(afterFailure({ seat: SILENT, voteFloor: 2 }))).toEqual([]);
   });
 
-  test("at a table with a clearing phase only if its host asks for it", () => {
-    const params = { clearingMs: 200 };
-    expect(afterFailure({ params }).state.silent).toEqual([]);
-    expect(afterFailure({ params, alwaysSkips: true }).state.silent).toEqual([SILENT]);
+  test("as an observer, no committer whose commitment the voters have seen", () => {
+    const observer = createTestSeat({ seat: null, n: N });
+    observer.hear(2, { ...nullified(OTHERS, { round: 0 }), reasons: OTHERS.map(() => 2) });
+    expect(marked(observer)).toEqual([]);
   });
 });
 
@@ -70,13 +77,17 @@ describe("P44: a mark", () => {
   ])("ends with %s of that seat", (_, message) => {
     const seat = afterFailure();
     seat.hear(SILENT, message(seat));
-    expect(seat.state.silent).toEqual([]);
+    expect(marked(seat)).toEqual([]);
   });
 
-  test("outlasts a Status, which a validator also sends while it catches up", () => {
+  test("outlasts a Status for thirty round lengths, because a validator also sends one while it catches up", () => {
     const seat = afterFailure();
-    seat.hear(SILENT, status());
-    expect(seat.state.silent).toEqual([SILENT]);
+    const marks = [29, 1].map((rounds) => {
+      seat.wait(rounds * seat.table.params.roundMs);
+      seat.hear(SILENT, status());
+      return marked(seat);
+    });
+    expect(marks).toEqual([[SILENT], []]);
   });
 });
 
@@ -91,6 +102,24 @@ describe("P44: a round", () => {
     const seat = afterFailure();
     expect(votesAsked(jumpTo(seat, 2))).toEqual([]);
     expect(reasons(seat.hear(2, commitment(seat.table, SILENT, { round: 2 })))).toEqual([2]);
+  });
+
+  test("at a table with a clearing phase is skipped only if the host asks for it", () => {
+    const params = { clearingMs: 200 };
+    expect([false, true].map((alwaysSkips) => reasons(jumpTo(afterFailure({ params, alwaysSkips }), 7)))).toEqual([
+      [],
+      [1],
+    ]);
+  });
+
+  test.each([
+    ["at once", 0, ["silent", "skipped"]],
+    ["at its deadline", 1, []],
+  ])("that others end %s gives a host that does not skip its notes", (_, rounds, expected) => {
+    const seat = afterFailure({ params: { clearingMs: 200 } });
+    seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));
+    seat.wait(rounds * seat.table.params.roundMs);
+    expect(notes(jumpTo(seat, 2))).toEqual(expected);
   });
 
   test("from 16 on has its whole deadline", () => {

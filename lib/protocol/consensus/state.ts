@@ -37,8 +37,8 @@ export interface State {
   readonly peers: ReadonlyMap<PeerId, PeerState>;
   /** When this seat last sent a vote to everybody (P35). */
   readonly heardMs: number;
-  /** P44: the seats whose rounds this validator skips. */
-  readonly silent: readonly Seat[];
+  /** P44: the leaders that have let a round time out, and have not been heard since. */
+  readonly silent: readonly SilentMark[];
   /** P44: the host wants silent leaders skipped also at a table with a clearing phase. */
   readonly alwaysSkips: boolean;
   /** Seats against which there is evidence, as "seat/height" (P18). */
@@ -242,3 +242,13 @@ export const heldCertificate = (state: State, { type, height, round }: Certifica
   if (at === undefined) return null;
   return type === "attest" ? at.attested : type === "nullify" ? at.nullified : at.finalized;
 };
+
+/** P44: a leader that has let this round time out. */
+export interface SilentMark {
+  readonly seat: Seat;
+  readonly height: Height;
+  readonly round: Round;
+  readonly atMs: number;
+  /** The note `silent` has been made. */
+  readonly isTraced: boolean;
+}

@@ -12,7 +12,7 @@ import { deadlineMs } from "./clock";
 import { sendCertificate } from "./collect";
 import { haltIfForked } from "./fork";
 import { failsDoubleSignCheck } from "./memory";
-import { clearSilent, skippedLeader } from "./silent";
+import { clearSilent, noteSkipped } from "./silent";
 import { EVIDENCE_PER_SEAT_MAX, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
 import {
   type Draft,
@@ -115,20 +115,12 @@ function record(context: StepContext, certificate: Certificate): boolean {
   if (certificate.type === "finality" && haltIfForked(context, certificate)) return false; // P24
   if (certificateIn(roundOf(context, certificate.round), certificate.type) !== null) return false;
   hold(draftRound(context, certificate.round), certificate);
-  if (certificate.type === "nullify" && certificate.round === current.round) noteSkipped(context);
+  if (certificate.type === "nullify" && certificate.round === current.round)
+    noteSkipped(context, deadlineMs(context.table, current, current.round));
   note(context, { type: "certified", certificate });
   if (certificate.type !== "nullify")
     wantBlock(context, { blockId: certificate.blockId, header: null, txIds: null, holders: certificate.signers });
   return true;
-}
-
-/** P44: a silent leader's round that has lasted half its deadline has failed, because too few validators skip. */
-function noteSkipped(context: StepContext): void {
-  const { table, state, now } = context;
-  const { height, round, enteredAtMs } = state.current;
-  const seat = skippedLeader(table, state);
-  if (seat !== null && now.monotonicMs - enteredAtMs < deadlineMs(table, state.current, round) / 2)
-    note(context, { type: "skipped", height, round, seat });
 }
 
 function hold(round: Draft<RoundState>, certificate: Certificate): void {

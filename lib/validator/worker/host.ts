@@ -77,7 +77,12 @@ export async function createHost(
   const wallMs = () => platform.clock.now().wallMs;
   const tracer = createTracer(emptyView(null, null, { height: 0, id: "" as BlockId }), wallMs);
   const { clock, post } = platform;
-  const links = createLinks(platform.openMesh(open.mesh), tracer, (record) => void take(host, record, "peer"));
+  const links = createLinks(
+    platform.openMesh(open.mesh),
+    tracer,
+    (record) => void take(host, record, "peer"),
+    platform.isDevnet,
+  );
   const host: Host = {
     platform,
     tracer,

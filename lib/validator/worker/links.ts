@@ -52,7 +52,13 @@ const LOBBY_WIRE = createWire(0);
  */
 export const FIGURES_MS = 5_000;
 
-export function createLinks(openMesh: OpenMesh, tracer: Tracer, onGenesis: (record: SignedGenesis) => void): Links {
+/** @param areAllNear the validators share one thread, whose queue makes their round trips look long */
+export function createLinks(
+  openMesh: OpenMesh,
+  tracer: Tracer,
+  onGenesis: (record: SignedGenesis) => void,
+  areAllNear = false,
+): Links {
   const linkedPeers = new Map<PeerId, LinkedPeer>();
   /** Those that messages reach in little time (P35). */
   const near = new Set<PeerId>();
@@ -71,7 +77,7 @@ export function createLinks(openMesh: OpenMesh, tracer: Tracer, onGenesis: (reco
     tracer.record({ type: "peerUp", peer, seat, session });
     linked.isTold = true;
     attached.linkUp(peer, seat, signedGenesis, seatKey, hasGreeted, session);
-    if (near.has(peer)) attached.linkNear(peer);
+    if (areAllNear || near.has(peer)) attached.linkNear(peer);
   }
 
   function onBytes(event: Arrived): void {

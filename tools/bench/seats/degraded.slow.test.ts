@@ -1,8 +1,11 @@
 /** P19, P35, P44: latencies in virtual time, which are the same on every machine. One delay between sites is 50 ms. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SITUATIONS, simulateDegraded } from "./degraded";
+import { advance, createWatch, WARM_MS } from "./simulate";
 
 test.each([
   ["4 seats, all up", "p50", 265],
@@ -26,4 +29,32 @@ test("at a table with a clearing phase, skipping takes effect once f + 1 hosts a
       .p50;
   expect(p50(0b001)).toBeGreaterThan(1_000);
   expect(p50(0b011)).toBeLessThan(450);
+});
+
+test("a distant validator that was cut off once proposes again, although the near quorum has outrun it", () => {
+  const calm = calmDials(4, PRESETS.fast);
+  const sites = {
+    ofHosts: [0, 0, 0, 1],
+    delaysMs: [
+      [10, 150],
+      [150, 10],
+    ],
+  };
+  const network = { ...calm.network, delay: { kind: "constant", meanMs: 150 }, sites } as const;
+  const world = createWorld(1, { ...calm, network, chaosMs: Number.MAX_SAFE_INTEGER }, { judging: false });
+  const [near, watch] = [present(world.hosts[0], "a near seat"), createWatch(world)];
+  const load = (ms: number): void => {
+    for (const endMs = world.nowMs + ms; world.nowMs < endMs; advance(world, world.nowMs + 40, () => undefined))
+      watch.submit(world.nowMs, near);
+  };
+  const marked = (): number[] => near.node?.core.silent.map(({ seat }) => seat) ?? [];
+  load(WARM_MS);
+  for (const seat of [0, 1, 2]) world.cut.add(`${seat}>3`).add(`3>${seat}`);
+  load(2_500);
+  world.cut.clear();
+  load(5_000);
+  expect(marked()).toEqual([3]);
+  load(30_000);
+  expect(marked()).toEqual([]);
+  expect(near.disk.blocks.slice(-30).map(({ header }) => header.proposer)).toContain(3);
 });

@@ -25,7 +25,7 @@ export function throughInbox(
   if (!isOpen()) return;
   const inbox = inboxOf(host, event);
   const { waiting, allowance } = inbox;
-  if (event.type === "deliver" && waiting.push(event) > 1) return;
+  if (event.type === "deliver" && waiting.push({ ...event, arrivedMs: world.nowMs }) > 1) return;
   for (let isPaid = event.type === "allowed"; waiting.length > 0 && isOpen(); isPaid = false) {
     if (!isPaid && mustWait(world, host, from, inbox)) return;
     const next = waiting.shift() as Delivery;

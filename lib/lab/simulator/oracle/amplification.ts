@@ -13,7 +13,7 @@ const AFTER_SEAT_REQUESTS: TokenRate = { burst: 33, perSecond: 1 };
 /** A partition or a pause can deliver many changed standings at once, and a few messages then wait behind them. */
 const WAITING_MAX = 64;
 /** After a pause or a clogged link, the messages of minutes arrive at once, however slowly they were sent. */
-const RECENT_MS = 10_000;
+const TRANSIT_MAX_MS = 10_000;
 
 /** The host has handled this message, with these effects. */
 export function judgeAmplification(
@@ -39,7 +39,7 @@ export function judgeAmplification(
 /** The sender has used up its allowance at this host, so its messages wait. */
 export function judgeLimited(world: World, host: Host, sender: Host, waiting: readonly Delivery[]): void {
   if (!isCorrect(sender)) return mark(world, "a faulty peer used up its message allowance");
-  const { length } = waiting.filter(({ sentMs = world.nowMs }) => world.nowMs - sentMs <= RECENT_MS);
+  const { length } = waiting.filter(({ sentMs, arrivedMs = 0 }) => arrivedMs - (sentMs ?? arrivedMs) <= TRANSIT_MAX_MS);
   if (world.oracle.judging && isCorrect(host) && length > WAITING_MAX)
     fail("S37", `${length} messages of host ${sender.index} wait for its allowance at host ${host.index}`);
 }

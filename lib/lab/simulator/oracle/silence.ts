@@ -10,6 +10,7 @@ import { paramsAt, seatAt, setAt } from "./setBooks";
 import { fail, hostBook, type SeenRound, type SilenceBook } from "./state";
 
 const SKIPPED_ROUNDS_MAX = 16;
+const STATUS_CLEARS_AFTER_ROUNDS = 30;
 
 /** Call before the note of a new round has changed the host's book. */
 export function noteSilence(world: World, host: Host, note: NodeNote): void {
@@ -26,8 +27,13 @@ export function noteSilence(world: World, host: Host, note: NodeNote): void {
       return;
     case "certified":
       if (note.certificate.type === "attest") seenOf(silence, note.certificate).hasBlock = true;
-      if (note.certificate.type === "nullify") seenOf(silence, note.certificate).isNullified = true;
+      if (note.certificate.type === "nullify") seenOf(silence, note.certificate).reasons = note.certificate.reasons;
       return;
+    case "heardAgain": {
+      const ageMs = (world.nowMs - (silence.marks.get(note.seat) ?? world.nowMs)) * host.clock.rate + 1;
+      const { roundMs } = paramsAt(world, hostBook(world.oracle, host.index).height);
+      return ageMs >= STATUS_CLEARS_AFTER_ROUNDS * roundMs ? clear(world, silence, note.seat) : undefined;
+    }
     case "entered":
       return onEntered(world, host, note);
     default:
@@ -41,9 +47,11 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
   if (note.cause === "nullified") {
     if (skippedLeader(world, host) !== null) book.skipped++;
     const [leader, seen] = [awaitedLeader(world, host), seenOf(silence, book)];
-    const skips = paramsAt(world, height).clearingMs === 0 || ((world.dials.skipping ?? 0) >> host.index) & 1;
-    if (skips && leader !== null && seen.isNullified && !seen.nullifiers.has(leader) && leader !== host.node?.core.seat)
-      silence.marks.add(leader);
+    const own = host.node?.core.seat;
+    const isMissed = own === null && seen.proposer === null && seen.reasons?.includes(2);
+    const isSilent = leader !== null && leader !== own && seen.reasons !== null && !seen.nullifiers.has(leader);
+    if (isSilent && !isMissed && skips(world, host, height) && !silence.marks.has(leader))
+      silence.marks.set(leader, world.nowMs);
   }
   if (note.height !== height) {
     if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) silence.marks.clear();
@@ -53,6 +61,9 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
   if (note.round >= SKIPPED_ROUNDS_MAX && silence.marks.size > 0)
     mark(world, "round 16 was reached with a silent leader");
 }
+
+const skips = (world: World, { index }: Host, height: number): boolean =>
+  paramsAt(world, height).clearingMs === 0 || (((world.dials.skipping ?? 0) >> index) & 1) === 1;
 
 function clear(world: World, { marks }: SilenceBook, seat: Seat): void {
   if (marks.delete(seat)) mark(world, "a silent leader was heard again");
@@ -64,7 +75,7 @@ function seenOf({ rounds }: SilenceBook, { height, round }: { height: number; ro
     height,
     proposer: null,
     hasBlock: false,
-    isNullified: false,
+    reasons: null,
     nullifiers: new Set(),
   };
   rounds.set(key, seen);
@@ -91,9 +102,11 @@ export function judgeSilence(world: World, host: Host): void {
   const core = host.node?.core;
   const { marks } = hostBook(world.oracle, host.index).silence;
   if (core === undefined || marks.size + core.silent.length === 0) return;
-  if (core.silent.length !== marks.size || core.silent.some((seat) => !marks.has(seat)))
-    fail("L19", `host ${host.index} skips seats [${core.silent}], but seats [${[...marks]}] are silent`);
   const { height, round, rounds, decision } = core.current;
+  if (!skips(world, host, height)) return;
+  const seats = core.silent.map(({ seat }) => seat);
+  if (seats.length !== marks.size || seats.some((seat) => !marks.has(seat)))
+    fail("L19", `host ${host.index} skips seats [${seats}], but seats [${[...marks.keys()]}] are silent`);
   const isVoting = core.seat !== null && core.mode.type === "active" && core.voteFloor <= height && !core.revival;
   if (isVoting && decision === null && skippedLeader(world, host) !== null && !rounds.get(round)?.mine.resolved)
     fail("L19", `seat ${seatAt(world, height, host)} waits in ${height}/${round} for a leader that is silent`);

@@ -260,7 +260,8 @@ export interface HostBook {
 
 /** What a host knows about silent leaders (silence.ts). */
 export interface SilenceBook {
-  readonly marks: Set<Seat>;
+  /** The virtual time of each mark. */
+  readonly marks: Map<Seat, number>;
   isIdle: boolean;
   /** By "height/round". */
   readonly rounds: Map<string, SeenRound>;
@@ -270,7 +271,8 @@ export interface SeenRound {
   readonly height: Height;
   proposer: Seat | null;
   hasBlock: boolean;
-  isNullified: boolean;
+  /** The reasons in its nullification certificate; null if the host has none. */
+  reasons: readonly number[] | null;
   readonly nullifiers: Set<Seat>;
 }
 
@@ -356,7 +358,7 @@ export const freshHostBook = (): HostBook => ({
   baseStep: null,
   excused: 0,
   skipped: 0,
-  silence: { marks: new Set(), isIdle: false, rounds: new Map() },
+  silence: { marks: new Map(), isIdle: false, rounds: new Map() },
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),

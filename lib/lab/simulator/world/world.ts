@@ -183,6 +183,8 @@ export interface Delivery {
   /** The sender has just sent the same message on this link (repeaters.ts). */
   readonly isRepeat?: true;
   readonly sentMs?: number;
+  /** When it entered the inbox. */
+  readonly arrivedMs?: number;
 }
 
 /** One direction of a link. */

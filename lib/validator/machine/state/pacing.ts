@@ -60,13 +60,17 @@ export function mayOffer(node: NodeState): boolean {
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;
 
 /** The size up to which this node sends its own transactions in full. */
-export const ownPushedBytesMax = ({ pool }: NodeState): number =>
-  ownBytes(pool) <= PUSHED_BACKLOG_BYTES_MAX ? OWN_PUSHED_TX_BYTES_MAX : PUSHED_TX_BYTES_MAX;
+export const ownPushedBytesMax = ({ pool }: NodeState, unwrittenBytes = 0): number =>
+  ownBytes(pool) + unwrittenBytes <= PUSHED_BACKLOG_BYTES_MAX ? OWN_PUSHED_TX_BYTES_MAX : PUSHED_TX_BYTES_MAX;
 
 /** Call when a write of submissions begins. The next write waits for the longer of two delays: the stream's and the CPU load's. */
 export function delayNextWrite(node: NodeState, txs: readonly Transaction[], nowMs: number): void {
-  const bytesMax = ownPushedBytesMax(node);
-  const cost = txs.some((tx) => encodedTxBytes(tx) > bytesMax) ? ANNOUNCED_COST : 1;
+  const sizes = txs.map(encodedTxBytes);
+  const bytesMax = ownPushedBytesMax(
+    node,
+    sizes.reduce((sum, size) => sum + size, 0),
+  );
+  const cost = sizes.some((size) => size > bytesMax) ? ANNOUNCED_COST : 1;
   const isTooFast = spend(node.admission.writeRate, WRITE_RATE, cost, nowMs) < cost;
   const streamMs = Math.min(GAP_MS.most, GAP_MS.perTx * (txs.length - 1 + (isTooFast ? cost : 0)));
   const busyMs = (writesByRounds(node) ? WRITE_DELAYS_MAX : 1) * gatherMs(node.table, node.latenessMs);
