@@ -1,4 +1,7 @@
-/** Measures the files of a pruning validator after 2 and after 10 windows of transfers between the same accounts. */
+/**
+ * Measures the files of a pruning validator after 2 and after 10 windows of transfers between the same accounts. The files
+ * include the write-ahead logs and a reserve of 4 MiB.
+ */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DEVNET_CHAIN_ID } from "@/lib/cli/devnet/ethereum";

@@ -1,4 +1,7 @@
-/** Measures the CPU time in which a new node gets a state: by replay, and from a snapshot. Both executors use SQLite. */
+/**
+ * Measures the CPU time in which a new node gets a state: by replaying one payment for each account, and from a snapshot. Both
+ * executors use SQLite, and neither time includes the network.
+ */
 import { join } from "node:path";
 import { numberToHex, parseGwei } from "viem";
 import { present } from "@/lib/base/assert";
