@@ -15,8 +15,6 @@ const config: NextConfig = {
   typescript: { ignoreBuildErrors: true },
   // A link to a route that does not exist does not compile.
   typedRoutes: true,
-  // Collects the files of Next that a server loads, which the package then has in place of all of Next.
-  output: "standalone",
   // Writing the build cache and the server's source maps would take a third of a first build.
   experimental: {
     turbopackFileSystemCacheForBuild: false,
