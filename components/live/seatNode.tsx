@@ -174,11 +174,13 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
         <span className="truncate font-medium">{name}</span>
       </span>
-      {isSkipped && <span className="w-max max-w-full text-warn">{SKIPPED_WORDS}</span>}
+      {isSkipped && (
+        <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : "silent"}: ${SKIPPED_WORDS}`}</span>
+      )}
       {!isSkipped && duty !== null && (
         <span className={cn("font-medium", duty === "proposer" ? "text-propose" : "text-commit")}>{duty}</span>
       )}
-      {((!isSkipped && duty === null) || !isNormal) && (
+      {!isSkipped && (duty === null || !isNormal) && (
         <span
           // A small ring leaves out the normal states.
           className={cn(

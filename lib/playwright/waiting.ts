@@ -47,7 +47,7 @@ async function lineOf(validator: Validator, id: string | undefined): Promise<str
     .join(" ");
 }
 
-export function viewWords(view: View, nowMs: number): string {
+function viewWords(view: View, nowMs: number): string {
   if (view.table === null) return "waits for the table to start.";
   const place = `${view.seat === null ? "observer" : `seat ${view.seat}`}, ${countOf(view.tip.height, "final block")}`;
   if (view.mode.type === "paused") return `${place}. It is paused.`;

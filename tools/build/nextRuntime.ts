@@ -4,7 +4,7 @@
  * tenth slower, and a first start waits for the build.
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import Module from "node:module";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 
@@ -32,7 +32,7 @@ const withSlashes = (path: string): string => path.replaceAll(sep, "/");
 
 /** The files that `import("next")` loads in a server, found by the tracer that Next brings. */
 async function serverFiles(): Promise<readonly string[]> {
-  const load = createRequire(join(ROOT, "package.json"));
+  const load = Module.createRequire(join(ROOT, "package.json"));
   const tracer: Tracer = load("next/dist/compiled/@vercel/nft");
   const ignore = (path: string): boolean => [UNUSED, ...BUILD_ONLY].some((it) => it.test(withSlashes(path)));
   return [...(await tracer.nodeFileTrace([load.resolve("next")], { base: ROOT, ignore })).fileList];

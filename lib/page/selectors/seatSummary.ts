@@ -60,7 +60,7 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
   unknown: "unknown",
 };
 
-export const SKIPPED_WORDS = "silent: its turns are skipped";
+export const SKIPPED_WORDS = "its turns are skipped";
 
 /** The part of a tab's state that comes from the server. */
 export interface ServerPresence {
@@ -186,7 +186,7 @@ export function seatWords(summary: SeatSummary): string {
     summary.votedFinal && "voted final",
     summary.nullified !== null && "voted to skip the round",
     summary.evidence > 0 && "signed twice",
-    summary.isSkipped && "its turns are skipped",
+    summary.isSkipped && SKIPPED_WORDS,
   ];
   const rtt = rttMs === null ? "" : ` ${Math.round(rttMs)} ms`;
   return [
