@@ -64,7 +64,7 @@ function Story({ story, hasDetails }: { readonly story: FailureStory; readonly h
   const [, select] = useSelection();
   const title = (
     <>
-      <Glyph kind="failed" className="mt-0.5" />
+      <Glyph kind="failed" className="mt-0.5 size-4" />
       <span className="min-w-0 flex-1">
         <span className="block font-normal text-muted text-xs">{`Last failed: #${height} round ${round}`}</span>
         <span className="block font-semibold first-letter:uppercase">{words}</span>
