@@ -16,7 +16,7 @@ const BUILD_ONLY = [
   /node_modules\/(@next\/swc[^/]*|typescript|webpack|sass|critters|@playwright|playwright[^/]*|postcss)\//,
   /node_modules\/(caniuse-lite|baseline-browser-mapping)\//,
   /next\/dist\/compiled\/(webpack|babel|next-devtools|next-server|terser|postcss|browserslist|@ampproject|edge-runtime)/,
-  /next\/dist\/(server\/dev|next-devtools|pages|cli|bin|docs|build\/(webpack|babel|turbopack-build|index\.js))/,
+  /next\/dist\/(server\/dev|next-devtools|pages|cli\/(?!next-test)|bin|docs|build\/(webpack|babel|turbopack-build|index\.js))/,
   /setup-dev-bundler|\.d\.ts$|\.(dev|development)\.js$/,
 ];
 const LICENSE = /^(licen[cs]e|notice)|\.(LICENSE|LEGAL)\.txt$/i;
