@@ -46,7 +46,7 @@ export interface NamedCommand {
 /** Variables that are set for one command. */
 const ASSIGNED = /^(?:[A-Z_]+=(?:'[^']*'|"[^"]*"|\S+) +)*/;
 const NPM = /^npm (?:run +([\w:-]+)|(start|test)\b)(.*)/;
-const PACKAGED = /^(?:npx +(?:--yes +)?)?roundtable(?= |$) *([a-z]*)(.*)/;
+const PACKAGED = /^(?:npx +(?:--yes +)?)?roundtable(?= |$) *((?:[a-z][a-z-]*)?)(.*)/;
 
 /** Our own commands in a line of code: `npm run NAME …`, `npm start`, `npm test`, `roundtable NAME …`. */
 export function commandsIn(line: string): readonly NamedCommand[] {
