@@ -47,6 +47,7 @@ test("the programs of docs/reference/window-roundtable.md do what the page says"
   expectVerified(await run("receipt", "file"));
   expectVerified(await run("proof", "text"));
   expect(await run("trace", "blocks.flatMap(({ block }) => block.txIds)")).toEqual([id]);
+  expect(await run("exportTrace", "text")).toContain(id);
 
   await run("on", "void (window.stopPrinting = stop)");
   expect(await run("submit", "[id.length, duplicate]")).toEqual([64, false]);

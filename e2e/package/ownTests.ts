@@ -20,7 +20,9 @@ const test = mergeTests(theirs, ours).extend<{ tabs: [Tab, Tab] }>({
 test("one of two cannot go on", async ({ roundtable, tabs: [ada, ben] }) => {
   await roundtable.partition([ada], [ben]);
   await roundtable.partition([ben], [ada]);
-  await expect.poll(async () => (await ada.view()).faults).toMatchObject([{ fault: { observers: true } }]);
+  // A view also lists the faults of this browser's other tabs.
+  const ownFaults = () => ada.view().then(({ faults, seat }) => faults.filter((fault) => fault.seat === seat));
+  await expect.poll(ownFaults).toMatchObject([{ fault: { observers: true } }]);
   await roundtable.heal();
   await ben.reload();
   await expect(async () => expect(ada).not.toFinalize(\`0x\${"0".repeat(64)}\`)).rejects.toThrow("Ethereum");

@@ -21,5 +21,5 @@ test("says why it stops when the script ends", { tags: "long", timeout: 180_000 
   shell.say("end");
   // The devnet and its children share the shell's output, so this waits for all of them.
   await shell.ended;
-  expect([...shell.out, ...shell.err].join("\n")).toContain("the npm script that started it has ended");
+  expect([...shell.out, ...shell.err].join("\n")).toContain("the process that started it has ended");
 });

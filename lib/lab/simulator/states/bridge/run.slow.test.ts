@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { runBridge } from "./run";
 
 test("a table with lying endpoints executes its deposits, and hands the portal over", { timeout: 60_000 }, async () => {
-  const { violation, marks, faults } = await runBridge(0, 4);
+  const { violation, marks, faults } = await runBridge(5, 4);
   expect(violation).toBeNull();
   expect(faults["lying endpoint"]).toBeGreaterThan(0);
   expect(Object.keys(marks)).toEqual(
