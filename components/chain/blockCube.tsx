@@ -17,7 +17,7 @@ export interface BlockCubeProps {
   readonly proposer: string;
   readonly seats: number;
   /** The rounds of its height that were skipped (P44). */
-  readonly skipped?: number;
+  readonly skipped: number;
   readonly isSelected: boolean;
   /** Opens the block in a new tab. */
   readonly href: string | undefined;
@@ -25,7 +25,7 @@ export interface BlockCubeProps {
 }
 
 export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
-  const { block, proposer, seats, skipped = 0, isSelected, href, onSelect } = props;
+  const { block, proposer, seats, skipped, isSelected, href, onSelect } = props;
   const { height, id, txCount, signers, finalAtMs } = block;
   return (
     <BlockLink

@@ -42,4 +42,6 @@ test.each([
   [1, 1, "The last round failed"],
   [2, 0, "None of the last 2 rounds failed"],
   [50, 1, "1 of the last 50 rounds failed"],
-])("%i rounds, of which %i failed", (rounds, failed, words) => expect(failedWords({ rounds, failed })).toBe(words));
+])("%i rounds, of which %i failed", (rounds, failed, words) =>
+  expect(failedWords({ rounds, failed, skipped: 0 })).toBe(words),
+);

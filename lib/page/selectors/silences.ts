@@ -22,12 +22,9 @@ export interface Cause {
 }
 
 /** "2 of the last 50 rounds failed" */
-export function failedWords({
-  rounds,
-  failed,
-  skipped = 0,
-}: Pick<Silences, "rounds" | "failed"> & { skipped?: number }): string {
-  if (skipped > 0) return `${failedWords({ rounds, failed })}, and ${countOf(skipped, "was", "were")} skipped`;
+export function failedWords({ rounds, failed, skipped }: Omit<Silences, "causes">): string {
+  if (skipped > 0)
+    return `${failedWords({ rounds, failed, skipped: 0 })}, and ${countOf(skipped, "was", "were")} skipped`;
   if (rounds === 1) return failed === 0 ? "The last round did not fail" : "The last round failed";
   return `${failed === 0 ? "None" : failed} of the last ${countOf(rounds, "round")} failed`;
 }

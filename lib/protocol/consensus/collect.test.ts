@@ -74,7 +74,7 @@ describe("P35: a seat votes", () => {
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toEqual([]);
   });
 
-  test("to everybody at once if the near validators are no quorum any more", () => {
+  test("by broadcast as soon as it loses its near quorum", () => {
     const { seat } = voter(NEAR);
     seat.store();
     const votes = [2, 4].map((other) => said(seat.dispatch({ type: "peerDown", peer: peerOf(other) })));
