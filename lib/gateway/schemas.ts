@@ -175,7 +175,7 @@ export const tableSchema = z
               .object({ networkId: hash, height: count, logRoot: hash, blockNumber: count })
               .extend({ blockHash: hash, stateRoot: hash, remainderHash: hash })
               .optional(),
-            l1: z.object({ chainId: count, deadlineSeconds: count }).optional(),
+            l1: z.object({ chainId: count, deadlineSeconds: count, portal: z.literal(2).optional() }).optional(),
           })
           .optional(),
       })

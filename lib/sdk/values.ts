@@ -63,7 +63,7 @@ export interface Table {
     readonly rules: 1 | 2;
     readonly chainId: number;
     /** Present if the chain settles on a Layer 1, through a committee bridge for test networks. */
-    readonly l1?: { readonly chainId: number; readonly deadlineSeconds: number };
+    readonly l1?: { readonly chainId: number; readonly deadlineSeconds: number; readonly portal?: 2 | undefined };
   };
   /**
    * The first height in the gateway's archive when the client first connected: 1, unless all peers had pruned older blocks.

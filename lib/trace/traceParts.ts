@@ -79,7 +79,9 @@ const evm = record<EvmParams>({
       ...{ blockNumber: whole, blockHash: text, stateRoot: text, remainderHash: text },
     }),
   ),
-  l1: maybe(record<L1Params>({ chainId: whole, deadlineSeconds: whole })),
+  l1: maybe(
+    record<L1Params>({ chainId: whole, deadlineSeconds: whole, portal: maybe(kind<2>("2", (value) => value === 2)) }),
+  ),
 });
 
 export const params: Shape<Params> = record<Params>({

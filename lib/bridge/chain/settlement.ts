@@ -24,6 +24,7 @@ interface Bridge {
   readonly networkId: string;
   readonly l1ChainId: number;
   readonly deadlineSeconds: number;
+  readonly portalVersion?: 2;
   readonly recover: Recover;
 }
 
@@ -35,13 +36,14 @@ const SIGNATURE_WORK = 60_000;
 /** The genesis of a chain with a Layer 1, as `openChain` needs it. */
 export function withSettlement(genesis: EvmGenesis, engine: Engine): EvmGenesis {
   const { networkId } = genesis;
-  const { chainId: l1ChainId, deadlineSeconds } = present(genesis.params.l1, "the Layer 1 of the chain");
-  const bridge = { engine, networkId, l1ChainId, deadlineSeconds, recover: canonical(engineRecover(engine)) };
+  const { chainId: l1ChainId, deadlineSeconds, portal } = present(genesis.params.l1, "the Layer 1 of the chain");
+  const terms = { networkId, l1ChainId, deadlineSeconds, ...(portal && { portalVersion: portal }) };
+  const bridge = { engine, ...terms, recover: canonical(engineRecover(engine)) };
   const settlement: Settlement = {
     contracts: [{ ...PASSER, nonce: 1 }],
     first: BRIDGE.encode(firstState(present(genesis.signingKeys, "the first validator set"))),
     begin: (stored, source, nowMs) => begin(bridge, stored, source, nowMs),
-    view: (stored, tableHeight) => ({ networkId, l1ChainId, deadlineSeconds, tableHeight, ...viewOf(read(stored)) }),
+    view: (stored, tableHeight) => ({ ...terms, tableHeight, ...viewOf(read(stored)) }),
   };
   return { ...genesis, settlement };
 }
@@ -55,7 +57,7 @@ function read(stored: Bytes): BridgeState {
 }
 
 function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number): Settling {
-  const { engine, networkId, deadlineSeconds } = bridge;
+  const { engine, networkId } = bridge;
   let state = read(stored);
   let owed = OWED_PER_SEAT * (state.seats.length + 1);
   return {
@@ -84,7 +86,7 @@ function begin(bridge: Bridge, stored: Bytes, source: TableBlock, nowMs: number)
       if (source.seats !== undefined) state = withSightings(withSeats(state, source.seats, nowMs));
       if (!state.onL1.isFrozen) {
         const wanted = wantedCommittee(state, nowMs);
-        state = withCommittee(state, wanted, (committee) => portalAddress({ networkId, committee, deadlineSeconds }));
+        state = withCommittee(state, wanted, (committee) => portalAddress({ ...bridge, committee }));
         state = withDueOutput(state, wanted, nowMs, () => ({
           l2BlockNumber: head.number,
           outputRoot: hashOfWords(0, head.stateRoot, engine.account(headState, PASSER.address).storageRoot, head.hash),

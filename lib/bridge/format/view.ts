@@ -8,6 +8,8 @@ export interface BridgeView {
   readonly networkId: string;
   readonly l1ChainId: number;
   readonly deadlineSeconds: number;
+  /** Absent for the first version of the portal. */
+  readonly portalVersion?: 2;
   readonly tableHeight: number;
   /** Null until the first committee has formed. */
   readonly portal: Hex | null;
@@ -66,6 +68,8 @@ export interface PortalReading extends Pick<Output, "l2BlockNumber"> {
 export interface NewestOutput extends Pick<Output, "number" | "l2BlockNumber" | "outputRoot"> {
   /** Whether the seat's chain has the block that the output describes. Null if the seat lacks the state of that block number. */
   readonly hasBlock: boolean | null;
+  /** From the endpoint's last answer, which may be older than this output. */
+  readonly status?: { readonly outputNumber: number; readonly executed: number };
 }
 
 /** The portal has no output, or is not deployed. */
@@ -95,3 +99,8 @@ export const PRACTICE_L1 = { chainId: 900, path: "/api/v1/l1" } as const;
 /** A deposit or an output that waits longer than this is stalled. A public L1 finalizes a block within 20 minutes. */
 export const stallSeconds = ({ deadlineSeconds }: Pick<BridgeView, "deadlineSeconds">): number =>
   Math.min(1_800, deadlineSeconds / 2);
+
+/** Arbitrum One, Nova and their test networks. The relayer also recognizes other chains with their software. */
+export const ARBITRUM_CHAIN_IDS: readonly number[] = [42_161, 42_170, 421_613, 421_614];
+export const NOT_ON_ARBITRUM =
+  "the bridge cannot run on Arbitrum: its contracts see other block numbers than its JSON-RPC, so no deposit would arrive";

@@ -7,6 +7,7 @@ import { portalAddress } from "./portal";
 test("B2: the portal's address stays the same", () => {
   const params = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
   expect(portalAddress(params)).toBe("0x16a67c6518def47fba7a3d6fda51ad94d57c302f");
+  expect(portalAddress({ ...params, portalVersion: 2 })).toBe("0xd16cd258a3d0358c2152f155454bcfe6f90e9abb");
 });
 
 test("the passer's code stays the same", () => {

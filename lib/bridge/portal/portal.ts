@@ -3,6 +3,7 @@ import { encode } from "ox/AbiParameters";
 import { fromCreate2 } from "ox/ContractAddress";
 import { concat, type Hex } from "ox/Hex";
 import { ABI, CODE } from "./compiledPortal";
+import { CODE as CODE_2 } from "./compiledPortal2";
 
 export const PORTAL_ABI = ABI;
 
@@ -12,6 +13,8 @@ export interface PortalParams {
   /** The hash of the first committee. */
   readonly committee: Hex;
   readonly deadlineSeconds: number;
+  /** Absent for the first version. */
+  readonly portalVersion?: 2 | undefined;
 }
 
 const CREATE2_DEPLOYER = "0x4e59b44847b379578588920ca78fbf26c0b4956c";
@@ -30,5 +33,8 @@ export const portalDeployment = (params: PortalParams): { to: Hex; data: Hex } =
   data: concat(SALT, creationCode(params)),
 });
 
-const creationCode = ({ networkId, committee, deadlineSeconds }: PortalParams): Hex =>
-  concat(CODE, encode(CONSTRUCTOR, [`0x${networkId.replace(/^0x/, "")}`, committee, BigInt(deadlineSeconds)]));
+const creationCode = ({ networkId, committee, deadlineSeconds, portalVersion }: PortalParams): Hex =>
+  concat(
+    portalVersion === 2 ? CODE_2 : CODE,
+    encode(CONSTRUCTOR, [`0x${networkId.replace(/^0x/, "")}`, committee, BigInt(deadlineSeconds)]),
+  );

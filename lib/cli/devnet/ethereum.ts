@@ -6,6 +6,7 @@ import {
   EVM_MAX_TX_BYTES,
   type EvmRules,
   type L1Params,
+  PORTAL_VERSION,
 } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
 
@@ -32,5 +33,8 @@ export const evmParamsOf = ({ chainId, workPerSecond }: Pick<EvmRules, "chainId"
 /** All ether of a chain with an L1 comes from deposits. */
 export function settledParamsOf(rules: Parameters<typeof evmParamsOf>[0], { chainId, deadlineSeconds }: L1Params) {
   const { maxTxBytes, evm } = evmParamsOf(rules);
-  return { maxTxBytes, evm: { ...evm, faucet: false, accounts: [], l1: { chainId, deadlineSeconds } } };
+  return {
+    maxTxBytes,
+    evm: { ...evm, faucet: false, accounts: [], l1: { chainId, deadlineSeconds, portal: PORTAL_VERSION } as const },
+  };
 }

@@ -1,12 +1,21 @@
 /** The options of `roundtable genesis`, and the genesis that they describe. */
+
 import { parseArgs } from "node:util";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
+import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/lib/bridge/format/view";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
-import { defaultEvm, defaultRules, EVM_MAX_TX_BYTES, type EvmParams, sortedEvm } from "@/lib/protocol/chain/evmParams";
+import {
+  defaultEvm,
+  defaultRules,
+  EVM_MAX_TX_BYTES,
+  type EvmParams,
+  PORTAL_VERSION,
+  sortedEvm,
+} from "@/lib/protocol/chain/evmParams";
 import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
@@ -233,7 +242,8 @@ function readL1(chain: string, deadline: string): Result<Pick<EvmParams, "l1">, 
     return err(`got --l1-chain-id ${chain.slice(0, 20)}, want a number such as 11155111`);
   if (typeof deadlineSeconds !== "number")
     return err(`got --l1-deadline ${deadline.slice(0, 20)}, want a number of seconds`);
-  return ok({ l1: { chainId, deadlineSeconds } });
+  if (ARBITRUM_CHAIN_IDS.includes(chainId)) return err(`got --l1-chain-id ${chainId}, but ${NOT_ON_ARBITRUM}`);
+  return ok({ l1: { chainId, deadlineSeconds, portal: PORTAL_VERSION } });
 }
 
 function readParameter(text: string): Result<Parameter, string> {

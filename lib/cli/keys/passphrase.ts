@@ -22,9 +22,12 @@ type Variable = "ROUNDTABLE_PASSPHRASE" | "ROUNDTABLE_NEW_PASSPHRASE";
 export const openKeyFile = (path: string): Promise<Result<KeyPair, string>> =>
   readKeyFile(
     path,
-    () => readPassphrase("ROUNDTABLE_PASSPHRASE", [`Passphrase of ${path}: `]),
+    () => readPassphraseOf(path),
     (sentence) => console.warn(`warning: ${sentence}`),
   );
+
+export const readPassphraseOf = (path: string): Promise<Result<string, string>> =>
+  readPassphrase("ROUNDTABLE_PASSPHRASE", [`Passphrase of ${path}: `]);
 
 /** A typed passphrase must be typed twice. */
 export const readNewPassphrase = (path: string, variable: Variable): Promise<Result<string, string>> =>

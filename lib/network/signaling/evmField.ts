@@ -46,7 +46,7 @@ const givenSchema = z.strictObject({
   accounts: z.readonly(z.array(accountSchema).check(z.maxLength(EVM_ACCOUNTS_MAX))),
   rules: z.optional(rulesSchema),
   carriedFrom: z.optional(carriedSchema),
-  l1: z.optional(z.strictObject({ chainId: z.int(), deadlineSeconds: z.int() })),
+  l1: z.optional(z.strictObject({ chainId: z.int(), deadlineSeconds: z.int(), portal: z.optional(z.literal(2)) })),
 });
 
 /** A codec, because the server also writes a room with this schema. */

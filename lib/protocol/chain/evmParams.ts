@@ -25,7 +25,12 @@ export interface L1Params {
   readonly chainId: number;
   /** How long a deposit may stay unexecuted before the portal freezes. */
   readonly deadlineSeconds: number;
+  /** The version of the portal's contract (B5). Absent for the first. */
+  readonly portal?: 2 | undefined;
 }
+
+/** New tables get this version of the portal. */
+export const PORTAL_VERSION = 2;
 
 /** Smallest and largest accepted values, both inclusive. */
 export const L1_RANGES = { chainId: [2, Number.MAX_SAFE_INTEGER], deadlineSeconds: [10, 30 * 86_400] } as const;
@@ -148,6 +153,7 @@ function l1Fault(evm: EvmParams, l1: L1Params, maxTxBytes: number): string | und
   if (rules === undefined) return "got evm.l1, want it only with evm.rules";
   const fault = rangeFault("evm.l1", L1_RANGES, l1);
   if (fault !== undefined) return fault;
+  if (l1.portal !== undefined && l1.portal !== 2) return `got evm.l1.portal ${l1.portal}, want 2 or none`;
   if (l1.chainId === rules.chainId) return `got ${l1.chainId} as evm.l1.chainId and as evm.chainId, want two IDs`;
   if (faucet || accounts.length > 0 || rules.alloc !== undefined || carriedFrom !== undefined)
     return "got evm.l1 with a faucet, first accounts or an earlier chain, want none, because all ether must come from deposits";
@@ -248,7 +254,9 @@ export const carriedFromPart = struct<CarriedFrom>({
   remainderHash: hash,
 });
 
-export const l1Part = struct<L1Params>({ chainId: u64, deadlineSeconds: u32 });
+export const l1Part: Part<L1Params> = struct<Omit<L1Params, "portal">>({ chainId: u64, deadlineSeconds: u32 });
+
+export const portalVersionPart: Part<2> = choiceOf("evm.l1.portal", [2] as const);
 
 /** `rules`, `carriedFrom` and `l1` are named parameters of their own, at which an earlier release stops and asks for an upgrade. */
 export const evmPart: Part<EvmParams> = struct<Omit<EvmParams, "rules" | "carriedFrom" | "l1">>({

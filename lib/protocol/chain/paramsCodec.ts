@@ -13,6 +13,7 @@ import {
   evmRulesPart,
   type L1Params,
   l1Part,
+  portalVersionPart,
 } from "./evmParams";
 import type { PublicKey } from "./ids";
 import { pack, unpack } from "./packing";
@@ -51,6 +52,7 @@ export const paramsCodec = codec("parameters", paramsPart);
 type Named = Pick<Params, "dedupWindow" | "evm" | "readers" | "sealedMax" | "submitters"> & {
   readonly evmCarriedFrom?: CarriedFrom | undefined;
   readonly evmL1?: L1Params | undefined;
+  readonly evmPortal?: 2 | undefined;
   readonly evmRules?: EvmRules | undefined;
 };
 type Name = keyof Named;
@@ -62,6 +64,7 @@ const VALUES: { readonly [K in Name]: Part<Values[K]> } = {
   evm: evmPart,
   evmCarriedFrom: carriedFromPart,
   evmL1: l1Part,
+  evmPortal: portalVersionPart,
   evmRules: evmRulesPart,
   readers: listUpTo(SUBMITTERS_MAX, hexOf<PublicKey>(32)),
   sealedMax: refine(u32, (value) => (value === 0 ? "got the default of sealedMax, want it omitted" : undefined)),
@@ -99,7 +102,7 @@ const entriesOf = (named: Named): Entry[] =>
   NAMES.flatMap((name) => {
     if (name === "sealedMax" && named.sealedMax === 0) return [];
     const { rules: evmRules, carriedFrom: evmCarriedFrom, l1: evmL1 } = named.evm ?? {};
-    const value = encodeValue(name, { ...named, evmRules, evmCarriedFrom, evmL1 });
+    const value = encodeValue(name, { ...named, evmRules, evmCarriedFrom, evmL1, evmPortal: evmL1?.portal });
     return value === null || isDefault(name, value) ? [] : [{ name, value }];
   });
 
@@ -119,7 +122,9 @@ function namedOf(entries: readonly Entry[]): Named {
     decodeInto(named, name, entry.value);
     previous = name;
   }
-  const { evmRules: rules, evmCarriedFrom: carriedFrom, evmL1: l1, ...others } = named;
+  const { evmRules: rules, evmCarriedFrom: carriedFrom, evmL1, evmPortal: portal, ...others } = named;
+  if (portal && !evmL1) throw new RangeError("got the parameter evmPortal, want it only with evmL1");
+  const l1 = evmL1 && { ...evmL1, ...(portal && { portal }) };
   if (rules === undefined && (carriedFrom || l1))
     throw new RangeError(`got the parameter ${l1 ? "evmL1" : "evmCarriedFrom"}, want it only with evmRules`);
   if (rules === undefined) return others;

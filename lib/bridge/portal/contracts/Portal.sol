@@ -72,7 +72,7 @@ contract Portal {
     /// viem reads these two, although the L2 has no fixed rhythm.
     uint256 public constant L2_BLOCK_TIME = 1;
     uint256 public constant SUBMISSION_INTERVAL = 1;
-    uint256 private constant PLACEHOLDER = type(uint256).max;
+    uint256 internal constant PLACEHOLDER = type(uint256).max;
 
     /// Every deposit must fit into one L2 block and one seat's report.
     uint64 private constant DEPOSIT_GAS_MAX = 1_000_000;
@@ -110,7 +110,7 @@ contract Portal {
     uint56 private backlogEnd;
     mapping(uint256 index => Deposit) private inbox;
     /// Older outputs stay, so that a newer one does not invalidate a proof that is under way.
-    mapping(uint256 number => StoredOutput) private outputs;
+    mapping(uint256 number => StoredOutput) internal outputs;
     mapping(bytes32 withdrawalHash => uint256 outputNumber) private provenAt;
     mapping(bytes32 withdrawalHash => bool) public finalizedWithdrawals;
     mapping(address l2Account => bool) public escaped;
@@ -266,7 +266,7 @@ contract Portal {
     }
 
     /// An output's index is its number. A number that was skipped has an empty output.
-    function getL2Output(uint256 number) external view returns (StoredOutput memory) {
+    function getL2Output(uint256 number) external view virtual returns (StoredOutput memory) {
         return number == PLACEHOLDER ? StoredOutput(0, 0, type(uint128).max) : outputs[number];
     }
 
@@ -370,5 +370,21 @@ contract Portal {
     /// The time from which the portal can be frozen, or zero if no deposit waits.
     function freezeTime() private view returns (uint64) {
         return executedCount < inboxSize ? inbox[executedCount].timestamp + deadlineSeconds : 0;
+    }
+}
+
+/// The portal of a table with `evm.l1.portal` 2. Behind a load balancer, a client may ask a node that lacks the output whose index
+/// another node has named. viem takes an empty output for a real one, but asks again after this error.
+contract Portal2 is Portal {
+    constructor(bytes32 networkId_, bytes32 committee_, uint64 deadlineSeconds_)
+        Portal(networkId_, committee_, deadlineSeconds_)
+    {}
+
+    function getL2Output(uint256 number) external view override returns (StoredOutput memory) {
+        if (number == PLACEHOLDER) return StoredOutput(0, 0, type(uint128).max);
+        require(
+            outputs[number].timestamp != 0, "L2OutputOracle: cannot get output for a block that has not been proposed"
+        );
+        return outputs[number];
     }
 }

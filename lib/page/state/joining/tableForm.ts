@@ -3,7 +3,7 @@
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
-import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
+import { defaultEvm, EVM_MAX_TX_BYTES, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
 import {
@@ -134,7 +134,10 @@ export function paramsOf({ seats, preset, delegation, overrides, ethereum, settl
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
   const roundMs = readInteger(overrides.roundMs ?? "") || PRESETS[preset].roundMs;
   const deadlineSeconds = Math.max(DEADLINE_SECONDS, Math.ceil((DEADLINE_ROUNDS * roundMs) / 1_000));
-  const bridge = settles && { faucet: false, l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds } };
+  const bridge = settles && {
+    faucet: false,
+    l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds, portal: PORTAL_VERSION } as const,
+  };
   const chain = ethereum ? { evm: { ...defaultEvm(), ...bridge }, maxTxBytes: EVM_MAX_TX_BYTES } : {};
   const params = { ...unboundedParams({ ...PRESETS[preset], ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);

@@ -161,6 +161,14 @@ describe("a genesis file", () => {
     expect(readGenesisFile(fileWith(otherTime))).toEqual(ok(pinned));
   });
 
+  test("a genesis with the second portal keeps its network ID", () => {
+    const text = sample("settledGenesis");
+    const { genesis } = valueOfResult(readGenesisFile(fileWith(text)));
+    expect(networkIdOf(genesis)).toBe(JSON.parse(text).networkId);
+    expect(genesis.params.evm?.l1).toEqual({ chainId: 11_155_111, deadlineSeconds: 604_800, portal: 2 });
+    expect(errorOf(readGenesisFile(fileWith(text.replace('"portal": 2', '"portal": 3'))))).toContain("portal");
+  });
+
   test.each([
     ["a key file", PLAIN, "got a key file, want a genesis file"],
     ["an unknown parameter", GENESIS.replace('"roundMs"', '"gasLimit": 1, "roundMs"'), 'unknown parameter "gasLimit"'],
