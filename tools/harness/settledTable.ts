@@ -49,7 +49,8 @@ export async function startSettledTable(seats: number, onEnd: (end: () => Promis
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
   const processes = createPeerProcesses(workspace);
   const common = ["--no-webrtc", "--genesis", pathOf("table.json"), "--l1-url", endpoint.url, "--l1-depth", "0"];
-  const validators = names.map((name) => processes.validator(name, link, ...common, "--key", pathOf(`${name}.key`)));
+  const startValidator = (name: string) => processes.validator(name, link, ...common, "--key", pathOf(`${name}.key`));
+  const validators = names.map(startValidator);
   await Promise.all(validators.map((each) => each.until("the room", () => each.of("joined").length)));
   const [port = 0] = await freePorts(1);
   const startGateway = () => processes.gateway(port, link, "--no-webrtc");
@@ -65,7 +66,20 @@ export async function startSettledTable(seats: number, onEnd: (end: () => Promis
     ),
   );
   const urls = { l1Url, l2Url, gatewayUrl, roomCode: String(roomCode) };
-  return { ...urls, workspace, server, l1, l2, portal, bridge, endpoint, validators, gateway, startGateway };
+  return {
+    ...urls,
+    workspace,
+    server,
+    l1,
+    l2,
+    portal,
+    bridge,
+    endpoint,
+    validators,
+    startValidator,
+    gateway,
+    startGateway,
+  };
 }
 
 /** Resolves to its URL. */

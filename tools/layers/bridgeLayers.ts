@@ -34,7 +34,7 @@ export const BRIDGE_FORMAT_LAYERS = {
     program: "worker",
     folders: ["base", "bridge/format", "bridge/portal", "bridge/l1", "bridge/user"],
     packages: ["ox"],
-    tests: ["tools"],
+    tests: ["tools", "port", "bridge/seat"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;
 

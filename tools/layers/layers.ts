@@ -155,8 +155,11 @@ export const LAYERS = {
       "evm/certificates",
       "evm/chain",
       "evm/rpc",
+      "evm/snapshot",
+      "bridge/format",
       "bridge/l1",
       "bridge/user",
+      "bridge/chain",
     ],
     // Only the entry point viem.ts and its files use viem, and only the folder `verifying` uses ox and the engine.
     packages: ["viem", "ox"],

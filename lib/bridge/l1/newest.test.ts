@@ -1,9 +1,11 @@
 import { encodeData, encodeResult, fromAbi } from "ox/AbiFunction";
 import { expect, test } from "vitest";
 import { hashOfWords } from "@/lib/bridge/format/parts";
+import type { NewestOutput } from "@/lib/bridge/format/view";
 import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
 import type { Call } from "./call";
 import { readNewestOutput } from "./newest";
+import { readStatus } from "./read";
 
 const [STATUS, GET_OUTPUT] = [fromAbi(PORTAL_ABI, "status"), fromAbi(PORTAL_ABI, "getL2Output")];
 const [stateRoot, storageHash, hash] = [hashOfWords(1), hashOfWords(2), hashOfWords(3)];
@@ -26,24 +28,27 @@ const l2With =
     return results[method] ?? Promise.reject(new Error("pruned"));
   };
 
+const read = async (l1: Call, l2: Call, last: NewestOutput | null) =>
+  readNewestOutput({ l1, l2 }, "0x01", await readStatus(l1, "0x01"), last);
+
 test.each([
   ["has the block", {}, true],
   ["has another block of that number", { eth_getBlockByNumber: { stateRoot, hash: ZERO } }, false],
   ["is shorter", { eth_blockNumber: "0x4" }, false],
   ["has pruned the state", { eth_getProof: null }, null],
 ])("B4: the portal's newest output is compared with a chain that %s", async (_, changes, hasBlock) => {
-  const newest = await readNewestOutput({ l1: l1With(ROOT), l2: l2With(changes) }, "0x01", null);
+  const newest = await read(l1With(ROOT), l2With(changes), null);
   expect(newest).toEqual({ number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock });
 });
 
 test("B4: neither pruning nor a lagging node ends a conflict", async () => {
   const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
   for (const l1 of [l1With(ROOT), l1With(ZERO), l1With(hash, 6n), l1With(ZERO, 0n), async () => "0x"])
-    expect(await readNewestOutput({ l1, l2: l2With({ eth_getProof: null }) }, "0x01", last)).toEqual(last);
+    expect(await read(l1, l2With({ eth_getProof: null }), last)).toEqual(last);
 });
 
 test("B4: a seat that has caught up finds the block, also while its endpoint lags", async () => {
   const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
-  const newest = await readNewestOutput({ l1: l1With(hash, 6n), l2: l2With({}) }, "0x01", last);
+  const newest = await read(l1With(hash, 6n), l2With({}), last);
   expect(newest).toEqual({ ...last, hasBlock: true });
 });

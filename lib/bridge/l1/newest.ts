@@ -1,40 +1,40 @@
-/** B4: reads the portal's newest output, and looks for its block in the seat's own chain. */
-import { decodeResult, encodeData, fromAbi } from "ox/AbiFunction";
 import { fromNumber, type Hex } from "ox/Hex";
 import { hashOfWords } from "@/lib/bridge/format/parts";
 import { type NewestOutput, NO_OUTPUT } from "@/lib/bridge/format/view";
 import { PASSER } from "@/lib/bridge/portal/passer";
-import { PORTAL_ABI } from "@/lib/bridge/portal/portal";
 import type { Call } from "./call";
-import { callView, readStatus } from "./read";
-
-const GET_OUTPUT = fromAbi(PORTAL_ABI, "getL2Output");
+import { type PortalStatus, readOutput } from "./read";
 
 /**
- * Reads at the L1's newest block, whatever the seat's depth is, because the portal pays against an output at once.
+ * @param status at the L1's newest block, whatever the seat's depth is, because the portal pays against an output at once
  * @param last the previous result, which saves calls while the output stays the same
  */
 export async function readNewestOutput(
   { l1, l2 }: { readonly l1: Call; readonly l2: Call },
   portal: Hex,
+  status: PortalStatus | null,
   last: NewestOutput | null,
 ): Promise<NewestOutput | null> {
-  const newest = (await readLater(l1, portal, last)) ?? last;
+  const newest = (await readLater(l1, portal, status, last)) ?? last;
   if (newest === null || newest.hasBlock) return newest;
   const hasBlock = await hasBlockOf(l2, newest.l2BlockNumber, newest.outputRoot);
   return { ...newest, hasBlock: hasBlock ?? (last?.outputRoot === newest.outputRoot ? last.hasBlock : null) };
 }
 
 /** Null if the endpoint knows no more than `last`. An answer with an older output must not end a conflict. */
-async function readLater(l1: Call, portal: Hex, last: NewestOutput | null): Promise<NewestOutput | null> {
-  const { outputNumber: number = 0, l2BlockNumber = 0 } = (await readStatus(l1, portal)) ?? {};
+async function readLater(
+  l1: Call,
+  portal: Hex,
+  status: PortalStatus | null,
+  last: NewestOutput | null,
+): Promise<NewestOutput | null> {
+  const { outputNumber: number = 0, l2BlockNumber = 0 } = status ?? {};
   if (last !== null && number < last.number) return null;
   if (number === 0) return NO_OUTPUT;
-  if (last?.hasBlock && last.number === number && last.l2BlockNumber === l2BlockNumber) return null;
-  const stored = await callView(l1, portal, encodeData(GET_OUTPUT, [BigInt(number)]), "latest");
-  const outputRoot = stored === "0x" ? NO_OUTPUT.outputRoot : decodeResult(GET_OUTPUT, stored).outputRoot;
-  // Behind a load balancer, a node that lacks the output may have answered the second call.
-  return BigInt(outputRoot) === 0n ? null : { number, l2BlockNumber, outputRoot, hasBlock: null };
+  if (last?.number === number && last.l2BlockNumber === l2BlockNumber && last.hasBlock !== false) return null;
+  // Behind a load balancer, a node that lacks the output may answer this second call.
+  const stored = await readOutput(l1, portal, number);
+  return stored && { number, l2BlockNumber, outputRoot: stored.outputRoot, hasBlock: null };
 }
 
 async function hasBlockOf(l2: Call, blockNumber: number, outputRoot: Hex): Promise<boolean | null> {

@@ -7,11 +7,16 @@ import { depositHash } from "@/lib/bridge/format/deposit";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/lib/bridge/portal/portal";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
-import type { Call } from "./call";
-import { readPortal, readStatus } from "./read";
+import { type Call, RpcRefusal } from "./call";
+import { createLogReader, readOutput, readPortal, readStatus } from "./read";
 
 const [ALICE, BOB] = ACCOUNTS;
-const PARAMS = { networkId: "11".repeat(32), committee: `0x${"22".repeat(32)}`, deadlineSeconds: 60 } as const;
+const PARAMS = {
+  networkId: "11".repeat(32),
+  committee: `0x${"22".repeat(32)}`,
+  deadlineSeconds: 60,
+  portalVersion: 2,
+} as const;
 const portal = portalAddress(PARAMS);
 
 async function createL1() {
@@ -33,12 +38,16 @@ async function createL1() {
 }
 
 const PAYMENT = { to: portal, value: 5n };
-const hashesFrom = async (call: Call, from: number, depth: number | null = 0) =>
-  (await readPortal(call, { portal, depth, from }))?.deposits.map(depositHash);
+const strict = () =>
+  createLogReader((cause) => {
+    throw cause;
+  });
+const hashesFrom = async (call: Call, from: number, depth: number | null = 0, reader = strict()) =>
+  (await readPortal(call, { portal, depth, from }, reader))?.deposits.map(depositHash);
 
 test("reads nothing before the deployment, and then the status", async () => {
   const { call, mine } = await createL1();
-  expect(await readPortal(call, { portal, depth: 1, from: 0 })).toBeNull();
+  expect(await readPortal(call, { portal, depth: 1, from: 0 }, strict())).toBeNull();
   await mine(PAYMENT);
   const { timestamp } = (await call("eth_getBlockByNumber", ["latest", false])) as { timestamp: Hex };
   expect(await readStatus(call, portal)).toEqual({
@@ -90,6 +99,50 @@ test("asks for at most eight ranges of at most ten blocks, and continues with th
   expect(await hashesFrom(watched, 0)).toEqual(hashes.slice(0, 9));
   expect(widths).toEqual([10, 1, 1, 1, 1, 1, 1, 1]);
   expect(await hashesFrom(watched, 9)).toEqual(hashes.slice(9));
+});
+
+test.each([5, 1])("finds a limit of %i blocks in eth_getLogs, and remembers it", async (limit) => {
+  const { call, mine, expectedHashes } = await createL1();
+  for (let block = 0; block < 8; block++) await mine(PAYMENT);
+  let refused = 0;
+  const limited: Call = (method, params) => {
+    const [{ fromBlock, toBlock }] = params as [{ fromBlock?: Hex; toBlock?: Hex }];
+    if (method !== "eth_getLogs" || Number(toBlock) - Number(fromBlock) < limit) return call(method, params);
+    refused++;
+    return Promise.reject(new RpcRefusal("too many blocks", { code: -32615 }));
+  };
+  const reader = strict();
+  expect(await hashesFrom(limited, 0, 0, reader)).toEqual(await expectedHashes());
+  refused = 0;
+  await hashesFrom(limited, 0, 0, reader);
+  expect(refused).toBe(0);
+});
+
+test("keeps the status and the first deposits when a later request fails", async () => {
+  const { call, mine, expectedHashes } = await createL1();
+  for (let block = 0; block < 12; block++) await mine(block % 11 === 0 ? PAYMENT : { to: BOB.address });
+  let quota = 1;
+  const limited: Call = (method, params) =>
+    method === "eth_getLogs" && quota-- <= 0 ? Promise.reject(new Error("quota")) : call(method, params);
+  const faults: unknown[] = [];
+  const reader = createLogReader((cause) => faults.push(cause));
+  expect(await hashesFrom(limited, 0, 0, reader)).toEqual((await expectedHashes()).slice(0, 1));
+  expect(await readPortal(limited, { portal, depth: 0, from: 1 }, reader)).toMatchObject({
+    isFrozen: false,
+    deposits: [],
+  });
+  expect(faults).toHaveLength(2);
+});
+
+test("the second portal refuses an output that it lacks with the words after which viem asks again", async () => {
+  const { call } = await createL1();
+  const data = encodeFunctionData({ abi: PORTAL_ABI, functionName: "getL2Output", args: [1n] });
+  await expect(call("eth_call", [{ to: portal, data }, "latest"])).rejects.toThrow(
+    "a block that has not been proposed",
+  );
+  const overHttp: Call = (method, params) =>
+    call(method, params).catch((error: Error) => Promise.reject(new RpcRefusal(error.message, {})));
+  expect(await readOutput(overHttp, portal, 1)).toBeNull();
 });
 
 test.each([

@@ -1,9 +1,9 @@
 /**
- * Gets one transaction at a time into the L1. Each has the account's next nonce in the newest block, so it replaces
+ * Gets one transaction at a time into the L1. Each has the account's next nonce in the given block, so it replaces
  * whatever still waits there, also a transaction from before a restart.
  */
 import { keccak256 } from "ox/Hash";
-import type { Hex } from "ox/Hex";
+import { fromNumber, type Hex } from "ox/Hex";
 import { formatEther, formatGwei } from "ox/Value";
 import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
 import { addressOf, type Fees, gasFor, marketOf, quantity, type Request, signed } from "@/lib/bridge/user/sender";
@@ -24,6 +24,8 @@ interface Offer {
   /** The L1's newest block when these fees were first offered. */
   readonly block: bigint;
   readonly sentMs: number;
+  /** The endpoint has said that another transaction has this nonce. */
+  readonly isRefused: boolean;
 }
 
 /** A transaction that this many blocks have left out gets higher fees. */
@@ -35,19 +37,23 @@ const NONCE_TAKEN = /known|already|underpriced|nonce too low/i;
 export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms) {
   const from = addressOf(privateKey);
   let last: Offer | null = null;
-  return async (chainId: number, request: Request): Promise<Hex | null> => {
-    const nonce = await quantity(l1, "eth_getTransactionCount", from, "latest");
+  return async (chainId: number, request: Request, blockNumber: number): Promise<Hex | null> => {
+    const at = fromNumber(blockNumber);
+    const nonce = await quantity(l1, "eth_getTransactionCount", from, at);
     const waiting = last?.nonce === nonce ? last : null;
     if (waiting !== null && Date.now() < waiting.sentMs + patienceMs) return null;
-    const [market, balance] = await Promise.all([marketOf(l1), quantity(l1, "eth_getBalance", from, "latest")]);
+    const [market, balance] = await Promise.all([marketOf(l1), quantity(l1, "eth_getBalance", from, at)]);
     if (market.baseFee > feeMax)
       throw new RelayerFault(
         "fees",
         `The L1's base fee of ${formatGwei(market.baseFee)} gwei is above the relayer's cap of ${formatGwei(feeMax)} gwei.`,
       );
-    const isEarly = waiting !== null && market.block < waiting.block + SKIPPED_BLOCKS;
-    const { fees, block } = isEarly ? waiting : { ...market, fees: raised(market.fees, waiting?.fees, feeMax) };
-    const gas = await gasFor(l1, from, request);
+    // Higher fees only serve to replace a transaction. One that the endpoint has dropped starts again at the market's price.
+    const isPending = async () => (await quantity(l1, "eth_getTransactionCount", from, "pending")) > nonce;
+    const held = waiting && (waiting.isRefused || (await isPending())) ? waiting : null;
+    const isEarly = held !== null && market.block < held.block + SKIPPED_BLOCKS;
+    const { fees, block } = isEarly ? held : { ...market, fees: raised(market.fees, held?.fees, feeMax) };
+    const gas = await gasFor(l1, from, request, at);
     const cost = gas * fees.maxFeePerGas + (request.value ?? 0n);
     if (balance < cost) throw noFunds(from, balance, cost);
     const raw = signed(privateKey, { ...request, ...fees, chainId, nonce, gas });
@@ -58,7 +64,9 @@ export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms)
         throw error;
       },
     );
-    last = { nonce, fees, block, sentMs: Date.now() };
+    // A refusal shows that the earlier transaction still waits at another node.
+    const offered = hash === null && held === null && waiting !== null ? waiting : { fees, block };
+    last = { ...offered, nonce, sentMs: Date.now(), isRefused: hash === null };
     return hash;
   };
 }

@@ -18,6 +18,7 @@ test.each([
     const portal = [output, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;
     const results: Readonly<Record<string, string>> = {
       eth_chainId: "0x5",
+      eth_blockNumber: "0x1",
       eth_getBalance: "0x1",
       eth_call: encodeResult(fromAbi(PORTAL_ABI, "status"), portal, { as: "Array" }),
     };

@@ -1,17 +1,21 @@
 /**
- * B5: deploys the portal, and submits the handovers and the newest certified output to it. A relayer stores nothing:
+ * B5: deploys the portal, and submits certified outputs to it when they are due (schedule.ts). A relayer stores nothing:
  * each round compares the two chains, and sends at most one transaction. It needs no trust, so any L1 account can relay.
  */
+
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
-import { type BridgeView, type CertifiedView, stallSeconds } from "@/lib/bridge/format/view";
+import { type BridgeView, type CertifiedView, NOT_ON_ARBITRUM, stallSeconds } from "@/lib/bridge/format/view";
 import { type Call, checkL1, RpcRefusal } from "@/lib/bridge/l1/call";
 import { type PortalStatus, readStatus } from "@/lib/bridge/l1/read";
 import { PORTAL_ABI, portalAddress, portalDeployment } from "@/lib/bridge/portal/portal";
-import { addressOf, quantity, type Request, receiptOf } from "@/lib/bridge/user/sender";
+import { addressOf, quantity, type Request } from "@/lib/bridge/user/sender";
 import { createDeployer } from "./deployer";
 import { faultOf, messageOf, RelayerFault, type RelayerReason } from "./fault";
+import { pastLaggingNodes } from "./lagging";
 import { createOffers, noFunds } from "./offers";
+import { createSchedule } from "./schedule";
+import { createTurn } from "./turn";
 
 export interface RelayerOptions {
   readonly l1: Call;
@@ -24,6 +28,8 @@ export interface RelayerOptions {
   readonly pollMs?: number;
   /** How long the relayer waits for its transaction, or for another relayer, before it acts. Default: 3,000. */
   readonly patienceMs?: number;
+  /** The age of the portal's output from which the next one is submitted although nothing has crossed. Default: 0. */
+  readonly outputMs?: number;
   /** The most wei that a unit of gas may cost. Default: 500 gwei. */
   readonly feeMax?: bigint;
 }
@@ -31,7 +37,7 @@ export interface RelayerOptions {
 /** What could not be read in this round keeps its earlier value. */
 export interface RelayerStatus {
   readonly address: Hex;
-  /** In wei on the L1; at most half a minute old while the L1 answers. */
+  /** In wei on the L1; at most 150 pauses old while the L1 answers. */
   readonly balance: bigint | null;
   readonly bridge: BridgeView | null;
   /** Null until the portal is deployed. */
@@ -45,9 +51,13 @@ export const FEE_GWEI_MAX = 500;
 /** After faults in a row, the pause doubles up to this many times `pollMs`. */
 const BACKOFF_MAX = 12;
 const UNKNOWN_METHOD = -32601;
-const RECHECK_MS = 30_000;
-/** More replacements than the fee cap allows. */
-const HASHES_MAX = 16;
+/** While no output is due, the relayer reads the portal after this many pauses, and its balance after that many. */
+const IDLE_POLLS = { portal: 30, balance: 150 };
+/** If this many answers in a row name a lower block than an earlier one, the L1 has been reset. */
+const RESET_ANSWERS = 8;
+/** A lagging node behind a load balancer causes these faults in single rounds, so they count from the third in a row. */
+const MAY_BE_LAG: readonly RelayerReason[] = ["l1", "l2", "false-inbox", "refused"];
+const FAILURES_MIN = 3;
 
 /** `close` resolves when the present round has ended. */
 export function startRelayer(options: RelayerOptions): { close(): Promise<void> } {
@@ -78,54 +88,105 @@ export function startRelayer(options: RelayerOptions): { close(): Promise<void> 
   };
 }
 
-function createRounds({ l1, l2, privateKey, patienceMs = 3_000, feeMax }: RelayerOptions) {
-  const offer = createOffers({ l1, privateKey, patienceMs, feeMax: feeMax ?? BigInt(FEE_GWEI_MAX) * 10n ** 9n });
-  const turn = createTurn(l1, patienceMs);
-  const address = addressOf(privateKey);
-  let status: RelayerStatus = { address, balance: null, bridge: null, portal: null, sent: null, fault: null };
-  let checkedMs = 0;
+interface Rounds {
+  readonly options: Required<Omit<RelayerOptions, "onStatus">>;
+  readonly offer: ReturnType<typeof createOffers>;
+  readonly turn: ReturnType<typeof createTurn>;
+  readonly isDue: ReturnType<typeof createSchedule>;
+  status: RelayerStatus;
+  /** The L1 block of `status.portal`, and how many answers in a row have named a lower one. */
+  block: number;
+  behind: number;
+  /** When the portal and the balance were read. */
+  lookedMs: number;
+  checkedMs: number;
+  /** The rounds in a row that have failed; null until one has not. */
+  failures: number | null;
+}
 
-  async function check(chainId: number): Promise<void> {
-    const served = await l1("eth_chainId");
-    await checkL1(async () => served, chainId).catch((error: unknown) => Promise.reject(faultOf("wrong-chain", error)));
-    const balance = await quantity(l1, "eth_getBalance", address, "latest");
-    status = { ...status, balance };
-    checkedMs = Date.now();
-  }
-
-  async function work(): Promise<void> {
-    // The portal's countdown matters most while the L2 is down, so the round continues with the last view.
-    const fresh = await readBridge(l2).catch((error: unknown) => faultOf("l2", error));
-    if (!(fresh instanceof RelayerFault)) status = { ...status, bridge: fresh };
-    const { bridge } = status;
-    if (bridge === null) throw fresh;
-    if (status.fault !== null || Date.now() > checkedMs + RECHECK_MS) await check(bridge.l1ChainId);
-    const portal = bridge.portal && (await readStatus(l1, bridge.portal));
-    status = { ...status, portal };
-    if (portal?.frozen) throw new RelayerFault("frozen", FROZEN);
-    if (status.balance === 0n) throw noFunds(address, 0n);
-    const job = portal === null ? await deployment(l1, bridge) : submission(bridge, portal);
-    if (await turn.isOurs(portal?.outputNumber ?? 0, job !== null)) {
-      const hash = job && (await offer(bridge.l1ChainId, job).catch(explain));
-      if (job && hash) status = { ...status, sent: { what: job.what, hash: turn.note(hash) } };
-    }
-    if (fresh instanceof RelayerFault) throw fresh;
-    if (portal === null) return;
-    // Another relayer may have submitted an output since the view was read.
-    if (lacksOutput(bridge, portal) && lacksOutput(await readBridge(l2), portal))
-      throw new RelayerFault(
-        "l2",
-        `The portal has output ${portal.outputNumber}, which the L2 has not made. Unless the L2 endpoint lags, the table has lost blocks or was founded again.`,
-      );
-    checkDeposits(bridge, portal);
-  }
-
-  return async (): Promise<RelayerStatus> => {
-    status = { ...status, sent: null };
-    const fault = await work().catch((error: unknown) => faultOf("l1", error));
-    status = { ...status, fault: fault ? { reason: fault.reason, detail: fault.message } : null };
-    return status;
+function createRounds(given: RelayerOptions): () => Promise<RelayerStatus> {
+  const { pollMs = 400, patienceMs = 3_000, outputMs = 0, feeMax = BigInt(FEE_GWEI_MAX) * 10n ** 9n } = given;
+  const options = { ...given, l1: pastLaggingNodes(given.l1), pollMs, patienceMs, outputMs, feeMax };
+  const rounds: Rounds = {
+    options,
+    offer: createOffers(options),
+    turn: createTurn(given.l1, patienceMs),
+    isDue: createSchedule(given, outputMs),
+    status: {
+      address: addressOf(given.privateKey),
+      balance: null,
+      bridge: null,
+      portal: null,
+      sent: null,
+      fault: null,
+    },
+    ...{ block: 0, behind: 0, lookedMs: 0, checkedMs: 0, failures: null },
   };
+  return async () => {
+    rounds.status = { ...rounds.status, sent: null };
+    const fault = await work(rounds).catch((error: unknown) => faultOf("l1", error));
+    const isFailed = fault && fault.reason !== "stalled";
+    rounds.failures = isFailed ? (rounds.failures === null ? null : rounds.failures + 1) : 0;
+    const mayPass = isFailed && MAY_BE_LAG.includes(fault.reason) && (rounds.failures ?? FAILURES_MIN) < FAILURES_MIN;
+    if (!mayPass)
+      rounds.status = { ...rounds.status, fault: fault ? { reason: fault.reason, detail: fault.message } : null };
+    return rounds.status;
+  };
+}
+
+async function work(rounds: Rounds): Promise<void> {
+  const { l2, pollMs, outputMs } = rounds.options;
+  // The portal's countdown matters most while the L2 is down, so the round continues with the last view.
+  const fresh = await readBridge(l2).catch((error: unknown) => faultOf("l2", error));
+  if (!(fresh instanceof RelayerFault)) rounds.status = { ...rounds.status, bridge: fresh };
+  const { bridge } = rounds.status;
+  if (bridge === null) throw fresh;
+  const isAfter = (atMs: number, polls: number): boolean => rounds.failures !== 0 || Date.now() > atMs + polls * pollMs;
+  if (isAfter(rounds.checkedMs, IDLE_POLLS.balance)) await check(rounds, bridge.l1ChainId);
+  const isIdle = outputMs > 0 && !isAfter(rounds.lookedMs, IDLE_POLLS.portal) && (await dueIn(rounds, bridge)) === null;
+  if (!isIdle) await act(rounds, bridge);
+  if (fresh instanceof RelayerFault) throw fresh;
+  const { portal } = rounds.status;
+  if (portal === null) return;
+  // Another relayer may have submitted an output since the view was read.
+  if (lacksOutput(bridge, portal) && lacksOutput(await readBridge(l2), portal))
+    throw new RelayerFault(
+      "l2",
+      `The portal has output ${portal.outputNumber}, which the L2 has not made. Unless the L2 endpoint lags, the table has lost blocks or was founded again.`,
+    );
+  checkDeposits(bridge, portal);
+  if (rounds.turn.waitedMs() > 1_000 * stallSeconds(bridge))
+    throw new RelayerFault(
+      "stalled",
+      "An output is due, but the L1 includes no transaction with it. Check the L1 endpoint and the fees.",
+    );
+}
+
+async function check(rounds: Rounds, chainId: number): Promise<void> {
+  const { l1 } = rounds.options;
+  const served = await l1("eth_chainId");
+  await checkL1(async () => served, chainId).catch((error: unknown) => Promise.reject(faultOf("wrong-chain", error)));
+  const balance = await quantity(l1, "eth_getBalance", rounds.status.address, "latest");
+  [rounds.status, rounds.checkedMs] = [{ ...rounds.status, balance }, Date.now()];
+}
+
+/**
+ * Reads the portal, and sends what is due. Every read is of one block, and never of an older one than before. A lagging node thus
+ * cannot pair an old portal with a new nonce, for which the relayer would pay with a revert.
+ */
+async function act(rounds: Rounds, bridge: BridgeView): Promise<void> {
+  const { options, offer, turn } = rounds;
+  const block = Number(await quantity(options.l1, "eth_blockNumber"));
+  rounds.behind = block < rounds.block ? rounds.behind + 1 : 0;
+  if (rounds.behind === 0 || rounds.behind >= RESET_ANSWERS) rounds.block = block;
+  const portal = bridge.portal && (await readStatus(options.l1, bridge.portal, rounds.block));
+  [rounds.status, rounds.lookedMs] = [{ ...rounds.status, portal }, Date.now()];
+  if (portal?.frozen) throw new RelayerFault("frozen", FROZEN);
+  if (rounds.status.balance === 0n) throw noFunds(rounds.status.address, 0n);
+  const job = portal === null ? await deployment(options.l1, bridge) : await submission(rounds, bridge);
+  if (!(await turn.isOurs(portal?.outputNumber ?? 0, job !== null)) || job === null) return;
+  const hash = await offer(bridge.l1ChainId, job, rounds.block).catch(explain);
+  if (hash) rounds.status = { ...rounds.status, sent: { what: job.what, hash: turn.note(hash) } };
 }
 
 const FROZEN = "The portal is frozen, and takes no further output. Users can withdraw, escape and get refunds.";
@@ -162,11 +223,16 @@ interface Job extends Request {
   readonly what: string;
 }
 
+/** Every chain with Arbitrum's software has code at this address. */
+const ARB_SYS = "0x0000000000000000000000000000000000000064";
+
 async function deployment(l1: Call, bridge: BridgeView): Promise<Job | null> {
   if (bridge.firstCommittee === null) return null;
   const params = { ...bridge, committee: bridge.firstCommittee };
   if (portalAddress(params) !== bridge.portal)
     throw new RelayerFault("l2", `The L2's portal ${bridge.portal} is not the contract of this release.`);
+  if ((await l1("eth_getCode", [ARB_SYS, "latest"])) !== "0x")
+    throw new RelayerFault("wrong-chain", `The relayer deploys no portal, because ${NOT_ON_ARBITRUM}.`);
   const request = portalDeployment(params);
   if ((await l1("eth_getCode", [request.to, "latest"])) !== "0x") return { ...request, what: "the portal" };
   const payment = await createDeployer(l1);
@@ -174,9 +240,20 @@ async function deployment(l1: Call, bridge: BridgeView): Promise<Job | null> {
 }
 
 /** Every certified output but the newest is a handover, so the first that the portal lacks is the next. */
-function submission({ certified, portal: to }: BridgeView, portal: PortalStatus): Job | null {
-  const next = certified.find(({ output }) => output.number > portal.outputNumber);
-  return next && to ? { to, data: submitData(next), what: `output ${next.output.number}` } : null;
+async function dueIn(
+  { status: { portal }, isDue }: Rounds,
+  bridge: BridgeView,
+): Promise<CertifiedView | "portal" | null> {
+  if (bridge.portal === null) return null;
+  if (portal === null) return "portal";
+  const next = bridge.certified.find(({ output }) => output.number > portal.outputNumber);
+  return next !== undefined && (await isDue(bridge.portal, portal, next.output)) ? next : null;
+}
+
+async function submission(rounds: Rounds, bridge: BridgeView): Promise<Job | null> {
+  const next = await dueIn(rounds, bridge);
+  if (next === null || next === "portal" || bridge.portal === null) return null;
+  return { to: bridge.portal, data: submitData(next), what: `output ${next.output.number}` };
 }
 
 function submitData({ output, members, signatures }: CertifiedView): Hex {
@@ -196,32 +273,4 @@ function explain(error: unknown): null {
     "false-inbox",
     "The L2 has executed deposits that the portal does not have. Unless this L1 endpoint lags, an endpoint has lied to the validators, or the L1 has reorganized below their depth. The portal then takes no further output, and users must freeze it and escape.",
   );
-}
-
-/**
- * Of two relayers that submit the same output, one pays for a revert. A relayer that sees another's output therefore
- * stands by, until the portal has lacked an output for twice the patience.
- */
-function createTurn(l1: Call, patienceMs: number) {
-  let hashes: readonly Hex[] = [];
-  let seen: number | null = null;
-  let isStandby = false;
-  let calmMs = 0;
-  return {
-    note(hash: Hex): Hex {
-      hashes = [...hashes.slice(1 - HASHES_MAX), hash];
-      return hash;
-    },
-    async isOurs(outputNumber: number, hasJob: boolean): Promise<boolean> {
-      const hasAdvanced = seen !== null && outputNumber > seen;
-      if (hasAdvanced) {
-        const receipts = await Promise.all(hashes.map((hash) => receiptOf(l1, hash)));
-        isStandby = !receipts.some((receipt) => receipt?.status === "0x1");
-        hashes = [];
-      }
-      seen = outputNumber;
-      if (hasAdvanced || !hasJob) calmMs = Date.now();
-      return !isStandby || Date.now() > calmMs + 2 * patienceMs;
-    },
-  };
 }

@@ -1,33 +1,14 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
 import { toHex } from "@/lib/base/bytes";
-import {
-  type BridgeView,
-  type L1Endpoint,
-  type NewestOutput,
-  NO_OUTPUT,
-  type PortalReading,
-} from "@/lib/bridge/format/view";
-import { type Call, checkL1, httpCall } from "@/lib/bridge/l1/call";
-import { readNewestOutput } from "@/lib/bridge/l1/newest";
-import { readPortal } from "@/lib/bridge/l1/read";
+import { type L1Endpoint, NO_OUTPUT } from "@/lib/bridge/format/view";
 import { createStateSigner } from "@/lib/evm/certificates/signatures";
 import type { TableLink } from "@/lib/port/execution";
+import { keepReading, type ReadingDeps, type Seen } from "./reading";
 import { awaitsLeaver, createSeat, type Seat } from "./seat";
 
-export interface AgentDeps {
+export interface AgentDeps extends ReadingDeps {
   /** Without an endpoint, the seats still bind their keys and vote. */
   readonly l1?: L1Endpoint | undefined;
-  /** The attached validators, and the key of each one's seat. */
-  links(): readonly { readonly link: TableLink; readonly signingKey: string | null }[];
-  /** Null unless the executor has caught up. */
-  view(): BridgeView | null;
-  /** The JSON-RPC of the executor's own chain. */
-  readonly l2: Call;
-  /** True for a validator that has a seat, even if it may not use it. Before a revival (P43), it must know the portal. */
-  ownsSeat?: (() => boolean) | undefined;
-  onNewestOutput?: ((newest: NewestOutput) => void) | undefined;
-  /** Why the L1 cannot be read; null after the first reading, and when it can be read again. */
-  onL1Fault?: ((text: string | null) => void) | undefined;
 }
 
 export interface Agent {
@@ -42,15 +23,7 @@ interface Held {
   seat: Seat | null;
 }
 
-/** What the seats know of the portal. */
-interface Seen {
-  reading: PortalReading | null;
-  newest: NewestOutput | null;
-}
-
 const TICK_MS = 1_000;
-/** The pause between readings. Finality takes minutes, so the finalized block need not be read often. */
-const PAUSE_MS = { newest: 400, deeper: 4_000, longest: 15_000 };
 
 export function startAgent(deps: AgentDeps): Agent {
   /** A seat stays after its validator has left the set, because its vote may be needed for the handover. */
@@ -91,48 +64,5 @@ export function startAgent(deps: AgentDeps): Agent {
       clearInterval(ticks);
       stopReading?.();
     },
-  };
-}
-
-/** Returns a function that stops it. */
-function keepReading(deps: AgentDeps, { url, depth }: L1Endpoint, seen: Seen, wake: () => void) {
-  const call = httpCall(url);
-  const usualMs = depth === 0 ? PAUSE_MS.newest : PAUSE_MS.deeper;
-  let [pauseMs, isChecked, isStopped] = [usualMs, false, false];
-  let fault: string | null | undefined;
-  let timer = setTimeout(turn);
-
-  async function read(): Promise<void> {
-    const view = deps.view();
-    if (!view?.portal || view.isFrozen) return;
-    const hasSeat = deps.links().some(({ signingKey }) => signingKey !== null);
-    if (!hasSeat && !deps.ownsSeat?.() && !awaitsLeaver(view)) return;
-    if (!isChecked) await checkL1(call, view.l1ChainId);
-    isChecked = true;
-    // The newest output comes first, so that votes do not depend on the endpoint's logs.
-    seen.newest = await readNewestOutput({ l1: call, l2: deps.l2 }, view.portal, seen.newest);
-    if (isStopped) return;
-    if (seen.newest !== null) deps.onNewestOutput?.(seen.newest);
-    if (hasSeat) seen.reading = await readPortal(call, { portal: view.portal, depth, from: view.accepted });
-    if (!isStopped) wake();
-  }
-
-  async function turn(): Promise<void> {
-    const text = await read().then(
-      () => null,
-      (cause: unknown) => (cause instanceof Error ? cause.message : String(cause)),
-    );
-    if (isStopped) return;
-    if (text !== fault) deps.onL1Fault?.(text);
-    fault = text;
-    // Another node may answer at the URL after an outage.
-    isChecked &&= text === null;
-    pauseMs = text === null ? usualMs : Math.min(2 * pauseMs, PAUSE_MS.longest);
-    timer = setTimeout(turn, pauseMs);
-  }
-
-  return (): void => {
-    isStopped = true;
-    clearTimeout(timer);
   };
 }

@@ -73,8 +73,13 @@ export const receiptOf = async (call: Call, hash: Hex): Promise<Receipt | null> 
   (await call("eth_getTransactionReceipt", [hash])) as Receipt | null;
 
 /** The estimate, and a fifth more, because the state can change until the execution. Throws if the call would revert. */
-export async function gasFor(call: Call, from: Hex, { to, data = "0x", value = 0n }: Request): Promise<bigint> {
-  const estimate = await quantity(call, "eth_estimateGas", { from, to, data, value: fromNumber(value) });
+export async function gasFor(
+  call: Call,
+  from: Hex,
+  { to, data = "0x", value = 0n }: Request,
+  ...block: readonly Hex[]
+): Promise<bigint> {
+  const estimate = await quantity(call, "eth_estimateGas", { from, to, data, value: fromNumber(value) }, ...block);
   const gas = (estimate * 6n) / 5n;
   return estimate <= GAS_MAX && gas > GAS_MAX ? GAS_MAX : gas;
 }

@@ -2,12 +2,14 @@
  * `roundtable relay`: deploys a table's portal on the Layer 1, and submits the table's outputs until it is stopped.
  * A fault that shows a mistake in the options ends it at the start. Later, it logs every fault and retries.
  */
+
 import type { RelayerReason } from "@/lib/bridge/relay/fault";
 import { type RelayerStatus, startRelayer } from "@/lib/bridge/relay/relayer";
 import { addressOf } from "@/lib/bridge/user/sender";
 import { exitSoon, interrupted, runCommand } from "@/lib/cli/command";
 import { type Log, withLog } from "@/lib/cli/log";
 import { serveMonitor } from "@/lib/cli/monitorServer";
+import { unlock } from "@/lib/cli/relay/key";
 import { answerTo, createRelayerMetrics } from "@/lib/cli/relay/monitor";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/relay/options";
 import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
@@ -18,7 +20,13 @@ const PASSING: readonly RelayerReason[] = ["l1", "l2", "fees"];
 
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: withLog("relayer", relay) });
 
-async function relay({ relayer, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
+async function relay({ relayer: terms, key, monitor, isNetworkUnknown }: Wanted, log: Log): Promise<number> {
+  const unlocked = await unlock(key);
+  if (!unlocked.ok) {
+    console.error(unlocked.error);
+    return 1;
+  }
+  const relayer = { ...terms, privateKey: unlocked.value };
   let latest: RelayerStatus | null = null;
   const metrics = createRelayerMetrics(() => latest);
   const server = monitor && (await serveMonitor(monitor, metrics, (path) => answerTo(path, latest)));

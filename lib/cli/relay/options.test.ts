@@ -26,7 +26,7 @@ test.each([
 test("takes the L1's URL and a key without 0x from variables", () => {
   const env = { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: ` ${KEY}\n` };
   expect(readWanted(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
-    value: { relayer: { privateKey: `0x${KEY}`, feeMax: 3_000_000_000n } },
+    value: { key: `0x${KEY}`, relayer: { feeMax: 3_000_000_000n, outputMs: 3_600_000 } },
   });
 });
 

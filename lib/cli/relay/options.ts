@@ -1,17 +1,13 @@
-/** The options of `roundtable relay`. The key never is an argument, because other users can read a process's arguments. */
-import { readFileSync } from "node:fs";
-import type { Hex } from "ox/Hex";
-import { fileFault } from "@/lib/base/fileFault";
 import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { savedText } from "@/lib/base/savedText";
 import { httpCall } from "@/lib/bridge/l1/call";
 import { FEE_GWEI_MAX, type RelayerOptions } from "@/lib/bridge/relay/relayer";
-import { addressOf } from "@/lib/bridge/user/sender";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
+import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
 import { LOG_VARIABLES } from "@/lib/cli/log";
 import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { MONITOR_VARIABLES, type MonitorAddress, readMonitorAddress } from "@/lib/cli/validator/monitorAddress";
+import { type RelayerKey, readKey } from "./key";
 
 const OPTIONS = {
   room: { ...TABLE_OPTIONS.room, default: "" },
@@ -20,10 +16,17 @@ const OPTIONS = {
   "l1-url": { type: "text", what: "JSON-RPC URL of the Layer 1 (default: L1_URL)", default: "" },
   "key-file": {
     type: "text",
-    what: "file with the private key, in hex, of an account that pays on the L1",
+    what: "file with the key of an account that pays on the L1: a keystore of geth or cast, or hex",
     default: "",
   },
-  "poll-ms": { type: "integer", what: "pause between looks at both chains", min: 100, max: 600_000, default: 4_000 },
+  "poll-ms": { type: "integer", what: "pause between looks at the L2", min: 100, max: 600_000, default: 4_000 },
+  "output-seconds": {
+    type: "integer",
+    what: "time between outputs while nothing crosses the bridge; an escape can undo this much",
+    min: 0,
+    max: 86_400,
+    default: 3_600,
+  },
   "max-fee-gwei": {
     type: "integer",
     what: "most that a unit of gas may cost",
@@ -36,12 +39,14 @@ const OPTIONS = {
 export const USAGE = usage("relay", OPTIONS, [
   ["L1_URL", "the default of --l1-url, for a URL that contains a secret"],
   ["RELAYER_KEY", "the relayer's private key in hex, instead of --key-file"],
+  ...PASSPHRASE_VARIABLES,
   ...MONITOR_VARIABLES,
   ...LOG_VARIABLES,
 ]);
 
 export interface Wanted {
-  readonly relayer: RelayerOptions;
+  readonly relayer: Omit<RelayerOptions, "privateKey">;
+  readonly key: RelayerKey;
   readonly monitor: MonitorAddress | null;
   /** True if `--room` has no network ID. */
   readonly isNetworkUnknown: boolean;
@@ -49,7 +54,6 @@ export interface Wanted {
 
 /** With the default pause, a transaction waits for three blocks of a public L1. */
 const PATIENCE_POLLS = 9;
-const KEY = /^(?:0x)?([\da-f]{64})$/i;
 
 export function readWanted(
   args: readonly string[],
@@ -73,7 +77,12 @@ export function readWanted(
   const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
   const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value) };
   const isNetworkUnknown = tableLinkIn(room)?.identity === "";
-  return ok({ relayer: { ...calls, ...terms, privateKey: key.value }, monitor: monitor.value, isNetworkUnknown });
+  return ok({
+    relayer: { ...calls, ...terms, outputMs: 1_000 * given["output-seconds"] },
+    key: key.value,
+    monitor: monitor.value,
+    isNetworkUnknown,
+  });
 }
 
 /** The URL keeps the user and the password of the link. */
@@ -82,23 +91,4 @@ function rpcUrlOf(room: string, server: string): Result<string, string> {
   if (!table.ok) return table;
   const { networkId, roomCode, origin } = table.value;
   return ok(new URL(`/api/v1/tables/${networkId ?? roomCode}/rpc`, addressIn(server || serverIn(room) || origin)).href);
-}
-
-function readKey(file: string, variable = ""): Result<Hex, string> {
-  if (file === "" && variable === "") return err("want the relayer's key in RELAYER_KEY, or --key-file");
-  let text = variable;
-  try {
-    if (file !== "") text = readFileSync(file, "utf8");
-  } catch (fault) {
-    return err(`cannot read --key-file ${file}: ${fileFault(fault)}`);
-  }
-  const saved = savedText(text);
-  if (!saved.ok) return err(`cannot read --key-file ${file}: ${saved.error}`);
-  try {
-    const key: Hex = `0x${KEY.exec(text.trim())?.[1]}`;
-    addressOf(key);
-    return ok(key);
-  } catch {
-    return err(`${file || "RELAYER_KEY"} does not hold a secp256k1 private key of 64 hexadecimal digits`);
-  }
 }

@@ -27,7 +27,19 @@ let table: SettledTable;
 
 async function relay(key: Hex, l1Url = table.l1Url, ...more: readonly string[]) {
   const [port = 0] = await freePorts(1);
-  const args = ["--room", table.roomCode, "--server", table.gatewayUrl, "--l1-url", l1Url, "--poll-ms", "100", ...more];
+  const args = [
+    "--room",
+    table.roomCode,
+    "--server",
+    table.gatewayUrl,
+    "--l1-url",
+    l1Url,
+    "--poll-ms",
+    "100",
+    "--output-seconds",
+    "0",
+    ...more,
+  ];
   const launch = { env: { RELAYER_KEY: key, METRICS_PORT: String(port) }, stderr: "keep" } as const;
   const started = table.workspace.start(
     process.execPath,

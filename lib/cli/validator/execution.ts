@@ -2,6 +2,7 @@
  * Keeps the executor of a headless validator or observer running, once its table has state certificates (E17, E20). The executor
  * is a gateway's EVM worker without clients. Its failure never stops the validator, which votes without it.
  */
+
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
 import { fileFault } from "@/lib/base/fileFault";
@@ -18,6 +19,7 @@ import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Session } from "@/lib/validator/session/session";
 import { paramsIn } from "@/lib/validator/session/state";
+import { createAwaitedOutput } from "./awaitedOutput";
 import { createLagClock, inBatches } from "./executionPace";
 
 export interface ExecutionDeps {
@@ -41,7 +43,7 @@ export interface Execution {
   readonly l1Fault?: string | null | undefined;
   /** B4: undefined until the seat has read the portal. */
   readonly newestOutput?: NewestOutput | undefined;
-  /** Roughly how long a certified output waits until this seat has seen it on the Layer 1. */
+  /** Roughly how long an output that a relayer must submit at once waits until this seat has seen it on the Layer 1. */
   readonly l1LateMs?: number;
 }
 
@@ -59,6 +61,7 @@ interface State extends ExecutionDeps {
   readonly log: ReturnType<typeof createStateLog>;
   readonly lateMs: ReturnType<typeof createLagClock>;
   readonly l1LateMs: ReturnType<typeof createLagClock>;
+  readonly awaitedOutput: ReturnType<typeof createAwaitedOutput>;
   thread: Thread | null;
   restart: NodeJS.Timeout | undefined;
   pauseMs: number;
@@ -117,6 +120,7 @@ const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
   log: createStateLog(deps.tell),
   lateMs: createLagClock(),
   l1LateMs: createLagClock(),
+  awaitedOutput: createAwaitedOutput(),
   thread: null,
   restart: undefined,
   pauseMs: PAUSE_MS.first,
@@ -139,7 +143,7 @@ function read(state: State): Execution {
     : "the first committee has not named the portal yet";
   const unread = bridge && (l1Fault === undefined || awaitsPortal) ? awaited : null;
   const own = seat === null ? undefined : bridge?.seats[seat];
-  const certified = bridge?.certified.at(-1)?.output.number ?? 0;
+  const certified = bridge ? state.awaitedOutput(bridge, newestOutput?.status) : 0;
   return {
     status: thread?.status() ?? null,
     height,

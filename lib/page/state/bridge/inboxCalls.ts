@@ -1,7 +1,7 @@
 /** What the newest deposits call on the L2, and with what result. The portal itself stores only their senders and their ether. */
 import type { Hex } from "ox/Hex";
 import { type Deposit, depositHash } from "@/lib/bridge/format/deposit";
-import { readDeposits } from "@/lib/bridge/l1/read";
+import { createLogReader, readDeposits } from "@/lib/bridge/l1/read";
 import type { Chains } from "@/lib/bridge/user/actions";
 
 export interface InboxCall extends Pick<Deposit, "to" | "value"> {
@@ -14,13 +14,15 @@ export interface InboxCall extends Pick<Deposit, "to" | "value"> {
  * It reads the logs again only when `inboxHash` has changed.
  */
 export function createCallReader() {
-  let known: { readonly inboxHash: Hex; readonly deposits: readonly Deposit[] } | undefined;
+  const faults: unknown[] = [];
+  const logs = createLogReader((cause) => faults.push(cause));
+  let known: { readonly inboxHash: Hex | null; readonly deposits: readonly Deposit[] } | undefined;
   return async ({ l1, l2, portal }: Chains, first: number, inboxHash: Hex, l1Block: Hex): Promise<InboxCall[]> => {
-    if (known?.inboxHash !== inboxHash)
-      known = await readDeposits(l1, portal, first, l1Block).then(
-        (deposits) => ({ inboxHash, deposits }),
-        () => undefined,
-      );
+    if (known?.inboxHash !== inboxHash) {
+      faults.length = 0;
+      const deposits = await readDeposits(l1, { portal, from: first, block: l1Block }, logs);
+      known = { inboxHash: faults.length === 0 ? inboxHash : null, deposits };
+    }
     const calls = (known?.deposits ?? []).map(async (deposit) => {
       const receipt = await l2("eth_getTransactionReceipt", [depositHash(deposit)]).catch(() => null);
       const hasFailed = receipt === null ? null : Number(Object(receipt).status) === 0;

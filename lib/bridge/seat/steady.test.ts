@@ -1,0 +1,28 @@
+import { expect, test } from "vitest";
+import type { Deposit } from "@/lib/bridge/format/deposit";
+import type { PortalReading } from "@/lib/bridge/format/view";
+import { createSteadyReading, REORG_READINGS } from "./steady";
+
+const DEPOSIT: Deposit = { sourceHash: "0x01", from: "0x02", to: "0x03", mint: 1n, value: 1n, gasLimit: 1, data: "0x" };
+const OLD: PortalReading = { outputNumber: 1, l2BlockNumber: 10, isFrozen: false, first: 0, deposits: [] };
+const NEW: PortalReading = { outputNumber: 2, l2BlockNumber: 20, isFrozen: true, first: 0, deposits: [DEPOSIT] };
+
+test.each([
+  [[NEW, OLD, null]],
+  [[null, OLD, NEW]],
+  [
+    [
+      { ...OLD, isFrozen: true },
+      { ...NEW, isFrozen: false, deposits: [] },
+      { ...OLD, deposits: [DEPOSIT] },
+    ],
+  ],
+])("B3: the order of the answers does not change what a seat knows: %#", (answers) => {
+  expect(answers.map(createSteadyReading()).at(-1)).toEqual(NEW);
+});
+
+test("B3: a seat follows a reorg once every recent answer shows it", () => {
+  const lagging = Array<PortalReading>(REORG_READINGS - 1).fill(OLD);
+  const known = [NEW, ...lagging, NEW, ...lagging, OLD].map(createSteadyReading());
+  expect(known).toEqual([...Array(2 * REORG_READINGS).fill(NEW), OLD]);
+});

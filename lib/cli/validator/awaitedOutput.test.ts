@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import type { CertifiedView } from "@/lib/bridge/format/view";
+import { createAwaitedOutput } from "./awaitedOutput";
+
+const certified = (number: number, deposits: number, nextCommittee: `0x${string}` = "0x01"): CertifiedView => ({
+  output: {
+    number,
+    deposits,
+    l2BlockNumber: number,
+    outputRoot: "0x",
+    inboxHash: "0x",
+    committee: "0x01",
+    nextCommittee,
+  },
+  ...{ members: [], signers: [], signatures: "0x" },
+});
+
+test("a validator waits for the first output, deposits and handovers, and not for the outputs between them", () => {
+  const views = [
+    [],
+    [certified(7, 3)],
+    [certified(8, 3)],
+    [certified(10, 4)],
+    [certified(11, 4, "0x02"), certified(12, 4)],
+  ];
+  const awaited = createAwaitedOutput();
+  expect(views.map((list) => awaited({ certified: list }, { outputNumber: 7, executed: 3 }))).toEqual([0, 1, 1, 8, 11]);
+});
+
+test("after a restart, a validator waits for a deposit that the portal still lacks", () => {
+  expect(createAwaitedOutput()({ certified: [certified(12, 4)] }, { outputNumber: 7, executed: 3 })).toBe(8);
+});
