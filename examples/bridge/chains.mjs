@@ -30,6 +30,10 @@ if (!bridge?.portal || bridge.l1ChainId !== sourceChain.id) {
   console.error("The chain at RPC_URL has no portal on the chain at L1_URL.");
   process.exit(2);
 }
+if (bridge.l1OutputNumber === 0) {
+  console.error("The validators have not seen the portal on the L1 yet, so a deposit could be lost.");
+  process.exit(2);
+}
 export const { portal } = bridge;
 
 // One contract is both the portal and the oracle. `getSettledChain` of roundtable-sdk/viem returns such a chain too.

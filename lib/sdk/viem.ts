@@ -10,7 +10,7 @@ import {
 import { durationOf } from "./arguments";
 import { RoundtableError } from "./error";
 import { type ClientOptions, createClient } from "./index";
-import { malformed } from "./refusals";
+import { malformed, stale } from "./refusals";
 import { settlementOf } from "./viemBridge";
 import { endpointOf, evmOf } from "./viemEndpoint";
 import { createSender } from "./viemSender";
@@ -23,7 +23,7 @@ const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
 /**
  * Reads the viem definition of a table's Ethereum chain. With it, viem polls every 500 ms instead of every 4 seconds.
- * If the chain settles on a Layer 1, the definition is that of `getSettledChain`.
+ * If the chain settles on a Layer 1, the definition is that of `getSettledChain`, but lacks the portal until that is deployed.
  *
  * @param options As for `createClient`. The definition's RPC URL has neither `key` nor a password.
  * @throws RoundtableError `no-ethereum` if the table has no Ethereum chain, and otherwise as `getTable`.
@@ -32,8 +32,8 @@ export async function getChain(options: ClientOptions): Promise<Chain> {
   const table = await createClient(options).getTable();
   const { rules, chainId, l1 } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
-  const { url, transport } = endpointOf(options, table.networkId);
-  const settlement = l1 && (await settlementOf(transport, l1.chainId));
+  const { url } = endpointOf(options, table.networkId);
+  const settlement = l1 && (await settlementOf(options, l1.chainId));
   return {
     id: chainId,
     name: `Roundtable ${table.roomCode}`,
@@ -55,14 +55,18 @@ export type SettledChain = Chain & {
 
 /**
  * As `getChain`, with the type of a chain that settles on a Layer 1, through a committee bridge for test networks. The portal's
- * address comes from the gateway, without a proof.
+ * address is proven by a state that a quorum has signed. A client with this chain refuses a withdrawal that could never be paid.
  *
- * @throws RoundtableError `no-ethereum` if the table has no such chain, and `stale` until its first committee has formed.
+ * @throws RoundtableError `no-ethereum` if the table has no such chain, and `stale` until the validators have seen the portal on the L1.
  */
 export async function getSettledChain(options: ClientOptions): Promise<SettledChain> {
   const chain = await getChain(options);
   if (chain.sourceId === undefined)
     throw new RoundtableError("no-ethereum", "this table's Ethereum chain has no Layer 1");
+  if (chain.contracts?.portal === undefined)
+    throw stale(
+      "no certified state shows the portal on the L1, so a deposit could be lost; check that a relayer runs. To leave a dead table, pass the portal of roundtable_getBridge as portalAddress",
+    );
   return chain as SettledChain;
 }
 

@@ -1,24 +1,39 @@
 /** What viem's `op-stack` actions need in the definition of a chain that settles on a Layer 1. */
-import { getAddress, isAddress, type Transport } from "viem";
-import { RoundtableError } from "./error";
-import { stale } from "./refusals";
+import { defineTransactionRequest, getAddress } from "viem";
+import { whyUnpayable } from "@/lib/bridge/format/unpayable";
+import type { ClientOptions } from "./api";
+import { malformed } from "./refusals";
 
-/** @throws RoundtableError `unreachable`, or `stale` until the table's first committee has formed */
-export async function settlementOf(transport: Transport, sourceId: number) {
-  const view = await transport({})
-    .request<{ Method: string; Parameters: []; ReturnType: { portal?: unknown } | null }>({
-      method: "roundtable_getBridge",
-      params: [],
-    })
-    .catch(({ details }: { details?: string }) => {
-      throw new RoundtableError("unreachable", `the gateway has not named the portal: ${details}`, true);
-    });
-  const given = view?.portal;
-  if (typeof given !== "string" || !isAddress(given))
-    throw stale("the gateway knows no portal yet, because the validators are still forming the committee");
+/** The definition names no portal until the validators have seen it on the L1. @throws RoundtableError as `provePortal` */
+export async function settlementOf(options: ClientOptions, sourceId: number) {
+  const [{ provePortal }, { chainConfig }] = await Promise.all([import("./verifying/portal"), import("viem/op-stack")]);
+  const { proven: address, claimed } = await provePortal(options);
+  const { formatters, serializers, contracts } = chainConfig;
   // One contract is both the portal and the oracle.
-  const portal = { [sourceId]: { address: getAddress(given) } };
-  const { formatters, serializers, contracts } = (await import("viem/op-stack")).chainConfig;
-  const { l2ToL1MessagePasser } = contracts;
-  return { sourceId, formatters, serializers, contracts: { portal, l2OutputOracle: portal, l2ToL1MessagePasser } };
+  const portal = address && { [sourceId]: { address: getAddress(address) } };
+
+  function refuseUnpayable(request: Parameters<typeof whyUnpayable>[0]): void {
+    const reason = whyUnpayable(request, address ?? claimed);
+    if (reason !== null) throw malformed(reason);
+  }
+  const transaction: typeof serializers.transaction = (request, signature) => {
+    refuseUnpayable(request);
+    return serializers.transaction(request, signature);
+  };
+  // viem serializes for a local account, and formats a request for a wallet's account.
+  const transactionRequest = defineTransactionRequest({
+    format(request: Parameters<typeof whyUnpayable>[0]) {
+      refuseUnpayable(request);
+      return {};
+    },
+  });
+  return {
+    sourceId,
+    formatters: { ...formatters, transactionRequest },
+    serializers: { transaction },
+    contracts: {
+      ...(portal && { portal, l2OutputOracle: portal }),
+      l2ToL1MessagePasser: contracts.l2ToL1MessagePasser,
+    },
+  };
 }

@@ -75,10 +75,10 @@ export const finalization = (portal: Hex, sent: Withdrawal): Request => ({
 
 export const freezing = (portal: Hex): Request => ({ to: portal, data: encodeData(fromAbi(PORTAL_ABI, "freeze")) });
 
-/** The escape, which `account` must send, and the wei that it pays. Null if there is nothing to pay, or nothing more. */
-export async function escaping(chains: Chains, account: Hex): Promise<(Request & { amount: bigint }) | null> {
-  const { l2, portal: to } = chains;
-  const status = await frozenStatusOf(chains);
+/** The escape, which `sender` must send, and the wei that it pays. Null if there is nothing to pay, or nothing more. */
+export async function escaping(chains: Chains, sender: Hex): Promise<(Request & { amount: bigint }) | null> {
+  const { l1, l2, portal: to } = chains;
+  const [status, account] = await Promise.all([frozenStatusOf(chains), accountOnL2(l1, sender)]);
   if (status.outputNumber === 0 || (await hasPaid(chains, "escaped", account))) return null;
   const [{ roots }, { balance, accountProof }] = await Promise.all([
     rootsAt(chains, status, []),
@@ -114,6 +114,15 @@ export async function hasPaid(
 ): Promise<boolean> {
   const getter = fromAbi(PORTAL_ABI, list);
   return decodeResult(getter, (await l1("eth_call", [{ to: portal, data: encodeData(getter, [key]) }, block])) as Hex);
+}
+
+const ALIAS_OFFSET = 0x1111000000000000000000000000000000001111n;
+
+/** A contract, such as a Safe, acts on the L2 as its alias. An account with a delegation (EIP-7702) acts as itself. */
+async function accountOnL2(l1: Call, sender: Hex): Promise<Hex> {
+  const code = String(await l1("eth_getCode", [sender, "latest"]));
+  if (code === "0x" || code.startsWith("0xef0100")) return sender;
+  return fromNumber(BigInt.asUintN(160, BigInt(sender) + ALIAS_OFFSET), { size: 20 });
 }
 
 async function statusOf({ l1, portal }: Omit<Chains, "l2">): Promise<PortalStatus> {

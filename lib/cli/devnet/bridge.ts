@@ -59,6 +59,8 @@ export function startBridge(urls: { readonly l1: string; readonly l2: string }, 
     for (const { address: to } of owed) await send(l1, PAYER, deposit(portal, { to, value: DEPOSIT_ETHER * ETHER }));
     if (owed.length > 0)
       await until("the deposits", async () => (await bridge()).executed >= deposited + owed.length, signal);
+    // The SDK names the portal only from then on.
+    if (!status?.frozen) await until("the first output", async () => (await bridge()).l1OutputNumber > 0, signal);
     return portal;
   }
 

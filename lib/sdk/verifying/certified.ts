@@ -102,7 +102,7 @@ function isEmpty(block: unknown): boolean {
 
 const responseForm = orNull(fields({ certificate: dataForm, header: dataForm }));
 
-function followCertificates(deps: CertifiedDeps) {
+export function followCertificates(deps: CertifiedDeps) {
   const { ask, table, chainId } = deps;
   const currentSet = createCurrentSet({ ...deps, headAgeMaxMs: deps.headAgeMaxMs ?? deps.stateAgeMaxMs });
   const checkVote = createVoteCheck(table.networkId);

@@ -1,9 +1,12 @@
 /** The page's account: the only code that signs with its key. */
+
 import type { Hex } from "ox/Hex";
 import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
+import * as z from "zod/mini";
 import { createSerialQueue } from "@/lib/base/serialQueue";
+import { isWithdrawal, whyUnpayable } from "@/lib/bridge/format/unpayable";
 import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
 
 /** The account fills in every field that is absent. */
@@ -49,6 +52,11 @@ export function createAccount(node: Requester, key: Key, awaitTurn: (isSealed: b
   };
 }
 
+const portalField = z.pipe(
+  z.nullable(z.object({ portal: z.nullable(z.string()) })),
+  z.transform((view) => view?.portal ?? null),
+);
+
 async function signAndSend(
   node: Requester,
   { address, privateKey }: Key,
@@ -57,6 +65,11 @@ async function signAndSend(
 ): Promise<Hex> {
   // A tip does not change the order of transactions, so the default is none.
   const { to = null, value = 0n, data = "0x", maxPriorityFeePerGas = 0n } = request;
+  const unpayable = whyUnpayable(
+    request,
+    isWithdrawal(request) ? await ask(node, portalField, "roundtable_getBridge") : null,
+  );
+  if (unpayable !== null) throw new Error(unpayable);
   const number = (method: string, ...params: unknown[]) => ask(node, quantityField, method, ...params);
   const [chainId, nonce, gas, maxFeePerGas] = await Promise.all([
     number("eth_chainId"),

@@ -1,0 +1,26 @@
+/** B5: recognizes a withdrawal that the portal can never pay. The passer would take its ether all the same. It imports no code. */
+
+const PASSER = "0x4200000000000000000000000000000000000016";
+/** `initiateWithdrawal(address,uint256,bytes)`, and the digits of its target. */
+const WITHDRAWAL = /^0xc2b3e5ac0{24}([\da-f]{40})/;
+/** Ether for the zero address, a precompile or the passer's address would reach no owner on the L1. */
+const OWNERLESS = /^0x(0{37}[\da-f]{3}|420{36}16)$/;
+
+interface Request {
+  readonly to?: unknown;
+  readonly data?: unknown;
+}
+
+export const isWithdrawal = ({ to, data }: Request): boolean =>
+  String(to).toLowerCase() === PASSER && WITHDRAWAL.test(String(data).toLowerCase());
+
+/** The reason as a sentence, or null for any other transaction. */
+export function whyUnpayable(request: Request, portal: string | null): string | null {
+  if (!isWithdrawal(request)) return null;
+  const target = `0x${WITHDRAWAL.exec(String(request.data).toLowerCase())?.[1]}`;
+  if (target === portal?.toLowerCase())
+    return "The portal never pays a withdrawal to itself, so its ether would be lost. Name the recipient on the L1.";
+  return OWNERLESS.test(target)
+    ? `No account on the L1 owns ${target}, so the withdrawal's ether would be lost.`
+    : null;
+}
