@@ -146,6 +146,7 @@ export const FAULT_NAMES = [
   "crash at a write of an executor",
   "failing endpoint",
   "lagging endpoint",
+  "reorg of the L1",
   "lying endpoint",
   "lost message of a seat",
   "replayed message of a seat",

@@ -156,6 +156,7 @@ export const MARKS = [
   "a former validator signed a handover",
   "a former member voted for an output",
   "a relayer skipped an output",
+  "a reorg dropped an output",
   "the portal took an output of a new committee",
   "a chain ended after a freeze",
   "a table was amended",

@@ -25,6 +25,16 @@ export function setPortal(l1: L1, portal: Portal, atMs: number): void {
   l1.history.push({ atMs, portal });
 }
 
+/** Drops the outputs and the freeze after this time. The later deposits come back in reverse order, in other blocks. */
+export function reorganize(l1: L1, fromMs: number, nowMs: number): void {
+  const later = <T extends { readonly atMs: number }>(list: T[]): T[] =>
+    list.splice(list.findLastIndex(({ atMs }) => atMs <= fromMs) + 1);
+  later(l1.history);
+  l1.portal = l1.history.at(-1)?.portal ?? NEW_PORTAL;
+  for (const { deposit } of later(l1.inbox).reverse())
+    addDeposit(l1, { ...deposit, sourceHash: keccak256(deposit.sourceHash) }, nowMs);
+}
+
 export const isOverdue = ({ inbox, portal }: L1, nowMs: number): boolean =>
   nowMs - (inbox[portal.newest?.deposits ?? 0]?.atMs ?? nowMs) > 1000 * L1_PARAMS.deadlineSeconds;
 

@@ -17,12 +17,12 @@ import { statesOf } from "@/lib/lab/simulator/states/dials";
 import { every, playStates, runExecutors } from "@/lib/lab/simulator/states/run";
 import { addressOf, SENDERS } from "@/lib/lab/simulator/states/traffic";
 import type { StateRun } from "@/lib/lab/simulator/states/types";
-import type { Dials } from "@/lib/lab/simulator/world/dials";
-import { chance, integer, pick, type Random, shuffled } from "@/lib/lab/simulator/world/random";
+import type { Dials, Topic } from "@/lib/lab/simulator/world/dials";
+import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { mark } from "@/lib/lab/simulator/world/world";
 import { defaultRules } from "@/lib/protocol/chain/evmParams";
-import { addDeposit, isOverdue, L1_PARAMS, NEW_PORTAL, refusalOf, setPortal, word } from "./l1";
+import { addDeposit, isOverdue, L1_PARAMS, NEW_PORTAL, refusalOf, reorganize, setPortal, word } from "./l1";
 import { judgeNode, judgeReplayed, settlementDemand, viewOf } from "./oracle";
 import { attack, hasQuorum, tendSeat } from "./seats";
 import type { BridgeRun } from "./types";
@@ -33,15 +33,20 @@ const REPORT_BYTES = 128 * 1024;
 export const runBridge = (seed: number, seats?: number): Promise<RunResult> =>
   runExecutors(
     seed,
-    withL1(statesOf(seed, seats)),
+    withL1(seed, statesOf(seed, seats)),
     (genesis, engine) => withSettlement(genesis, withSharedCalls(engine)),
     playBridge,
   );
 
-function withL1({ amendments: _, envelopes, params, ...dials }: Dials): Dials {
+const TOPICS: readonly Topic[] = ["timing", "chain", "submitters", "readers"];
+
+/** In every second run, operators amend the table, and may give it lists of submitters and readers. */
+function withL1(seed: number, { amendments: _, envelopes, params, ...dials }: Dials): Dials {
+  const topics = shuffled(randomStream(seed, "bridge's amendments"), TOPICS).slice(0, 2);
   const { rules = defaultRules(), ...evm } = present(params.evm, "the parameter of an Ethereum chain");
   return {
     ...dials,
+    ...(seed % 2 === 1 && { amendments: { topics, motionEveryMs: 3_000 } }),
     ...(params.sealedMax !== undefined && envelopes && { envelopes }),
     params: {
       ...params,
@@ -73,7 +78,13 @@ function playBridge(states: StateRun): void {
   const [leaversWait, isAbandoned] = [chance(random, 0.85), chance(random, 0.2)];
   const run: BridgeRun = {
     ...states,
-    l1: { inbox: [], portal: NEW_PORTAL, foreign: null, history: [] },
+    l1: {
+      depthMs: pick(streamOf(world, "reorgs"), [0, 1_500]),
+      inbox: [],
+      portal: NEW_PORTAL,
+      foreign: null,
+      history: [],
+    },
     liars: shuffled(random, world.hosts.slice(0, seats)).slice(0, liarCount),
     signatures: new Map(),
     sent: [],
@@ -89,6 +100,7 @@ function playBridge(states: StateRun): void {
   // L4 needs a moment without pending transactions, and some tables order only two in a block.
   every(world, 700, () => (world.healed && world.oracle.waiting > 0) || attack(run));
   every(world, pick(random, [300, 2_000, 9_000]), () => (isAbandoned && world.nowMs > chaosMs / 2) || relay(run));
+  every(world, 2_500, () => world.healed || reorg(run));
   const rival = streamOf(world, "lost chain");
   if (chance(rival, 0.15)) every(world, 1_000, () => world.nowMs < chaosMs / 2 || submitForeign(run, rival));
   every(world, 1_000, () => {
@@ -122,6 +134,13 @@ function drawDeposit(random: Random, index: number): Deposit {
     { data: fromBytes(noise(random, pick(random, [1, 1, 1, 16 * 1024]))), gasLimit: 1_000_000 },
   ];
   return { sourceHash: word(index), data: "0x", ...funding, ...pick(random, variants) };
+}
+
+function reorg({ world, l1 }: BridgeRun): void {
+  if (l1.depthMs === 0 || l1.foreign !== null || !injectFault(world, "reorg of the L1", "")) return;
+  const { portal } = l1;
+  reorganize(l1, world.nowMs - integer(streamOf(world, "reorgs"), 1, l1.depthMs - 1), world.nowMs);
+  if (l1.portal.newest !== portal.newest) mark(world, "a reorg dropped an output");
 }
 
 /** Submits what a random node serves. That node may lag, or have a wrong chain. */

@@ -1,4 +1,5 @@
 /** Runs each host's seat, as lib/bridge/seat/agent.ts does, behind an endpoint that lags, fails or lies. An outsider forges and replays. */
+
 import { fromPublicKey } from "ox/Address";
 import { fromBytes, type Hex } from "ox/Hex";
 import { getPublicKey, sign } from "ox/Secp256k1";
@@ -9,6 +10,7 @@ import { hashOfWords } from "@/lib/bridge/format/parts";
 import { type BridgeView, type NewestOutput, NO_OUTPUT, type PortalReading } from "@/lib/bridge/format/view";
 import { PASSER } from "@/lib/bridge/portal/passer";
 import { awaitsLeaver, createSeat, type Seat } from "@/lib/bridge/seat/seat";
+import { createSteadyReading } from "@/lib/bridge/seat/steady";
 import type { StateSigner } from "@/lib/evm/certificates/signatures";
 import type { EvmChain } from "@/lib/evm/chain/types";
 import { drawFault, injectFault } from "@/lib/lab/simulator/faults/draws";
@@ -29,6 +31,7 @@ import type { BridgeRun } from "./types";
 interface Agent {
   readonly seat: Seat;
   readonly isBound: boolean;
+  readonly steady: ReturnType<typeof createSteadyReading>;
   reading: PortalReading | null;
   newest: NewestOutput | null;
 }
@@ -44,7 +47,13 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   if (isBound ? !agents.get(worker)?.isBound : isHandingOver && !agents.has(worker)) {
     const signer = signerOf(run, host.index);
     const binding = isBound ? run.keys.bind(host.index, signer.address) : null;
-    agents.set(worker, { seat: createSeat(signer, binding), isBound, reading: null, newest: null });
+    agents.set(worker, {
+      seat: createSeat(signer, binding),
+      isBound,
+      steady: createSteadyReading(),
+      reading: null,
+      newest: null,
+    });
   }
   const agent = agents.get(worker);
   if (agent === undefined) return;
@@ -54,7 +63,7 @@ export function tendSeat(run: BridgeRun, { host, worker }: EvmNode): void {
   if (answer !== null && worker.chain) {
     const isOlder = agent.newest !== null && (answer.newest?.number ?? 0) < agent.newest.number;
     agent.newest = compared(worker.chain, isOlder ? agent.newest : answer.newest);
-    if (isBound) agent.reading = answer.reading;
+    if (isBound) agent.reading = agent.steady(answer.reading);
   }
   for (const payload of agent.seat.next(view, agent.reading, agent.newest, instantOf(world, host).monotonicMs)) {
     const isVote = decodeMessage(genesis.networkId, payload)?.body.type === "vote";
@@ -100,7 +109,7 @@ function readEndpoint(run: BridgeRun, host: Host, { accepted }: BridgeView) {
   const isDown = (Math.floor(world.nowMs / 3_000) + host.index + world.seed) % 7 === 0;
   if (drawFault(world, random, "failing endpoint", isDown ? 1 : 0.05)) return null;
   const lagMs = drawFault(world, random, "lagging endpoint", 0.3) ? integer(random, 0, 5_000) : 100 * host.index;
-  const reading = readAt(l1, world.nowMs - lagMs, accepted);
+  const reading = readAt(l1, world.nowMs - lagMs - l1.depthMs, accepted);
   const isFalse = isLying(run, host) && injectFault(world, "lying endpoint", "");
   return { reading: isFalse ? falsified(run, reading) : reading, newest: newestAt(l1, world.nowMs - lagMs) };
 }

@@ -19,6 +19,8 @@ export interface BridgeRun extends StateRun {
 
 export interface L1 {
   readonly inbox: { readonly deposit: Deposit; readonly atMs: number; readonly hash: Hex }[];
+  /** Seats report only what is this old, and no reorg reaches that far. */
+  readonly depthMs: number;
   portal: Portal;
   /** An output that the portal has taken from a chain with the same keys, after `portal.newest`. */
   foreign: { readonly atMs: number; readonly output: Output } | null;
