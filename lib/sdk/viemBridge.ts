@@ -1,6 +1,6 @@
 /** What viem's `op-stack` actions need in the definition of a chain that settles on a Layer 1. */
 import { defineTransactionRequest, getAddress } from "viem";
-import { whyUnpayable } from "@/lib/bridge/format/unpayable";
+import { type L2Request, whyUnpayable } from "@/lib/bridge/format/unpayable";
 import type { ClientOptions } from "./api";
 import { malformed } from "./refusals";
 
@@ -12,7 +12,7 @@ export async function settlementOf(options: ClientOptions, sourceId: number) {
   // One contract is both the portal and the oracle.
   const portal = address && { [sourceId]: { address: getAddress(address) } };
 
-  function refuseUnpayable(request: Parameters<typeof whyUnpayable>[0]): void {
+  function refuseUnpayable(request: L2Request): void {
     const reason = whyUnpayable(request, address ?? claimed);
     if (reason !== null) throw malformed(reason);
   }
@@ -22,7 +22,7 @@ export async function settlementOf(options: ClientOptions, sourceId: number) {
   };
   // viem serializes for a local account, and formats a request for a wallet's account.
   const transactionRequest = defineTransactionRequest({
-    format(request: Parameters<typeof whyUnpayable>[0]) {
+    format(request: L2Request) {
       refuseUnpayable(request);
       return {};
     },

@@ -6,16 +6,16 @@ const WITHDRAWAL = /^0xc2b3e5ac0{24}([\da-f]{40})/;
 /** Ether for the zero address, a precompile or the passer's address would reach no owner on the L1. */
 const OWNERLESS = /^0x(0{37}[\da-f]{3}|420{36}16)$/;
 
-interface Request {
+export interface L2Request {
   readonly to?: unknown;
   readonly data?: unknown;
 }
 
-export const isWithdrawal = ({ to, data }: Request): boolean =>
+export const isWithdrawal = ({ to, data }: L2Request): boolean =>
   String(to).toLowerCase() === PASSER && WITHDRAWAL.test(String(data).toLowerCase());
 
 /** The reason as a sentence, or null for any other transaction. */
-export function whyUnpayable(request: Request, portal: string | null): string | null {
+export function whyUnpayable(request: L2Request, portal: string | null): string | null {
   if (!isWithdrawal(request)) return null;
   const target = `0x${WITHDRAWAL.exec(String(request.data).toLowerCase())?.[1]}`;
   if (target === portal?.toLowerCase())
