@@ -1,5 +1,7 @@
 /** `roundtable genesis FILE` writes the genesis file of a table with known validators (P36), or checks one. */
+
 import { ok, type Result } from "@/lib/base/result";
+import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/lib/bridge/format/view";
 import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/keys/genesisOptions";
 import { genesisSummary } from "@/lib/cli/keys/genesisSummary";
@@ -24,6 +26,11 @@ async function run({ path, pinned: given, from, allocated, json }: Wanted): Prom
     return EXIT_USAGE;
   }
   const { value } = pinned;
+  const l1ChainId = value?.genesis.params.evm?.l1?.chainId ?? 0;
+  if (ARBITRUM_CHAIN_IDS.includes(l1ChainId)) {
+    console.error(`got --l1-chain-id ${l1ChainId}, but ${NOT_ON_ARBITRUM}`);
+    return EXIT_USAGE;
+  }
   const created = value && (await createGenesisFile(path, { ...value, genesis: await withOwnCode(value.genesis) }));
   const read = created?.ok === false ? created : readGenesisFile(path);
   if (!read.ok) {

@@ -3,7 +3,6 @@
 import { parseArgs } from "node:util";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
-import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/lib/bridge/format/view";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
@@ -242,7 +241,6 @@ function readL1(chain: string, deadline: string): Result<Pick<EvmParams, "l1">, 
     return err(`got --l1-chain-id ${chain.slice(0, 20)}, want a number such as 11155111`);
   if (typeof deadlineSeconds !== "number")
     return err(`got --l1-deadline ${deadline.slice(0, 20)}, want a number of seconds`);
-  if (ARBITRUM_CHAIN_IDS.includes(chainId)) return err(`got --l1-chain-id ${chainId}, but ${NOT_ON_ARBITRUM}`);
   return ok({ l1: { chainId, deadlineSeconds, portal: PORTAL_VERSION } });
 }
 
