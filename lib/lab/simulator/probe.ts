@@ -3,9 +3,11 @@
  * host joins, clients submit transactions, and the validators vouch for the new host. Each step yields a demand of the
  * oracle (oracle/progress.ts), and run.ts advances the world until the demand is met.
  */
+
 import { floodWithChanges } from "@/lib/lab/simulator/faults/faultyObservers";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
 import { isReliable, quit } from "@/lib/lab/simulator/hosts/people";
+import { follows } from "@/lib/lab/simulator/oracle/access";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import { type Demand, finalityDemand, seatDemand } from "@/lib/lab/simulator/oracle/progress";
 import { proofDemand } from "@/lib/lab/simulator/oracle/proofs";
@@ -30,7 +32,9 @@ export function* probe(world: World): Generator<Demand> {
   if (world.hosts.some(({ role }) => role === "faultyObserver"))
     mark(world, "transactions became final while observers attacked");
   if (joiner.key !== null) yield* seat(world, joiner, joiner.key);
-  yield proofDemand(world, joiner);
+  // P42: an observer that the list of readers leaves out gets no blocks.
+  const proofs = proofDemand(world, joiner);
+  yield { ...proofs, isMet: () => proofs.isMet() || !follows(world, joiner) };
 }
 
 const validatorsOf = ({ hosts, oracle }: World): Host[] => latestSet(oracle).keys.flatMap((key) => hosts[key] ?? []);

@@ -20,9 +20,10 @@ function toggling(params: Params, list: KeyList, index: number): Amendment {
 }
 
 const CHOICES: Readonly<Record<Topic, (present: Params, genesis: Params) => readonly Amendment[]>> = {
-  timing: () => [
+  // With an L1, P40 refuses a faucet, long rounds and a small allowance.
+  timing: ({ evm }) => [
     setting({ roundMs: 1_000 }),
-    setting({ roundMs: 1_500 }),
+    setting({ roundMs: evm?.l1 ? 950 : 1_500 }),
     setting({ idleMs: 300, clearingMs: 40 }),
     setting({ idleMs: 700, clearingMs: 0, maxDriftMs: 60_000 }),
   ],
@@ -42,10 +43,10 @@ const CHOICES: Readonly<Record<Topic, (present: Params, genesis: Params) => read
   chain: ({ evm }) => [
     setting({
       "evm.gasLimit": evm?.gasLimit === 30_000_000 ? 16_000_000 : 30_000_000,
-      "evm.faucet": evm?.faucet ? 0 : 1,
+      "evm.faucet": evm?.faucet || evm?.l1 ? 0 : 1,
     }),
-    setting({ "evm.rules": 2, "evm.workPerSecond": 10_000_000, "evm.idleSeconds": 3 }),
-    setting({ "evm.rules": 2, "evm.workPerSecond": 12_000_000, "evm.idleSeconds": 0 }),
+    setting({ "evm.rules": 2, "evm.workPerSecond": evm?.l1 ? 20_000_000 : 10_000_000, "evm.idleSeconds": 3 }),
+    setting({ "evm.rules": 2, "evm.workPerSecond": evm?.l1 ? 22_000_000 : 12_000_000, "evm.idleSeconds": 0 }),
   ],
   invalid: ({ maxTxBytes }) => [
     setting({ maxTxBytes: maxTxBytes - 1 }),

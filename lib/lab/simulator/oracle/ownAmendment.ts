@@ -75,6 +75,7 @@ function paramsBytes(params: Params): Bytes {
   const named = Object.entries({
     dedupWindow: dedupWindow !== DEFAULT_WINDOW && bigEndian(dedupWindow, 8),
     evm: evm && evmBytes(evm),
+    evmL1: evm?.l1 && concatBytes(bigEndian(evm.l1.chainId, 8), bigEndian(evm.l1.deadlineSeconds, 4)),
     evmRules: evm?.rules && rulesBytes(evm.rules),
     readers: readers && listOf(readers),
     sealedMax: sealedMax && bigEndian(sealedMax, 4),

@@ -2,6 +2,7 @@
  * The oracle of a run about signed states: S26 to S29, L13 and L14. Its reference uses the derivation, but no executor,
  * snapshot or opener. It has its own quorums and validator sets, and knows every key.
  */
+
 import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { type Certificate, type SignedState, stateDigest } from "@/lib/evm/certificates/format";
@@ -9,6 +10,7 @@ import type { Derived, EvmChain } from "@/lib/evm/chain/types";
 import { type PeerMessage, peerMessageCodec } from "@/lib/evm/executor/messages";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { readCertified } from "@/lib/evm/snapshot/store";
+import { follows } from "@/lib/lab/simulator/oracle/access";
 import { hasEnvelopeTag } from "@/lib/lab/simulator/oracle/envelopes";
 import { faultyMax, quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
 import type { Demand } from "@/lib/lab/simulator/oracle/progress";
@@ -182,7 +184,8 @@ const BOUND = { ms: 120_000, blocks: 16 };
 export function* progressDemands(run: StateRun): Generator<Demand> {
   const { world, nodes } = run;
   const goal = world.oracle.chain.size;
-  const honest = () => nodes.filter(({ host, lies }) => host.present && lies.length === 0);
+  // P42: a host that the list of readers leaves out gets no blocks.
+  const honest = () => nodes.filter(({ host, lies }) => host.present && lies.length === 0 && follows(world, host));
   const seats = () => latestSet(world.oracle).keys;
   const signers = () =>
     honest().filter(({ host, health }) => health !== "wrong" && seats().includes(host.index)).length;

@@ -2,6 +2,7 @@
  * A run about the bridge (B1 to B5): a run about signed states on a table with a Layer 1. The derivation and the seats'
  * decisions are real. The Layer 1, its users and the relayer are models.
  */
+
 import { fromBytes } from "ox/Hex";
 import { present } from "@/lib/base/assert";
 import { withSettlement } from "@/lib/bridge/chain/settlement";
@@ -21,14 +22,11 @@ import type { Dials, Topic } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { mark } from "@/lib/lab/simulator/world/world";
-import { defaultRules } from "@/lib/protocol/chain/evmParams";
+import { defaultRules, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { addDeposit, isOverdue, L1_PARAMS, NEW_PORTAL, refusalOf, reorganize, setPortal, word } from "./l1";
 import { judgeNode, judgeReplayed, settlementDemand, viewOf } from "./oracle";
 import { attack, hasQuorum, tendSeat } from "./seats";
 import type { BridgeRun } from "./types";
-
-/** A table with a Layer 1 takes transactions of this size. */
-const REPORT_BYTES = 128 * 1024;
 
 export const runBridge = (seed: number, seats?: number): Promise<RunResult> =>
   runExecutors(
@@ -40,18 +38,18 @@ export const runBridge = (seed: number, seats?: number): Promise<RunResult> =>
 
 const TOPICS: readonly Topic[] = ["timing", "chain", "submitters", "readers"];
 
-/** In every second run, operators amend the table, and may give it lists of submitters and readers. */
+/** In half of the runs, operators amend the table, and may give it lists of submitters and readers. */
 function withL1(seed: number, { amendments: _, envelopes, params, ...dials }: Dials): Dials {
   const topics = shuffled(randomStream(seed, "bridge's amendments"), TOPICS).slice(0, 2);
   const { rules = defaultRules(), ...evm } = present(params.evm, "the parameter of an Ethereum chain");
   return {
     ...dials,
-    ...(seed % 2 === 1 && { amendments: { topics, motionEveryMs: 3_000 } }),
+    ...(seed % 4 >= 2 && { amendments: { topics, motionEveryMs: 3_000 } }),
     ...(params.sealedMax !== undefined && envelopes && { envelopes }),
     params: {
       ...params,
-      maxTxBytes: Math.max(params.maxTxBytes, REPORT_BYTES),
-      maxBlockBytes: Math.max(params.maxBlockBytes, REPORT_BYTES),
+      maxTxBytes: Math.max(params.maxTxBytes, EVM_MAX_TX_BYTES),
+      maxBlockBytes: Math.max(params.maxBlockBytes, EVM_MAX_TX_BYTES),
       evm: { ...evm, faucet: false, accounts: [], rules, l1: L1_PARAMS },
     },
   };

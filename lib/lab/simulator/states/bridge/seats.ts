@@ -21,8 +21,10 @@ import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { fail } from "@/lib/lab/simulator/oracle/state";
 import type { EvmNode, Worker } from "@/lib/lab/simulator/states/types";
 import { instantOf } from "@/lib/lab/simulator/world/clock";
+import { signerOf as keysOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
+import type { World } from "@/lib/lab/simulator/world/world";
 import { type Host, mark } from "@/lib/lab/simulator/world/world";
 import { digestOf, newestAt, readAt, word } from "./l1";
 import type { BridgeRun } from "./types";
@@ -85,10 +87,18 @@ function compared(chain: EvmChain, output: Omit<NewestOutput, "hasBlock"> | null
   return { ...output, hasBlock: root === output.outputRoot };
 }
 
-/** Whether the members for which `counts` holds are a quorum of the committee. */
+/** B2: a former validator can vote for the handover only if the table's lists admit its key. */
+function isAdmitted(world: World, { index }: Host): boolean {
+  const { keys, params } = latestSet(world.oracle);
+  return keys.includes(index) || ((params.submitters ?? params.readers)?.includes(keysOf(index).publicKey) ?? true);
+}
+
+/** Whether the members that can vote, and for which `counts` holds, are a quorum of the committee. */
 export function hasQuorum(run: BridgeRun, counts: (host: Host) => boolean): boolean {
   const committee = run.reference.bridge()?.committee ?? [];
-  const members = run.world.hosts.filter((host) => committee.includes(keyOf(host.index).address) && counts(host));
+  const members = run.world.hosts.filter(
+    (host) => committee.includes(keyOf(host.index).address) && isAdmitted(run.world, host) && counts(host),
+  );
   return committee.length === 0 || members.length >= quorumOf(committee.length);
 }
 
