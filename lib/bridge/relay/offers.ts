@@ -31,7 +31,7 @@ interface Offer {
 /** A transaction that this many blocks have left out gets higher fees. */
 const SKIPPED_BLOCKS = 2n;
 /** What nodes say if the nonce is taken by a transaction that waits, or that a block has just included. */
-const NONCE_TAKEN = /known|already|underpriced|nonce too low/i;
+const NONCE_TAKEN = /\bknown|already|underpriced|nonce too low/i;
 
 /** The function resolves to the hash of the transaction that it has sent, or to null while an earlier one waits. */
 export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms) {
