@@ -93,12 +93,10 @@ function isAdmitted(world: World, { index }: Host): boolean {
   return keys.includes(index) || ((params.submitters ?? params.readers)?.includes(keysOf(index).publicKey) ?? true);
 }
 
-/** Whether the members that can vote, and for which `counts` holds, are a quorum of the committee. */
+/** Whether the members for which `counts` holds are a quorum of the committee. */
 export function hasQuorum(run: BridgeRun, counts: (host: Host) => boolean): boolean {
   const committee = run.reference.bridge()?.committee ?? [];
-  const members = run.world.hosts.filter(
-    (host) => committee.includes(keyOf(host.index).address) && isAdmitted(run.world, host) && counts(host),
-  );
+  const members = run.world.hosts.filter((host) => committee.includes(keyOf(host.index).address) && counts(host));
   return committee.length === 0 || members.length >= quorumOf(committee.length);
 }
 
@@ -109,7 +107,8 @@ function isLying(run: BridgeRun, host: Host): boolean {
   if (!liars.includes(host) || (world.dials.seating !== undefined && keys.length < 4)) return false;
   const isHonest = (other: Host) => !other.gone && !liars.includes(other);
   const honest = world.hosts.filter((other) => keys.includes(other.index) && isHonest(other));
-  return !world.healed || (honest.length >= quorumOf(keys.length) && hasQuorum(run, isHonest));
+  const canVote = (other: Host) => isHonest(other) && isAdmitted(world, other);
+  return !world.healed || (honest.length >= quorumOf(keys.length) && hasQuorum(run, canVote));
 }
 
 /** Null if the request fails. As behind a load balancer, each answer can lag by another time. */
