@@ -1,6 +1,8 @@
 /** A visitor's table settles on the practice L1: the forms of the Bridge view, and its four stories. */
+
 import { expect, type Page } from "@playwright/test";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
+import { withdrawal } from "@/lib/bridge/user/actions";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { type Actor, JOIN_MS, type Network, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
@@ -96,6 +98,18 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await send(page, "Force", "1");
   await expect(card(other, /^Layer 2/)).toContainText("1 ETH", { timeout: JOIN_MS });
   await expect(card(page, "Portal on the L1")).toContainText(/Forced call from yousettled1 ETH to 0x/);
+
+  const refusal = await page.evaluate(
+    async (data) => {
+      const provider = await window.roundtable?.ethereum();
+      const { portal } = Object(await provider?.request({ method: "roundtable_getBridge" }));
+      const to = "0x4200000000000000000000000000000000000016";
+      const params = [{ to, value: "0x1", data: data.replace("ab".repeat(20), portal.slice(2)) }];
+      return provider?.request({ method: "eth_sendTransaction", params }).catch((error: Error) => error.message);
+    },
+    withdrawal({ to: `0x${"ab".repeat(20)}` }).data ?? "",
+  );
+  expect(refusal).toContain("never pays a withdrawal to itself");
 
   await send(page, "Withdraw", "0,5");
   await expect(l2.getByRole("listitem")).toContainText("0.5 ETH");
