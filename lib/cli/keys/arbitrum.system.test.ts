@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { EXIT_USAGE } from "@/lib/cli/command";
 import { programArgs } from "@/lib/cli/tools";
 import sample from "@/lib/validator/headless/keys/samples/settledGenesis.json";
 
@@ -12,6 +13,6 @@ test("genesis refuses Arbitrum as the L1, and writes no file", () => {
   const options = ["--evm", "--l1-chain-id", "421614", "--validator", `Ada=${sample.validators[0]?.identity}`];
   const args = [...programArgs("lib/cli/commands/genesis.ts"), join(folder, "table.json"), ...options];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
-  expect([status, readdirSync(folder)]).toEqual([2, []]);
+  expect([status, readdirSync(folder)]).toEqual([EXIT_USAGE, []]);
   expect(stderr).toContain("cannot run on Arbitrum");
 });
