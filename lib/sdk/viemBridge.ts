@@ -6,7 +6,10 @@ import { malformed } from "./refusals";
 
 /** The definition names no portal until the validators have seen it on the L1. @throws RoundtableError as `provePortal` */
 export async function settlementOf(options: ClientOptions, sourceId: number) {
-  const [{ provePortal }, { chainConfig }] = await Promise.all([import("./verifying/portal"), import("viem/op-stack")]);
+  const [{ provePortal }, { chainConfig }] = await Promise.all([
+    import("@/lib/sdk/verifying/portal"),
+    import("viem/op-stack"),
+  ]);
   const { proven: address, claimed } = await provePortal(options);
   const { formatters, serializers, contracts } = chainConfig;
   // One contract is both the portal and the oracle.

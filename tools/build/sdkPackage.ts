@@ -3,6 +3,7 @@
  * module runs in Node and in browsers. A second module, `roundtable-sdk/viem`, imports the first and viem. A third file has
  * the WebAssembly for envelopes. The first module imports it with the first envelope, and uses JavaScript if it is missing.
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
+ * Only a chain with a Layer 1 loads the last two files.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,6 +24,7 @@ const MODULES = {
   "verifying.mjs": "lib/sdk/verifying/reader",
   "engine.mjs": "lib/sdk/verifying/localCall",
   "bridge.mjs": "lib/bridge/user/actions",
+  "portal.mjs": "lib/sdk/verifying/portal",
 };
 
 /** Resolves to the tarball, and the size of the module when it is compressed. */
