@@ -1,3 +1,6 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { dropOldest, remember } from "./recent";
@@ -66,4 +69,24 @@ test("the oldest entry is looked for only where there are too many, and never fr
   expect(searches).toBe(0);
   for (let key = 0; key < 1_000; key++) remember(map, key, key, 100);
   expect(searches).toBe(1);
+});
+
+test("a map that only renews its entries keeps no iterator, which would hold on to its former hash tables", async () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage = runInNewContext("gc") as () => void;
+  const iterators: WeakRef<object>[] = [];
+  class Watched extends Map<number, number> {
+    override keys() {
+      const keys = super.keys();
+      iterators.push(new WeakRef(keys));
+      return keys;
+    }
+  }
+  const map = new Watched();
+  for (let key = 0; key <= 100; key++) remember(map, key, key, 100);
+  for (let value = 0; value < 1_000; value++) remember(map, 100, value, 100);
+  // A WeakRef keeps its target until the end of the turn.
+  await nextTurn();
+  collectGarbage();
+  expect([iterators.map((each) => each.deref()), map.size]).toEqual([[undefined], 100]);
 });

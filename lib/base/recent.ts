@@ -10,22 +10,31 @@ interface Collection<K> {
   delete(key: K): boolean;
 }
 
+interface Cursor {
+  readonly keys: Iterator<unknown>;
+  /** The calls since the cursor last moved. */
+  idleCalls: number;
+}
+
 /**
  * Where the oldest entry of a collection is. A new iterator would first pass over the places of all entries that were
  * deleted before, thousands in a large map.
  */
-const oldest = new WeakMap<object, Iterator<unknown>>();
+const cursors = new WeakMap<object, Cursor>();
 
 /** Deletes the oldest entries until at most `sizeMax` are left. */
 export function dropOldest<K>(collection: Collection<K>, sizeMax: number): void {
+  const idle = cursors.get(collection);
+  // An iterator that does not move keeps alive every hash table that V8 has replaced since, which would be a leak.
+  if (idle !== undefined && ++idle.idleCalls > sizeMax) cursors.delete(collection);
   while (collection.size > sizeMax) {
-    const keys = (oldest.get(collection) as Iterator<K> | undefined) ?? collection.keys();
+    const keys = (cursors.get(collection)?.keys as Iterator<K> | undefined) ?? collection.keys();
     const next = keys.next();
     // At its end an iterator stays there, whatever is added later.
     if (next.done) {
-      oldest.delete(collection);
+      cursors.delete(collection);
     } else {
-      oldest.set(collection, keys);
+      cursors.set(collection, { keys, idleCalls: 0 });
       collection.delete(next.value);
     }
   }
