@@ -1,0 +1,21 @@
+/** Delays double up to their bound, whether the caller stores the last delay or counts failures. */
+import { expect, test } from "vitest";
+import { doubled } from "./doubled";
+
+test("a delay doubles with each failure until it reaches the longest delay", () => {
+  expect([0, 1, 2, 3, 4, 5].map((failures) => doubled(500, 5_000, failures))).toEqual([
+    500, 1_000, 2_000, 4_000, 5_000, 5_000,
+  ]);
+});
+
+test.each([30_000, Number.POSITIVE_INFINITY])(
+  "doubling the last delay equals counting failures, up to %d",
+  (longest) => {
+    for (let failures = 0, last = 900; failures < 64; failures++, last = doubled(last, longest))
+      expect(last).toBe(doubled(900, longest, failures));
+  },
+);
+
+test("a count of failures that overflows the power still gives the longest delay", () => {
+  expect(doubled(500, 30_000, 5_000)).toBe(30_000);
+});
