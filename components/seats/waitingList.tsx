@@ -29,7 +29,7 @@ export function WaitingList() {
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
-        {isHandingOver && (
+        {isHandingOver && canStandIn && (
           <p className="mb-2 max-w-prose text-sm">
             No seat can change until the bridge's former committee has signed its handover to the present validators.
           </p>

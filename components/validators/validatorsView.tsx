@@ -1,5 +1,4 @@
 "use client";
-/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
 import { useMemo } from "react";
 import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
 import { AccessRequests } from "@/components/seats/accessRequests";
@@ -16,6 +15,8 @@ import { HealthLine } from "./healthLine";
 import { LinkMatrix } from "./linkMatrix";
 import { ProposalDelays } from "./proposalDelays";
 import { ROSTER_COLUMNS } from "./rosterColumns";
+/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
+import { Waits } from "./waits";
 
 const seatId = ({ seat }: SeatRow): string => `${seat}`;
 
@@ -55,6 +56,7 @@ export function ValidatorsView() {
                     Withheld: turns in which the validator sent nothing.
                   </p>
                 </div>
+                <Waits />
                 <AccessRequests />
                 <WaitingList />
                 <ProposalDelays view={view} rows={rows} />

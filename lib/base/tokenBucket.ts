@@ -29,3 +29,10 @@ export function spend(bucket: TokenBucket, rate: TokenRate, cost: number, nowMs:
   bucket.atMs = nowMs;
   return bucket.tokens;
 }
+
+/** Spends one token if the bucket has one. A refusal costs nothing, so that a peer that retries gets through in the end. */
+export function takeToken(bucket: TokenBucket, rate: TokenRate, nowMs: number): boolean {
+  if (tokensAt(bucket, rate, nowMs) < 1) return false;
+  spend(bucket, rate, 1, nowMs);
+  return true;
+}

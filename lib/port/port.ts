@@ -247,6 +247,8 @@ export interface Duties {
   readonly accused: readonly Seat[];
   /** B2: why a change of the seats waits for the bridge. For a former validator: why it must keep running. */
   readonly handover?: string | undefined;
+  /** Sentences that say why the node does not prune, and why a change of the seats waits. */
+  readonly waits: readonly string[];
 }
 
 export type NodeResponse =

@@ -2,7 +2,7 @@
 import type { Amendment, KeyList } from "@/lib/protocol/chain/amendment";
 import type { BlockId, Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { VouchScope } from "@/lib/protocol/chain/seatChange";
-import type { Motion } from "@/lib/protocol/chain/standing";
+import type { Motion, Stuck } from "@/lib/protocol/chain/standing";
 import { among, flag, list, maybe, moment, oneOf, orNull, record, text, whole } from "./shape";
 import { blockId, hash, seat, vouchScope } from "./traceParts";
 
@@ -44,16 +44,7 @@ export interface MotionView {
   readonly obstacle: string | null;
 }
 
-export interface StuckView {
-  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
-  readonly lost: readonly Seat[];
-  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
-  readonly apart: readonly Seat[];
-  /** The validators without a link to this node. */
-  readonly absent: readonly Seat[];
-  /** False if the table continues when the absent validators return. */
-  readonly isCertain: boolean;
-}
+export type StuckView = Stuck;
 
 const amendment = record<Amendment>({
   values: list(record<Amendment["values"][number]>({ name: text, value: whole })),

@@ -23,7 +23,7 @@ export const ADMISSION_MUTANTS: readonly Mutant[] = [
       edit(
         "validator/machine/validator",
         "  admitWaiting(context);",
-        "  if (node.core.tip.height === height) admitWaiting(context);",
+        "  if (node.core.tip.height === handled.height) admitWaiting(context);",
       ),
     ],
   },

@@ -3,7 +3,7 @@ import { edit, type Mutant } from "./mutant";
 
 const inMachine = (file: string, find: string, replace = "") => edit(`validator/machine/${file}`, find, replace);
 const inProtocol = (file: string, find: string, replace = "") => edit(`protocol/${file}`, find, replace);
-const inReviving = (find: string, replace = "") => inMachine("membership/reviving", find, replace);
+const inReviving = (find: string, replace = "") => inMachine("requests/reviving", find, replace);
 
 const bug = (name: string, ...edits: Mutant["edits"]): Mutant => ({ name, edits, hunt: "amendment" });
 
@@ -35,24 +35,24 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   ),
   bug(
     "amendment: signed beside a validator of an older release",
-    inMachine("membership/motions", "older.length > 0", "older.length > 64"),
+    inMachine("requests/motions", "older.length > 0", "older.length > 64"),
   ),
   bug(
     "old request: outlasts a later one of its operator",
-    inMachine("membership/requests", "  endReplaced(node, request);"),
+    inMachine("requests/requests", "  endReplaced(node, request);"),
   ),
   bug(
     "old request: outlasts a final amendment",
-    inMachine("membership/ending", "sharesSubject(seen.amendment, motion.amendment)", "false"),
+    inMachine("requests/ending", "sharesSubject(seen.amendment, motion.amendment)", "false"),
   ),
   bug(
     "old request: outlasts an amendment that its validator has skipped",
-    inMachine("membership/ending", "newer.length > 0 && table.isAmended === true", "false"),
+    inMachine("requests/ending", "newer.length > 0 && table.isAmended === true", "false"),
   ),
-  bug("amendment: one liar's level is a veto", inMachine("membership/motions", " && !ignoresOlder")),
+  bug("amendment: one liar's level is a veto", inMachine("requests/motions", " && !ignoresOlder")),
   bug(
     "request: signed before a quorum has asked",
-    inMachine("membership/motions", ".length >= node.table.q;", ".length >= node.table.q - 1;"),
+    inMachine("requests/motions", ".length >= node.table.q;", ".length >= node.table.q - 1;"),
   ),
   bug(
     "request: lost in a restart",

@@ -1,9 +1,9 @@
 /** Planted bugs in sealed transactions (P37 to P39), for mutantList.ts. */
 import { edit, type Mutant } from "./mutant";
 
-const ANSWERING = "validator/machine/mempool/answering";
-const LANES = "validator/machine/state/answerLanes";
-const SEALED = "validator/machine/blocks/sealed";
+const ANSWERING = "validator/machine/sealing/answering";
+const LANES = "validator/machine/sealing/rules/answerLanes";
+const SEALED = "validator/machine/sealing/rules/proposing";
 
 const BUGS: readonly Mutant[] = [
   {
@@ -85,13 +85,13 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: a block is pruned before a quorum has answered",
-    edits: [edit("validator/machine/sync/prune", "joining.isShort ? height : firstUnresolved(node)", "height")],
+    edits: [edit("validator/machine/sealing/feature", "isShort ? own : Math.min(own, firstUnresolved(node))", "own")],
   },
   {
     name: "envelope: a skipped block holds back pruning although it has been backfilled",
     edits: [
       edit(
-        "validator/machine/mempool/answering",
+        "validator/machine/sealing/answering",
         "unseen.delete(block.header.height)) owe(node, block);",
         "unseen.delete(block.header.height)) { owe(node, block); recentBlock(node, block.header.height).envelopes ||= 1; }",
       ),
@@ -105,7 +105,7 @@ const BUGS: readonly Mutant[] = [
     name: "envelope: an answer below the window is sent again after a restart",
     edits: [
       edit(
-        "validator/machine/validator",
+        "validator/machine/dispatch",
         "onAnswersLookedUp(context, ids, places)",
         "onAnswersLookedUp(context, ids, withinWindow(context.node, places))",
       ),

@@ -24,7 +24,7 @@ export const FORGERY_MUTANTS: readonly Mutant[] = [
   bug("a header need not lead to it", edit("protocol/sync/ancestry", "blockIdOf(header) !== lowest.blockId || ", "")),
   bug(
     "a certificate decides a height below it",
-    edit("validator/machine/validator", "if (!isBelowCheckpoint(node)) feed", "if (node) feed"),
+    edit("validator/machine/dispatch", "if (!isBelowCheckpoint(node)) feed", "if (node) feed"),
     inSync("finalize", "if (isBelowCheckpoint(node)) return;"),
   ),
   bug(

@@ -11,7 +11,7 @@ export const KEY_FILE_MUTANTS: readonly Mutant[] = [
     name: "key file: a newcomer clears its mark without proof",
     edits: [
       edit(
-        "validator/machine/membership/standIn",
+        "validator/machine/requests/standIn",
         ".length < table.q) return false;",
         ".length < 0 * table.q) return false;",
       ),
@@ -20,7 +20,7 @@ export const KEY_FILE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "key file: a newcomer skips heights although it has proof",
-    edits: [edit("validator/machine/membership/standIn", "  seating.mayHaveVoted = false;\n", "")],
+    edits: [edit("validator/machine/requests/standIn", "  seating.mayHaveVoted = false;\n", "")],
     hunt: "amendment",
   },
 ];

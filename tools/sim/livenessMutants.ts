@@ -19,7 +19,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     name: "newcomer trusts a claimed height",
     edits: [
       edit(
-        "validator/machine/membership/standIn",
+        "validator/machine/requests/standIn",
         "sync.goal > core.tip.height + LAG_MAX",
         "Math.max(...sync.heads.values()) > core.tip.height + LAG_MAX",
       ),
@@ -29,34 +29,34 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   {
     name: "newcomer follows any peer's invitation",
     edits: [
-      edit("validator/machine/membership/standIn", "if (inviter === null || !isStandingIn", "if (!isStandingIn"),
-      edit("validator/machine/membership/standIn", "invitations.set(inviter, seat)", "invitations.set(0, seat)"),
-      edit("validator/machine/membership/standIn", "invitersOf(favourite) > table.f", "invitersOf(favourite) > 0"),
+      edit("validator/machine/requests/standIn", "if (inviter === null || !isStandingIn", "if (!isStandingIn"),
+      edit("validator/machine/requests/standIn", "invitations.set(inviter, seat)", "invitations.set(0, seat)"),
+      edit("validator/machine/requests/standIn", "invitersOf(favourite) > table.f", "invitersOf(favourite) > 0"),
     ],
     hunt: "changes",
   },
   {
     name: "made-up requests displace a newcomer's",
     edits: [
-      edit("validator/machine/membership/asks", "if (own?.id === id) return 5;", "if (own?.id !== id) return 0;"),
+      edit("validator/machine/requests/asks", "if (own?.id === id) return 5;", "if (own?.id !== id) return 0;"),
       edit("validator/machine/admit", "isAskedBy(peer, change) ? peer.ownAsks : peer.asks", "peer.asks"),
     ],
     hunt: "changes",
   },
   {
     name: "invitation never repeated",
-    edits: [edit("validator/machine/membership/seating", "    inviteAgain(context, change);\n", "")],
+    edits: [edit("validator/machine/requests/seating", "    inviteAgain(context, change);\n", "")],
     hunt: "changes",
   },
   {
     name: "quorum of links not recounted in a new set",
-    edits: [edit("validator/machine/membership/seating", "  minds(node, context.now.monotonicMs);\n", "")],
+    edits: [edit("validator/machine/requests/seating", "  updateAbsenceWatch(node, context.now.monotonicMs);\n", "")],
     hunt: "changes",
   },
   {
     name: "approval not signed again after a vouch",
     edits: [
-      edit("validator/machine/membership/seating", 'held !== undefined && word === "unvouched"', "held !== undefined"),
+      edit("validator/machine/requests/seating", "isNewApproval(ask, unsigned)", "!ask.approvals.has(unsigned.seat)"),
     ],
     hunt: "changes",
   },

@@ -70,9 +70,9 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   {
     name: "transactions forgotten until their block is stored",
     edits: [
-      edit("validator/machine/validator", "withUnstored(context.node.unstored, ids, stored);", "stored;"),
+      edit("validator/machine/dispatch", "withUnstored(context.node.unstored, ids, stored);", "stored;"),
       edit(
-        "validator/machine/validator",
+        "validator/machine/dispatch",
         'import { withUnstored } from "@/lib/validator/machine/state/unstored";\n',
         "",
       ),

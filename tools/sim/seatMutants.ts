@@ -51,7 +51,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "seat handed to a newcomer that its owner did not name",
     edits: [
       edit(
-        "validator/machine/membership/seating",
+        "validator/machine/requests/seating",
         "seating.leaving?.successor === signingKey :",
         "seating.leaving !== null :",
       ),
@@ -60,14 +60,14 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "vouch for a handover counted for an absent seat",
-    edits: [edit("validator/machine/membership/seating", '(scope === "handover" && isAsked)', 'scope === "handover"')],
+    edits: [edit("validator/machine/requests/seating", '(scope === "handover" && isAsked)', 'scope === "handover"')],
     hunt: "changes",
   },
   {
     name: "vouch for one seat counted for another",
     edits: [
       edit(
-        "validator/machine/membership/seating",
+        "validator/machine/requests/seating",
         'return scope === "any" ||',
         'return scope === "any" || typeof scope === "number" ||',
       ),
@@ -78,7 +78,7 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     name: "silence counted while asleep",
     edits: [
       edit(
-        "validator/machine/membership/absence",
+        "validator/machine/requests/absence",
         "if (nowMs - seating.awakeMs > ASLEEP_MS &&",
         "if (nowMs < 0 * ASLEEP_MS &&",
       ),

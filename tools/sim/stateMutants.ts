@@ -59,10 +59,15 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   ),
   bug("a newcomer never becomes ready", "evm/executor/status", "node.hasCaughtUp || "),
   bug("the certified state is pruned", "evm/chain/pruning", ", retention.pinnedFrom"),
-  bug("the validator prunes regardless of its executor", "validator/machine/sync/prune", "execution?.keepFrom ?? "),
+  bug(
+    "the validator prunes regardless of its executor",
+    "validator/machine/execution/feature",
+    "from: execution.keepFrom",
+    "from: Number.POSITIVE_INFINITY",
+  ),
   bug(
     "a newcomer does not wait for its executor",
-    "validator/machine/membership/standIn",
+    "validator/machine/requests/standIn",
     "!isReadyForSeat(node.execution, now.monotonicMs)",
     "false",
   ),

@@ -64,8 +64,8 @@ export const WINDOW_MUTANTS: readonly Mutant[] = [
   inMachine(
     "pruning: reaches into the window",
     "sync/prune",
-    "Math.max(retention.entries, window + Math.ceil(SLACK * window))",
-    "retention.entries",
+    "Math.max(entries, window + Math.ceil(SLACK * window))",
+    "entries",
   ),
   inMachine("pruning: ignores the minimum age", "sync/prune", "timestampMs - retention.ageMs", "timestampMs"),
   inMachine("anchor: adopted by a node that keeps everything", "sync/join", "!retention.maySkip || ", ""),

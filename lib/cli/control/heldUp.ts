@@ -1,11 +1,12 @@
-/** Tells an operator why a change of the validator set gets no approvals. */
+/** Tells an operator why a change of the validator set gets no approvals, and why the validator does not prune. */
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { missingWords } from "@/lib/validator/headless/attendance";
 import type { SeatsState } from "./seats";
 
-export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridge">): readonly string[] => [
+export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridge" | "waits">): readonly string[] => [
   ...missingLines(state),
-  ...(state.bridge?.heldUp ? [`Changes of the seats wait: ${state.bridge.heldUp}.`] : []),
+  // A validator of release 1.2.0 names only the bridge.
+  ...(state.waits ?? (state.bridge?.heldUp ? [`Changes of the seats wait: ${state.bridge.heldUp}.`] : [])),
 ];
 
 /** P31: with four or more seats, the connected validators that stay must be a quorum of the new set without the newcomer. */

@@ -17,10 +17,10 @@ export interface Plan {
   /** Null if the table is already as the request asks, and the request replaces no other. */
   readonly request: RequestView | null;
   /** For an amendment or a removal. */
-  readonly motion?: Moved;
+  readonly motion?: NamedMotion;
 }
 
-export interface Moved {
+export interface NamedMotion {
   readonly id: string;
   readonly isInEffect: boolean;
   /** The IDs of this validator's earlier requests that the request ends. */
@@ -63,7 +63,7 @@ export function planRemoval(view: View, key: PublicKey): Plan {
   return planOf(view, { type: "remove", key }, former !== undefined, effect);
 }
 
-function planOf(view: View, motion: Motion, isInEffect: boolean, effect: string, more?: Partial<Moved>): Plan {
+function planOf(view: View, motion: Motion, isInEffect: boolean, effect: string, more?: Partial<NamedMotion>): Plan {
   const request = { type: "motion", motion } as const;
   const replaced = replacedIn(view, request).map(({ id }) => id);
   // A request that changes nothing never becomes final, so it ends only this validator's requests.

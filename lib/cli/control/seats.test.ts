@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { vitalsAfter } from "@/lib/cli/validator/testing";
+import { DUTIES, vitalsAfter } from "@/lib/cli/validator/testing";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { tableOf } from "@/lib/trace/testing/samples";
@@ -23,7 +23,8 @@ test("a handover that the operator has confirmed is refused if its successor has
   let vitals = vitalsAfter([], { table, standIns: [newcomer("Eve", 7)] });
   const successors: unknown[] = [];
   const seats = { ...NO_SEAT_COMMANDS, handOver: async (key: unknown) => void successors.push(key) };
-  const session = { store: { getState: () => vitals }, seats } as unknown as Session;
+  const node = () => ({ ask: async () => DUTIES });
+  const session = { store: { getState: () => vitals }, seats, node } as unknown as Session;
   const validator = {
     session,
     api: { seats: createSeats(session) } as SessionApi,
@@ -67,4 +68,11 @@ test.each([
   }));
   const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
   expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
+});
+
+test("the list repeats why the validator waits, and a validator of release 1.2.0 names only the bridge", () => {
+  const bridge = { heldUp: "the committee is late" };
+  const waits = ["Blocks from height 7 on are kept.", "Changes of the seats wait: the committee is late."];
+  expect(heldUpLines({ seats: [], bridge, waits })).toEqual(waits);
+  expect(heldUpLines({ seats: [], bridge })).toEqual(waits.slice(1));
 });

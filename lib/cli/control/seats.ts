@@ -11,7 +11,7 @@ import { requestWords } from "@/lib/validator/session/requestWords";
 import { planHandOver, planVouch, type SeatList, seatListOf, tableOf } from "@/lib/validator/session/seatsApi";
 import { paramsIn } from "@/lib/validator/session/state";
 import { type Pending, pendingOf } from "./pending";
-import { type Moved, planAmendment, planRemoval, planRevival, requestNamed } from "./requests";
+import { type NamedMotion, planAmendment, planRemoval, planRevival, requestNamed } from "./requests";
 
 /** With `dryRun` the validator only describes the `effect`. With `expect` it acts only if the effect is still that text. */
 const review = { dryRun: z.optional(z.boolean()), expect: z.optional(z.string()) };
@@ -65,10 +65,12 @@ export interface SeatsState extends SeatList, Partial<Pending> {
   readonly link?: string;
   /** B2: only on a table with a Layer 1. `heldUp` says why no change of the seats is approved at present. */
   readonly bridge?: { readonly heldUp: string | null };
+  /** Sentences that say why the validator does not prune, and why a change of the seats waits. */
+  readonly waits?: readonly string[];
   /** What the request commits the validator to, in sentences. */
   readonly effect?: string;
   /** The amendment or the removal that the request names. */
-  readonly motion?: Moved | undefined;
+  readonly motion?: NamedMotion | undefined;
 }
 
 export interface Refusal {
@@ -93,12 +95,12 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     const request = parsed.value;
     const before = stateOf(validator);
     if (request.action === "vouch" || request.action === "hand-over")
-      return await withBridge({ ...before, effect: await commit(request, validator) }, validator);
+      return await withWaits({ ...before, effect: await commit(request, validator) }, validator);
     if (request.action === "amend" || request.action === "remove" || request.action === "revive")
       return await pass(request, validator);
     if (request.action === "withdraw") return await withdraw(request.id, validator);
     if (request.action === "list")
-      return await withBridge(stateOf(validator, await presentVitals(validator)), validator);
+      return await withWaits(stateOf(validator, await presentVitals(validator)), validator);
     await standIn(validator, before);
     // After `stand-in`, the process is still joining again, and has no list yet.
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
@@ -109,10 +111,10 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
 }
 
 /** Asks after the state was taken, so that a new validator set never comes with the answer for the old one. */
-async function withBridge(state: SeatsState, { session }: Controlled): Promise<SeatsState> {
-  if (paramsIn(session.store.getState())?.evm?.l1 === undefined) return state;
-  const { handover } = await session.node().ask({ type: "duties" });
-  return { ...state, bridge: { heldUp: handover ?? null } };
+async function withWaits(state: SeatsState, { session }: Controlled): Promise<SeatsState> {
+  const { handover = null, waits } = await session.node().ask({ type: "duties" });
+  const hasBridge = paramsIn(session.store.getState())?.evm?.l1 !== undefined;
+  return { ...state, waits, ...(hasBridge && { bridge: { heldUp: handover } }) };
 }
 
 /** Returns the effect. */

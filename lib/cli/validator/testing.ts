@@ -7,7 +7,7 @@ import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
 import type { Execution } from "./execution";
 import { NO_VITALS, type Vitals } from "./readiness";
 
-export const DUTIES = { answersLateBlocks: 0, isReplaced: false, accused: [] };
+export const DUTIES = { answersLateBlocks: 0, isReplaced: false, accused: [], waits: [] };
 
 /** Ada has three links and has finalized block 1. These events follow, and then these changes to the view. */
 export function vitalsAfter(facts: readonly TraceFact[], changes: Partial<View> = {}): Vitals {

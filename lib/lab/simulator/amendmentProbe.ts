@@ -11,7 +11,7 @@ import { latestSet } from "@/lib/lab/simulator/oracle/setBooks";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
 import { motionIdOf } from "@/lib/protocol/chain/standing";
-import { moversOf } from "@/lib/validator/machine/membership/motions";
+import { requestersOf } from "@/lib/validator/machine/requests/motions";
 
 /** Approvals are repeated every five seconds, and each open motion may take its turn first. */
 const BOUND = { ms: 15_000, blocks: 48 };
@@ -65,7 +65,7 @@ function staleMotions({ operators }: World, validators: readonly Host[]): string
       validators
         .filter(
           (other) =>
-            node && moversOf(node, id).includes(other.seat ?? -1) !== other.node?.seating.requests.motions.has(id),
+            node && requestersOf(node, id).includes(other.seat ?? -1) !== other.node?.seating.requests.motions.has(id),
         )
         .map((other) => `host ${index} is wrong about whether host ${other.index} has the motion ${id}`),
     );

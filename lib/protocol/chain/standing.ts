@@ -1,7 +1,16 @@
 /** P41, P43: what a node tells its peers about its release and its operator's requests. The link authenticates the message. */
 import { type Amendment, amendmentPart } from "./amendment";
 import { flag, hexOf, listUpTo, literal, nullable, refine, struct, textUpTo, u32, u64, union } from "./codec";
-import { type BlockId, blockIdPart, type Height, idOf, type PublicKey, publicKeyPart, type Round } from "./ids";
+import {
+  type BlockId,
+  blockIdPart,
+  type Height,
+  idOf,
+  type PublicKey,
+  publicKeyPart,
+  type Round,
+  type Seat,
+} from "./ids";
 import { pack } from "./packing";
 import { SEATS_MAX } from "./validatorSet";
 
@@ -99,3 +108,15 @@ export const standingPart = struct<Standing>({
   revival: nullable(revivalStandingPart),
   bound: nullable(revivalPart),
 });
+
+/** P43: the validators that keep a table from a quorum. */
+export interface Stuck {
+  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
+  readonly lost: readonly Seat[];
+  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
+  readonly apart: readonly Seat[];
+  /** The validators without a link to this node. */
+  readonly absent: readonly Seat[];
+  /** False if the table continues when the absent validators return. */
+  readonly isCertain: boolean;
+}

@@ -1,6 +1,6 @@
 /**
  * P43: what a revival changes in the rules. The participants skip to a round in which no validator can have voted, so those
- * that have lost memory may vote again. lib/validator/machine/membership/reviving.ts agrees on that round.
+ * that have lost memory may vote again. lib/validator/machine/requests/reviving.ts agrees on that round.
  */
 import type { AttestationCertificate } from "@/lib/protocol/chain/certificate";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";

@@ -94,7 +94,13 @@ function rebuild({ node, now }: Liar, build: Build, chosen: readonly Transaction
   const pool = createPool();
   for (const tx of chosen) addToPool(pool, "own", txIdOf(node.table.networkId, tx), tx);
   // With owed answers the builder would wait for them (P38), and then build the discarded block again, without end.
-  const context: Context = { node: { ...node, pool, answering: createAnswering() }, now, out: [], queue: [] };
+  const context: Context = {
+    node: { ...node, pool, answering: createAnswering() },
+    now,
+    out: [],
+    queue: [],
+    features: [],
+  };
   buildBlock(context, build);
   // The builder may wait for the signature check of a validator set change.
   node.gathering = context.node.gathering;

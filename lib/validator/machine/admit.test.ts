@@ -19,9 +19,9 @@ import {
 } from "@/lib/protocol/consensus/testing/testMessages";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { AHEAD_PER_PEER_MAX } from "@/lib/validator/machine/state/state";
+import { chainOf, type TestBlock } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, effectsOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { admit, checkContextOf } from "./admit";
-import { chainOf, type TestBlock } from "./testing/testChain";
-import { createTestNode, effectsOf, type TestNode } from "./testing/testNode";
 
 const { table } = createTestNode();
 const CHAIN = chainOf(table, [[], [], []]);

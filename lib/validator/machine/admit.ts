@@ -4,7 +4,7 @@
  */
 
 import type { PeerId } from "@/lib/base/peer";
-import { spend, tokensAt } from "@/lib/base/tokenBucket";
+import { takeToken } from "@/lib/base/tokenBucket";
 import type { Certificate, FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { CheckContext } from "@/lib/protocol/chain/checks";
 import { isChanging, networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -18,8 +18,8 @@ import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
 import { countedVote } from "@/lib/protocol/consensus/tally";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import { isAskedBy } from "@/lib/validator/machine/membership/asks";
-import { ballotOf } from "@/lib/validator/machine/state/requestState";
+import { isAskedBy } from "@/lib/validator/machine/requests/asks";
+import { isNewApproval, motionChangeOf } from "@/lib/validator/machine/state/requestState";
 import { ASK_RATE } from "@/lib/validator/machine/state/seatingState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
@@ -114,19 +114,14 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
 function admitAsk({ table, seating }: NodeState, peer: Neighbour, change: SeatChange, nowMs: number): Admission {
   if (change.before !== table.setHash) return LATE;
   if (seating.asks.has(changeIdOf(table.networkId, change))) return KNOWN;
-  // A request that the rate limiter rejects does not consume a token. Peers retry rejected requests, so charging for
-  // them would keep a peer over its limit forever.
   const bucket = isAskedBy(peer, change) ? peer.ownAsks : peer.asks;
-  if (tokensAt(bucket, ASK_RATE, nowMs) < 1) return TOO_MANY;
-  spend(bucket, ASK_RATE, 1, nowMs);
-  return "verify";
+  return takeToken(bucket, ASK_RATE, nowMs) ? "verify" : TOO_MANY;
 }
 
 function admitApproval({ seating }: NodeState, { id, approval }: WireMessage & { type: "approval" }): Admission {
-  const ask = seating.asks.get(id) ?? ballotOf(seating, id);
-  if (ask === undefined) return UNWANTED_APPROVAL;
-  const held = ask.approvals.get(approval.seat);
-  return held !== undefined && (held.vouched || !approval.vouched) ? KNOWN : "verify";
+  const open = seating.asks.get(id) ?? motionChangeOf(seating, id);
+  if (open === undefined) return UNWANTED_APPROVAL;
+  return isNewApproval(open, approval) ? "verify" : KNOWN;
 }
 
 function admitSigned(node: NodeState, from: PeerId, message: ConsensusMessage, signed: SignedMessage): Admission {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createTestNode } from "./testing/testNode";
+import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 
 test("P36: a founder whose key file has a new store recovers before it votes", () => {
   const tables = { ...createTestNode().tables, forgot: true };

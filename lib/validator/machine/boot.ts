@@ -12,11 +12,11 @@ import type { Instant } from "@/lib/protocol/consensus/input";
 import { restore } from "@/lib/protocol/consensus/restore";
 import { begin } from "@/lib/protocol/gossip/assembly";
 import { confirm, submitToPool } from "@/lib/protocol/mempool/pool";
-import { pumpRequests, restoreRequests } from "@/lib/validator/machine/membership/requests";
-import { lookAtAsks } from "@/lib/validator/machine/membership/seating";
-import { oweBelowAnchor, restoreAnswering } from "@/lib/validator/machine/mempool/answering";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import { restoreExpired } from "@/lib/validator/machine/mempool/window";
+import { pumpRequests, restoreRequests } from "@/lib/validator/machine/requests/requests";
+import { reviewAsks } from "@/lib/validator/machine/requests/seating";
+import { oweBelowAnchor, restoreAnswering } from "@/lib/validator/machine/sealing/answering";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { KEEP_EVERYTHING, type Retention } from "@/lib/validator/machine/state/joinState";
@@ -24,6 +24,7 @@ import type { Log } from "@/lib/validator/machine/state/log";
 import { createNodeState, type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { ChainImage } from "@/lib/validator/records/image";
 import { drive, translateAll } from "./drive";
+import { FEATURES } from "./features";
 
 export interface Boot {
   /** The table's configuration, with the genesis validator set. */
@@ -64,24 +65,9 @@ export const foundingSet = ({ genesis }: Pick<ChainConfig, "genesis">): Validato
 export const presentTable = (table: ChainConfig, { sets }: Pick<ChainImage, "sets">): ChainConfig =>
   withSet(table, sets.at(-1) ?? foundingSet(table));
 
-export function bootNode(
-  {
-    table: founded,
-    signedGenesis,
-    image,
-    log,
-    signingKey,
-    newcomer = null,
-    checkpoint = null,
-    inOrder = false,
-    submitter = null,
-    retention = KEEP_EVERYTHING,
-    restarted,
-    isOfKeyFile = false,
-    alwaysSkips = false,
-  }: Boot,
-  now: Instant,
-): { node: NodeState; effects: NodeEffect[] } {
+export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: NodeEffect[] } {
+  const { table: founded, signedGenesis, image, log, signingKey, restarted, retention = KEEP_EVERYTHING } = boot;
+  const { newcomer = null, checkpoint = null, inOrder = false, isOfKeyFile = false, alwaysSkips = false } = boot;
   const { tip, candidates, pool } = image;
   const sets = [foundingSet(founded), ...image.sets];
   const table = presentTable(founded, image);
@@ -114,7 +100,7 @@ export function bootNode(
     log,
     now.monotonicMs,
   );
-  node.submitter = submitter;
+  node.submitter = boot.submitter ?? null;
   if (isOfKeyFile && !image.intact) node.seating.mayHaveVoted = true;
   // P19: the store returns pending transactions in the order in which they were accepted.
   const reserved: TxId[] = [];
@@ -132,7 +118,7 @@ export function bootNode(
     node.durableBlocks.add(blockId);
   }
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
-  const context: Context = { node, now, out: [], queue: [] };
+  const context: Context = { node, now, out: [], queue: [], features: FEATURES };
   translateAll(context, restored.effects);
   if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
   restoreExpired(context, image.expired ?? [], reserved);
@@ -143,7 +129,7 @@ export function bootNode(
   context.queue.push({ type: "pool", waiting: proposable(node) });
   if (image.requests !== undefined) restoreRequests(node, image.requests);
   drive(context);
-  if (image.requests !== undefined) lookAtAsks(context);
+  if (image.requests !== undefined) reviewAsks(context);
   pumpRequests(context, true);
   drive(context);
   return { node, effects: context.out };

@@ -11,15 +11,12 @@ import type { Effect, Persist } from "@/lib/protocol/consensus/effect";
 import { step } from "@/lib/protocol/consensus/step";
 import { assembled } from "@/lib/protocol/gossip/assembly";
 import { noteHead } from "@/lib/protocol/sync/sync";
-import { fetchBlock, resumeBuild } from "@/lib/validator/machine/blocks/blocks";
+import { fetchBlock } from "@/lib/validator/machine/blocks/blocks";
 import { gatherBlock } from "@/lib/validator/machine/blocks/gather";
-import { clearBlocks } from "@/lib/validator/machine/blocks/sealed";
-import { hear, noteVoter } from "@/lib/validator/machine/membership/absence";
-import { pumpAnswering } from "@/lib/validator/machine/mempool/answering";
 import { pushProposed } from "@/lib/validator/machine/mempool/offers";
 import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
+import { hear, noteVoter } from "@/lib/validator/machine/requests/absence";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
-import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { decideBlock } from "@/lib/validator/machine/sync/finalize";
 
 /** Processes the queued inputs until the queue is empty. Processing an input may queue more inputs. */
@@ -30,21 +27,6 @@ export function drive(context: Context): void {
     node.core = stepped.state;
     translateAll(context, stepped.effects);
   }
-}
-
-/**
- * P38: runs after every input on a table with `sealedMax`.
- * @param before the height of the tip before the input
- */
-export function driveSealing(context: Context, { type }: NodeInput, before: Height): void {
-  const { node } = context;
-  pumpAnswering(context, node.core.tip.height > before);
-  // Only these inputs add to the mempool or end the work on an answer.
-  const mayEndWait = type === "lookedUp" || type === "written" || type === "envelopesAnswered";
-  if (node.answering.isAwaited && mayEndWait) resumeBuild(context);
-  drive(context);
-  clearBlocks(context);
-  drive(context);
 }
 
 export function translateAll(context: Context, effects: readonly Effect[]): void {
@@ -99,7 +81,7 @@ function translate(context: Context, effect: Effect): void {
     case "roundBegan":
       return onRoundBegan(context);
     case "heard":
-      noteVoter(node, effect.seat);
+      noteVoter(node, node.table, effect.seat);
       return hear(node, effect.seat, context.now.monotonicMs);
     case "note":
       return trace(context, effect.note);

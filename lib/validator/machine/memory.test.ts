@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attestation, carrying, status } from "@/lib/protocol/consensus/testing/testMessages";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import { createTestNode, type TestNode } from "./testing/testNode";
+import { createTestNode, type TestNode } from "@/lib/validator/machine/testing/testNode";
 
 const of = (what: Parameters<typeof carrying>[0]) => carrying(what) as WireMessage;
 const modeOf = ({ node }: TestNode): string => node.core.mode.type;

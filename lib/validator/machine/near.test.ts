@@ -4,7 +4,7 @@
  */
 import { expect, test } from "vitest";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
-import { createTestNode } from "./testing/testNode";
+import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 
 test("P35: the core learns that a peer has low latency once the peer has sent its hello", () => {
   const node = createTestNode({ n: 7 });

@@ -8,8 +8,8 @@ import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { addToPool, LANE_LIMITS, pooledTx } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { idIn, txOf } from "./testing/testChain";
-import { createTestNode, sentTo, type TestNode } from "./testing/testNode";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
 const TX = txOf("pay ada");

@@ -9,10 +9,10 @@ import { freeGuestLane } from "@/lib/protocol/mempool/pool";
 import { forgetPeer } from "@/lib/protocol/sync/anchoring";
 import { dropPeer, noteClaim } from "@/lib/protocol/sync/sync";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
-import { hear, minds } from "@/lib/validator/machine/membership/absence";
-import { tellStanding } from "@/lib/validator/machine/membership/requests";
 import { announceOwn, greet } from "@/lib/validator/machine/mempool/spreading";
 import { proveSubmitter } from "@/lib/validator/machine/mempool/submitters";
+import { hear, updateAbsenceWatch } from "@/lib/validator/machine/requests/absence";
+import { tellStanding } from "@/lib/validator/machine/requests/requests";
 import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { isOutdated, needsUpgrade } from "@/lib/validator/machine/state/readers";
@@ -57,7 +57,7 @@ function neighbourOf(
 
 export function onPeerDown(context: Context, peer: PeerId): void {
   const { node } = context;
-  if (node.peers.get(peer)?.seat !== null) node.seating.requests.isStirred = true;
+  if (node.peers.get(peer)?.seat !== null) node.seating.requests.needsReview = true;
   node.peers.delete(peer);
   node.early.delete(peer);
   forgetHolder(node.txWants, peer);
@@ -66,7 +66,7 @@ export function onPeerDown(context: Context, peer: PeerId): void {
   forgetPeer(node.joining, peer);
   node.history.costs.delete(peer);
   node.wantsChanged = true;
-  minds(node, context.now.monotonicMs);
+  updateAbsenceWatch(node, context.now.monotonicMs);
   feed(context, { type: "peerDown", peer });
 }
 
@@ -106,7 +106,7 @@ export function onLevel(context: Context, from: PeerId, level: number): void {
   const isLate = peer.network === "ours" && peer.level < WIRE_LEVEL.amendments && level >= WIRE_LEVEL.amendments;
   peer.level = level;
   if (!isLate) return;
-  if (peer.seat !== null) context.node.seating.requests.isStirred = true;
+  if (peer.seat !== null) context.node.seating.requests.needsReview = true;
   tellStanding(context, [from]);
   if (needsUpgrade(context.node)) feed(context, { type: "tellHeight", peer: from });
 }
@@ -141,8 +141,8 @@ export function onHello(context: Context, from: PeerId): void {
   tellOutdated(context, [from]);
   if (peer === undefined || peer.network === "ours") return;
   peer.network = "ours";
-  if (peer.seat !== null) context.node.seating.requests.isStirred = true;
-  minds(context.node, context.now.monotonicMs);
+  if (peer.seat !== null) context.node.seating.requests.needsReview = true;
+  updateAbsenceWatch(context.node, context.now.monotonicMs);
   feed(context, { type: "peerUp", peer: from, seat: peer.seat });
   if (peer.isNear) feed(context, { type: "near", peer: from });
   announceOwn(context, [from]);

@@ -3,347 +3,56 @@
  * `handle` takes an input and returns effects. The runtime or the simulator must perform the effects in that order.
  */
 
-import { unreachable } from "@/lib/base/assert";
-import type { PeerId } from "@/lib/base/peer";
-import type { TxId } from "@/lib/protocol/chain/ids";
-import type { VerifiedMessage } from "@/lib/protocol/chain/messages";
+import { assert } from "@/lib/base/assert";
 import type { Instant } from "@/lib/protocol/consensus/input";
 import { due, FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
-import { isSyncing, noteClaim } from "@/lib/protocol/sync/sync";
+import { isSyncing } from "@/lib/protocol/sync/sync";
 import { IDS_PER_MESSAGE_MAX } from "@/lib/protocol/wire/limits";
-import type { WireMessage } from "@/lib/protocol/wire/message";
-import {
-  onBlockContent,
-  onChangeVerified,
-  onDrawVerified,
-  onRepeatsFound,
-} from "@/lib/validator/machine/blocks/blocks";
-import { onGathered } from "@/lib/validator/machine/blocks/gather";
-import { stayAwake } from "@/lib/validator/machine/membership/absence";
-import { endOvertaken, retract } from "@/lib/validator/machine/membership/ending";
-import {
-  greetReaders,
-  onRequestsStored,
-  onStanding,
-  onWish,
-  pumpRequests,
-  repeatStanding,
-} from "@/lib/validator/machine/membership/requests";
-import {
-  lookAtAsks,
-  onLeave,
-  onSeatingSigned,
-  onSeatMessage,
-  onVouch,
-  repeatAsks,
-} from "@/lib/validator/machine/membership/seating";
-import { pursue, tellHeight } from "@/lib/validator/machine/membership/standIn";
-import {
-  admitWaiting,
-  onChangeLookedUp,
-  onNotWritten,
-  onSubmit,
-  onSubmitLookedUp,
-  onSubmitted,
-  onWithdraw,
-} from "@/lib/validator/machine/mempool/admission";
-import { onAnswering, onAnswersLookedUp } from "@/lib/validator/machine/mempool/answering";
-import {
-  deliverChanges,
-  loadOf,
-  onAnnounce,
-  onAnnouncedLookedUp,
-  onAnswersVerified,
-  onDelivered,
-  onTransactions,
-} from "@/lib/validator/machine/mempool/arrivals";
+import { admitWaiting } from "@/lib/validator/machine/mempool/admission";
 import { endHoldIfDue } from "@/lib/validator/machine/mempool/hold";
 import { offerToProposer } from "@/lib/validator/machine/mempool/offers";
-import {
-  FORWARD_DELAY_MS,
-  onFlush,
-  onGreeting,
-  onRemind,
-  scheduleFlush,
-  scheduleRemind,
-} from "@/lib/validator/machine/mempool/spreading";
-import { onSubmitterProved, reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
-import { onWant } from "@/lib/validator/machine/mempool/transactions";
-import { withinWindow } from "@/lib/validator/machine/mempool/window";
-import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
-import type {
-  LookUpPurpose,
-  NodeEffect,
-  NodeInput,
-  NodeTimer,
-  WritePurpose,
-} from "@/lib/validator/machine/state/effect";
-import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
-import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
+import { FORWARD_DELAY_MS, scheduleFlush, scheduleRemind } from "@/lib/validator/machine/mempool/spreading";
+import { type Context, neighbours, sendTo } from "@/lib/validator/machine/state/context";
+import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { needsUpgrade, withheld } from "@/lib/validator/machine/state/readers";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { withUnstored } from "@/lib/validator/machine/state/unstored";
-import { onRangeLookedUp, onRangeVerified, pumpSync, syncLastBlock } from "@/lib/validator/machine/sync/catchUp";
-import { noteCaughtUp } from "@/lib/validator/machine/sync/caughtUp";
-import { openAncestry, pumpAncestry } from "@/lib/validator/machine/sync/checkpoint";
-import { onFinal } from "@/lib/validator/machine/sync/finalize";
-import { onHistory, onHistoryTimer, pumpHistory } from "@/lib/validator/machine/sync/history";
-import { pumpJoin } from "@/lib/validator/machine/sync/join";
-import { onSyncMessage } from "@/lib/validator/machine/sync/messages";
-import { keepOnlyWindow, onExecuted, pumpPruning } from "@/lib/validator/machine/sync/prune";
-import { drive, driveSealing } from "./drive";
-import { noteSettled } from "./membership/handover";
-import { heardClaim, heardStatus, onHello, onLevel, onNear, onPeerDown, onPeerUp, tellOutdated } from "./peers";
+import { openAncestry } from "@/lib/validator/machine/sync/checkpoint";
+import { pumpHistory } from "@/lib/validator/machine/sync/history";
+import { pumpPruning } from "@/lib/validator/machine/sync/prune";
+import { apply } from "./dispatch";
+import { drive } from "./drive";
+import { FEATURES } from "./features";
+import { tellOutdated } from "./peers";
 
 export function handle(node: NodeState, input: NodeInput, now: Instant): NodeEffect[] {
-  const context: Context = { node, now, out: [], queue: [] };
-  const { height } = node.core.tip;
-  const { table } = node;
+  const context: Context = { node, now, out: [], queue: [], features: FEATURES };
+  const handled = { input, height: node.core.tip.height, table: node.table };
   const neededUpgrade = needsUpgrade(node);
-  stayAwake(node, now.monotonicMs);
+  // First everything that can move the consensus core.
   apply(context, input);
   drive(context);
-  if (node.core.tip.height > height) {
-    // P31: check the seat requests again. A newcomer must wait several blocks for approval, and that wait may be over.
-    lookAtAsks(context);
-    tellHeight(context);
+  for (const step of STEPS) {
+    step(context, handled);
     drive(context);
   }
-  if (node.table.params.sealedMax) driveSealing(context, input, height);
-  if (node.table !== table) {
-    reportUnsendable(context);
-    endOvertaken(node, table.from);
-    greetReaders(context);
-  }
-  pumpRequests(context, node.core.tip.height > height || (input.type === "timer" && input.timer.type === "seating"));
-  drive(context);
-  pumpAncestry(context);
-  pumpJoin(context);
-  pumpSync(context);
-  noteCaughtUp(context, height);
+  // The tip no longer moves, and the features know which blocks they need.
   pumpPruning(context);
   pumpHistory(context);
-  endHoldIfDue(context, node.core.tip.height > height);
+  // The end of the hold lets waiting submissions in.
+  endHoldIfDue(context, node.core.tip.height > handled.height);
   admitWaiting(context);
   offerToProposer(context);
+  // Last the requests and timers for whatever is still open.
   if (node.wantsChanged) askAgain(context);
   scheduleRetry(context);
   scheduleRemind(context);
   if (node.isExpiredChanged && node.writing === null) scheduleFlush(context, FORWARD_DELAY_MS);
   if (!neededUpgrade && needsUpgrade(node)) tellOutdated(context, neighbours(context));
+  assert(context.queue.length === 0, "the consensus core has handled every queued input");
   return withheld(node, context.out);
 }
 
-function apply(context: Context, input: NodeInput): void {
-  switch (input.type) {
-    case "peerUp":
-      return onPeerUp(context, input);
-    case "peerDown":
-      return onPeerDown(context, input.peer);
-    case "near":
-      return onNear(context, input.peer);
-    case "message":
-      return onMessage(context, input.from, input.message);
-    case "timer":
-      return onTimer(context, input.timer, input.lateMs);
-    case "submit":
-      return onSubmit(context, input);
-    case "withdraw":
-      return onWithdraw(context, input.request);
-    case "written":
-      return onWritten(context, input);
-    case "notWritten":
-      return onNotWritten(context, input.purpose);
-    case "lookedUp":
-      return onLookedUp(context, input.purpose, input);
-    case "proved":
-      return feed(context, { type: "proved", commitment: input.commitment });
-    case "drawVerified":
-      return onDrawVerified(context, input.blockId, input.beta);
-    case "rangeVerified":
-      return onRangeVerified(context, input, input.valid);
-    case "history":
-      return onHistory(context, input.input);
-    case "envelopesAnswered":
-    case "unansweredFound":
-      for (const height of onAnswering(context, input)) onHistory(context, { type: "damaged", height });
-      return;
-    case "answersVerified":
-      return onAnswersVerified(context, input.delivery, input.valid);
-    case "vouch":
-      onVouch(context, input.key, input.seat);
-      return greetReaders(context);
-    case "leave":
-      onLeave(context, input.successor);
-      return greetReaders(context);
-    case "wish":
-      return onWish(context, input.wish);
-    case "retract":
-      return retract(context.node, input.id);
-    case "seatingSigned":
-      return onSeatingSigned(context, input.purpose, input.signature);
-    case "changeVerified":
-      onChangeVerified(context, input.id, input.valid);
-      return deliverChanges(context);
-    case "ahead":
-      return heardClaim(context.node, input.peer, input.height);
-    case "executed":
-      onExecuted(context.node, input);
-      return noteSettled(context.node, input.settledFrom) ? lookAtAsks(context) : pursue(context);
-    case "forked":
-    case "woke":
-    case "rouse":
-    case "forgot":
-      return feed(context, input);
-    case "storageFull":
-      context.node.storageFull = input.full;
-      if (input.prune) keepOnlyWindow(context);
-      return;
-    default:
-      return unreachable(input);
-  }
-}
-
-function onMessage(context: Context, from: PeerId, message: WireMessage): void {
-  const { node } = context;
-  switch (message.type) {
-    case "hello":
-      return message.sealed === null ? onGreeting(context, from) : onHello(context, from);
-    case "level":
-      return onLevel(context, from, message.level);
-    case "upgrade":
-      return; // The sender has not yet heard this node's level.
-    case "executor":
-      return; // The runtime passes it to the executor.
-    case "announce":
-      return onAnnounce(context, from, message.ids);
-    case "want":
-      return onWant(context, from, message.ids);
-    case "transactions":
-      return onTransactions(context, from, message);
-    case "submitter":
-      onSubmitterProved(context, from, message.key);
-      return greetReaders(context, [from]);
-    case "standing":
-      return onStanding(context, from, message);
-    case "wantBlock": {
-      const block = node.assembly.blocks.get(message.blockId) ?? node.lastFinal;
-      if (block?.blockId !== message.blockId || block.header === null) return;
-      return sendTo(context, [from], { type: "block", header: block.header, txIds: block.txIds });
-    }
-    case "block":
-      return onBlockContent(context, from, message.header, message.txIds);
-    case "wantRange":
-    case "range":
-    case "outline":
-    case "wantAnchor":
-    case "anchor":
-    case "wantHeaders":
-    case "headers":
-      return onSyncMessage(context, from, message);
-    case "ask":
-    case "approval":
-    case "invite":
-      return onSeatMessage(context, from, message);
-    default:
-      if (message.type === "status") heardStatus(context, from, message.status);
-      // P34: below the checkpoint the node knows only former validators, so their signatures prove nothing.
-      if (!isBelowCheckpoint(node)) feed(context, { type: "message", from, message: message as VerifiedMessage });
-      else if (message.type === "status") {
-        noteClaim(node.sync, from, message.status.height - 1);
-        feed(context, { type: "untrustedStatus", from, status: message.status });
-      }
-  }
-}
-
-function onTimer(context: Context, timer: NodeTimer, lateMs: number): void {
-  context.node.latenessMs = latenessAfter(context.node.latenessMs, lateMs);
-  switch (timer.type) {
-    case "consensus":
-      return feed(context, { type: "timer", timer: timer.timer, lateMs });
-    case "flush":
-      return onFlush(context);
-    case "admission":
-      context.node.admission.wakeMs = null;
-      return;
-    case "gather":
-      return onGathered(context);
-    case "remind":
-      return onRemind(context);
-    case "seating":
-      context.node.seating.timerScheduled = false;
-      repeatAsks(context);
-      repeatStanding(context);
-      return lookAtAsks(context);
-    case "history":
-      return onHistoryTimer(context.node, timer.atMs);
-    case "retry":
-      context.node.retryScheduled = false;
-      context.node.wantsChanged = true;
-      return syncLastBlock(context.node);
-  }
-}
-
-function onWritten(
-  context: Context,
-  { purpose, slot }: { purpose: WritePurpose; slot: Extract<NodeInput, { type: "written" }>["slot"] },
-): void {
-  switch (purpose.type) {
-    case "slot":
-      // `slot` holds the signed vote that the store saved. It is null if the store refused the vote, for example
-      // because the vote's height is already finalized. The validator never sends a refused vote (P16).
-      return slot === null ? undefined : feed(context, { type: "stored", asked: purpose.asked, message: slot });
-    case "final":
-      return onFinal(context, purpose.tip, purpose.certificate);
-    case "kept":
-      context.node.unstored.writes--;
-      return;
-    case "submitted":
-      return onSubmitted(context, purpose);
-    case "floor":
-      return feed(context, { type: "floorRaised", voteFloor: purpose.voteFloor });
-    case "requests":
-      return onRequestsStored(context.node);
-    case "nothing":
-      return;
-  }
-}
-
-function onLookedUp(
-  context: Context,
-  purpose: LookUpPurpose,
-  { ids, places: stored }: Extract<NodeInput, { type: "lookedUp" }>,
-): void {
-  const tip = context.node.core.tip.height;
-  const places = withUnstored(context.node.unstored, ids, stored);
-  if (purpose.type === "submit") return onSubmitLookedUp(context, purpose, places);
-  // The lookup checks whether transactions are already finalized. Repeat it if new blocks were finalized while it ran,
-  // because it may have missed their transactions. A missed transaction would enter the mempool again, and would make
-  // this validator's proposals invalid (P20).
-  if ("tip" in purpose && purpose.tip !== tip) {
-    context.out.push({ type: "lookUp", ids, purpose: { ...purpose, tip } });
-    return;
-  }
-  if (purpose.type === "deliver" || purpose.type === "announce") {
-    const peer = context.node.peers.get(purpose.from);
-    if (peer !== undefined) peer.lookUps -= loadOf(ids, purpose.type === "deliver" ? purpose.txs : []);
-  }
-  switch (purpose.type) {
-    case "deliver":
-      return onDelivered(context, purpose, ids, withinWindow(context.node, places));
-    case "announce":
-      return onAnnouncedLookedUp(context, purpose.from, ids, withinWindow(context.node, places));
-    case "change":
-      return onChangeLookedUp(context, ids[0] as TxId, purpose.tx, places[0] !== null);
-    case "answers":
-      // No client resubmits an answer, so an entry below the window counts too.
-      return onAnswersLookedUp(context, ids, places);
-    case "block":
-      return onRepeatsFound(context, purpose.blockId, ids, places);
-    case "range":
-      return onRangeLookedUp(context, purpose, ids, places);
-  }
-}
+const STEPS = FEATURES.flatMap(({ onHandled = [] }) => onHandled);
 
 /** Requests missing transactions and blocks from peers. Sends both new requests and retries that are due. */
 function askAgain(context: Context): void {

@@ -11,26 +11,13 @@ import type { Validator, ValidatorSet } from "@/lib/protocol/chain/validatorSet"
 import { tipOf } from "@/lib/protocol/chain/validity";
 import type { Slot } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import type {
-  AgendaView,
-  BlockSummary,
-  MessageFact,
-  RequestView,
-  StandInView,
-  TableView,
-  TraceFact,
-  ValidatorView,
-} from "@/lib/trace/trace";
+import type { BlockSummary, MessageFact, StandInView, TableView, TraceFact, ValidatorView } from "@/lib/trace/trace";
 import { SUMMARY_TX_IDS_MAX } from "@/lib/trace/trace";
 import { PAST_SETS_MAX } from "@/lib/trace/view";
-import { agendaOf } from "@/lib/validator/machine/membership/agenda";
-import { heldSeat } from "@/lib/validator/machine/membership/reviving";
 import type { NodeNote } from "@/lib/validator/machine/state/effect";
-import { vouchedKeys } from "@/lib/validator/machine/state/requestState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { ChainImage } from "@/lib/validator/records/image";
-import type { Request } from "@/lib/validator/records/requests";
 import { readable } from "@/lib/validator/storage/readable";
 import type { Store } from "@/lib/validator/storage/store";
 
@@ -80,7 +67,7 @@ const standInsOf = ({ seating }: NodeState): readonly StandInView[] =>
     if (change.type === "remove") return [];
     const { name, signingKey } = change.newcomer;
     const given = [...approvals.values()].map(({ seat, vouched }) => ({ seat, vouched }));
-    const vouchedFor = seating.words.get(signingKey);
+    const vouchedFor = seating.vouches.get(signingKey);
     const own = {
       isVouched: vouchedFor !== undefined,
       ...(vouchedFor !== undefined && { vouchedFor }),
@@ -96,24 +83,6 @@ function amendedFrom({ sets, table }: NodeState): { readonly paramsBefore?: Para
     seats.length === table.n && seats.every((it, seat) => it.signingKey === table.validators[seat]?.signingKey);
   return isKept ? { paramsBefore: params } : {};
 }
-
-export function agendaViewOf(node: NodeState): AgendaView {
-  const { isStored: _, requests, ...agenda } = agendaOf(node);
-  const others = [...node.peers.values()].flatMap(({ seat, standing }) =>
-    seat === null ? [] : (standing?.vouched ?? []),
-  );
-  return {
-    ...agenda,
-    seat: heldSeat(node),
-    requests: requests.map(({ request, ...rest }) => ({ ...rest, request: requestViewOf(request) })),
-    vouched: [...new Set([...vouchedKeys(node.seating), ...others])],
-  };
-}
-
-const requestViewOf = (request: Request): RequestView =>
-  request.type === "revive"
-    ? { type: "revive", tipId: request.report.tipId, without: request.report.without }
-    : request;
 
 const summaryOf = (
   { tip, header, certificate, txIds }: Omit<Extract<NodeNote, { type: "final" }>, "type" | "synced" | "skipped">,

@@ -16,7 +16,8 @@ import type { NodeNote } from "@/lib/validator/machine/state/effect";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
-import { agendaViewOf, factOf, idsOf, messageFact, setsFact } from "./describe";
+import { agendaViewOf } from "./agenda";
+import { factOf, idsOf, messageFact, setsFact } from "./describe";
 import type { Watch } from "./watch";
 
 /** Events kept for export and for pages that ask for them again: about 10 MB. */

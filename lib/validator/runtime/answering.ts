@@ -1,5 +1,5 @@
 /**
- * P38: performs the effects of answering (machine/mempool/answering.ts). The runtime and the simulator share these
+ * P38: performs the effects of answering (machine/sealing/answering.ts). The runtime and the simulator share these
  * procedures. They call `pace` after each small piece of work, so that the runtime can handle votes in between.
  */
 import type { Bytes } from "@/lib/base/bytes";

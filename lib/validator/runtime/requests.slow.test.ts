@@ -7,7 +7,7 @@ import { MOTIONS_MAX, type Motion, motionIdOf, type RevivalReport } from "@/lib/
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import { agendaOf } from "@/lib/validator/machine/membership/agenda";
+import { agendaViewOf } from "@/lib/validator/recording/agenda";
 import { emptyTables } from "@/lib/validator/storage/tables";
 import { createTestNetwork, finalHeight, type TestHost, type TestNetwork } from "./testing/testNetwork";
 
@@ -30,7 +30,7 @@ function advance(hosts: readonly TestHost[]): Promise<void> {
 
 const host = (seat: number): TestHost => present(network.hosts[seat], "a host");
 const keyOf = (seat: number) => toHex(host(seat).keys.signing.publicKey) as PublicKey;
-const agenda = (seat: number) => agendaOf(host(seat).runner.node);
+const agenda = (seat: number) => agendaViewOf(host(seat).runner.node);
 
 function restore(seat: number): void {
   const { identity, signedGenesis } = host(seat).tables;
@@ -40,15 +40,16 @@ function restore(seat: number): void {
 
 test("P40, P41: an amendment needs q standing requests, which survive a restart and can be withdrawn", async () => {
   const hosts = await start(4);
-  for (const seat of [0, 1]) expect(host(seat).runner.wish(SMALLER)).toBeUndefined();
-  await network.until(() => agenda(0).isStored && agenda(3).motions[0]?.seats.length === 2);
+  for (const seat of [0, 1]) expect(host(seat).runner.request(SMALLER)).toBeUndefined();
+  await host(0).runner.requestsStored();
+  await network.until(() => agenda(3).motions[0]?.seats.length === 2);
   host(1).runner.retract(motionIdOf(SMALLER));
   network.restart(0);
   await advance(hosts);
-  host(2).runner.wish(SMALLER);
+  host(2).runner.request(SMALLER);
   await advance(hosts);
   expect([agenda(3).motions[0]?.seats, host(3).runner.node.sets.length]).toEqual([[0, 2], 1]);
-  host(3).runner.wish(SMALLER);
+  host(3).runner.request(SMALLER);
   await network.until(() => hosts.every(({ runner }) => runner.node.table.params.maxBlockTxs === 77));
   network.restart(1);
   await advance(hosts);
@@ -58,7 +59,7 @@ test("P40, P41: an amendment needs q standing requests, which survive a restart 
 
 test("P41: the validators that have approved an amendment take turns, so the log has it once", async () => {
   const hosts = await start(4);
-  for (const { runner } of hosts) runner.wish(SMALLER);
+  for (const { runner } of hosts) runner.request(SMALLER);
   await network.until(() => hosts.every(({ runner }) => runner.node.sets.length === 2));
   await advance(hosts);
   expect(host(0).runner.node.core.tip.logSize).toBe(1);
@@ -71,10 +72,10 @@ test("P41: a final amendment ends the requests on its subject, also at a validat
     amendment: { values: [{ name, value }], keys: [] },
   });
   const other = setting("maxDriftMs", 5_000);
-  for (const motion of [setting("maxBlockTxs", 5), other]) host(3).runner.wish(motion);
+  for (const motion of [setting("maxBlockTxs", 5), other]) host(3).runner.request(motion);
   await host(3).runner.requestsStored();
   host(3).runner.stop();
-  for (const seat of [0, 1, 2]) host(seat).runner.wish(SMALLER);
+  for (const seat of [0, 1, 2]) host(seat).runner.request(SMALLER);
   await network.until(() => host(0).runner.node.sets.length === 2);
   network.restart(3);
   await advance(hosts);
@@ -89,11 +90,11 @@ test("P41: a quorum overrides a validator that announces an old level", async ()
   for (const seat of [0, 1, 2]) network.restart(seat);
   const honest = hosts.slice(0, 3);
   await advance(hosts);
-  expect(host(0).runner.wish(SMALLER)).toContain("--ignore-older");
-  expect(host(0).runner.wish({ ...SMALLER, ignoreOlder: true })).toBeUndefined();
+  expect(host(0).runner.request(SMALLER)).toContain("--ignore-older");
+  expect(host(0).runner.request({ ...SMALLER, ignoreOlder: true })).toBeUndefined();
   await host(0).runner.requestsStored();
   network.restart(0);
-  for (const seat of [1, 2]) host(seat).runner.wish({ ...SMALLER, ignoreOlder: true });
+  for (const seat of [1, 2]) host(seat).runner.request({ ...SMALLER, ignoreOlder: true });
   await network.until(() => honest.every(({ runner }) => runner.node.table.params.maxBlockTxs === 77));
   await advance(honest);
 });
@@ -102,7 +103,7 @@ test("P41: a quorum removes a dead member, and the table keeps its amended param
   const living = (await start(5)).slice(0, 4);
   host(4).runner.stop();
   for (const { runner } of living)
-    for (const motion of [SMALLER, { type: "remove", key: keyOf(4) } as const]) runner.wish(motion);
+    for (const motion of [SMALLER, { type: "remove", key: keyOf(4) } as const]) runner.request(motion);
   await network.until(() => living.every(({ runner }) => runner.node.sets.length === 3));
   await advance(living);
   expect(host(0).runner.node.table).toMatchObject({ n: 4, params: { maxBlockTxs: 77 } });
@@ -124,8 +125,8 @@ test.each([
     const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tip().id;
     await expect.poll(() => present.every(isStuck)).toBe(true);
     expect(agenda(0).stuck).toEqual({ lost, apart: [], absent, isCertain: absent.length === 0 });
-    const wish = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
-    for (const { runner } of present) expect(runner.wish(wish)).toBeUndefined();
+    const request = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
+    for (const { runner } of present) expect(runner.request(request)).toBeUndefined();
     await advance(present);
     expect(present.flatMap(({ blamed, stops, runner }) => [...blamed, ...stops, ...runner.node.core.accused])).toEqual(
       [],
@@ -149,10 +150,10 @@ test.each<readonly [string, Partial<RevivalReport>]>([
   const tipId = () => host(0).runner.node.core.tip.id;
   const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tipId();
   await expect.poll(() => hosts.every(isStuck)).toBe(true);
-  for (const { runner } of hosts) runner.wish({ type: "revive", tipId: tipId(), without: [] });
+  for (const { runner } of hosts) runner.request({ type: "revive", tipId: tipId(), without: [] });
   await expect.poll(() => honest.every(({ seat }) => agenda(seat).plan !== null)).toBe(true);
   expect(honest.map(({ runner }) => runner.node.core.revival)).toEqual([undefined, undefined, undefined]);
-  for (const { runner } of honest) runner.wish({ type: "revive", tipId: tipId(), without: [keyOf(3)] });
+  for (const { runner } of honest) runner.request({ type: "revive", tipId: tipId(), without: [keyOf(3)] });
   await advance(honest);
   expect(honest.flatMap(({ stops }) => stops)).toEqual([]);
 });

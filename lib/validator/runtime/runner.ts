@@ -14,10 +14,9 @@ import type { VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { TRANSACTION_VERSION } from "@/lib/protocol/chain/transaction";
 import { wireOf } from "@/lib/protocol/wire/codec";
-import { agendaOf } from "@/lib/validator/machine/membership/agenda";
-import { wishFault } from "@/lib/validator/machine/membership/requests";
+import { requestFault } from "@/lib/validator/machine/requests/requests";
 import type { RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
-import type { NodeEffect, Wish } from "@/lib/validator/machine/state/effect";
+import type { NodeEffect, OperatorRequest } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Recorder } from "@/lib/validator/recording/recorder";
 import type { Store } from "@/lib/validator/storage/store";
@@ -73,7 +72,7 @@ export interface Runner {
   /** P31: the user gives up this validator's seat: to this newcomer, or for removal if `successor` is null. */
   handOver(successor: PublicKey | null): void;
   /** P41, P43: the user asks for an amendment, a removal or a revival. Returns why the validator refuses, or undefined. */
-  wish(wish: Wish): string | undefined;
+  request(request: OperatorRequest): string | undefined;
   /** P41: the user withdraws the request with this ID. */
   retract(id: string): void;
   /** Resolves when the requests made so far are durable, which a pause delays; to false if the validator stops first. */
@@ -121,9 +120,9 @@ export function createRunner(deps: RunnerDeps): Runner {
     exitIdle: () => dispatch(runtime, { type: "rouse" }),
     vouch: (key, seat) => dispatch(runtime, { type: "vouch", key, seat }),
     handOver: (successor) => dispatch(runtime, { type: "leave", successor }),
-    wish(wish) {
-      const fault = wishFault(runtime.deps.node, wish);
-      if (fault === undefined) dispatch(runtime, { type: "wish", wish });
+    request(request) {
+      const fault = requestFault(runtime.deps.node, request);
+      if (fault === undefined) dispatch(runtime, { type: "wish", wish: request });
       return fault;
     },
     retract: (id) => dispatch(runtime, { type: "retract", id }),
@@ -139,7 +138,8 @@ const STORED_POLL_MS = 20;
 
 async function requestsStored(runtime: ValidatorRuntime): Promise<boolean> {
   const { node, clock } = runtime.deps;
-  while (runtime.alive && (runtime.pause !== null || !agendaOf(node).isStored))
+  const { requests } = node.seating;
+  while (runtime.alive && (runtime.pause !== null || requests.writes > 0 || requests.isChanged))
     await new Promise<void>((resolve) => clock.schedule(STORED_POLL_MS, resolve));
   return runtime.alive;
 }

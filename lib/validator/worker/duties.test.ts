@@ -1,6 +1,10 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { withSet } from "@/lib/protocol/chain/genesis";
+import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
+import { TRANSACTION_VERSION, txIdOf } from "@/lib/protocol/chain/transaction";
+import { createExecution } from "@/lib/validator/machine/state/executionState";
+import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { dutiesOf } from "./duties";
 
@@ -8,7 +12,7 @@ test("evidence follows its validator to another seat, and a key that has left th
   const { node } = createTestNode({ params: { awayMs: 0 } });
   const { validators } = node.table;
   node.core = { ...node.core, accused: new Set(["1/1", "3/1"]) };
-  expect(dutiesOf(node)).toEqual({ answersLateBlocks: 0, isReplaced: false, accused: [1, 3] });
+  expect(dutiesOf(node)).toEqual({ answersLateBlocks: 0, isReplaced: false, accused: [1, 3], waits: [] });
   const set = { from: 2, seats: [0, 3, 2].map((seat) => present(validators[seat], "a validator")) };
   node.sets.push(set);
   node.table = withSet(node.table, set);
@@ -20,4 +24,49 @@ test("the oldest block that may lack an answer decides how late the answers are"
   node.core = { ...node.core, tip: { ...node.core.tip, height: 50 } };
   for (const height of [10, 49]) node.answering.unseen.add(height);
   expect(dutiesOf(node).answersLateBlocks).toBe(40);
+});
+
+function pruningNode() {
+  const { node } = createTestNode({ params: { awayMs: 0, dedupWindow: 4_096 } });
+  node.retention = KEEP_WINDOW;
+  node.core = { ...node.core, tip: { ...node.core.tip, height: 100, logSize: 20_000 } };
+  return node;
+}
+
+test("a node that is late with pruning names each feature that keeps old blocks", () => {
+  const node = pruningNode();
+  expect(dutiesOf(node).waits).toEqual([]);
+  node.answering.unseen.add(10);
+  node.execution = { ...createExecution(node.core, 0), keepFrom: 7 };
+  expect(dutiesOf(node).waits).toEqual([
+    "Blocks from height 10 on are kept, because the answers of this validator to sealed transactions are not final yet.",
+    "Blocks from height 7 on are kept, because the executor has no newer certified state.",
+  ]);
+});
+
+test("a feature's hold is no news while it keeps only recent blocks, or only what the node retains anyway", () => {
+  const node = pruningNode();
+  node.answering.unseen.add(99);
+  expect(dutiesOf(node).waits).toEqual([]);
+  node.answering.unseen.add(80);
+  node.kept = { height: 75, logIndex: 14_500 };
+  expect(dutiesOf(node).waits).toEqual([]);
+});
+
+test("a validator that leaves says that it waits for the transactions that it has accepted", () => {
+  const { node } = createTestNode({ params: { awayMs: 0 } });
+  const change = { type: "remove", before: present(node.table.setHash, "the set"), until: 9, seat: 1 } as const;
+  const id = changeIdOf(node.table.networkId, change);
+  const awaited = [
+    txIdOf(node.table.networkId, {
+      version: TRANSACTION_VERSION,
+      namespace: 0,
+      salt: new Uint8Array(),
+      payload: NO_CONSENT,
+    }),
+  ];
+  node.seating.asks.set(id, { id, change, consent: NO_CONSENT, approvals: new Map(), awaited });
+  expect(dutiesOf(node).waits).toEqual([
+    "Changes of the seats wait: 1 transaction that this validator has accepted must be final first.",
+  ]);
 });

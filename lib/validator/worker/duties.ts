@@ -1,10 +1,13 @@
-/** Reads from the validator's state what a health check needs and the view does not have. */
+/** Reads from the validator's state what a health check or an operator needs and the view does not have. */
+
 import type { Duties } from "@/lib/port/port";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
-import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/membership/handover";
+import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";
+import { FEATURES } from "@/lib/validator/machine/features";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { whyNotPruning } from "@/lib/validator/machine/sync/prune";
 
 export function dutiesOf(node: NodeState): Duties {
   const { answering, core, sets, signingKey, table } = node;
@@ -12,19 +15,24 @@ export function dutiesOf(node: NodeState): Duties {
   const open = [...answering.owed.keys(), ...answering.unseen, ...signed];
   const hadSeat = sets.some(({ seats }) => seats.some((validator) => validator.signingKey === signingKey));
   const isReplaced = signingKey !== null && hadSeat && seatOf(table, signingKey) === null;
+  const leaver = node.seating.leaving === null ? null : core.seat;
   return {
     answersLateBlocks: open.reduce((most, height) => Math.max(most, core.tip.height - height), 0),
     isReplaced,
     accused: [...new Set([...core.accused].flatMap((accusation) => accusedSeat(node, accusation) ?? []))],
     // A former validator that is shut out has no vote to give, and may never see the handover.
-    handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : firstObstacle(node),
+    handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : handoverObstacle(node, leaver),
+    waits: [
+      ...whyNotPruning({ node, features: FEATURES }),
+      ...(isReplaced || signingKey === null ? [] : seatWaits(node, leaver)),
+    ],
   };
 }
 
-function firstObstacle(node: NodeState): string | undefined {
-  const leaver = node.seating.leaving === null ? null : node.core.seat;
-  return handoverObstacle(node, leaver);
-}
+const seatWaits = (node: NodeState, leaver: Seat | null): string[] =>
+  FEATURES.flatMap(({ obstacleTo }) => obstacleTo?.(node, leaver) ?? []).map(
+    ({ reason }) => `Changes of the seats wait: ${reason}.`,
+  );
 
 /** The current seat of the validator that "seat/height" accuses; null if that validator has left. */
 function accusedSeat(node: NodeState, accusation: string): Seat | null {

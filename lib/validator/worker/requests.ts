@@ -1,8 +1,8 @@
 /** P41: passes the user's requests to the validator, and responds when they are durable. */
 import type { NodeResponse, Question } from "@/lib/port/port";
 import type { RequestView } from "@/lib/trace/trace";
-import { wishFault } from "@/lib/validator/machine/membership/requests";
-import { agendaViewOf } from "@/lib/validator/recording/describe";
+import { requestFault } from "@/lib/validator/machine/requests/requests";
+import { agendaViewOf } from "@/lib/validator/recording/agenda";
 import type { Runner } from "@/lib/validator/runtime/runner";
 
 const error = (code: string, detail: string): NodeResponse => ({ type: "error", code, detail });
@@ -33,8 +33,8 @@ function pass(
   { dryRun: isDryRun = false, ignoreOlder = false },
 ): string | undefined {
   if (request.type === "motion" || request.type === "revive") {
-    const wish = request.type === "motion" ? { ...request.motion, ignoreOlder } : request;
-    return isDryRun ? wishFault(runner.node, wish) : runner.wish(wish);
+    const asked = request.type === "motion" ? { ...request.motion, ignoreOlder } : request;
+    return isDryRun ? requestFault(runner.node, asked) : runner.request(asked);
   }
   if (isDryRun) return undefined;
   if (request.type === "vouch") runner.vouch(request.key, request.scope);

@@ -21,7 +21,7 @@ import { chance, integer, pick, type Random, shuffled } from "@/lib/lab/simulato
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
-import { stuckOf } from "@/lib/validator/machine/membership/reviving";
+import { stuckOf } from "@/lib/validator/machine/requests/reviving";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { dispatch } from "./host";
 import { quit } from "./people";
@@ -144,6 +144,6 @@ function letNewcomersRead(world: World, host: Host, { table, seating }: NodeStat
     if (role !== "newcomer" || key === null || liar || gone || world.oracle.sets.some(({ keys }) => keys.includes(key)))
       continue;
     const { publicKey } = signerOf(key);
-    if (!seating.words.has(publicKey)) dispatch(world, host, { type: "vouch", key: publicKey, seat: "handover" });
+    if (!seating.vouches.has(publicKey)) dispatch(world, host, { type: "vouch", key: publicKey, seat: "handover" });
   }
 }

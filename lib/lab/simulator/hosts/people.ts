@@ -26,7 +26,7 @@ import {
 } from "@/lib/lab/simulator/world/world";
 import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import { newcomersOf } from "@/lib/validator/machine/membership/asks";
+import { newcomersOf } from "@/lib/validator/machine/requests/asks";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { dispatch } from "./host";
 

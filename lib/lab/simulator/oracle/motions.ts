@@ -8,7 +8,7 @@ import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { TableChange } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
-import { wishFault } from "@/lib/validator/machine/membership/requests";
+import { requestFault } from "@/lib/validator/machine/requests/requests";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import { isFulfilled, isSameSubject, paramsAfter } from "./ownAmendment";
 import { quorumOf } from "./ownCodec";
@@ -28,7 +28,7 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
     const key = world.hosts[indexOfPeer(input.from)]?.key;
     world.oracle.requests.told.set(`${host.index}<${key}`, input.message.motions.map(motionIdOf));
   } else if (input.type === "wish" && input.wish.type !== "revive") {
-    if (host.node === null || wishFault(host.node, input.wish) !== undefined) return;
+    if (host.node === null || requestFault(host.node, input.wish) !== undefined) return;
     const { ignoreOlder: ignoresOlder = false, ...motion } = input.wish;
     const set = setOf(world, host);
     withdraw(world, host, (held) => isRival(held, motion));

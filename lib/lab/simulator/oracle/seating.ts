@@ -9,7 +9,7 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { ballotOf } from "@/lib/validator/machine/state/requestState";
+import { motionChangeOf } from "@/lib/validator/machine/state/requestState";
 import { judgeMotion } from "./motions";
 import type { OwnChange } from "./ownChange";
 import { latestSet, setAt } from "./setBooks";
@@ -62,10 +62,10 @@ type Signing = Extract<NodeEffect, { type: "signSeating" }>;
 export function judgeApproval(world: World, host: Host, { purpose }: Signing): void {
   const { node } = host;
   if (purpose.type !== "approval" || node === null) return;
-  const ballot = ballotOf(node.seating, purpose.id);
-  if (ballot !== undefined && !node.seating.asks.has(purpose.id)) {
+  const ofMotion = motionChangeOf(node.seating, purpose.id);
+  if (ofMotion !== undefined && !node.seating.asks.has(purpose.id)) {
     world.oracle.grounds.set(`${purpose.id}/${purpose.seat}`, "motion");
-    return judgeMotion(world, host, ballot.change);
+    return judgeMotion(world, host, ofMotion.change);
   }
   const change = node.seating.asks.get(purpose.id)?.change;
   if (change === undefined) return fail("S14", `host ${host.index} approves a change that it does not know`);

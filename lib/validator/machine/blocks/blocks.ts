@@ -23,6 +23,12 @@ import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/
 import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { heldTx } from "@/lib/protocol/mempool/early";
 import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
+import {
+  awaitsAnswers,
+  defersChange,
+  envelopesInBlock,
+  withoutChanges,
+} from "@/lib/validator/machine/sealing/rules/proposing";
 import { txsNow } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, seatedPeers } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
@@ -31,7 +37,6 @@ import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { Build } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { awaitsVerdicts } from "./changes";
-import { awaitsAnswers, defersChange, envelopesInBlock, withoutChanges } from "./sealed";
 
 /**
  * P7: builds a new block. The mempool has one queue (lane) per sender, and the queues take turns to supply

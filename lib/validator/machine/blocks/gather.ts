@@ -7,7 +7,7 @@ import { txsNow } from "@/lib/validator/machine/state/blockSize";
 import type { Context } from "@/lib/validator/machine/state/context";
 import { proposalDelayMs } from "@/lib/validator/machine/state/pacing";
 import type { Build } from "@/lib/validator/machine/state/state";
-import { buildBlock, resumeBuild } from "./blocks";
+import { buildBlock } from "./blocks";
 
 /**
  * Builds the block after the batching delay, which is measured from the start of the round. Builds it immediately if
@@ -23,6 +23,3 @@ export function gatherBlock(context: Context, build: Build): void {
   node.gathering = build;
   out.push({ type: "schedule", timer: { type: "gather" }, delayMs: leftMs });
 }
-
-/** Handles the end of the batching delay. If the round has ended meanwhile, no block is built. */
-export const onGathered = (context: Context): void => resumeBuild(context);

@@ -12,6 +12,7 @@ import { submissionFault } from "@/lib/protocol/chain/reserved";
 import { type ApprovedChange, changeIn, changeTransaction } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { isOwn, LANE_LIMITS, ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
+import { envelopeQuota } from "@/lib/validator/machine/sealing/rules/envelopeQuota";
 import type { Entry, Request, RequestId, SubmitResponse } from "@/lib/validator/machine/state/admissionState";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { LookUpPurpose, NodeInput, Storing, Submitted } from "@/lib/validator/machine/state/effect";
@@ -19,7 +20,6 @@ import { delayNextWrite } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { envelopeQuota } from "./envelopeQuota";
 import { addSubmission, batchOf, confirmStored, dropUnstored, isLaneFull, nodeRefusal, roomFor } from "./transactions";
 import { expireReserved, isInStoredWindow, isStale, withinWindow } from "./window";
 

@@ -2,11 +2,13 @@
  * Tests that a single validator keeps transactions in the order in which they were accepted (P19).
  * lib/lab/simulator/order.slow.test.ts tests the same property for whole tables.
  */
+
 import { expect, test } from "vitest";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownIds, takeFromPool } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { chainOf, idIn, rangeBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo, type TestNode, type TestNodeOptions } from "@/lib/validator/machine/testing/testNode";
@@ -108,7 +110,7 @@ test("S16: what a peer has relayed before it lost its mempool is no predecessor 
 
 test("S16: a node greets its peers again when an anchor empties its mempool", () => {
   const out: NodeEffect[] = [];
-  expirePending({ node: linked().node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+  expirePending({ node: linked().node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [], features: FEATURES });
   expect(sentTo(out, NEW)).toEqual([GREETING]);
 });
 

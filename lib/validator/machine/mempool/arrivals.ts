@@ -16,13 +16,20 @@ import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import { IDS_PER_MESSAGE_MAX, WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
 import { supplyBody } from "@/lib/validator/machine/blocks/blocks";
+import {
+  type Candidate,
+  candidateOf,
+  discard,
+  inherited,
+  onForgedAnswer,
+  takeAnswer,
+} from "@/lib/validator/machine/sealing/rules/peerAnswers";
 import { type Context, feed, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { Delivery } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { LOOK_UPS_PER_PEER_MAX, type NodeState } from "@/lib/validator/machine/state/state";
 import { mayDeliver } from "@/lib/validator/machine/state/submitters";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { type Candidate, candidateOf, discard, inherited, onForgedAnswer, takeAnswer } from "./peerAnswers";
 import { scheduleForward } from "./spreading";
 import { isChangePooled, isNewChange } from "./submitters";
 import { poolChanged } from "./transactions";

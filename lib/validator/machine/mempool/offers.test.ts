@@ -1,8 +1,10 @@
 /** P19: a busy validator of a large table with near peers sends its transactions through the proposer. */
+
 import { expect, test } from "vitest";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { carrying, commitment, nullified, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
@@ -57,7 +59,7 @@ test("broadcasts a transaction that is not final after two whole rounds, also if
   submit(ADA);
   function beginRound(): number[] {
     const out: NodeEffect[] = [];
-    onRoundBegan({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] });
+    onRoundBegan({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [], features: FEATURES });
     return receiversOf(out);
   }
   expect([beginRound(), beginRound(), beginRound()]).toEqual([[], [], OTHERS]);

@@ -1,4 +1,5 @@
 /** Tests the parameter `submitters` on a single node (P19). The peers here send what a modified node would send. */
+
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
@@ -14,6 +15,7 @@ import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { admit, checkContextOf } from "@/lib/validator/machine/admit";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import {
@@ -155,7 +157,7 @@ describe("a change of the validator set", () => {
     node.node.table = table;
     const tx = txWith(GENUINE, present(fromHex(node.node.core.tip.id)[0], "the salt"));
     const out: NodeEffect[] = [];
-    const context = { node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [] };
+    const context = { node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [], features: FEATURES };
     submitChange(context, present(changeIn(tx), "the change"));
     expect(sentTo(node.settle(out), 0)).toEqual([gossip(tx)]);
     expect(sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0)).toEqual([gossip(tx)]);

@@ -1,4 +1,5 @@
 /** Tests the deduplication window on a single validator: block validity (P20) and exactly-once ordering (P19). */
+
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { NO_CONSENT } from "@/lib/protocol/chain/seatChange";
@@ -7,7 +8,8 @@ import { carrying, peerOf, proposal } from "@/lib/protocol/consensus/testing/tes
 import { ownIds } from "@/lib/protocol/mempool/pool";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { Predecessor, WireMessage } from "@/lib/protocol/wire/message";
-import { giveUp } from "@/lib/validator/machine/membership/standIn";
+import { FEATURES } from "@/lib/validator/machine/features";
+import { askForRemoval } from "@/lib/validator/machine/requests/standIn";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { writeFinal } from "@/lib/validator/machine/sync/finalize";
 import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
@@ -240,7 +242,7 @@ describe("at an anchor", () => {
 
   function expire(node: TestNode): NodeEffect[] {
     const out: NodeEffect[] = [];
-    expirePending({ node: node.node, now: NOW, out, queue: [] });
+    expirePending({ node: node.node, now: NOW, out, queue: [], features: FEATURES });
     return out;
   }
 
@@ -256,8 +258,8 @@ describe("at an anchor", () => {
   test("the node's own change of the validator set expires like any other own transaction", () => {
     const node = linked();
     const out: NodeEffect[] = [];
-    const context = { node: node.node, now: NOW, out, queue: [] };
-    const { change } = present(giveUp(node.node, 2), "the request");
+    const context = { node: node.node, now: NOW, out, queue: [], features: FEATURES };
+    const { change } = present(askForRemoval(node.node, 2), "the request");
     const id = submitChange(context, { change, consent: NO_CONSENT, approvals: [] });
     present(node.node.seating.own, "the own change").txId = id;
     node.settle(out);
@@ -270,7 +272,12 @@ describe("at an anchor", () => {
     const block = childOf(childOf(TIP, [txOf("skipped")]), []);
     const out: NodeEffect[] = [];
     const writing = { skipped: null, steps: [], blocks: [block], grown: block.grown, synced: true, set: null };
-    writeFinal({ node: node.node, now: NOW, out, queue: [] }, writing, block.certificate, new Map());
+    writeFinal(
+      { node: node.node, now: NOW, out, queue: [], features: FEATURES },
+      writing,
+      block.certificate,
+      new Map(),
+    );
     const written = present(answerTo(firstOf(out, "write"), table, node.tables), "the anchor's write");
     const expired = [idIn(table, A), idIn(table, B)];
     expect(bootImageOf(node.tables)).toMatchObject({ pool: [], expired });

@@ -12,7 +12,7 @@ import { windowStart } from "@/lib/protocol/chain/params";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { got } from "@/lib/protocol/gossip/fetcher";
 import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
-import { noteDroppedAnswers } from "@/lib/validator/machine/state/answerLanes";
+import { noteDroppedAnswers } from "@/lib/validator/machine/sealing/rules/answerLanes";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { storedLogSize } from "@/lib/validator/machine/state/unstored";

@@ -1,4 +1,4 @@
-/** P38: the state, effects and inputs of answering (mempool/answering.ts). None of them holds a secret or an early share. */
+/** P38: the state, effects and inputs of answering (sealing/answering.ts). None of them holds a secret or an early share. */
 import type { BlockId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 
@@ -17,7 +17,7 @@ export interface Answering {
   readonly dropped: Map<TxId, Height>;
   /** True while an `answerEnvelopes` effect runs. Only one runs at a time. */
   isWorking: boolean;
-  /** True if this validator's proposal waits for answers (blocks/sealed.ts). */
+  /** True if this validator's proposal waits for answers (sealing/rules/proposing.ts). */
   isAwaited: boolean;
   /** The first height at which this validator proposes a change of the set again, and the pause after that attempt. */
   retry: { readonly from: Height; readonly pause: number } | null;

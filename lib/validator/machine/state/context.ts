@@ -1,24 +1,72 @@
-/**
- * The context shared by all handlers of one input: the state, the time, the effects so far, and the core's input queue.
- */
+/** What a handler of an input gets, and the interface through which handlers reach the optional features. */
 import type { PeerId } from "@/lib/base/peer";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Input, Instant } from "@/lib/protocol/consensus/input";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import type { NodeEffect, NodeNote } from "./effect";
-import type { NodeState } from "./state";
+import type { FinalBlock } from "@/lib/validator/records/blocks";
+import type { NodeEffect, NodeInput, NodeNote } from "./effect";
+import type { NodeState, Writing } from "./state";
 
+/** What all handlers of one input share: the state, the time, the effects so far, and the core's input queue. */
 export interface Context {
   readonly node: NodeState;
   readonly now: Instant;
   readonly out: NodeEffect[];
   readonly queue: Input[];
+  readonly features: readonly Feature[];
 }
+
+/** The questions that an optional feature answers. features.ts lists the features in the order in which they are asked. */
+export interface Feature {
+  /** Blocks are final. The node has entered the set that follows them, but the consensus core is still at its height. */
+  readonly onFinal?: (context: Context, final: Writing, certificate: FinalityCertificate) => void;
+  /** The node has stored final blocks that it had skipped, or that were damaged (P22). */
+  readonly onFetched?: (node: NodeState, blocks: readonly StoredBlock[]) => void;
+  /** The validators or the parameters have changed. Follows `onFinal`. */
+  readonly onSetChanged?: (context: Context, before: ChainConfig) => void;
+  /** An input has been handled. The consensus core runs after each of these steps. */
+  readonly onHandled?: readonly ((context: Context, handled: Handled) => void)[];
+  /** From which height must blocks be kept? With `isShort`, storage is short, and only blocks that this node needs count. */
+  readonly keepFrom?: (node: NodeState, isShort: boolean) => Hold | undefined;
+  /** What stands in the way of a change that takes the seat `leaver` away, or that adds a seat? */
+  readonly obstacleTo?: (node: NodeState, leaver: Seat | null) => Obstacle | undefined;
+}
+
+export type StoredBlock = Pick<FinalBlock, "blockId" | "header" | "txIds" | "body">;
+
+/** An input, with the height of the tip and the table as they were before it. */
+export interface Handled {
+  readonly input: NodeInput;
+  readonly height: Height;
+  readonly table: ChainConfig;
+}
+
+export interface Hold {
+  readonly from: Height;
+  readonly reason: string;
+  /** True if the feature sets `mayPruneMore` when the hold moves. Pruning asks again about any other hold. */
+  readonly isReported: boolean;
+}
+
+export interface Obstacle {
+  readonly reason: string;
+  /** True if the validator approves no such change meanwhile. Otherwise the feature itself delays the change. */
+  readonly stopsApproval: boolean;
+}
+
+/** Why this validator approves no change that takes the seat `leaver` away, or that adds a seat; undefined if it may. */
+export const approvalObstacle = ({ node, features }: Pick<Context, "node" | "features">, leaver: Seat | null) =>
+  features.map(({ obstacleTo }) => obstacleTo?.(node, leaver)).find((it) => it?.stopsApproval)?.reason;
 
 /** Queues an input for the consensus core. drive.ts processes the queue. */
 export const feed = (context: Context, input: Input): void => {
   context.queue.push(input);
 };
+
+/** P14: an idle table makes only one block a minute. The input has the name of `window.roundtable.rouse`. */
+export const leaveIdleMode = (context: Context): void => feed(context, { type: "rouse" });
 
 export const trace = ({ out }: Context, note: NodeNote): void => {
   out.push({ type: "trace", note });

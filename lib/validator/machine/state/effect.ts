@@ -160,7 +160,7 @@ export interface Delivery {
 }
 
 /** P41, P43: what an operator asks for, besides vouches and handovers. */
-export type Wish =
+export type OperatorRequest =
   /** `ignoreOlder`: also if a linked validator announces a release that cannot apply an amendment. */
   | (Motion & { readonly ignoreOlder?: boolean })
   | { readonly type: "revive"; readonly tipId: BlockId; readonly without: readonly PublicKey[] };
@@ -214,7 +214,8 @@ export type NodeInput =
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
   /** The user gives up this validator's seat permanently: to this newcomer, or for removal if `successor` is null. */
   | { readonly type: "leave"; readonly successor: PublicKey | null }
-  | { readonly type: "wish"; readonly wish: Wish }
+  /** Stored recordings contain this name for an operator's request. */
+  | { readonly type: "wish"; readonly wish: OperatorRequest }
   /** The user withdraws the request with this ID. */
   | { readonly type: "retract"; readonly id: string }
   | { readonly type: "answersVerified"; readonly delivery: Delivery; readonly valid: boolean }

@@ -23,8 +23,11 @@ export interface Joining extends Anchoring {
   pruneAtSize: number;
   /** The timestamp of the tip at which the node next looks for blocks that have become old enough to prune. */
   pruneAtMs: number;
-  /** The height at which the node looks again, because envelopes have kept an old block (P38); null if they have not. */
+  /** The height at which the node looks again, because a feature has kept an old block; null if none has. */
   pruneAtHeight: Height | null;
+  /** The tip at the last pruning step, and whether a feature has since released blocks below that tip. */
+  prunedAtHeight: Height;
+  mayPruneMore: boolean;
   /** True once storage has been short. */
   isShort: boolean;
 }
@@ -84,6 +87,8 @@ export const createJoining = (): Joining => ({
   pruneAtSize: 0,
   pruneAtMs: 0,
   pruneAtHeight: null,
+  prunedAtHeight: 0,
+  mayPruneMore: false,
   isShort: false,
 });
 

@@ -1,16 +1,9 @@
 /** P29: finds the changes of the validator set in the mempool, and those among them whose approvals this node has verified. */
 import { equalBytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
-import {
-  CHANGES_NAMESPACE,
-  changeIdOf,
-  changeIn,
-  isQuorum,
-  NO_CONSENT,
-  pendingChange,
-} from "@/lib/protocol/chain/seatChange";
+import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum, pendingChange } from "@/lib/protocol/chain/seatChange";
 import { type Pooled, takeFromPool } from "@/lib/protocol/mempool/pool";
-import { ballotOf } from "./requestState";
+import { motionChangeOf, motionChangesOf } from "./requestState";
 import type { NodeState } from "./state";
 
 /** True if the mempool has a change that can take effect in the next block, and whose approvals this validator has verified. */
@@ -28,9 +21,7 @@ export const pooledChanges = ({ pool }: NodeState, height: Height): Pooled[] =>
 
 /** True if this validator has verified a quorum of approvals for some change. Only then is the whole mempool worth searching. */
 export const hasQuorumForChange = ({ seating, table }: NodeState): boolean =>
-  [...seating.asks.values(), ...Array.from(seating.requests.motions.values(), ({ ballot }) => ballot)].some(
-    (open) => open !== null && open.approvals.size >= table.q,
-  );
+  [...seating.asks.values(), ...motionChangesOf(seating)].some(({ approvals }) => approvals.size >= table.q);
 
 export const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
   pooled.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
@@ -41,10 +32,10 @@ export function isApprovedHere(node: NodeState, { tx }: Pooled): boolean {
   const approved = seating.asks.size + seating.requests.motions.size > 0 ? changeIn(tx) : null;
   if (approved === null || !isQuorum(table, approved.approvals)) return false;
   const id = changeIdOf(table.networkId, approved.change);
-  const ask = ballotOf(seating, id) ?? seating.asks.get(id);
-  if (ask === undefined || !equalBytes("consent" in ask ? ask.consent : NO_CONSENT, approved.consent)) return false;
+  const open = motionChangeOf(seating, id) ?? seating.asks.get(id);
+  if (open === undefined || !equalBytes(open.consent, approved.consent)) return false;
   return approved.approvals.every(({ seat, vouched, signature }) => {
-    const held = ask.approvals.get(seat);
+    const held = open.approvals.get(seat);
     return held?.vouched === vouched && equalBytes(held.signature, signature);
   });
 }

@@ -1,4 +1,5 @@
 /** P41, P43: the operator's motions and revival, and what all requests share: their expiry and their record in the store. */
+import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket, type TokenRate } from "@/lib/base/tokenBucket";
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
@@ -9,7 +10,7 @@ import type { Request } from "@/lib/validator/records/requests";
 export interface Requests {
   readonly release: string;
   /** By the motion's ID. */
-  readonly motions: Map<string, Moved>;
+  readonly motions: Map<string, HeldMotion>;
   revival: RevivalStanding | null;
   /** True while the promise is being written. The peers must not learn of it yet. */
   isPromising: boolean;
@@ -28,29 +29,33 @@ export interface Requests {
   /** True while such a standing waits for that limit. */
   isVouchHeld: boolean;
   /** True if a request, a peer or a peer's standing has changed during this input. */
-  isStirred: boolean;
+  needsReview: boolean;
 }
 
 /** The part of the seating state that holds requests. */
 interface SeatingState {
-  readonly words: ReadonlyMap<PublicKey, VouchScope>;
+  readonly vouches: ReadonlyMap<PublicKey, VouchScope>;
   readonly leaving: { readonly successor: PublicKey | null } | null;
   readonly requests: Requests;
 }
 
-export interface Moved {
+export interface HeldMotion {
   readonly motion: Motion;
   /** The operator wants the amendment even if a linked validator announces a release that cannot apply it. */
   readonly ignoresOlder: boolean;
-  /** Null while the motion is no valid change. */
-  ballot: Ballot | null;
+  /** The change that carries out the motion at present; null while the motion is no valid change. */
+  open: MotionChange | null;
 }
 
-/** The change that carries out a motion at present, and its approvals. */
-export interface Ballot {
+/** A change whose approvals this node collects, for a seat request or for a motion (requests/approvals.ts). */
+export interface OpenChange<Change extends TableChange = TableChange> {
   readonly id: ChangeId;
-  readonly change: TableChange;
+  readonly change: Change;
+  readonly consent: Bytes;
   readonly approvals: Map<Seat, Approval>;
+}
+
+export interface MotionChange extends OpenChange {
   isSigning: boolean;
   txId: TxId | null;
   /** The tip at which this validator last decided whether to submit the change. */
@@ -72,7 +77,7 @@ export const createRequests = (release: string): Requests => ({
   told: null,
   vouchNews: fullBucket(),
   isVouchHeld: false,
-  isStirred: false,
+  needsReview: false,
 });
 
 /** An operator withdraws a request by this ID. */
@@ -88,8 +93,8 @@ const DAY_MS = 86_400_000;
 export const lifetimeMsOf = (request: Request): number =>
   (request.type === "vouch" && request.scope === "any" ? 365 : 7) * DAY_MS;
 
-export const requestsOf = ({ words, leaving, requests }: SeatingState): Request[] => [
-  ...[...words].map(([key, scope]): Request => ({ type: "vouch", key, scope })),
+export const requestsOf = ({ vouches, leaving, requests }: SeatingState): Request[] => [
+  ...[...vouches].map(([key, scope]): Request => ({ type: "vouch", key, scope })),
   ...(leaving === null ? [] : [{ type: "leave" as const, ...leaving }]),
   ...[...requests.motions.values()].map(({ motion }): Request => ({ type: "motion", motion })),
   ...(requests.revival === null ? [] : [{ type: "revive" as const, ...requests.revival }]),
@@ -99,11 +104,20 @@ export const requestsOf = ({ words, leaving, requests }: SeatingState): Request[
 export function noteRequests({ requests }: SeatingState, renewed?: Request): void {
   if (renewed !== undefined) requests.expiries.delete(requestIdOf(renewed));
   requests.isChanged = true;
-  requests.isStirred = true;
+  requests.needsReview = true;
 }
 
-export const ballotOf = ({ requests }: SeatingState, id: ChangeId): Ballot | undefined =>
-  [...requests.motions.values()].find(({ ballot }) => ballot?.id === id)?.ballot ?? undefined;
+export const motionChangesOf = ({ requests }: SeatingState): MotionChange[] =>
+  [...requests.motions.values()].flatMap(({ open }) => open ?? []);
+
+export const motionChangeOf = (seating: SeatingState, id: ChangeId): MotionChange | undefined =>
+  motionChangesOf(seating).find((open) => open.id === id);
+
+/** A node keeps one approval for each validator: the first one, unless a manual approval (`vouched`) follows an automatic one. */
+export function isNewApproval({ approvals }: OpenChange, { seat, vouched }: Omit<Approval, "signature">): boolean {
+  const held = approvals.get(seat);
+  return held === undefined || (vouched && !held.vouched);
+}
 
 /**
  * A vouch for one seat follows that seat's validator to its new number. Returns null if that validator has left, or if the vouch
@@ -120,6 +134,6 @@ export function scopeAfter(
 }
 
 /** The newcomers that this operator has vouched for, or has named as the successor. */
-export const vouchedKeys = ({ words, leaving }: SeatingState): PublicKey[] => [
-  ...new Set([...words.keys(), ...(leaving?.successor ? [leaving.successor] : [])]),
+export const vouchedKeys = ({ vouches, leaving }: SeatingState): PublicKey[] => [
+  ...new Set([...vouches.keys(), ...(leaving?.successor ? [leaving.successor] : [])]),
 ];

@@ -3,20 +3,19 @@
  * time of the last message from each validator.
  */
 
-import type { Bytes } from "@/lib/base/bytes";
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import { VERSION } from "@/lib/base/version";
 import type { ChangeId, Height, PublicKey, Seat, SetHash, TxId } from "@/lib/protocol/chain/ids";
-import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
-import { createRequests, type Requests } from "./requestState";
+import type { SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
+import { createRequests, type OpenChange, type Requests } from "./requestState";
 
 export interface SeatingState {
   /** Pending seat requests, oldest first: one per newcomer, at most {@link ASKS_MAX}. */
-  readonly asks: Map<ChangeId, Ask>;
+  readonly asks: Map<ChangeId, SeatRequest>;
   /** The height at which this node first saw each newcomer's keys. */
   readonly knownSince: Map<string, Height>;
   /** The newcomers that this node's user has vouched for, by signing key, each with the scope of its latest vouch. */
-  readonly words: Map<PublicKey, VouchScope>;
+  readonly vouches: Map<PublicKey, VouchScope>;
   /** Set if this validator's user has given up the seat: to this newcomer, or for removal if `successor` is null. */
   leaving: { readonly successor: PublicKey | null } | null;
   /** The monotonic time at which each validator's last vote or Status message arrived, keyed by signing key. */
@@ -27,7 +26,7 @@ export interface SeatingState {
    * The time since which this node has been watching for absent validators. The watch restarts when the node connects
    * to a quorum or resumes after a suspension. Null while the node is not connected to a quorum.
    */
-  attentiveMs: number | null;
+  watchingSinceMs: number | null;
   decidedMs: number;
   /** When this validator last handled an input. A long gap between inputs means that the validator was suspended. */
   awakeMs: number;
@@ -47,10 +46,7 @@ export interface SeatingState {
   readonly requests: Requests;
 }
 
-export interface Ask {
-  readonly change: SeatChange;
-  readonly consent: Bytes;
-  readonly approvals: Map<Seat, Approval>;
+export interface SeatRequest extends OpenChange<SeatChange> {
   /** Set if the request came in above {@link RELAY_RATE}. The node then passes on neither the request nor its approvals. */
   readonly isQuiet?: true;
   /**
@@ -93,11 +89,11 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   requests: createRequests(VERSION),
   asks: new Map(),
   knownSince: new Map(),
-  words: new Map(),
+  vouches: new Map(),
   leaving: null,
   heardMs: new Map(),
   voters: new Set(),
-  attentiveMs: nowMs,
+  watchingSinceMs: nowMs,
   decidedMs: nowMs,
   awakeMs: nowMs,
   own: null,

@@ -83,7 +83,6 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
   node.table = withSet(node.table, set);
   node.sets.push(set);
   node.changes.clear();
-  node.seating.reported.clear();
   const seatIn = (key: PublicKey | null): Seat | null => (key === null ? null : seatOf(node.table, key));
   const peers = new Map<PeerId, Seat | null>();
   for (const [id, peer] of node.peers) {

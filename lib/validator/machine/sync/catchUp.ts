@@ -26,11 +26,11 @@ import { newestDue, takeNewest } from "@/lib/protocol/sync/newest";
 import { arrive, ban, nextRange, noteClaim, requestsDue, unserved } from "@/lib/protocol/sync/sync";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { skipIfLong } from "@/lib/validator/machine/state/executionState";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
 import type { Applying, NodeState } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
-import { skipIfLong } from "./caughtUp";
 import { openAncestry } from "./checkpoint";
 import { writeFinal } from "./finalize";
 import { ANCHOR_CHECK, awaitsAnchor, onAnchorVerified } from "./join";
@@ -90,7 +90,7 @@ function appliedTo({ applying, writing, core }: NodeState): Height {
 export function onRange(context: Context, peer: PeerId, range: Range | Outline): void {
   const { node, now } = context;
   if (!arrive(node.sync, peer, range, now.monotonicMs)) return;
-  skipIfLong(node, range);
+  skipIfLong(node.execution, node.sync, range);
   const newest = takeNewest(node.sync);
   if (newest !== null) examineNewest(context, newest.peer, newest.range);
   pumpSync(context);

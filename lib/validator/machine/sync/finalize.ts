@@ -10,29 +10,22 @@ import { assert, present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
-import type { LogPart } from "@/lib/protocol/chain/logPart";
-import { isReserved } from "@/lib/protocol/chain/reserved";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
-import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import { isAwaitingFloor } from "@/lib/protocol/consensus/memory";
-import { type Assembled, assembled } from "@/lib/protocol/gossip/assembly";
+import { assembled } from "@/lib/protocol/gossip/assembly";
 import { forgetNeeded, got } from "@/lib/protocol/gossip/fetcher";
 import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
-import { noteVoter } from "@/lib/validator/machine/membership/absence";
-import { renewSeating } from "@/lib/validator/machine/membership/seating";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
-import { oweBelowAnchor, oweFinal, settleAnswers } from "@/lib/validator/machine/mempool/answering";
 import { releaseEarly, requestOrphans } from "@/lib/validator/machine/mempool/arrivals";
-import { expiredAtAnchor, expirePending, expireReserved, forgetExpired } from "@/lib/validator/machine/mempool/window";
+import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/machine/mempool/window";
 import { adaptSize } from "@/lib/validator/machine/state/blockSize";
-import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
+import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
-import { createExecution } from "@/lib/validator/machine/state/executionState";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
@@ -151,13 +144,10 @@ export function onFinal(context: Context, tip: Tip, certificate: FinalityCertifi
   settleFinal(context, writing, tip, certificate);
 }
 
-function settleFinal(
-  context: Context,
-  { skipped, steps, blocks, grown, synced, set }: Writing,
-  tip: Tip,
-  certificate: FinalityCertificate,
-): void {
-  const { node } = context;
+function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: FinalityCertificate): void {
+  const { node, features } = context;
+  const { skipped, steps, blocks, grown, synced, set } = writing;
+  const before = node.table;
   node.log = grown.log;
   node.lastFinal = present(blocks.at(-1), "the last block of a final write");
   if (skipped !== null || steps !== undefined) {
@@ -171,8 +161,13 @@ function settleFinal(
   // verify the other certificates in the background.
   if (blocks.length > PROOF_BLOCKS_MAX)
     reviewLater(context, { from: tip.height - blocks.length + 1, until: tip.height });
-  for (const [i, block] of blocks.entries())
-    settle(context, block, block.blockId === tip.id ? certificate : null, synced, i === 0 ? skipped : null);
+  for (const [i, { header, blockId, txIds }] of blocks.entries()) {
+    settleAll(node, txIds);
+    node.recentIds.set(header.height, blockId);
+    node.recentIds.delete(header.height - RECENT_IDS_MAX);
+    const proof = { certificate: blockId === tip.id ? certificate : null, synced, skipped: i === 0 ? skipped : null };
+    trace(context, { type: "final", tip: tipOf(header, blockId), header, txIds, ...proof });
+  }
   if (steps !== undefined) {
     trace(context, { type: "kept", height: tip.height });
     expirePending(context);
@@ -184,50 +179,32 @@ function settleFinal(
   if (!synced) {
     adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
     node.settledHeight = tip.height;
-    for (const seat of certificate.signers) noteVoter(node, seat);
   }
   node.isBacklogged = proposable(node) > 0;
   forgetHeight(context);
-  node.seating.decidedMs = context.now.monotonicMs;
   const pool = { type: "pool", waiting: proposable(node) } as const;
-  if (set === null) {
-    feed(context, pool);
-    feed(context, { type: "decided", tip, certificate });
-  } else {
-    const before = node.table;
-    // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
-    // verify a certificate that it could not verify before.
-    node.sync.newest = null;
-    if (ageGoal(node.sync, before.q - before.f, tip.height, steps?.length))
-      trace(context, { type: "behind", by: node.sync.goal - tip.height });
-    // Queue `decided` before any other input, because `decided` moves the consensus core to the next height. The node
-    // switches to the new validator set here, and the core must not apply that set to the old height.
-    feed(context, { type: "decided", tip, certificate, seating: enterSet(node, set) });
-    feed(context, pool);
-    renewSeating(node, before, context.now.monotonicMs);
-    node.answering.retry = null;
-    if (node.table.isAmended) applyParams(context, before);
-    trace(context, { type: "seated", from: set.from });
-    const step = steps?.at(-1);
-    // P34: links must not name a change that former validators may have forged.
-    const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
-    const { height, blockId } = given ?? step?.certificate ?? certificate;
-    if (node.table.params.dedupWindow !== undefined) trace(context, { type: "checkpoint", height, blockId });
-  }
-  oweFinal(context, blocks);
-  if (steps !== undefined) oweBelowAnchor(context, tip.height, tip.height);
+  const decided = { type: "decided", tip, certificate } as const;
+  // After a change of the set, `decided` comes first, because the core must not apply the new set to the old height.
+  context.queue.push(...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set) }, pool]));
+  for (const { onFinal } of features) onFinal?.(context, writing, certificate);
+  if (set !== null) settleSet(context, before, steps, certificate);
   reconsider(context);
 }
 
-/** P40: starts what the amended parameters have turned on. */
-function applyParams(context: Context, before: ChainConfig): void {
-  const { node, now } = context;
-  const { params } = node.table;
-  if (hasStateCertificates(params.evm)) node.execution ??= createExecution(node.core, now.monotonicMs);
-  if (before.params.sealedMax || !params.sealedMax) return;
-  for (const { arrivals } of [...node.early.values()])
-    for (const { id, tx } of [...arrivals.values()]) if (isReserved(params, tx)) resolve(node.early, id);
-  expireReserved(context, [...node.pool.laneOf.keys()]);
+function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"], last: FinalityCertificate): void {
+  const { node, features } = context;
+  // P22: request the chain's newest blocks again. This node now knows a newer validator set, so it may be able to
+  // verify a certificate that it could not verify before.
+  node.sync.newest = null;
+  if (ageGoal(node.sync, before.q - before.f, last.height, steps?.length))
+    trace(context, { type: "behind", by: node.sync.goal - last.height });
+  for (const { onSetChanged } of features) onSetChanged?.(context, before);
+  trace(context, { type: "seated", from: node.table.from });
+  const step = steps?.at(-1);
+  // P34: links must not name a change that former validators may have forged.
+  const given = step !== undefined && !isConfirmed(node, step) ? node.checkpoint : null;
+  const { height, blockId } = given ?? step?.certificate ?? last;
+  if (node.table.params.dedupWindow !== undefined) trace(context, { type: "checkpoint", height, blockId });
 }
 
 /** Removes finalized transactions from the mempool, from pending submissions and from pending requests to peers. */
@@ -235,26 +212,10 @@ function settleAll(node: NodeState, ids: readonly TxId[]): void {
   removeFromPool(node.pool, ids);
   settleSubmissions(node, ids);
   forgetExpired(node, ids);
-  settleAnswers(node, ids);
   for (const id of ids) {
     got(node.txWants, id);
     resolve(node.early, id);
   }
-}
-
-function settle(
-  context: Context,
-  block: Assembled,
-  certificate: FinalityCertificate | null,
-  synced: boolean,
-  skipped: LogPart | null,
-): void {
-  const { node } = context;
-  const { header, blockId, txIds } = block;
-  settleAll(node, txIds);
-  node.recentIds.set(header.height, blockId);
-  node.recentIds.delete(header.height - RECENT_IDS_MAX);
-  trace(context, { type: "final", tip: tipOf(header, blockId), header, certificate, txIds, synced, skipped });
 }
 
 /** Drops the proposed blocks of the height that was just decided, and cancels the requests for their contents. */

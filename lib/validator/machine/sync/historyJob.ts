@@ -9,7 +9,6 @@ import { assert, present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
-import { oweFetched } from "@/lib/validator/machine/mempool/answering";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryIo, HistoryResult, Inspected, Job, Stage, Task } from "@/lib/validator/machine/state/historyState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -216,7 +215,7 @@ function onStored(context: Context, job: Job, blocks: readonly FinalBlock[]): vo
   if (blocks.some(({ certified }) => !certified))
     reviewLater(context, { from: Math.max(1, task.from - PROOF_BLOCKS_MAX + 1), until });
   if (task.type === "newest") readMissing(context);
-  oweFetched(context, blocks);
+  for (const { onFetched } of context.features) onFetched?.(context.node, blocks);
   finish(context, job, until - task.from);
 }
 

@@ -14,7 +14,7 @@ import { IN_ORDER } from "@/lib/protocol/sync/gaps";
 import { ban } from "@/lib/protocol/sync/sync";
 import { ANCHOR_STEPS_MAX } from "@/lib/protocol/wire/limits";
 import type { Anchor } from "@/lib/protocol/wire/message";
-import { mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
+import { mayOweAnswers } from "@/lib/validator/machine/sealing/rules/answerLanes";
 import { type Context, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import {
   type Attempt,

@@ -6,13 +6,9 @@
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { hasPruned } from "@/lib/protocol/sync/anchoring";
-import { firstNeeded } from "@/lib/validator/machine/state/answeringState";
-import { firstUnresolved } from "@/lib/validator/machine/state/answerLanes";
-import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
-import type { NodeInput } from "@/lib/validator/machine/state/effect";
+import { type Context, type Hold, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW, needsAllBlocks } from "@/lib/validator/machine/state/joinState";
-import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
  * The part of the window that a node keeps in addition. A peer that has just adopted an anchor still needs the IDs after
@@ -22,12 +18,13 @@ const SLACK = 1 / 4;
 /** The node prunes each time the log has grown by this part of the window, or this part of the minimum age has passed. */
 const STEP = 1 / 16;
 
-/** If envelopes keep a block for more heights than this, the node tries again after as many, even if the log has not grown. */
+/** If a feature keeps a block for more heights than this, the node tries again after as many, even if the log has not grown. */
 const HELD_HEIGHTS = 16;
 
 /** Runs after every input. */
-export function pumpPruning({ node, out }: Context): void {
-  const { retention, kept, joining, execution } = node;
+export function pumpPruning(context: Context): void {
+  const { node, out } = context;
+  const { retention, kept, joining } = node;
   const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
   if (retention.entries === null || window === undefined || needsAllBlocks(node.table)) return;
@@ -35,18 +32,38 @@ export function pumpPruning({ node, out }: Context): void {
   if (isDue || (retention.ageMs > 0 && timestampMs >= joining.pruneAtMs)) {
     joining.pruneAtSize = logSize + Math.ceil(STEP * window);
     joining.pruneAtMs = timestampMs + Math.ceil(STEP * retention.ageMs);
-    if (execution !== undefined) execution.prunedAtHeight = height;
-  } else if (!execution?.mayPruneMore) return;
-  if (execution !== undefined) execution.mayPruneMore = false;
-  const logSizeMax = logSize - Math.max(retention.entries, window + Math.ceil(SLACK * window));
+    joining.prunedAtHeight = height;
+  } else if (!joining.mayPruneMore) return;
+  joining.mayPruneMore = false;
+  const logSizeMax = logSize - keptEntries(retention.entries, window);
   joining.pruneAtHeight = null;
-  if (logSizeMax <= kept.logIndex || keepFromOf(node) <= kept.height) return;
-  // P38: a block stays until this validator's answers are final and, unless storage is short, those of a quorum.
-  const held = Math.min(firstNeeded(node.answering), joining.isShort ? height : firstUnresolved(node));
-  if (held < height - HELD_HEIGHTS) joining.pruneAtHeight = height + HELD_HEIGHTS;
-  const until = Math.min(height, held + 1, keepFromOf(node) + 1);
+  const holds = holdsOf(context, joining.isShort);
+  if (logSizeMax <= kept.logIndex || lowest(holds, true) <= kept.height) return;
+  if (lowest(holds, false) < height - HELD_HEIGHTS) joining.pruneAtHeight = height + HELD_HEIGHTS;
+  const until = Math.min(height, lowest(holds) + 1);
   const timestampMaxMs = timestampMs - retention.ageMs;
   out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
+}
+
+const keptEntries = (entries: number, window: number): number => Math.max(entries, window + Math.ceil(SLACK * window));
+
+const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort: boolean): Hold[] =>
+  features.flatMap(({ keepFrom }) => keepFrom?.(node, isShort) ?? []);
+
+/** The first height that these holds keep; infinite if there is none. @param isReported counts only holds of that kind */
+const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
+  Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
+
+/** Why the node keeps more than two steps of history beyond its retention. Empty if it does not, or for its minimum age. */
+export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
+  const { retention, kept, joining, table, core } = context.node;
+  const window = table.params.dedupWindow;
+  if (retention.entries === null || window === undefined) return [];
+  if (core.tip.logSize - keptEntries(retention.entries, window) <= kept.logIndex + 2 * STEP * window) return [];
+  if (needsAllBlocks(table)) return ["All blocks are kept, because the Ethereum chain has no state certificates."];
+  return holdsOf(context, joining.isShort)
+    .filter(({ from }) => from < core.tip.height - HELD_HEIGHTS)
+    .map(({ from, reason }) => `Blocks from height ${Math.max(from, kept.height)} on are kept, because ${reason}.`);
 }
 
 /**
@@ -64,24 +81,13 @@ export function pruneLostBlocks(context: Context): void {
     !neighbours(context).every((peer) => hasPruned(joining, peer, from - 1))
   )
     return;
-  if (from > Math.min(firstNeeded(node.answering), firstUnresolved(node), keepFromOf(node))) return;
+  if (from > lowest(holdsOf(context, false))) return;
   const { ageMs } = retention;
   const limits = {
     logSizeMax: windowStart(table.params, core.tip.logSize),
     timestampMaxMs: core.tip.timestampMs - ageMs,
   };
   out.push({ type: "historyIo", io: { type: "findAnchor", from, until: from + 1, ...limits } });
-}
-
-/** E19: the blocks after the newest certified state stay, because a node that loads that state must execute them. */
-const keepFromOf = ({ execution }: NodeState): Height => execution?.keepFrom ?? Number.POSITIVE_INFINITY;
-
-/** Records a report of the executor. */
-export function onExecuted({ execution }: NodeState, { keepFrom, isReady }: NodeInput & { type: "executed" }): void {
-  if (execution === undefined) return;
-  execution.mayPruneMore = execution.keepFrom < Math.min(keepFrom, execution.prunedAtHeight);
-  execution.keepFrom = keepFrom;
-  execution.isReady = isReady;
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
@@ -97,7 +103,7 @@ export function onAnchorFound(context: Context, { header }: HistoryResult & { ty
   const { node, out } = context;
   if (header === null || header.logSize - header.txCount <= node.kept.logIndex) return;
   // An executor that has lost its state may have lowered `keepFrom` during the search.
-  if (header.height > keepFromOf(node)) return;
+  if (header.height > lowest(holdsOf(context, node.joining.isShort), true)) return;
   node.kept = { height: header.height, logIndex: header.logSize - header.txCount };
   trace(context, { type: "kept", height: header.height });
   out.push({ type: "write", batch: { pruneBefore: header.height }, vote: null, purpose: { type: "nothing" } });

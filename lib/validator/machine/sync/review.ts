@@ -6,6 +6,7 @@
  * The node keeps the review's schedule only in memory. After a restart, it downloads a missing certificate when a
  * client reads the block.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { Job, Review } from "@/lib/validator/machine/state/historyState";
@@ -59,9 +60,9 @@ export function onReviewed({ node, now }: Context, { task, beganMs }: Job, prove
 }
 
 function planRetry(review: Review, nowMs: number): void {
-  const doubled = Math.min(RETRY_MAX_MS, 2 * Math.max(BACKGROUND_DELAY_MS, review.retryDelayMs));
-  review.retryDelayMs = review.lacking.length === 0 ? 0 : doubled;
-  if (review.lacking.length > 0) review.retryAtMs = nowMs + doubled;
+  const delayMs = doubled(Math.max(BACKGROUND_DELAY_MS, review.retryDelayMs), RETRY_MAX_MS);
+  review.retryDelayMs = review.lacking.length === 0 ? 0 : delayMs;
+  if (review.lacking.length > 0) review.retryAtMs = nowMs + delayMs;
 }
 
 /**

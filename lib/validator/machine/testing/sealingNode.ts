@@ -15,8 +15,8 @@ import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
-import { idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import { answerTo, createTestNode, effectsOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "./testChain";
+import { answerTo, createTestNode, effectsOf, type TestNode } from "./testNode";
 
 export const SEAT = 2;
 export const params = unboundedParams({ ...PRESETS.fast, sealedMax: 2 });

@@ -2,6 +2,7 @@
  * Test support: runs one state machine (validator.ts) without a runtime. A test dispatches inputs and inspects the
  * effects. `settle` performs the effects with an in-memory store and a verifier that accepts every signature.
  */
+
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
@@ -17,6 +18,8 @@ import { betaOf, peerOf, proofOf } from "@/lib/protocol/consensus/testing/testMe
 import { tileKey } from "@/lib/protocol/merkle/tiles";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { bootNode } from "@/lib/validator/machine/boot";
+import { FEATURES } from "@/lib/validator/machine/features";
+import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
 import { openLog, tilesToOpen } from "@/lib/validator/machine/state/log";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -118,6 +121,15 @@ export function createTestNode({
     },
   };
 }
+
+/** The context for a test that calls one handler directly. */
+export const contextAt = (node: NodeState, monotonicMs: number): Context => ({
+  node,
+  now: { monotonicMs, wallMs: 0 },
+  out: [],
+  queue: [],
+  features: FEATURES,
+});
 
 const emptyDisk = (): MemoryTables =>
   emptyTables({

@@ -5,10 +5,10 @@ import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Answer, entriesPerAnswer } from "@/lib/protocol/envelope/answer";
 import { type Added, addToPool } from "@/lib/protocol/mempool/pool";
-import type { RecentBlock } from "./answeringState";
-import { tableAt } from "./sets";
-import type { NodeState } from "./state";
-import { UNSTORED_MAX } from "./unstored";
+import type { RecentBlock } from "@/lib/validator/machine/state/answeringState";
+import { tableAt } from "@/lib/validator/machine/state/sets";
+import type { NodeState } from "@/lib/validator/machine/state/state";
+import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 
 /** A node takes answers to blocks that are this far above its tip, because the sender may have finalized them first. */
 const AHEAD_HEIGHTS = 16;

@@ -2,6 +2,7 @@
  * P7, P8, P38: what sealed transactions add to proposing and attesting: how many envelopes a proposer takes, when it waits
  * for answers, when it proposes a change of the set, and when a validator withholds its attestation.
  */
+import { doubled } from "@/lib/base/doubled";
 import { ANSWER_HEIGHTS_MAX, isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { pendingChange } from "@/lib/protocol/chain/seatChange";
@@ -38,7 +39,7 @@ export function envelopesInBlock(node: NodeState, height: Height): number {
   return Math.max(0, Math.min(sealedMax, 2 * sealedMax - backlog));
 }
 
-const isChangePending = ({ changes, table, pool }: NodeState, height: Height): boolean =>
+export const isChangePending = ({ changes, table, pool }: NodeState, height: Height): boolean =>
   [...changes].some(
     ([id, verdict]) => verdict === "valid" && pendingChange(table, height, pooledTx(pool, id)) !== null,
   );
@@ -92,7 +93,7 @@ export function defersChange(node: NodeState, height: Height): boolean {
   );
   if (hasFailed || !hasAnswered(answering) || height < (answering.retry?.from ?? 0)) return true;
   const pause = answering.retry?.pause ?? PAUSE_HEIGHTS.first;
-  answering.retry = { from: height + pause, pause: Math.min(2 * pause, PAUSE_HEIGHTS.max) };
+  answering.retry = { from: height + pause, pause: doubled(pause, PAUSE_HEIGHTS.max) };
   return false;
 }
 
@@ -103,6 +104,7 @@ export const withoutChanges = ({ table, changes }: NodeState, taken: readonly Po
 /** Runs after every input: tells the consensus core which valid blocks this validator's answers allow it to attest. */
 export function clearBlocks(context: Context): void {
   const { node } = context;
+  if (!node.table.params.sealedMax) return;
   for (const [blockId, { verdict, isAnswered }] of node.core.current.blocks) {
     const block = verdict === "valid" && !isAnswered ? assembled(node.assembly, blockId) : null;
     if (block !== null && mayAttest(node, block)) feed(context, { type: "answered", blockId });

@@ -1,6 +1,6 @@
 /**
  * P38: guards the answers' namespace against peers. The mempool takes from it only answers with a valid signature, from a
- * validator, and within the limit of state/answerLanes.ts. arrivals.ts looks them up and adds them.
+ * validator, and within the limit of sealing/rules/answerLanes.ts. arrivals.ts looks them up and adds them.
  */
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
@@ -10,10 +10,10 @@ import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { answerCheck, answerIn } from "@/lib/protocol/envelope/answer";
 import { LANE_LIMITS } from "@/lib/protocol/mempool/pool";
-import { hasRoomFor, noteAnswer, poolAnswer } from "@/lib/validator/machine/state/answerLanes";
 import type { Context } from "@/lib/validator/machine/state/context";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
+import { hasRoomFor, noteAnswer, poolAnswer } from "./answerLanes";
 
 /** An answer whose signature is worth checking. */
 export interface Candidate {

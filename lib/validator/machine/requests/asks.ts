@@ -1,12 +1,6 @@
-/**
- * P31: decides which seat requests ("asks") a validator keeps in its bounded list. Any peer can send fake requests: it
- * can request seats for freshly generated keys, or request the removal of a seat, which needs no signature. Fake
- * requests must not evict a request that could be approved.
- */
-import type { ChangeId } from "@/lib/protocol/chain/ids";
 import type { SeatChange } from "@/lib/protocol/chain/seatChange";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import { ASKS_MAX, type Ask } from "@/lib/validator/machine/state/seatingState";
+import { ASKS_MAX, type SeatRequest } from "@/lib/validator/machine/state/seatingState";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 
 /** True if the peer that delivered this seat request is also the request's author. */
@@ -21,13 +15,13 @@ export const isAskedBy = (peer: Neighbour | undefined, change: SeatChange): bool
 export const keysOf = ({ signingKey, vrfKey }: Validator): string => `${signingKey}/${vrfKey}`;
 
 /** Stores a new seat request. If the list is full, first evicts the lowest-priority request (the oldest, on a tie). */
-export function keepAsk(node: NodeState, id: ChangeId, ask: Ask): void {
+export function keepAsk(node: NodeState, ask: SeatRequest): void {
   const { asks, knownSince } = node.seating;
   if (asks.size >= ASKS_MAX) {
-    const [least] = [...asks].sort((a, b) => standingOf(node, ...a) - standingOf(node, ...b));
-    if (least !== undefined) asks.delete(least[0]);
+    const [least] = [...asks.values()].sort((a, b) => priorityOf(node, a) - priorityOf(node, b));
+    if (least !== undefined) asks.delete(least.id);
   }
-  asks.set(id, ask);
+  asks.set(ask.id, ask);
   if (ask.change.type === "remove" || knownSince.has(keysOf(ask.change.newcomer))) return;
   knownSince.set(keysOf(ask.change.newcomer), node.core.tip.height);
   if (knownSince.size <= 2 * ASKS_MAX) return;
@@ -48,14 +42,14 @@ const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
  * is harder to fake ranks higher. For example, a request ranks higher if its newcomer is connected to this node.
  * Forwarding many fake requests is cheap, but opening a connection for each of them is not.
  */
-function standingOf(node: NodeState, id: ChangeId, { change, approvals }: Ask): number {
-  const { own, words, leaving } = node.seating;
+function priorityOf(node: NodeState, { id, change, approvals }: SeatRequest): number {
+  const { own, vouches, leaving } = node.seating;
   if (own?.id === id) return 5;
   // Set a request's priority from signals that a single faulty validator cannot forge. A removal ranks higher if the
   // validator being removed has approved it. A join request ranks higher if the local user trusts the newcomer, or if
   // this node is directly connected to the newcomer.
   if (change.type === "remove") return approvals.has(change.seat) ? 3 : 0;
-  if (words.has(change.newcomer.signingKey) || leaving?.successor === change.newcomer.signingKey) return 4;
+  if (vouches.has(change.newcomer.signingKey) || leaving?.successor === change.newcomer.signingKey) return 4;
   const vouched = [...approvals.values()].some((approval) => approval.vouched) ? 1 : 0;
   return (isLinked(node, change.newcomer) ? 2 : 0) + vouched;
 }

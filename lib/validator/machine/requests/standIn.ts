@@ -3,26 +3,27 @@
  * approved change as a transaction. The newcomer requests either a seat that a validator has offered to it, or a silent
  * seat, meaning a seat from which no vote or Status message has arrived recently.
  */
+
+import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import { spend, tokensAt } from "@/lib/base/tokenBucket";
+import { takeToken } from "@/lib/base/tokenBucket";
 import { isChanging } from "@/lib/protocol/chain/genesis";
-import type { ChangeId, Seat } from "@/lib/protocol/chain/ids";
+import type { Seat } from "@/lib/protocol/chain/ids";
 import {
-  type Approval,
   changeIdOf,
   consentBytes,
   NO_CONSENT,
   type SeatChange,
   type SeatMessage,
-  vouchersNeeded,
 } from "@/lib/protocol/chain/seatChange";
-import { isChangePending, submitChange } from "@/lib/validator/machine/mempool/admission";
+import { isChangePending } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { isReadyForSeat } from "@/lib/validator/machine/state/executionState";
-import { ASK_HEIGHTS_MAX, ASK_RATE, type Ask, LAG_MAX } from "@/lib/validator/machine/state/seatingState";
+import { ASK_HEIGHTS_MAX, ASK_RATE, LAG_MAX, type SeatRequest } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { silentSince } from "./absence";
+import { submitIfApproved } from "./approvals";
 
 type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
@@ -72,20 +73,20 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
   const inviter = node.peers.get(from)?.seat ?? null;
   if (inviter === null || !isStandingIn(node) || seat > node.table.n) return;
   node.seating.invitations.set(inviter, seat);
-  pursue(context);
+  renewOwnAsk(context);
 }
 
 /**
  * Creates or renews this node's seat request. Also resubmits an approved validator set change that was finalized
  * without taking effect, which happens when the change is not the first transaction in its block.
  */
-export function pursue(context: Context): void {
+export function renewOwnAsk(context: Context): void {
   const { node, now, out } = context;
   const { seating, table, core } = node;
   const { own, bucket } = seating;
   if (own?.id && own.txId !== null && !isChangePending(node, own.txId)) {
     const ask = seating.asks.get(own.id);
-    if (ask !== undefined) gather(context, own.id, ask);
+    if (ask !== undefined) submitOwn(context, ask);
   }
   if (!isStandingIn(node) || isBehind(node) || core.tip.height === 0) return;
   if (!provesUnseated(context) || !isReadyForSeat(node.execution, now.monotonicMs)) return;
@@ -95,14 +96,10 @@ export function pursue(context: Context): void {
     own.before === table.setHash &&
     own.seat === seat &&
     own.until - core.tip.height >= HEIGHTS_LEFT_MIN;
-  if (isCurrent || tokensAt(bucket, ASK_RATE, now.monotonicMs) < 1) return;
-  spend(bucket, ASK_RATE, 1, now.monotonicMs);
-  const about = {
-    before: table.setHash as NonNullable<typeof table.setHash>,
-    until: core.tip.height + ASK_HEIGHTS_MAX,
-  };
+  if (isCurrent || !takeToken(bucket, ASK_RATE, now.monotonicMs)) return;
+  const about = { before: present(table.setHash, "the hash of a set"), until: core.tip.height + ASK_HEIGHTS_MAX };
   seating.own = { ...about, seat, id: null, txId: null };
-  const newcomer = node.newcomer as NonNullable<typeof node.newcomer>;
+  const newcomer = present(node.newcomer, "a newcomer");
   const change: SeatChange = { type: seat === table.n ? "add" : "replace", ...about, seat, newcomer };
   const bytes = consentBytes(changeIdOf(table.networkId, change));
   out.push({ type: "signSeating", bytes, purpose: { type: "consent", change } });
@@ -150,7 +147,7 @@ export function consentedAsk({ table, seating }: NodeState, change: SeatChange, 
 /**
  * Builds the message that requests the removal of this validator's seat. Returns null if the validator set is fixed.
  */
-export function giveUp(node: NodeState, seat: Seat): AskMessage | null {
+export function askForRemoval(node: NodeState, seat: Seat): AskMessage | null {
   const { setHash, networkId } = node.table;
   if (setHash === null) return null;
   const about = { before: setHash, until: node.core.tip.height + ASK_HEIGHTS_MAX, seat };
@@ -159,20 +156,11 @@ export function giveUp(node: NodeState, seat: Seat): AskMessage | null {
   return { type: "ask", change, consent: NO_CONSENT };
 }
 
-/**
- * Submits this node's validator set change as a transaction once two conditions hold:
- * - A quorum (q) of the n validators has approved the change.
- * - At least 2q − n of those approvals are manual (`vouched`): a validator's user gave them, not the software alone.
- */
-export function gather(context: Context, id: ChangeId, { change, consent, approvals }: Ask): void {
-  const { node } = context;
-  const { own } = node.seating;
-  if (own?.id !== id || isChangePending(node, own.txId)) return;
-  const chosen = [...approvals.values()].sort(wordsFirst).slice(0, node.table.q);
-  const words = chosen.filter(({ vouched }) => vouched).length;
-  if (chosen.length < node.table.q || words < vouchersNeeded(node.table)) return;
-  const bySeat = chosen.sort((a, b) => a.seat - b.seat);
-  own.txId = submitChange(context, { change, consent, approvals: bySeat });
+/** Submits the change of this node's own seat request, once it has its approvals. */
+export function submitOwn(context: Context, ask: SeatRequest): void {
+  const { own } = context.node.seating;
+  if (own?.id !== ask.id || isChangePending(context.node, own.txId)) return;
+  own.txId = submitIfApproved(context, ask) ?? own.txId;
 }
 
 /**
@@ -190,5 +178,3 @@ function provesUnseated({ node, out }: Context): boolean {
   out.push({ type: "write", batch: { forgot: false }, vote: null, purpose: { type: "nothing" } });
   return true;
 }
-
-const wordsFirst = (a: Approval, b: Approval): number => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat;

@@ -11,6 +11,7 @@ import {
   type RevivalStanding,
   reportPart,
   type Standing,
+  type Stuck,
 } from "@/lib/protocol/chain/standing";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { revivalAt } from "@/lib/protocol/consensus/revival";
@@ -37,17 +38,6 @@ export function lostUntilOf(node: NodeState): Height {
 /** A peer that is a height behind still needs to know this validator's revival. */
 export const boundOf = ({ core: { revival, tip } }: NodeState): Revival | null =>
   revival !== undefined && tip.height <= revival.height + 1 ? revival : null;
-
-export interface Stuck {
-  /** The validators that have lost memory of the next height, including those that a revival lets vote there. */
-  readonly lost: readonly Seat[];
-  /** The other validators that cannot vote with the rest: they have not finished a revival, or took no part in it. */
-  readonly apart: readonly Seat[];
-  /** The validators without a link to this node. */
-  readonly absent: readonly Seat[];
-  /** False if the table continues when the absent validators return. */
-  readonly isCertain: boolean;
-}
 
 /**
  * Null unless lost memory or an earlier revival keeps the linked validators from being a quorum.
@@ -173,7 +163,8 @@ export interface Plan {
   readonly survivors: number;
 }
 
-export function planOf({ table }: NodeState, reports: readonly RevivalReport[]): Plan {
+export function planOf({ table }: NodeState, standings: readonly RevivalStanding[]): Plan {
+  const reports = standings.map(({ report }) => report);
   const survivors = reports.filter(({ isLost }) => !isLost).length;
   const votes = reports.flatMap(({ vote }) => (vote && (survivors > table.n - table.q || vote.hasBlock) ? [vote] : []));
   const half = (parts: Bytes[]): string => idOf("rt/revival/v1", fromHex(table.networkId), ...parts).slice(0, HALF);
@@ -202,10 +193,7 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const own = requests.revival;
   const standings = [...participantsOf(node, own).values()];
   if (!standings.every((each) => each !== null)) return;
-  const plan = planOf(
-    node,
-    standings.map(({ report }) => report),
-  );
+  const plan = planOf(node, standings);
   // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
   if (!isPossible(node, plan) || standings.some((each) => hasOtherRequests(each, plan))) return;

@@ -28,7 +28,7 @@ function presentSeats({ core, peers }: NodeState): ReadonlySet<Seat> {
 }
 
 /** Records that this node has counted a vote of this seat, alone or in a finality certificate. */
-export function noteVoter({ table, seating }: NodeState, seat: Seat): void {
+export function noteVoter({ seating }: NodeState, table: ChainConfig, seat: Seat): void {
   const key = table.validators[seat]?.signingKey;
   if (key !== undefined) seating.voters.add(key);
 }
@@ -50,10 +50,10 @@ export function votingSeats(node: NodeState): readonly Seat[] {
  * Starts or stops liveness tracking, which runs only while this validator is connected to a quorum. Call this function
  * whenever a link opens or closes, or the validator set changes.
  */
-export function minds(node: NodeState, nowMs: number): void {
+export function updateAbsenceWatch(node: NodeState, nowMs: number): void {
   const hasQuorum = presentSeats(node).size >= node.table.q;
-  if (!hasQuorum) node.seating.attentiveMs = null;
-  else node.seating.attentiveMs ??= nowMs;
+  if (!hasQuorum) node.seating.watchingSinceMs = null;
+  else node.seating.watchingSinceMs ??= nowMs;
 }
 
 /**
@@ -66,8 +66,8 @@ const ASLEEP_MS = 3 * LOOK_MS;
  * Resets the peers' absence timers if this validator's tab or process was suspended. A suspended validator receives no
  * messages, so its peers would otherwise seem offline. Call this function for every input.
  */
-export function stayAwake({ seating }: NodeState, nowMs: number): void {
-  if (nowMs - seating.awakeMs > ASLEEP_MS && seating.attentiveMs !== null) seating.attentiveMs = nowMs;
+export function detectSuspension({ seating }: NodeState, nowMs: number): void {
+  if (nowMs - seating.awakeMs > ASLEEP_MS && seating.watchingSinceMs !== null) seating.watchingSinceMs = nowMs;
   seating.awakeMs = nowMs;
 }
 
@@ -75,7 +75,7 @@ export function stayAwake({ seating }: NodeState, nowMs: number): void {
  * Updates the validators' last-seen times when the validator set changes. Removes the validators that left. Sets each
  * new validator's last-seen time to now, so that the validator cannot count as absent until `awayMs` has passed.
  */
-export function welcome({ seating, table }: NodeState, before: ChainConfig, nowMs: number): void {
+export function renewAbsence({ seating, table }: NodeState, before: ChainConfig, nowMs: number): void {
   const isIn = ({ validators }: ChainConfig, key: PublicKey): boolean =>
     validators.some(({ signingKey }) => signingKey === key);
   for (const key of seating.heardMs.keys()) if (!isIn(table, key)) seating.heardMs.delete(key);
@@ -89,10 +89,10 @@ export function welcome({ seating, table }: NodeState, before: ChainConfig, nowM
  * quorum.
  */
 export function silentSince({ table, seating, core }: NodeState, seat: Seat): number | null {
-  const { attentiveMs, heardMs, decidedMs } = seating;
+  const { watchingSinceMs, heardMs, decidedMs } = seating;
   const key = table.validators[seat]?.signingKey;
-  if (attentiveMs === null || key === undefined || seat === core.seat) return null;
-  const sinceMs = Math.max(attentiveMs, heardMs.get(key) ?? 0);
+  if (watchingSinceMs === null || key === undefined || seat === core.seat) return null;
+  const sinceMs = Math.max(watchingSinceMs, heardMs.get(key) ?? 0);
   return decidedMs > sinceMs ? sinceMs : null;
 }
 

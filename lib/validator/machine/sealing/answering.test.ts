@@ -1,4 +1,5 @@
 /** P38 in the state machine alone. */
+
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
@@ -14,6 +15,7 @@ import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { attested, carrying, nullified, proposal } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownSize } from "@/lib/protocol/mempool/pool";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { writeFinal } from "@/lib/validator/machine/sync/finalize";
@@ -188,8 +190,9 @@ describe("P7, P38: a pending change", () => {
     const node = linked();
     const { consent, approvals } = present(changeIn(CHANGE), "the change");
     const change = ADDITION;
-    const ask = { change, consent, approvals: new Map(approvals.map((approval) => [approval.seat, approval])) };
-    node.node.seating.asks.set(changeIdOf(table.networkId, change), ask);
+    const id = changeIdOf(table.networkId, change);
+    const ask = { id, change, consent, approvals: new Map(approvals.map((approval) => [approval.seat, approval])) };
+    node.node.seating.asks.set(id, ask);
     deliver(node, 0, envelope(1), envelope(2), envelope(3), CHANGE);
     expect(built(draw(node))).toEqual([CHANGE]);
   });
@@ -257,7 +260,7 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
     Object.assign(node.node, { sets, table: { ...table, from: seatedFrom } });
     const out: NodeEffect[] = [];
     const writing = { skipped: null, steps: [], blocks: [ANCHOR], grown: ANCHOR.grown, synced: true, set: null };
-    const context = { node: node.node, now: { monotonicMs: 1_000, wallMs: 0 }, out, queue: [] };
+    const context = { node: node.node, now: { monotonicMs: 1_000, wallMs: 0 }, out, queue: [], features: FEATURES };
     writeFinal(context, writing, { ...ANCHOR.certificate, signers: [0, 1, 3] }, new Map());
     all(node, out);
     return node;

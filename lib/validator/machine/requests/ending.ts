@@ -21,7 +21,7 @@ export function retract(node: NodeState, id: string): void {
   if (request.type === "revive") retractRevival(node);
   // A vouch for this validator's own seat is also a handover.
   const key = request.type === "vouch" ? request.key : request.type === "leave" ? request.successor : undefined;
-  if (key) seating.words.delete(key);
+  if (key) seating.vouches.delete(key);
   if (key !== undefined && seating.leaving?.successor === key) Object.assign(seating, { leaving: null, own: null });
   noteRequests(seating);
 }

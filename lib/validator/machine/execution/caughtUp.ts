@@ -3,10 +3,11 @@
  * set may be a former one, so its executor must believe no votes. No node can prove that it has the newest block, so the
  * node waits the longer, the less its peers agree.
  */
+
 import type { Height } from "@/lib/protocol/chain/ids";
-import { blocksOf, FAR_BEHIND } from "@/lib/protocol/sync/gaps";
-import type { Outline, Range } from "@/lib/protocol/wire/message";
-import type { Context } from "@/lib/validator/machine/state/context";
+import { FAR_BEHIND } from "@/lib/protocol/sync/gaps";
+import type { Context, Handled } from "@/lib/validator/machine/state/context";
+import { SKIPPING_BLOCKS } from "@/lib/validator/machine/state/executionState";
 import { hasWindow, isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { LAG_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
@@ -15,16 +16,7 @@ import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 const FEW_REPORTS_MS = 1_000;
 /** The wait if a peer claims a later height and delivers nothing, or if no peer has reported. It spans two sync timeouts. */
 const DOUBT_MS = 15_000;
-/** With more log entries, a new executor loads a snapshot (E18). */
-const LONG_LOG_ENTRIES = 2_048;
-/** Fewer blocks are not worth an outline, because the executor reads those after the certified state anyway. */
-const SKIPPING_BLOCKS = 16;
-
-/**
- * Runs after every input.
- * @param before the height of the tip before the input
- */
-export function noteCaughtUp({ node, now }: Context, before: Height): void {
+export function noteCaughtUp({ node, now }: Context, { height: before }: Handled): void {
   const { execution, core, table } = node;
   if (execution === undefined || execution.hasCaughtUp) return;
   const waitMs = isProvenBehind(node) ? null : waitMsOf(node);
@@ -38,15 +30,6 @@ export function noteCaughtUp({ node, now }: Context, before: Height): void {
   execution.quietSinceMs = null;
   // From now on the executor needs every block.
   if (node.sync.farBehind === SKIPPING_BLOCKS) node.sync.farBehind = FAR_BEHIND;
-}
-
-/**
- * P22: once a response shows that the log is long, a new node catches up by outlines, because its executor will load a
- * snapshot. The size is unverified, but a false one only postpones some bodies.
- */
-export function skipIfLong({ execution, sync }: NodeState, response: Range | Outline): void {
-  if (!execution?.isNew || execution.hasCaughtUp) return;
-  if ((blocksOf(response).at(-1)?.header.logSize ?? 0) > LONG_LOG_ENTRIES) sync.farBehind = SKIPPING_BLOCKS;
 }
 
 const isProvenBehind = (node: NodeState): boolean =>

@@ -1,4 +1,5 @@
 /** P43: one survivor in seat 1, and what it answers to the standings of the other three. */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
@@ -8,8 +9,7 @@ import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attested, nullifyVote, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { createTestNode, effectsOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
-import { agendaOf } from "./agenda";
-import { revivalFault, stuckOf } from "./reviving";
+import { revivalFault, stuckOf, weakenedOf } from "./reviving";
 
 const OTHERS = [0, 2, 3];
 const BLANK: Standing = {
@@ -111,7 +111,10 @@ test("a liar that claims to have opened a plan cannot prevent a revival without 
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
   for (const seat of OTHERS) survivor.hear(seat, { ...BLANK, bound });
   const liar = present(table.validators[0], "seat 0").signingKey;
-  expect(agendaOf(node)).toMatchObject({ stuck: null, weakened: { lost: [], apart: [1] } });
+  expect({ stuck: stuckOf(node), weakened: weakenedOf(node) }).toMatchObject({
+    stuck: null,
+    weakened: { lost: [], apart: [1] },
+  });
   expect(revivalFault(node, node.core.tip.id, [])).toMatch(/not stuck/);
   expect(revivalFault(node, node.core.tip.id, [liar])).toBeUndefined();
 });

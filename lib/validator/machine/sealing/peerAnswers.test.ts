@@ -1,4 +1,5 @@
 /** P38: what gets into the answers' namespace, and how long a validator keeps a block with envelopes. */
+
 import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import { ANSWER_HEIGHTS_MAX, ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
@@ -9,7 +10,9 @@ import { isReserved } from "@/lib/protocol/chain/reserved";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { answerTransaction } from "@/lib/protocol/envelope/answer";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
-import { firstUnresolved, mayOweAnswers } from "@/lib/validator/machine/state/answerLanes";
+import { FEATURES } from "@/lib/validator/machine/features";
+import { expirePending } from "@/lib/validator/machine/mempool/window";
+import { firstUnresolved, mayOweAnswers } from "@/lib/validator/machine/sealing/rules/answerLanes";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import {
@@ -41,7 +44,6 @@ import {
 } from "@/lib/validator/machine/testing/testNode";
 import { writeTo } from "@/lib/validator/storage/tables";
 import { settleAnswers } from "./answering";
-import { expirePending } from "./window";
 
 const JUNK: Transaction = { ...txOf("junk"), namespace: ANSWERS_NAMESPACE };
 const pooled = ({ node }: TestNode) =>
@@ -244,7 +246,7 @@ describe("P22, P38: a validator", () => {
     grow(answerOf(SEAT), answerOf(0));
     const txs = { type: "transactions", txs: [answerOf(1)], after: ["none"] } as const;
     all(node, node.hear(1, { ...txs, pendingAt: node.node.log.range.size }));
-    expirePending({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out: [], queue: [] });
+    expirePending({ node: node.node, now: { monotonicMs: 0, wallMs: 0 }, out: [], queue: [], features: FEATURES });
     expect(firstUnresolved(node.node)).toBe(1);
     settleAnswers(node.node, [idIn(table, answerOf(1))]);
     expect(firstUnresolved(node.node)).toBe(Number.POSITIVE_INFINITY);

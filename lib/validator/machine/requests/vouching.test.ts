@@ -2,6 +2,7 @@
  * Tests that a user can vouch for (declare trust in) a newcomer at any time, including before the newcomer connects and
  * after the validator has approved the newcomer's request (P31).
  */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
@@ -15,10 +16,11 @@ import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { carrying, nullifyVote, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { vrfKey } from "@/lib/protocol/crypto/ecvrf";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
+import { handoverObstacle } from "@/lib/validator/machine/execution/handover";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
+import { contextAt, createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { keysOf } from "./asks";
-import { handoverObstacle } from "./handover";
 import { obstacleOf } from "./motions";
 import { renewSeating } from "./seating";
 
@@ -158,8 +160,8 @@ test("P31: a vouch for a seat follows its owner to another number, and ends when
   approvals({ type: "vouch", key: FAY.signingKey, seat: 2 });
   const before = node.table;
   node.table = withSet(before, { from: 2, seats: [0, 1, 3].map(validatorOf) });
-  renewSeating(node, before, 0);
-  expect([...node.seating.words]).toEqual([[EVE.signingKey, 2]]);
+  renewSeating(contextAt(node, 0), before);
+  expect([...node.seating.vouches]).toEqual([[EVE.signingKey, 2]]);
 });
 
 test("P31: in version 3, a connected validator counts towards the new set's quorum only after it has voted", () => {
@@ -193,14 +195,14 @@ test("B2: a validator approves a change of the seats only after the bridge has f
   for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
   const removal = { type: "remove", key: validatorOf(3).signingKey } as const;
   expect(approvals({ type: "vouch", key: EVE.signingKey, seat: 3 })).toEqual([]);
-  expect(obstacleOf(node, removal)).toContain("has not caught up");
+  expect(obstacleOf({ node, features: FEATURES }, removal)).toContain("has not caught up");
   expect(approvals(settled(0))).toEqual([]);
-  expect(obstacleOf(node, removal)).toContain("yet to sign its handover");
+  expect(obstacleOf({ node, features: FEATURES }, removal)).toContain("yet to sign its handover");
   for (const peer of node.peers.values()) peer.level = WIRE_LEVEL.amendments;
   const amendment = { values: [{ name: "maxBlockTxs", value: 777 }], keys: [] };
-  expect(obstacleOf(node, { type: "amend", amendment })).toBeUndefined();
+  expect(obstacleOf({ node, features: FEATURES }, { type: "amend", amendment })).toBeUndefined();
   expect(approvals(settled(1))).toEqual([true]);
-  expect(obstacleOf(node, removal)).toBeUndefined();
+  expect(obstacleOf({ node, features: FEATURES }, removal)).toBeUndefined();
 });
 
 const LEAVER = validatorOf(3).signingKey;

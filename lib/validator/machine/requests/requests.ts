@@ -1,12 +1,12 @@
 /** P41: takes, stores and expires the operator's requests, and exchanges standings with the peers. */
 
 import type { PeerId } from "@/lib/base/peer";
-import { spend, tokensAt } from "@/lib/base/tokenBucket";
+import { takeToken } from "@/lib/base/tokenBucket";
 import { MOTIONS_MAX, type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
 import { replaces } from "@/lib/protocol/chain/subjects";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { type Context, feed, neighbours, sendTo } from "@/lib/validator/machine/state/context";
-import type { Wish } from "@/lib/validator/machine/state/effect";
+import type { OperatorRequest } from "@/lib/validator/machine/state/effect";
 import { mayRead } from "@/lib/validator/machine/state/readers";
 import {
   lifetimeMsOf,
@@ -21,42 +21,42 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request, StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
-import { motionFault, motionIdsOf, pumpMotions } from "./motions";
+import { motionFault, pumpMotions } from "./motions";
 import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
-import { lookAtAsks, tellStandIns } from "./seating";
+import { reviewAsks, tellStandIns } from "./seating";
 
-/** Why this node refuses its operator's wish, or undefined. */
-export function wishFault(node: NodeState, wish: Wish): string | undefined {
+/** Why this node refuses its operator's request, or undefined. */
+export function requestFault(node: NodeState, request: OperatorRequest): string | undefined {
   if (heldSeat(node) === null) return "got a node without a seat, want a validator";
-  if (wish.type === "revive") return revivalFault(node, wish.tipId, wish.without);
-  const motion = motionOf(wish);
+  if (request.type === "revive") return revivalFault(node, request.tipId, request.without);
+  const motion = motionOf(request);
   const replaced = replacedBy(node, { type: "motion", motion });
   // An operator who asks for the present values still takes back the requests that would change them.
   if (replaced.length > 0 && isFulfilled(node, motion)) return undefined;
   const { motions } = node.seating.requests;
-  const fault = motionFault(node, motion, wish.ignoreOlder === true);
+  const fault = motionFault(node, motion, request.ignoreOlder === true);
   const kept = motions.size - replaced.filter(({ type }) => type === "motion").length;
   if (fault !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return fault;
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
 }
 
-const motionOf = (wish: Motion): Motion =>
-  wish.type === "amend" ? { type: "amend", amendment: wish.amendment } : { type: "remove", key: wish.key };
+const motionOf = (request: Motion): Motion =>
+  request.type === "amend" ? { type: "amend", amendment: request.amendment } : { type: "remove", key: request.key };
 
-export function onWish(context: Context, wish: Wish): void {
-  if (wishFault(context.node, wish) !== undefined) return;
-  if (wish.type === "revive") requestRevival(context, wish.without);
-  else move(context.node, motionOf(wish), wish.ignoreOlder === true);
-  lookAtAsks(context);
+export function onRequest(context: Context, request: OperatorRequest): void {
+  if (requestFault(context.node, request) !== undefined) return;
+  if (request.type === "revive") requestRevival(context, request.without);
+  else addMotion(context.node, motionOf(request), request.ignoreOlder === true);
+  reviewAsks(context);
 }
 
-function move(node: NodeState, motion: Motion, ignoresOlder: boolean): void {
+function addMotion(node: NodeState, motion: Motion, ignoresOlder: boolean): void {
   const { motions } = node.seating.requests;
   const request = { type: "motion", motion } as const;
   endReplaced(node, request);
   if (isFulfilled(node, motion)) return;
   const id = motionIdOf(motion);
-  motions.set(id, { motion, ignoresOlder, ballot: motions.get(id)?.ballot ?? null });
+  motions.set(id, { motion, ignoresOlder, open: motions.get(id)?.open ?? null });
   noteRequests(node.seating, request);
 }
 
@@ -68,9 +68,9 @@ export function pumpRequests(context: Context, hasMoved: boolean): void {
   const promise = pumpRevival(context);
   const { lostUntil = 0, bound = null } = requests.told ?? {};
   const isFloorNews = lostUntilOf(node) !== lostUntil || boundOf(node) !== bound;
-  if (hasMoved || requests.isStirred) pumpMotions(context);
-  if (!requests.isStirred && !isFloorNews) return requests.isVouchHeld ? announceStanding(context) : undefined;
-  requests.isStirred = false;
+  if (hasMoved || requests.needsReview) pumpMotions(context);
+  if (!requests.needsReview && !isFloorNews) return requests.isVouchHeld ? announceStanding(context) : undefined;
+  requests.needsReview = false;
   if (requests.isChanged) store(context, promise);
   announceStanding(context);
   tellStandIns(context);
@@ -86,9 +86,8 @@ function announceStanding(context: Context): void {
   if (!requests.isVouchHeld && (told === null ? isBlank(standing) : isSame(standing, told))) return;
   requests.isVouchHeld = false;
   if (told !== null && isSame({ ...standing, vouched: told.vouched }, told)) {
-    requests.isVouchHeld = tokensAt(vouchNews, VOUCH_NEWS_RATE, now.monotonicMs) < 1;
+    requests.isVouchHeld = !takeToken(vouchNews, VOUCH_NEWS_RATE, now.monotonicMs);
     if (requests.isVouchHeld) return;
-    spend(vouchNews, VOUCH_NEWS_RATE, 1, now.monotonicMs);
   }
   tellStanding(context, neighbours(context));
   requests.told = standing;
@@ -114,7 +113,7 @@ function store({ node, now, out }: Context, promise: WriteBatch | undefined): vo
 
 export function onRequestsStored({ seating: { requests } }: NodeState): void {
   if (--requests.writes === 0) requests.isPromising = false;
-  requests.isStirred = true;
+  requests.needsReview = true;
 }
 
 /** The store may be ahead of the requests by one change of the set, or by an anchor. */
@@ -130,17 +129,17 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
       extendReach(node);
     } else if (request.type === "motion") {
       const ignoresOlder = ignoringOlder?.includes(id) === true;
-      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, ballot: null });
+      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, open: null });
     } else {
       const scope = scopeAfter(request.scope, before, table);
-      if (scope !== null) seating.words.set(request.key, scope);
+      if (scope !== null) seating.vouches.set(request.key, scope);
     }
   }
   if (ignoringOlder === undefined) migrate(node);
   endOvertaken(node, setFrom);
   // The requests must not be checked against the same changes again after the next restart.
   if (setFrom !== table.from && items.length > 0) noteRequests(seating);
-  seating.requests.isStirred = true;
+  seating.requests.needsReview = true;
 }
 
 /** Release 1.2.0 has kept requests that a later one replaces. All such requests last equally long, so the later one expires later. */
@@ -189,9 +188,9 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   const hasVouched = standing.vouched.some((key) => !peer.standing?.vouched.includes(key));
   const shutOut = hasVouched ? neighbours(context).filter((id) => !mayRead(node, node.peers.get(id))) : [];
   peer.standing = standing;
-  peer.motionIds = motionIdsOf(standing.motions);
+  peer.motionIds = standing.motions.map(motionIdOf);
   if (peer.seat === null) return;
-  node.seating.requests.isStirred = true;
+  node.seating.requests.needsReview = true;
   greetReaders(context, shutOut);
 }
 

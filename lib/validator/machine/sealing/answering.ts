@@ -11,24 +11,22 @@ import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
-import type { AnsweringInput } from "@/lib/validator/machine/state/answeringState";
+import { sendBodies } from "@/lib/validator/machine/mempool/spreading";
+import { poolChanged } from "@/lib/validator/machine/mempool/transactions";
 import {
   firstAnswerable,
   noteAnswer,
   poolAnswer,
   recentBlock,
   seatAt,
-} from "@/lib/validator/machine/state/answerLanes";
-import { type Context, towardsSeats, trace } from "@/lib/validator/machine/state/context";
+} from "@/lib/validator/machine/sealing/rules/answerLanes";
+import type { AnsweringInput } from "@/lib/validator/machine/state/answeringState";
+import { type Context, type StoredBlock, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
-import type { FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
-import { sendBodies } from "./spreading";
-import { poolChanged } from "./transactions";
-
-type Block = Pick<FinalBlock, "blockId" | "header" | "txIds" | "body">;
+import type { TxPlace } from "@/lib/validator/records/blocks";
 
 /** An answer that is not final is sent again after this many heights, and then each time its age has doubled. */
 const RESEND_HEIGHTS = 4;
@@ -63,11 +61,8 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
   return seats;
 }
 
-/**
- * Notes the envelopes of consecutive blocks that have just become final here. Call before the consensus core leaves its
- * height, and after the node has entered the set that follows the blocks.
- */
-export function oweFinal({ node }: Context, blocks: readonly Block[]): void {
+/** Notes the envelopes of consecutive blocks that have just become final here. */
+export function oweFinal({ node }: Context, blocks: readonly StoredBlock[]): void {
   const tip = present(blocks.at(-1), "a final block").header.height;
   const from = firstAnswerable(tip);
   dropAnswersBelow(node, from);
@@ -88,12 +83,11 @@ function dropAnswersBelow({ answering: { recent, dropped }, pool }: NodeState, f
   }
 }
 
-/** Notes the envelopes of skipped or damaged blocks that the history fetcher has stored (P22). */
-export function oweFetched({ node }: Context, blocks: readonly Block[]): void {
+export function oweFetched(node: NodeState, blocks: readonly StoredBlock[]): void {
   for (const block of blocks) if (node.answering.unseen.delete(block.header.height)) owe(node, block);
 }
 
-function owe(node: NodeState, { blockId, header, txIds: all, body }: Block): void {
+function owe(node: NodeState, { blockId, header, txIds: all, body }: StoredBlock): void {
   if (body === null) return;
   const txIds: TxId[] = [];
   const envelopes: Transaction[] = [];

@@ -9,13 +9,12 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
-import { spend, tokensAt } from "@/lib/base/tokenBucket";
+import { takeToken } from "@/lib/base/tokenBucket";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { ChangeId, PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import {
   type Approval,
-  approvalBytes,
   changeFault,
   changeIdOf,
   type SeatChange,
@@ -24,17 +23,32 @@ import {
 } from "@/lib/protocol/chain/seatChange";
 import { VOUCHES_MAX } from "@/lib/protocol/chain/standing";
 import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
-import { type Context, feed, neighbours, seatedPeers, sendTo, trace } from "@/lib/validator/machine/state/context";
+import {
+  approvalObstacle,
+  type Context,
+  leaveIdleMode,
+  neighbours,
+  seatedPeers,
+  sendTo,
+  trace,
+} from "@/lib/validator/machine/state/context";
 import type { SeatingPurpose } from "@/lib/validator/machine/state/effect";
 import { isStranded } from "@/lib/validator/machine/state/logRoom";
-import { ballotOf, noteRequests, requestsOf, scopeAfter } from "@/lib/validator/machine/state/requestState";
-import { ASK_HEIGHTS_MAX, type Ask, LAG_MAX, RELAY_RATE } from "@/lib/validator/machine/state/seatingState";
+import {
+  isNewApproval,
+  motionChangeOf,
+  motionChangesOf,
+  noteRequests,
+  requestsOf,
+  scopeAfter,
+} from "@/lib/validator/machine/state/requestState";
+import { ASK_HEIGHTS_MAX, LAG_MAX, RELAY_RATE, type SeatRequest } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { isAway, LOOK_MS, minds, silentSince, votingSeats, welcome } from "./absence";
+import { isAway, LOOK_MS, renewAbsence, silentSince, updateAbsenceWatch, votingSeats } from "./absence";
+import { repeatApproval, signApproval } from "./approvals";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
 import { endReplaced } from "./ending";
-import { handoverObstacle } from "./handover";
-import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
+import { askForRemoval, consentedAsk, renewOwnAsk, submitOwn } from "./standIn";
 
 /**
  * The UI shows a validator as absent if it has sent no vote or Status message for this long. The value exceeds one
@@ -42,21 +56,8 @@ import { consentedAsk, gather, giveUp, onInvite, pursue } from "./standIn";
  */
 const AWAY_SHOWN_MS = 90_000;
 
-export function onSeatMessage(context: Context, from: PeerId, message: SeatMessage): void {
-  switch (message.type) {
-    case "ask":
-      return takeAsk(context, from, message);
-    case "approval":
-      return takeApproval(context, from, message.id, message.approval);
-    case "invite":
-      return onInvite(context, from, message.seat);
-  }
-}
-
-/**
- * Stores a seat request whose signature has been verified, and forwards the request to the other peers if it is new.
- */
-function takeAsk(context: Context, from: PeerId | null, message: Extract<SeatMessage, { type: "ask" }>): void {
+/** Stores a seat request whose signature has been verified, and forwards it to the other peers if it is new. */
+export function onAsk(context: Context, from: PeerId | null, message: Extract<SeatMessage, { type: "ask" }>): void {
   const { node } = context;
   const { asks } = node.seating;
   const { change, consent } = message;
@@ -72,22 +73,16 @@ function takeAsk(context: Context, from: PeerId | null, message: Extract<SeatMes
   if (!isFirstHand && earlier.some(([, ask]) => isKept(ask.change))) return;
   for (const [other] of earlier) asks.delete(other);
   if (earlier.length === 0) inviteAgain(context, change);
-  const isQuiet = from !== null && !mayRelay(context);
-  keepAsk(node, id, { change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
+  // P23: a newcomer does not depend on the relay, because it repeats its request to every validator that can approve it.
+  const isQuiet = from !== null && !takeToken(node.seating.relayed, RELAY_RATE, context.now.monotonicMs);
+  keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // P14: leave idle mode (one block per minute), because a newcomer is approved only after several more blocks.
-    feed(context, { type: "rouse" });
+    // A newcomer is approved only after several more blocks.
+    leaveIdleMode(context);
   }
   tellStandIns(context);
-  lookAtAsks(context);
-}
-
-/** P23: a newcomer does not depend on the relay, because it repeats its request to every validator that can approve it. */
-function mayRelay({ node: { seating }, now }: Context): boolean {
-  if (tokensAt(seating.relayed, RELAY_RATE, now.monotonicMs) < 1) return false;
-  spend(seating.relayed, RELAY_RATE, 1, now.monotonicMs);
-  return true;
+  reviewAsks(context);
 }
 
 const othersThan = (context: Context, from: PeerId | null): PeerId[] =>
@@ -98,48 +93,36 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
     ? a.type === b.type && a.seat === b.seat
     : a.newcomer.signingKey === b.newcomer.signingKey;
 
-function takeApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
+export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
   const { seating } = context.node;
-  const [ask, ballot] = [seating.asks.get(id), ballotOf(seating, id)];
+  const [ask, ofMotion] = [seating.asks.get(id), motionChangeOf(seating, id)];
   // P41: the validators that have a motion are linked to each other, so they pass on none of its approvals.
-  if (ballot !== undefined && approval.vouched && !ballot.approvals.has(approval.seat)) {
-    ballot.approvals.set(approval.seat, approval);
-    if (from === null) sendTo(context, seatedPeers(context), { type: "approval", id, approval });
-    seating.requests.isStirred ||= ballot.approvals.size === context.node.table.q;
+  if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
+    ofMotion.approvals.set(approval.seat, approval);
+    if (from === null) repeatApproval(context, ofMotion, seatedPeers(context));
+    seating.requests.needsReview ||= ofMotion.approvals.size === context.node.table.q;
   }
-  const held = ask?.approvals.get(approval.seat);
-  // Keep one approval per validator, normally the first. Exception: a manual approval (`vouched`) replaces an automatic
-  // one.
-  if (ask === undefined || (held !== undefined && (held.vouched || !approval.vouched))) return;
+  if (ask === undefined || !isNewApproval(ask, approval)) return;
   ask.approvals.set(approval.seat, approval);
   // `repeatAsks` sends this validator's own approval of a quiet request.
   if (!ask.isQuiet) sendTo(context, othersThan(context, from), { type: "approval", id, approval });
   tellStandIns(context);
-  lookAtAsks(context);
-  gather(context, id, ask);
+  reviewAsks(context);
+  submitOwn(context, ask);
 }
 
 /** Approves every pending seat request that now meets the conditions for approval, and schedules the next check. */
-export function lookAtAsks(context: Context): void {
+export function reviewAsks(context: Context): void {
   const { node, out } = context;
   // A validator set change can alter whether the connected peers form a quorum, even if no link has changed.
-  minds(node, context.now.monotonicMs);
-  for (const [id, ask] of node.seating.asks) {
-    const word = wordFor(context, ask);
-    const { seat } = node.core;
-    if (word === null || seat === null) continue;
-    // If this validator has already approved the seat request automatically, and the local user then marks the newcomer
-    // as trusted, sign a new approval with the `vouched` flag set.
-    const held = ask.approvals.get(seat);
-    if (held?.vouched || (held !== undefined && word === "unvouched") || awaitsOwn(node, ask)) continue;
-    const unsigned = { seat, vouched: word === "vouched" };
-    out.push({
-      type: "signSeating",
-      bytes: approvalBytes(id, unsigned),
-      purpose: { type: "approval", id, ...unsigned },
-    });
+  updateAbsenceWatch(node, context.now.monotonicMs);
+  for (const ask of node.seating.asks.values()) {
+    const kind = approvalKindFor(context, ask);
+    if (kind === null || node.core.seat === null) continue;
+    const unsigned = { seat: node.core.seat, vouched: kind === "vouched" };
+    if (isNewApproval(ask, unsigned) && !awaitsOwn(node, ask)) signApproval(context, ask, unsigned);
   }
-  pursue(context);
+  renewOwnAsk(context);
   renewRemoval(context);
   // If the table replaces absent validators (`awayMs` is set), keep the timer running even with no pending request.
   // The absence check treats a long gap between inputs as a paused process, and the timer prevents such gaps.
@@ -154,18 +137,15 @@ export function lookAtAsks(context: Context): void {
  * the peer connected later, or because it was still using an earlier validator set.
  */
 export function repeatAsks(context: Context): void {
-  const { core, seating } = context.node;
+  const { seating } = context.node;
   const to = neighbours(context);
-  for (const [id, { change, consent, approvals }] of seating.asks) {
+  for (const ask of seating.asks.values()) {
+    const { id, change, consent } = ask;
     if (seating.own?.id === id) sendTo(context, to, { type: "ask", change, consent });
-    const approval = core.seat === null ? undefined : approvals.get(core.seat);
-    if (approval !== undefined) sendTo(context, to, { type: "approval", id, approval });
+    repeatApproval(context, ask, to);
     inviteAgain(context, change);
   }
-  for (const { ballot } of seating.requests.motions.values()) {
-    const approval = core.seat === null ? undefined : ballot?.approvals.get(core.seat);
-    if (ballot && approval) sendTo(context, seatedPeers(context), { type: "approval", id: ballot.id, approval });
-  }
+  for (const open of motionChangesOf(seating)) repeatApproval(context, open, seatedPeers(context));
 }
 
 /** P41: the operator's request to leave outlasts restarts, other changes of the set, and the expiry of the change. */
@@ -174,8 +154,8 @@ function renewRemoval(context: Context): void {
   const { seating, table, core } = node;
   if (seating.leaving?.successor !== null || core.seat === null || quorum(table.n - 1) >= table.q) return;
   if (seating.own?.before === table.setHash && seating.own.until > core.tip.height) return;
-  const ask = giveUp(node, core.seat);
-  if (ask !== null) takeAsk(context, null, ask);
+  const ask = askForRemoval(node, core.seat);
+  if (ask !== null) onAsk(context, null, ask);
 }
 
 /**
@@ -185,13 +165,14 @@ function renewRemoval(context: Context): void {
  * - `unvouched` for an automatic approval, given if any other newcomer replaces an absent or departing validator;
  * - null if this validator does not approve the change.
  */
-function wordFor({ node, now }: Context, { change, approvals }: Ask): "vouched" | "unvouched" | null {
+function approvalKindFor(context: Context, { change, approvals }: SeatRequest): "vouched" | "unvouched" | null {
+  const { node, now } = context;
   const { seating, core } = node;
-  if (core.seat === null || core.mode.type !== "active" || !isPossible(node, change)) return null;
+  if (core.seat === null || core.mode.type !== "active" || !isPossible(context, change)) return null;
   const signingKey = change.type === "remove" ? null : change.newcomer.signingKey;
   const isAsked = change.seat === core.seat ? seating.leaving?.successor === signingKey : approvals.has(change.seat);
   if (signingKey === null) return isAsked ? "vouched" : null;
-  const scope = seating.words.get(signingKey);
+  const scope = seating.vouches.get(signingKey);
   if (scope === change.seat) return "vouched";
   if (change.type !== "replace" || !(isAsked || isAway(node, change.seat, now.monotonicMs))) return null;
   return scope === "any" || (scope === "handover" && isAsked) ? "vouched" : "unvouched";
@@ -203,7 +184,7 @@ function wordFor({ node, now }: Context, { change, approvals }: Ask): "vouched" 
  * only copy. It waits only for the transactions pending at the first call, so that new submissions cannot delay the
  * handover forever.
  */
-function awaitsOwn(node: NodeState, ask: Ask): boolean {
+function awaitsOwn(node: NodeState, ask: SeatRequest): boolean {
   const { core, pool } = node;
   if (ask.change.type === "add" || ask.change.seat !== core.seat) return false;
   ask.awaited = (ask.awaited ?? ownIds(pool)).filter((id) => isOwn(pool, id) && !isStranded(node, id));
@@ -211,11 +192,12 @@ function awaitsOwn(node: NodeState, ask: Ask): boolean {
 }
 
 /** True if the change meets the preconditions for any approval, whether automatic or requested by the user. */
-function isPossible(node: NodeState, change: SeatChange): boolean {
+function isPossible(context: Context, change: SeatChange): boolean {
+  const { node } = context;
   const { table, core, seating, peers } = node;
   const next = core.tip.height + 1;
   if (changeFault(table, change, next) !== undefined || change.until > core.tip.height + ASK_HEIGHTS_MAX) return false;
-  if (handoverObstacle(node, change.type === "add" ? null : change.seat) !== undefined) return false;
+  if (approvalObstacle(context, change.type === "add" ? null : change.seat) !== undefined) return false;
   const n = table.n + (change.type === "add" ? 1 : change.type === "remove" ? -1 : 0);
   const staying = votingSeats(node).filter((seat) => change.type === "add" || seat !== change.seat).length;
   // A quorum of the new validator set must be online. If the new set has four or more seats, count only the current
@@ -250,7 +232,7 @@ export function tellStandIns(context: Context): void {
 export function onVouch(context: Context, key: PublicKey, scope: VouchScope): void {
   const { core, seating } = context.node;
   endReplaced(context.node, { type: "vouch", key, scope });
-  remember(seating.words, key, scope, VOUCHES_MAX);
+  remember(seating.vouches, key, scope, VOUCHES_MAX);
   noteRequests(seating, { type: "vouch", key, scope });
   // A validator that gives its own seat to a newcomer hands that seat over.
   if (scope === core.seat) return onLeave(context, key);
@@ -259,7 +241,7 @@ export function onVouch(context: Context, key: PublicKey, scope: VouchScope): vo
     invite(context, key, scope);
   }
   tellStandIns(context);
-  lookAtAsks(context);
+  reviewAsks(context);
 }
 
 /**
@@ -273,14 +255,14 @@ export function onLeave(context: Context, successor: PublicKey | null): void {
   if (seat === null) return;
   seating.leaving = { successor };
   noteRequests(seating, { type: "leave", successor });
-  for (const [key, scope] of seating.words) if (scope === seat && key !== successor) seating.words.delete(key);
+  for (const [key, scope] of seating.vouches) if (scope === seat && key !== successor) seating.vouches.delete(key);
   // Without its own request, this node does not submit a removal that the user asked for earlier.
   seating.own = null;
   if (successor !== null) invite(context, successor, seat);
-  const ask = successor === null ? giveUp(node, seat) : null;
-  if (ask !== null) takeAsk(context, null, ask);
+  const ask = successor === null ? askForRemoval(node, seat) : null;
+  if (ask !== null) onAsk(context, null, ask);
   tellStandIns(context);
-  lookAtAsks(context);
+  reviewAsks(context);
 }
 
 /** Handles the result of a `signSeating` effect: this node's signature on its own seat request or on an approval. */
@@ -288,10 +270,10 @@ export function onSeatingSigned(context: Context, purpose: SeatingPurpose, signa
   const { node } = context;
   if (purpose.type === "consent") {
     const ask = consentedAsk(node, purpose.change, signature);
-    if (ask !== null) takeAsk(context, null, ask);
+    if (ask !== null) onAsk(context, null, ask);
   } else if (purpose.seat === node.core.seat) {
     const { id, seat, vouched } = purpose;
-    takeApproval(context, null, id, { seat, vouched, signature });
+    onApproval(context, null, id, { seat, vouched, signature });
   }
 }
 
@@ -300,7 +282,7 @@ function inviteAgain(context: Context, change: SeatChange): void {
   if (change.type === "remove") return;
   const { signingKey } = change.newcomer;
   const { seating, core } = context.node;
-  const given = seating.leaving?.successor === signingKey ? core.seat : seating.words.get(signingKey);
+  const given = seating.leaving?.successor === signingKey ? core.seat : seating.vouches.get(signingKey);
   if (typeof given === "number" && given !== change.seat) invite(context, signingKey, given);
 }
 
@@ -308,18 +290,19 @@ function inviteAgain(context: Context, change: SeatChange): void {
  * Resets the state after a validator set change. Drops all seat requests and invitations. A vouch for one seat follows
  * that seat's validator to its new number, and ends when that validator has left.
  */
-export function renewSeating(node: NodeState, before: ChainConfig, nowMs: number): void {
+export function renewSeating({ node, now }: Context, before: ChainConfig): void {
   const { seating, table } = node;
-  welcome(node, before, nowMs);
+  renewAbsence(node, before, now.monotonicMs);
+  seating.reported.clear();
   seating.asks.clear();
   seating.invitations.clear();
-  for (const [key, scope] of seating.words) {
+  for (const [key, scope] of seating.vouches) {
     const seat = scopeAfter(scope, before, table);
-    if (seat === null) seating.words.delete(key);
-    else seating.words.set(key, seat);
+    if (seat === null) seating.vouches.delete(key);
+    else seating.vouches.set(key, seat);
   }
   if (seating.requests.expiries.size > 0) noteRequests(seating);
-  seating.requests.isStirred = true;
+  seating.requests.needsReview = true;
 }
 
 function invite(context: Context, key: PublicKey, seat: Seat): void {

@@ -2,9 +2,9 @@
  * B2: holds a change of the seats back if the bridge's committee could not follow it. Only the old committee can name the new one,
  * so the portal would freeze if too many of its members were gone.
  */
-import type { Height, PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import { votingSeats } from "@/lib/validator/machine/requests/absence";
 import type { NodeState } from "@/lib/validator/machine/state/state";
-import { votingSeats } from "./absence";
 
 /** Why this validator approves no change that takes the seat `leaver` away, or that adds a seat; undefined if it may. */
 export function handoverObstacle(node: NodeState, leaver: Seat | null): string | undefined {
@@ -25,12 +25,3 @@ export function handoverObstacle(node: NodeState, leaver: Seat | null): string |
 /** Whether a validator can still read and submit after it has lost its seat (P19, P42). A submitter may also read. */
 export const canVoteUnseated = ({ table: { params } }: NodeState, key: PublicKey): boolean =>
   (params.submitters ?? params.readers)?.includes(key) ?? true;
-
-/** Records a report of the executor. Returns true if it is news, after which pending changes may be approved. */
-export function noteSettled({ execution, seating }: NodeState, settledFrom: Height | undefined): boolean {
-  if (execution === undefined || execution.settledFrom === settledFrom) return false;
-  if (settledFrom === undefined) delete execution.settledFrom;
-  else execution.settledFrom = settledFrom;
-  seating.requests.isStirred = true;
-  return true;
-}

@@ -1,11 +1,11 @@
 /** P41: signs a motion once a quorum of operators has asked for it, and submits the approved change. */
+
 import { amendedParams } from "@/lib/protocol/chain/amendment";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import {
   type Approval,
-  approvalBytes,
   changeFault,
   changeIdOf,
   changeTransaction,
@@ -15,35 +15,33 @@ import {
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
-import { isChangePending, submitChange } from "@/lib/validator/machine/mempool/admission";
-import { type Context, feed } from "@/lib/validator/machine/state/context";
+import { isChangePending } from "@/lib/validator/machine/mempool/admission";
+import { approvalObstacle, type Context, leaveIdleMode } from "@/lib/validator/machine/state/context";
 import { hasApprovedChange } from "@/lib/validator/machine/state/pooledChanges";
-import type { Ballot, Moved } from "@/lib/validator/machine/state/requestState";
+import type { HeldMotion, MotionChange } from "@/lib/validator/machine/state/requestState";
 import { ASK_HEIGHTS_MAX } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { votingSeats } from "./absence";
-import { handoverObstacle } from "./handover";
+import { signApproval, submitIfApproved } from "./approvals";
 
 /** Call when a standing, an approval, a peer or the tip has changed. */
 export function pumpMotions(context: Context): void {
-  const { node, out } = context;
+  const { node } = context;
   const { seat, mode } = node.core;
-  for (const [motionId, moved] of node.seating.requests.motions) {
-    const ballot = renewBallot(node, moved);
-    if (ballot === null || seat === null) continue;
-    const isDue = mode.type === "active" && moversOf(node, motionId).length >= node.table.q;
-    if (isDue && !ballot.isSigning && obstacleOf(node, moved.motion) === undefined) {
-      ballot.isSigning = true;
-      const unsigned = { seat, vouched: true };
-      const purpose = { type: "approval", id: ballot.id, ...unsigned } as const;
-      out.push({ type: "signSeating", bytes: approvalBytes(ballot.id, unsigned), purpose });
+  for (const [motionId, held] of node.seating.requests.motions) {
+    const open = renewChange(node, held);
+    if (open === null || seat === null) continue;
+    const isDue = mode.type === "active" && requestersOf(node, motionId).length >= node.table.q;
+    if (isDue && !open.isSigning && obstacleOf(context, held.motion) === undefined) {
+      open.isSigning = true;
+      signApproval(context, open, { seat, vouched: true });
     }
-    submitBallot(context, ballot);
+    submitInTurn(context, open);
   }
 }
 
 /** The seats whose operators have this motion, as far as this node knows. */
-export function moversOf({ core, seating, peers }: NodeState, motionId: string): Seat[] {
+export function requestersOf({ core, seating, peers }: NodeState, motionId: string): Seat[] {
   const seats = new Set(core.seat !== null && seating.requests.motions.has(motionId) ? [core.seat] : []);
   for (const { seat, motionIds } of peers.values()) if (seat !== null && motionIds?.includes(motionId)) seats.add(seat);
   return [...seats].sort((a, b) => a - b);
@@ -61,13 +59,13 @@ function changeOf(table: ChainConfig, motion: Motion, tip: Height): TableChange 
   return seat === null ? null : { type: "remove", ...about, seat };
 }
 
-function renewBallot({ table, core: { tip } }: NodeState, moved: Moved): Ballot | null {
-  const held = moved.ballot?.change;
-  if (held?.before === table.setHash && held.until === untilOf(tip.height)) return moved.ballot;
-  const change = changeOf(table, moved.motion, tip.height);
-  const progress = { approvals: new Map(), isSigning: false, txId: null, lookedAt: null };
-  moved.ballot = change && { id: changeIdOf(table.networkId, change), change, ...progress };
-  return moved.ballot;
+function renewChange({ table, core: { tip } }: NodeState, held: HeldMotion): MotionChange | null {
+  const last = held.open?.change;
+  if (last?.before === table.setHash && last.until === untilOf(tip.height)) return held.open;
+  const change = changeOf(table, held.motion, tip.height);
+  const progress = { consent: NO_CONSENT, approvals: new Map(), isSigning: false, txId: null, lookedAt: null };
+  held.open = change && { id: changeIdOf(table.networkId, change), change, ...progress };
+  return held.open;
 }
 
 /** Why this validator refuses its operator's motion, or undefined. */
@@ -99,7 +97,8 @@ const olderSeats = ({ peers }: NodeState): Seat[] =>
   );
 
 /** Why this validator would not sign the motion now, however many operators have it. */
-export function obstacleOf(node: NodeState, motion: Motion): string | undefined {
+export function obstacleOf(context: Pick<Context, "node" | "features">, motion: Motion): string | undefined {
+  const { node } = context;
   const { table } = node;
   const leaver = motion.type === "remove" ? seatOf(table, motion.key) : null;
   const lost = motion.type === "amend" ? olderSeats(node) : [leaver];
@@ -108,7 +107,7 @@ export function obstacleOf(node: NodeState, motion: Motion): string | undefined 
   const needed = quorum(table.n - (leaver === null ? 0 : 1));
   return (
     motionFault(node, motion, ignoresOlder) ??
-    (leaver === null ? undefined : handoverObstacle(node, leaver)) ??
+    (leaver === null ? undefined : approvalObstacle(context, leaver)) ??
     (staying < needed ? `got ${staying} voting validators that stay, want a quorum of ${needed}` : undefined)
   );
 }
@@ -117,21 +116,17 @@ export function obstacleOf(node: NodeState, motion: Motion): string | undefined 
  * The seats take turns, one for each height, so that the log normally gets one copy of the change. The turns must not depend on
  * standings, which faulty validators control. A change that was final without taking effect is submitted again.
  */
-function submitBallot(context: Context, ballot: Ballot): void {
+function submitInTurn(context: Context, open: MotionChange): void {
   const { node } = context;
   const { table, core } = node;
   const { height } = core.tip;
-  if (ballot.approvals.size < table.q || ballot.lookedAt === height) return;
-  ballot.lookedAt = height;
+  if (open.approvals.size < table.q || open.lookedAt === height) return;
+  open.lookedAt = height;
   // P14: an idle table would pass the turn on only once a minute.
-  feed(context, { type: "rouse" });
-  if (height % table.n !== core.seat || isChangePending(node, ballot.txId)) return;
-  if (hasApprovedChange(node)) return;
-  const approvals = [...ballot.approvals.values()].sort((a, b) => a.seat - b.seat).slice(0, table.q);
-  ballot.txId = submitChange(context, { change: ballot.change, consent: NO_CONSENT, approvals }, SALT_BYTES);
+  leaveIdleMode(context);
+  if (height % table.n !== core.seat || isChangePending(node, open.txId)) return;
+  if (!hasApprovedChange(node)) open.txId = submitIfApproved(context, open, SALT_BYTES);
 }
 
 /** So many that a proposer who opposes a motion cannot make all its transactions final without effect. */
 const SALT_BYTES = 16;
-
-export const motionIdsOf = (motions: readonly Motion[]): string[] => motions.map(motionIdOf);

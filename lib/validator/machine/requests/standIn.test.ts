@@ -1,4 +1,5 @@
 /** Tests when a newcomer requests a seat, and which seat it requests (P31). */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { SetHash } from "@/lib/protocol/chain/ids";
@@ -9,6 +10,7 @@ import { genesisTip } from "@/lib/protocol/chain/validity";
 import { peerOf, status } from "@/lib/protocol/consensus/testing/testMessages";
 import { ownSize } from "@/lib/protocol/mempool/pool";
 import { noteClaim, noteHead } from "@/lib/protocol/sync/sync";
+import { FEATURES } from "@/lib/validator/machine/features";
 import type { Context } from "@/lib/validator/machine/state/context";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
@@ -17,7 +19,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { chainOf, nextBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf } from "@/lib/validator/machine/testing/testNode";
 import { hear } from "./absence";
-import { consentedAsk, onInvite, pursue, TURN_MS } from "./standIn";
+import { consentedAsk, onInvite, renewOwnAsk, TURN_MS } from "./standIn";
 
 const OBSERVER = 9;
 
@@ -59,13 +61,19 @@ test.each<readonly [string, readonly (readonly [from: number, seat: number])[], 
   ],
 ])("a newcomer asks %s", (_what, invitations, seats) => {
   const node = newcomer();
-  const at = (monotonicMs: number): Context => ({ node, now: { monotonicMs, wallMs: 0 }, out: [], queue: [] });
+  const at = (monotonicMs: number): Context => ({
+    node,
+    now: { monotonicMs, wallMs: 0 },
+    out: [],
+    queue: [],
+    features: FEATURES,
+  });
   for (const [from, seat] of invitations) onInvite(at(1_000), peerOf(from), seat);
   const wanted = new Set<number | undefined>();
   for (let nowMs = 60_000; nowMs < 60_000 + 3 * TURN_MS; nowMs += TURN_MS) {
     for (const seat of [0, 1, 2]) hear(node, seat, nowMs);
     node.seating.decidedMs = nowMs;
-    pursue(at(nowMs));
+    renewOwnAsk(at(nowMs));
     wanted.add(node.seating.own?.seat);
   }
   expect([...wanted].sort()).toEqual(seats);
@@ -76,7 +84,7 @@ test("a newcomer requests each absent validator's seat in turn, because a faulty
   const wanted = [60_000, 60_000 + TURN_MS].map((nowMs) => {
     for (const seat of [0, 2]) hear(node, seat, nowMs);
     node.seating.decidedMs = nowMs;
-    pursue({ node, now: { monotonicMs: nowMs, wallMs: 0 }, out: [], queue: [] });
+    renewOwnAsk({ node, now: { monotonicMs: nowMs, wallMs: 0 }, out: [], queue: [], features: FEATURES });
     return node.seating.own?.seat;
   });
   expect(wanted.sort()).toEqual([1, 3]);
@@ -101,7 +109,7 @@ test.each([
   node.seating.mayHaveVoted = true;
   for (const [seat, height] of heights.entries()) node.seating.reported.set(seat, height);
   const out: NodeEffect[] = [];
-  pursue({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [] });
+  renewOwnAsk({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [], features: FEATURES });
   expect(out).toMatchObject(isProven ? [{ batch: { forgot: false } }, { type: "signSeating" }] : []);
   expect(node.seating.mayHaveVoted).toBe(!isProven);
 });
@@ -147,6 +155,6 @@ function newcomer(n = 4): NodeState {
 
 function asked(node: NodeState) {
   const out: NodeEffect[] = [];
-  pursue({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [] });
+  renewOwnAsk({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [], features: FEATURES });
   return effectsOf(out, "signSeating");
 }

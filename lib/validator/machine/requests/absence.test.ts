@@ -1,10 +1,11 @@
 /** Tests when a validator considers another validator absent (P31). */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { createTestNode, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import { contextAt, createTestNode, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { isAway } from "./absence";
 import { renewSeating } from "./seating";
 
@@ -52,7 +53,7 @@ test("a new validator's absence is measured from when it got its seat", () => {
     name: "Eve",
   };
   node.table = withSet(before, { from: 9, seats: before.validators.with(2, newcomer) });
-  renewSeating(node, before, now());
+  renewSeating(contextAt(node, now()), before);
   look(5_000);
   expect([2, 3].map((seat) => isAway(node, seat, now()))).toEqual([false, true]);
   expect(present(node.table.validators[2], "the newcomer").name).toBe("Eve");
@@ -62,9 +63,9 @@ test("liveness tracking starts when a validator set change turns the connected p
   const { node, link, dispatch } = createTestNode({ params: { awayMs: AWAY_MS } });
   link(0);
   const before = node.table;
-  expect(node.seating.attentiveMs).toBeNull();
+  expect(node.seating.watchingSinceMs).toBeNull();
   node.table = withSet(before, { from: 9, seats: before.validators.slice(0, 2) });
-  renewSeating(node, before, node.seating.awakeMs);
+  renewSeating(contextAt(node, node.seating.awakeMs), before);
   dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
-  expect(node.seating.attentiveMs).toBe(node.seating.awakeMs);
+  expect(node.seating.watchingSinceMs).toBe(node.seating.awakeMs);
 });

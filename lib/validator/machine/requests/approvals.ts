@@ -1,0 +1,25 @@
+/** P29: signs, repeats and submits the approvals of a change, whether a seat request (P31) or a motion (P41) has opened it. */
+import type { PeerId } from "@/lib/base/peer";
+import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import { approvalBytes, vouchersNeeded } from "@/lib/protocol/chain/seatChange";
+import { submitChange } from "@/lib/validator/machine/mempool/admission";
+import { type Context, sendTo } from "@/lib/validator/machine/state/context";
+import type { OpenChange } from "@/lib/validator/machine/state/requestState";
+
+export function signApproval({ out }: Context, { id }: OpenChange, unsigned: { seat: Seat; vouched: boolean }): void {
+  out.push({ type: "signSeating", bytes: approvalBytes(id, unsigned), purpose: { type: "approval", id, ...unsigned } });
+}
+
+export function repeatApproval(context: Context, { id, approvals }: OpenChange, to: readonly PeerId[]): void {
+  const approval = approvals.get(context.node.core.seat ?? -1);
+  if (approval !== undefined) sendTo(context, to, { type: "approval", id, approval });
+}
+
+/** Submits the change if q validators have approved it, at least 2q − n of them manually. Returns null otherwise. */
+export function submitIfApproved(context: Context, open: OpenChange, saltBytes?: number): TxId | null {
+  const { table } = context.node;
+  const all = [...open.approvals.values()].sort((a, b) => Number(b.vouched) - Number(a.vouched) || a.seat - b.seat);
+  const approvals = all.slice(0, table.q).sort((a, b) => a.seat - b.seat);
+  if (all.length < table.q || approvals.filter(({ vouched }) => vouched).length < vouchersNeeded(table)) return null;
+  return submitChange(context, { change: open.change, consent: open.consent, approvals }, saltBytes);
+}

@@ -1,0 +1,44 @@
+/** P31, P41: requests for a change of the set, as two features: those that ask for a seat, and those of the operator. */
+import { countOf } from "@/lib/base/words";
+import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
+import type { Context, Feature, Handled } from "@/lib/validator/machine/state/context";
+import { tableAt } from "@/lib/validator/machine/state/sets";
+import { noteVoter } from "./absence";
+import { endOvertaken } from "./ending";
+import { greetReaders, pumpRequests } from "./requests";
+import { renewSeating, reviewAsks } from "./seating";
+import { tellHeight } from "./standIn";
+
+export const SEAT_REQUESTS: Feature = {
+  onFinal({ node, now }, { synced }, { height, signers }) {
+    node.seating.decidedMs = now.monotonicMs;
+    if (!synced) for (const seat of signers) noteVoter(node, tableAt(node, height), seat);
+  },
+  onSetChanged: renewSeating,
+  onHandled: [reviewAfterBlock],
+  obstacleTo({ seating }) {
+    const count = Math.max(0, ...[...seating.asks.values()].map(({ awaited = [] }) => awaited.length));
+    const reason = `${countOf(count, "transaction")} that this validator has accepted must be final first`;
+    return count > 0 ? { reason, stopsApproval: false } : undefined;
+  },
+};
+
+/** A newcomer must wait several blocks for approval, and that wait may be over. */
+function reviewAfterBlock(context: Context, { height }: Handled): void {
+  if (context.node.core.tip.height <= height) return;
+  reviewAsks(context);
+  tellHeight(context);
+}
+
+export const OPERATOR_REQUESTS: Feature = { onHandled: [reviewRequests] };
+
+function reviewRequests(context: Context, { input, height, table }: Handled): void {
+  const { node } = context;
+  // This is no `onSetChanged`, because the peers must be told the height that the consensus core has entered since.
+  if (node.table !== table) {
+    reportUnsendable(context);
+    endOvertaken(node, table.from);
+    greetReaders(context);
+  }
+  pumpRequests(context, node.core.tip.height > height || (input.type === "timer" && input.timer.type === "seating"));
+}
