@@ -60,8 +60,8 @@ function paramsOf({
   if (asked.evm !== undefined && version === 2) return err("got evm with version 2, want version 3");
   if (sealedMax > 0 && version === 2) return err("got sealedMax with version 2, want version 3");
   const needsThird =
-    asked.dedupWindow !== undefined || asked.submitters !== undefined || asked.evm !== undefined || sealedMax > 0;
-  if (needsThird && version === 2) return err("got dedupWindow or submitters with version 2, want version 3");
+    sealedMax > 0 || [asked.dedupWindow, asked.submitters, asked.readers, asked.evm].some((it) => it !== undefined);
+  if (needsThird && version === 2) return err("got dedupWindow, submitters or readers with version 2, want version 3");
   if (byInvitation && version === 2) return err("got byInvitation with version 2, want version 3");
   const isUnbounded = needsThird || byInvitation || version === 3;
   if (isUnbounded && asked.maxLogSize !== undefined)

@@ -39,3 +39,12 @@ test("servers that share a database can replay an admission", () => {
 test("a table by invitation cannot have genesis version 2", async () => {
   await expect(startServer().room({ byInvitation: true, version: 2 })).rejects.toThrow("want version 3");
 });
+
+test("a list of readers selects genesis version 3, as a list of submitters does", async () => {
+  const server = startServer();
+  const params = { readers: [seatKeyOf(1)] };
+  const { code } = await server.room({ params });
+  const snapshot = await server.tell<RoomSnapshot>("room", undefined, { code });
+  expect(snapshot.params).toMatchObject({ ...params, dedupWindow: 2 ** 22 });
+  await expect(server.room({ params, version: 2 })).rejects.toThrow("want version 3");
+});
