@@ -24,12 +24,15 @@ export function WaitingList() {
   const standIns = useLiveView((view) => view.standIns);
   const hasReaders = useLiveView(({ table }) => table?.params.readers !== undefined);
   const settledFrom = useChainFact("settledFrom");
-  const isHandingOver = useLiveView(({ seatedFrom }) => settledFrom !== undefined && settledFrom < seatedFrom);
+  // A validator sees its own reasons above the list (validators/waits.tsx).
+  const isHandingOver = useLiveView(
+    ({ seat, seatedFrom }) => seat === null && settledFrom !== undefined && settledFrom < seatedFrom,
+  );
   if (!isChanging || isSandbox) return null;
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
-        {isHandingOver && canStandIn && (
+        {isHandingOver && (
           <p className="mb-2 max-w-prose text-sm">
             No seat can change until the bridge's former committee has signed its handover to the present validators.
           </p>

@@ -1,4 +1,5 @@
 "use client";
+/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
 import { useMemo } from "react";
 import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
 import { AccessRequests } from "@/components/seats/accessRequests";
@@ -15,7 +16,6 @@ import { HealthLine } from "./healthLine";
 import { LinkMatrix } from "./linkMatrix";
 import { ProposalDelays } from "./proposalDelays";
 import { ROSTER_COLUMNS } from "./rosterColumns";
-/** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
 import { Waits } from "./waits";
 
 const seatId = ({ seat }: SeatRow): string => `${seat}`;

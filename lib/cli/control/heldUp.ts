@@ -5,8 +5,11 @@ import type { SeatsState } from "./seats";
 
 export const heldUpLines = (state: Pick<SeatsState, "seats" | "missing" | "bridge" | "waits">): readonly string[] => [
   ...missingLines(state),
-  // A validator of release 1.2.0 names only the bridge.
-  ...(state.waits ?? (state.bridge?.heldUp ? [`Changes of the seats wait: ${state.bridge.heldUp}.`] : [])),
+  // `waits` has the bridge's reason only for a node with a seat, but a former validator must see it too.
+  ...new Set([
+    ...(state.waits ?? []),
+    ...(state.bridge?.heldUp ? [`Changes of the seats wait: ${state.bridge.heldUp}.`] : []),
+  ]),
 ];
 
 /** P31: with four or more seats, the connected validators that stay must be a quorum of the new set without the newcomer. */

@@ -70,9 +70,10 @@ test.each([
   expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
 });
 
-test("the list repeats why the validator waits, and a validator of release 1.2.0 names only the bridge", () => {
+test("the list repeats why the validator waits, and names the bridge once, also for a former validator", () => {
   const bridge = { heldUp: "the committee is late" };
   const waits = ["Blocks from height 7 on are kept.", "Changes of the seats wait: the committee is late."];
   expect(heldUpLines({ seats: [], bridge, waits })).toEqual(waits);
+  expect(heldUpLines({ seats: [], bridge, waits: [] })).toEqual(waits.slice(1));
   expect(heldUpLines({ seats: [], bridge })).toEqual(waits.slice(1));
 });

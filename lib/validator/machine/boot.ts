@@ -23,7 +23,7 @@ import { KEEP_EVERYTHING, type Retention } from "@/lib/validator/machine/state/j
 import type { Log } from "@/lib/validator/machine/state/log";
 import { createNodeState, type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { ChainImage } from "@/lib/validator/records/image";
-import { drive, translateAll } from "./drive";
+import { drive, translate } from "./drive";
 import { FEATURES } from "./features";
 
 export interface Boot {
@@ -119,7 +119,7 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
   }
   if (tip !== null) node.recentIds.set(tip.header.height, tip.blockId);
   const context: Context = { node, now, out: [], queue: [], features: FEATURES };
-  translateAll(context, restored.effects);
+  for (const effect of restored.effects) translate(context, effect);
   if (node.ancestry !== null) trace(context, { type: "behind", by: node.sync.goal - node.core.tip.height });
   restoreExpired(context, image.expired ?? [], reserved);
   reportUnsendable(context);

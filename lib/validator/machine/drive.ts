@@ -25,15 +25,11 @@ export function drive(context: Context): void {
   for (let input = queue.shift(); input !== undefined; input = queue.shift()) {
     const stepped = step(node.core, input, now, node.table);
     node.core = stepped.state;
-    translateAll(context, stepped.effects);
+    for (const effect of stepped.effects) translate(context, effect);
   }
 }
 
-export function translateAll(context: Context, effects: readonly Effect[]): void {
-  for (const effect of effects) translate(context, effect);
-}
-
-function translate(context: Context, effect: Effect): void {
+export function translate(context: Context, effect: Effect): void {
   const { node, out } = context;
   switch (effect.type) {
     case "persist":

@@ -67,12 +67,11 @@ function askAgain(context: Context): void {
 }
 
 function scheduleRetry({ node, out }: Context): void {
-  // The timer also wakes a node that holds submissions or may have caught up, so that its wait ends without any other input.
+  // The timer also wakes a node that holds submissions, so that its wait ends without any other input.
   const isHolding = node.holdUntilMs !== null && node.admission.turns.size > 0;
   const isFetching = isSyncing(node.sync) || (openAncestry(node)?.sources.size ?? 0) > 0;
   const waiting = node.txWants.wants.size > 0 || node.blockWants.wants.size > 0 || isFetching || isHolding;
-  const isQuiet = (node.execution?.quietSinceMs ?? null) !== null;
-  if (!(waiting || isQuiet) || node.retryScheduled) return;
+  if (node.retryScheduled || !(waiting || FEATURES.some(({ isWaiting }) => isWaiting?.(node)))) return;
   node.retryScheduled = true;
   out.push({ type: "schedule", timer: { type: "retry" }, delayMs: FETCH_RETRY_MS });
 }

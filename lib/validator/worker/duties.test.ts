@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import { changeIdOf, NO_CONSENT } from "@/lib/protocol/chain/seatChange";
 import { TRANSACTION_VERSION, txIdOf } from "@/lib/protocol/chain/transaction";
+import { addToPool, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { createExecution } from "@/lib/validator/machine/state/executionState";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
@@ -40,15 +41,17 @@ test("a node that is late with pruning names each feature that keeps old blocks"
   node.execution = { ...createExecution(node.core, 0), keepFrom: 7 };
   expect(dutiesOf(node).waits).toEqual([
     "Blocks from height 10 on are kept, because the answers of this validator to sealed transactions are not final yet.",
-    "Blocks from height 7 on are kept, because the executor has no newer certified state.",
+    "Blocks from height 7 on are kept, because the executor needs them, for itself or its peers.",
   ]);
 });
 
-test("a feature's hold is no news while it keeps only recent blocks, or only what the node retains anyway", () => {
+test("a feature's hold is no news while it keeps only blocks that the node retains anyway", () => {
   const node = pruningNode();
   node.answering.unseen.add(99);
   expect(dutiesOf(node).waits).toEqual([]);
+  // The minimum age has stopped pruning long before this height.
   node.answering.unseen.add(80);
+  expect(dutiesOf(node).waits).toEqual([]);
   node.kept = { height: 75, logIndex: 14_500 };
   expect(dutiesOf(node).waits).toEqual([]);
 });
@@ -57,16 +60,14 @@ test("a validator that leaves says that it waits for the transactions that it ha
   const { node } = createTestNode({ params: { awayMs: 0 } });
   const change = { type: "remove", before: present(node.table.setHash, "the set"), until: 9, seat: 1 } as const;
   const id = changeIdOf(node.table.networkId, change);
-  const awaited = [
-    txIdOf(node.table.networkId, {
-      version: TRANSACTION_VERSION,
-      namespace: 0,
-      salt: new Uint8Array(),
-      payload: NO_CONSENT,
-    }),
-  ];
+  const tx = { version: TRANSACTION_VERSION, namespace: 0, salt: new Uint8Array(), payload: Uint8Array.of(1) };
+  const awaited = [txIdOf(node.table.networkId, tx)] as const;
+  addToPool(node.pool, "own", awaited[0], tx);
+  node.seating.leaving = { successor: null };
   node.seating.asks.set(id, { id, change, consent: NO_CONSENT, approvals: new Map(), awaited });
   expect(dutiesOf(node).waits).toEqual([
     "Changes of the seats wait: 1 transaction that this validator has accepted must be final first.",
   ]);
+  removeFromPool(node.pool, awaited);
+  expect(dutiesOf(node).waits).toEqual([]);
 });

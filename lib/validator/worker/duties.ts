@@ -22,10 +22,7 @@ export function dutiesOf(node: NodeState): Duties {
     accused: [...new Set([...core.accused].flatMap((accusation) => accusedSeat(node, accusation) ?? []))],
     // A former validator that is shut out has no vote to give, and may never see the handover.
     handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : handoverObstacle(node, leaver),
-    waits: [
-      ...whyNotPruning({ node, features: FEATURES }),
-      ...(isReplaced || signingKey === null ? [] : seatWaits(node, leaver)),
-    ],
+    waits: [...whyNotPruning({ node, features: FEATURES }), ...(core.seat === null ? [] : seatWaits(node, leaver))],
   };
 }
 

@@ -13,9 +13,13 @@ export const EXECUTION: Feature = {
     if (hasStateCertificates(node.table.params.evm)) node.execution ??= createExecution(node.core, now.monotonicMs);
   },
   onHandled: [noteCaughtUp],
-  // A node that loads the newest certified state must execute the blocks after it.
+  isWaiting: ({ execution }) => (execution?.quietSinceMs ?? null) !== null,
   keepFrom: ({ execution }) =>
-    execution && { from: execution.keepFrom, reason: "the executor has no newer certified state", isReported: true },
+    execution && {
+      from: execution.keepFrom,
+      reason: "the executor needs them, for itself or its peers",
+      isReported: true,
+    },
   obstacleTo(node, leaver) {
     const reason = handoverObstacle(node, leaver);
     return reason === undefined ? undefined : { reason, stopsApproval: true };

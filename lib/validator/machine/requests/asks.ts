@@ -1,3 +1,8 @@
+/**
+ * P31: decides which seat requests ("asks") a validator keeps in its bounded list. Any peer can send fake requests: it
+ * can request seats for freshly generated keys, or request the removal of a seat, which needs no signature. Fake
+ * requests must not evict a request that could be approved.
+ */
 import type { SeatChange } from "@/lib/protocol/chain/seatChange";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { ASKS_MAX, type SeatRequest } from "@/lib/validator/machine/state/seatingState";

@@ -1,5 +1,7 @@
 /** P31, P41: requests for a change of the set, as two features: those that ask for a seat, and those of the operator. */
+
 import { countOf } from "@/lib/base/words";
+import { isOwn } from "@/lib/protocol/mempool/pool";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import type { Context, Feature, Handled } from "@/lib/validator/machine/state/context";
 import { tableAt } from "@/lib/validator/machine/state/sets";
@@ -16,8 +18,9 @@ export const SEAT_REQUESTS: Feature = {
   },
   onSetChanged: renewSeating,
   onHandled: [reviewAfterBlock],
-  obstacleTo({ seating }) {
-    const count = Math.max(0, ...[...seating.asks.values()].map(({ awaited = [] }) => awaited.length));
+  obstacleTo({ seating, core, pool }, leaver) {
+    const awaited = leaver === core.seat ? [...seating.asks.values()].flatMap((ask) => ask.awaited ?? []) : [];
+    const count = new Set(awaited.filter((id) => isOwn(pool, id))).size;
     const reason = `${countOf(count, "transaction")} that this validator has accepted must be final first`;
     return count > 0 ? { reason, stopsApproval: false } : undefined;
   },

@@ -144,9 +144,7 @@ export function consentedAsk({ table, seating }: NodeState, change: SeatChange, 
   return { type: "ask", change, consent };
 }
 
-/**
- * Builds the message that requests the removal of this validator's seat. Returns null if the validator set is fixed.
- */
+/** The message that requests the removal of this validator's seat; null if the validator set is fixed. */
 export function askForRemoval(node: NodeState, seat: Seat): AskMessage | null {
   const { setHash, networkId } = node.table;
   if (setHash === null) return null;

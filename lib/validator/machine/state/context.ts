@@ -28,6 +28,8 @@ export interface Feature {
   readonly onSetChanged?: (context: Context, before: ChainConfig) => void;
   /** An input has been handled. The consensus core runs after each of these steps. */
   readonly onHandled?: readonly ((context: Context, handled: Handled) => void)[];
+  /** True while the feature waits for time to pass, so that the retry timer must run. */
+  readonly isWaiting?: (node: NodeState) => boolean;
   /** From which height must blocks be kept? With `isShort`, storage is short, and only blocks that this node needs count. */
   readonly keepFrom?: (node: NodeState, isShort: boolean) => Hold | undefined;
   /** What stands in the way of a change that takes the seat `leaver` away, or that adds a seat? */

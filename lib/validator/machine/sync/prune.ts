@@ -5,10 +5,12 @@
 
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
+import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import { type Context, type Hold, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW, needsAllBlocks } from "@/lib/validator/machine/state/joinState";
+import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
  * The part of the window that a node keeps in addition. A peer that has just adopted an anchor still needs the IDs after
@@ -54,7 +56,7 @@ const holdsOf = ({ node, features }: Pick<Context, "node" | "features">, isShort
 const lowest = (holds: readonly Hold[], isReported?: boolean): Height =>
   Math.min(...holds.filter((hold) => hold.isReported === (isReported ?? hold.isReported)).map(({ from }) => from));
 
-/** Why the node keeps more than two steps of history beyond its retention. Empty if it does not, or for its minimum age. */
+/** Why the node keeps more than two steps of history beyond its retention. A hold counts once pruning has come up to it. */
 export function whyNotPruning(context: Pick<Context, "node" | "features">): string[] {
   const { retention, kept, joining, table, core } = context.node;
   const window = table.params.dedupWindow;
@@ -62,7 +64,7 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
   if (core.tip.logSize - keptEntries(retention.entries, window) <= kept.logIndex + 2 * STEP * window) return [];
   if (needsAllBlocks(table)) return ["All blocks are kept, because the Ethereum chain has no state certificates."];
   return holdsOf(context, joining.isShort)
-    .filter(({ from }) => from < core.tip.height - HELD_HEIGHTS)
+    .filter(({ from }) => from <= kept.height + PROOF_BLOCKS_MAX && from < core.tip.height - HELD_HEIGHTS)
     .map(({ from, reason }) => `Blocks from height ${Math.max(from, kept.height)} on are kept, because ${reason}.`);
 }
 
@@ -74,7 +76,7 @@ export function pruneLostBlocks(context: Context): void {
   const { node, out } = context;
   const { retention, kept, joining, table, core } = node;
   const { missing } = node.history.backfill;
-  if (node.execution === undefined || !retention.maySkip || missing?.from !== kept.height + 1) return;
+  if (!hasStateCertificates(table.params.evm) || !retention.maySkip || missing?.from !== kept.height + 1) return;
   const from = missing.until;
   if (
     seatedPeers(context).length <= table.f ||
