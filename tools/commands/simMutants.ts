@@ -15,9 +15,8 @@ import { startWorker, tallyOf } from "@/tools/sim/pool";
 
 /** Enough for any bug that a campaign of `npm run sim` would find. */
 const SEEDS_MAX = 5_000;
-const PART_SEEDS = 5;
 
-interface Found {
+export interface Found {
   readonly name: string;
   /** The number of seeds needed. Null if the bug was not found. */
   readonly seeds: number | null;
@@ -28,6 +27,7 @@ interface Found {
 
 const USAGE = helpText("sim:mutants", "[WORD ...] [options]", [
   ["WORD", "plant only the bugs whose name contains this text (default: all)"],
+  ["--slice <k>/<n>", "plant only every n-th of these bugs, starting with the k-th"],
   ["--json", "print the results as JSON"],
 ]);
 
@@ -61,8 +61,8 @@ async function findOne(mutant: Mutant): Promise<Found> {
   const worker = startWorker(overlay.root);
   try {
     let first: Failure | null = null;
-    for (let from = 0; from < SEEDS_MAX && first === null; from += PART_SEEDS) {
-      const part: Part = { kind: mutant.hunt ?? "swarm", from, count: PART_SEEDS, seats: null };
+    for (let from = 0; from < SEEDS_MAX && first === null; from++) {
+      const part: Part = { kind: mutant.hunt ?? "swarm", from, count: 1, seats: null };
       first = (await tallyOf(worker, part)).failures[0] ?? null;
     }
     if (first !== null) await requireClean(mutant, first.seed);

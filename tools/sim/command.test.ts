@@ -66,6 +66,15 @@ test("a planted bug is asked for by words of its name; a word that no name has i
   for (const word of ["quroum", "--bogus", ""]) expect(names("quorum", word)).toContain("  quorum q − 1\n");
 });
 
+test("the slices of the planted bugs contain each bug once, and a slice that does not exist is refused", () => {
+  const sliced = ["1/3", "2/3", "3/3"].flatMap((slice) => {
+    const hunt = parseMutantArgs(["--slice", slice, "--json"]);
+    return hunt.ok ? hunt.value.chosen.map(({ name }) => name) : [];
+  });
+  expect(sliced.sort()).toEqual(MUTANTS.map(({ name }) => name).sort());
+  for (const slice of ["0/3", "4/3", "3", "--json"]) expect(parseMutantArgs(["--slice", slice]).ok).toBe(false);
+});
+
 test("parts cover the campaign, each run once", () => {
   const parts = partsOf(planOf("--seeds", "95", "--from", "5", "--twins", "250", "--nodes", "4"));
   const seedsOf = (kind: string) =>
