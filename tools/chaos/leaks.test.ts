@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { integer, randomStream } from "@/lib/lab/simulator/world/random";
 import { findLeaks } from "./leaks";
-import type { Sample } from "./soak";
+import { judgeShortRun, type Sample } from "./soak";
 
 /** The megabytes that a process has gained after so many minutes. */
 type Rise = (minute: number) => number;
@@ -58,4 +58,30 @@ test("a rise that an interrupted run has not seen end counts as a leak", async (
 
 test("a run that may not double ends as planned, and counts every rise as a leak", async () => {
   expect(await soak(1, merges, level, { doublingsMax: 0 })).toEqual({ minutes: 120, leaks: [OFF_HEAP] });
+});
+
+/** Judges 12 minutes, with a sample every 15 seconds and the sawtooth of the ID index. */
+function shortSoak(offHeap: Rise, heap: Rise, files: Rise, length = 48) {
+  const noise = randomStream(1, "leaks");
+  const samples = Array.from({ length }, (_, i) => (i + 1) / 4).map((minute) => ({
+    ...{ mappedMb: 20, heldMb: 50, threads: 12, streams: null, block: null },
+    rssMb: 130 + offHeap(minute) + integer(noise, 0, 20) / 10,
+    heapMb: 30 + heap(minute) + (4 * (minute % 2.7)) / 2.7,
+    files: 40 + files(minute) + integer(noise, 0, 1),
+  }));
+  return judgeShortRun("seat", samples);
+}
+
+test.each<[string, Rise, Rise, Rise, string[]]>([
+  ["caches that fill by 60 MB an hour", (minute) => minute, (minute) => minute, level, []],
+  ["a warm-up that slows down", (minute) => 60 * (1 - Math.exp(-minute / 3)), level, level, []],
+  ["single steps", step(5, 25), step(8, 54), step(7, 6), []],
+  ["a leak of 1 kB for each transaction", (minute) => 6 * minute, (minute) => 6 * minute, level, [OFF_HEAP, HEAP]],
+  ["a file that stays open after each visit", level, level, stairs(50 / 60, 1), ["seat's open files"]],
+])("a short run with %s", (_what, offHeap, heap, files, leaks) => {
+  expect(shortSoak(offHeap, heap, files).rising).toEqual(leaks);
+});
+
+test("a short run with too few samples has no verdict", () => {
+  expect(shortSoak(level, level, level, 19).lines).toEqual([]);
 });

@@ -18,7 +18,7 @@ import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
 import { findLeaks } from "@/tools/chaos/leaks";
 import { openResidents, type Place, type Residents } from "@/tools/chaos/residents";
-import { type Sample, sampleLine } from "@/tools/chaos/soak";
+import { judgeSamples, judgeShortRun, type Sample, sampleLine } from "@/tools/chaos/soak";
 import { startTraffic, type Traffic } from "@/tools/chaos/traffic";
 import type { ValidatorWanted } from "@/tools/chaos/validatorProcess";
 import { comeAndGo } from "@/tools/chaos/visitors";
@@ -57,7 +57,18 @@ const OPTIONS = {
   // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
   preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
   "sample-seconds": { type: "integer", what: "time between two samples", min: 1, max: 600, default: 60 },
+  short: { type: "flag", what: "find only fast leaks, in a run that ends before the caches are full; never doubles" },
+  json: { type: "flag", what: "end the output with the results, as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
+
+/** The output of `--json`. */
+export interface SoakJson extends Pick<Traffic, "accepted" | "waiting" | "strange"> {
+  readonly minutes: number;
+  /** The processes that have exited. */
+  readonly exited: readonly string[];
+  /** Null if the run has too few samples to find a leak. */
+  readonly leaks: readonly string[] | null;
+}
 
 const MINUTE_MS = 60_000;
 /** The timeout for all seats to be taken, generous enough for a busy machine. */
@@ -128,13 +139,22 @@ async function live({ seats, rate, preset, workspace, env, ...place }: Soak): Pr
   if (traffic.strange > 0)
     console.log(`${countOf(traffic.strange, "transaction")} finalized twice or without being accepted`);
   for (const [fault, times] of traffic.faults) console.log(`${times} times: ${fault}`);
-  const isWell = traffic.accepted > 0 && traffic.waiting + traffic.strange + record.ended.size === 0;
+  const { accepted, waiting, strange } = traffic;
+  const leaks = record.lines.length === 0 ? null : record.leaks;
+  const json: SoakJson = { minutes: record.minutes, accepted, waiting, strange, exited: [...record.ended], leaks };
+  if (place.json) console.log(JSON.stringify(json));
+  const isWell = accepted > 0 && waiting + strange + record.ended.size === 0;
   return isWell && record.leaks.length === 0 ? 0 : 1;
 }
 
 /** Samples and prints each process's resource use. An interrupt ends the run early, and the samples so far are judged. */
 async function watch(
-  { minutes, doublings, "sample-seconds": seconds }: Pick<Soak, "minutes" | "doublings" | "sample-seconds">,
+  {
+    minutes,
+    doublings,
+    short,
+    "sample-seconds": seconds,
+  }: Pick<Soak, "minutes" | "doublings" | "short" | "sample-seconds">,
   { all }: Residents,
   traffic: Traffic,
 ) {
@@ -163,7 +183,9 @@ async function watch(
   }
   const onExtended = (rising: readonly string[]) =>
     console.log(`The run takes twice as long, to see whether these rises end: ${rising.join(", ")}.`);
-  return { ...(await findLeaks({ planned, doublingsMax: doublings, everyMs, take, onExtended })), ended };
+  const [judge, doublingsMax] = short ? [judgeShortRun, 0] : [judgeSamples, doublings];
+  const found = await findLeaks({ planned, doublingsMax, everyMs, judge, take, onExtended });
+  return { ...found, ended, minutes: Math.round((Date.now() - startMs) / MINUTE_MS) };
 }
 
 function stateOf({ accepted, waiting }: Traffic): string {
