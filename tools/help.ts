@@ -11,6 +11,7 @@ export const ALL_SUMMARIES = {
   test: "Runs the checks and tests, cheapest first, and stops at the first step that fails.",
   demo: "Submits transactions to real browser tabs and prints throughput and latency.",
   scenarios: "Runs the lab's scenarios on four real browser tabs.",
+  campaign: "Runs every kind of long test, resumes after an interruption, and stores the results. Requires Linux.",
   chaos: "Runs the long browser tests, which kill, freeze and disconnect tabs and wipe their storage.",
   "chaos:hour": "Injects random faults into real browser tabs while transactions are submitted.",
   "chaos:soak": "Runs a table for hours while members join and leave, and fails if a process leaks resources.",

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { captioned, tablesOfPages, withTables } from "./pages";
-import { rulesLabel } from "./results";
+import { releaseLabel } from "./results";
 import { readFigures } from "./stored";
 
 const read = (path: string): string => readFileSync(resolve(ROOT, path), "utf8");
@@ -49,18 +49,13 @@ describe("a row says what the file says:", () => {
   });
 
   test("the test campaign", () => {
-    const { machine, runs } = readFigures("campaign");
-    expect(read("docs/internals/testing.md")).toContain(machine);
+    const { runs } = readFigures("campaign");
     expect(runs.length).toBeGreaterThan(0);
-    for (const run of runs)
-      expect(rowsOf("docs/internals/testing.md"), run.what).toContainEqual([
-        "",
-        run.what,
-        `\`${run.command}\``,
-        run.result,
-        rulesLabel(run),
-        "",
-      ]);
+    for (const run of runs) {
+      const result = `${run.passed ? "" : "**Failed:** "}${run.result}`;
+      expect(rowsOf("docs/internals/testing.md")).toContainEqual(["", run.what, result, releaseLabel(run), ""]);
+      expect(read("docs/internals/testing.md")).toContain(run.machine);
+    }
   });
 });
 

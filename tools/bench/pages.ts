@@ -3,7 +3,7 @@
  * two marker comments. Commands with `--save` call {@link keepFigures}; `npm run bench -- --tables` only regenerates.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
@@ -16,6 +16,7 @@ import { bridgeTable } from "./bridge";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
+import { writeAtomically } from "./writeAtomically";
 
 /** Stores a result and regenerates the tables. */
 export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K]): void {
@@ -57,7 +58,7 @@ const releasesOf = (results: Captioned): readonly string[] =>
 export function writePages(): void {
   for (const [path, tables] of Object.entries(tablesOfPages())) {
     const file = resolve(ROOT, path);
-    writeFileSync(file, withTables(readFileSync(file, "utf8"), tables));
+    writeAtomically(file, withTables(readFileSync(file, "utf8"), tables));
   }
 }
 

@@ -1,4 +1,5 @@
 /** The results of `bench`, `demo` and the test campaign, and their tables. */
+import { VERSION } from "@/lib/base/version";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { isMoreBetter, type Measured, reaches } from "./measure";
 import type { Machine, Origin, Source } from "./origin";
@@ -26,19 +27,18 @@ export interface DemoRun extends Source {
   readonly joinMs: { readonly p50: number | null; readonly max: number };
 }
 
-/** The results of the long test runs. bench/campaign.json is edited by hand after each campaign. */
+/** The results of `npm run campaign`: the latest run of each kind. */
 export interface CampaignResults {
-  readonly machine: string;
   readonly runs: readonly CampaignRun[];
 }
 
-export interface CampaignRun {
-  readonly commit: string;
-  /** Null if it is unknown: the commit predates rules versions, or is not in the repository's history. */
-  readonly rulesVersion: number | null;
+export interface CampaignRun extends Source {
+  /** The kind's name for `--only`. */
+  readonly name: string;
   readonly what: string;
-  readonly command: string;
+  readonly passed: boolean;
   readonly result: string;
+  readonly machine: string;
 }
 
 /** The microbenchmarks that missed their required value. */
@@ -65,15 +65,17 @@ export function demoTable({ runs }: DemoResults): string {
   return markdownTable([["command", "final, tx/s", "latency p50 / p99, ms"], ...rows]);
 }
 
-export function campaignTable({ machine, runs }: CampaignResults): string {
-  const rows = runs.map((run) => [run.what, `\`${run.command}\``, run.result, rulesLabel(run)]);
-  return `${markdownTable([["test", "command", "result", "rules version"], ...rows], true)}\n\nMeasured on ${machine}.`;
+export function campaignTable({ runs }: CampaignResults): string {
+  const rows = runs.map((run) => [run.what, resultLabel(run), releaseLabel(run)]);
+  const machines = [...new Set(runs.map(({ machine }) => machine))].join(", and on ");
+  return `${markdownTable([["run", "result", "release"], ...rows], true)}\n\nMeasured on ${machines}.`;
 }
 
-/** True if the run tested older rules than the current ones, or unknown rules. */
-export const hasOlderRules = ({ rulesVersion }: CampaignRun): boolean =>
-  rulesVersion === null || rulesVersion < RULES_VERSION;
+export const resultLabel = ({ passed, result }: CampaignRun): string => (passed ? result : `**Failed:** ${result}`);
 
-/** The rules version as the docs show it, such as `12 (outdated)`. */
-export const rulesLabel = (run: CampaignRun): string =>
-  `${run.rulesVersion ?? "unknown"}${hasOlderRules(run) ? " (outdated)" : ""}`;
+/** True if the run tested another release, or other rules than the current ones. */
+export const isOutdated = ({ release, rulesVersion }: Source): boolean =>
+  release !== VERSION || rulesVersion !== RULES_VERSION;
+
+/** The release as the docs show it, such as `1.0.0 (outdated)`. */
+export const releaseLabel = (run: Source): string => `${run.release}${isOutdated(run) ? " (outdated)" : ""}`;

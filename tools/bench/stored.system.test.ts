@@ -7,7 +7,7 @@ import { RULES_VERSION } from "@/lib/trace/rules";
 import type { CommandName } from "@/tools/help";
 import { flagsIn, readHelp } from "@/tools/testing/help";
 import { comparableRuns, machineNow, originNow } from "./origin";
-import { type CampaignRun, hasOlderRules, rulesLabel } from "./results";
+import { isOutdated, releaseLabel } from "./results";
 import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
 import { BENCHMARKS, commandsOf, SUITE } from "./suite";
 
@@ -18,10 +18,10 @@ test.each(BENCHMARKS)("every stored result of %s has a commit and a release", (n
 });
 
 test("every test run has a commit and a rules version that exists", () => {
-  const versions = [null, ...Array.from({ length: RULES_VERSION }, (_, i) => i + 1)];
-  for (const { command, commit, rulesVersion } of readFigures("campaign").runs) {
-    expect(commit, command).toMatch(/^[0-9a-f]{7}/);
-    expect(versions, command).toContain(rulesVersion);
+  const versions = Array.from({ length: RULES_VERSION }, (_, i) => i + 1);
+  for (const { name, commit, rulesVersion } of readFigures("campaign").runs) {
+    expect(commit, name).toMatch(/^[0-9a-f]{7}/);
+    expect(versions, name).toContain(rulesVersion);
   }
 });
 
@@ -48,12 +48,12 @@ test("the suite's commands exist and take their flags", async () => {
 }, 120_000);
 
 test.each([
-  [RULES_VERSION, false, `${RULES_VERSION}`],
-  [RULES_VERSION - 1, true, `${RULES_VERSION - 1} (outdated)`],
-  [null, true, "unknown (outdated)"],
-])("a test run with rules version %s is stale: %s", (rulesVersion, stale, label) => {
-  const run: CampaignRun = { what: "", command: "", result: "", commit: "1234567", rulesVersion };
-  expect([hasOlderRules(run), rulesLabel(run)]).toEqual([stale, label]);
+  [VERSION, RULES_VERSION, false, VERSION],
+  [VERSION, RULES_VERSION - 1, true, `${VERSION} (outdated)`],
+  ["1.0.0", RULES_VERSION, true, "1.0.0 (outdated)"],
+])("a test run of release %s with rules version %s is stale: %s", (release, rulesVersion, stale, label) => {
+  const run = { commit: "1234567", release, rulesVersion };
+  expect([isOutdated(run), releaseLabel(run)]).toEqual([stale, label]);
 });
 
 test("a new result has the current release and rules version", () => {
@@ -61,9 +61,8 @@ test("a new result has the current release and rules version", () => {
 });
 
 test("the list of stale results names the file and the command of each, or says that there is none", () => {
-  const run = { file: "bench/a.json", command: "npm run a", commit: "1234567", rulesVersion: 8 };
-  expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| rules version 8 +\| npm run a +\|$/m);
-  expect(staleText([{ ...run, release: "1.0.0" }])).toMatch(/\| release 1\.0\.0 +\|/);
+  const run = { file: "bench/a.json", command: "npm run a", commit: "1234567", release: "1.0.0", rulesVersion: 8 };
+  expect(staleText([run])).toMatch(/^\| bench\/a\.json +\| release 1\.0\.0, rules version 8 +\| npm run a +\|$/m);
   expect(staleText([])).toMatch(/^All stored results are current/);
 });
 

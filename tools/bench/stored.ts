@@ -1,6 +1,6 @@
 /** Reads and writes the stored results in bench/*.json, and lists those that need a new run. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
@@ -12,9 +12,10 @@ import type { SeatsResults } from "@/tools/bench/seats/results";
 import type { BesideResults } from "./beside";
 import type { BridgeResults } from "./bridge";
 import type { Source } from "./origin";
-import { type CampaignResults, type DemoResults, hasOlderRules } from "./results";
+import { type CampaignResults, type DemoResults, isOutdated } from "./results";
 import { BENCHMARKS, type Benchmark } from "./suite";
 import { markdownTable } from "./table";
+import { writeAtomically } from "./writeAtomically";
 
 /** The content of each committed file in bench/, by the file's name without `.json`. */
 export interface Stored {
@@ -37,7 +38,7 @@ export const readFigures = <K extends keyof Stored>(name: K): Stored[K] =>
   JSON.parse(readFileSync(pathOf(name), "utf8")) as Stored[K];
 
 export function writeFigures(name: keyof Stored | Local, figures: object): void {
-  writeFileSync(pathOf(name), `${JSON.stringify(figures, null, 2)}\n`);
+  writeAtomically(pathOf(name), `${JSON.stringify(figures, null, 2)}\n`);
 }
 
 /** A file whose runs are saved one at a time has a source in each run. */
@@ -46,20 +47,20 @@ export function sourcesOf(name: Benchmark): readonly Source[] {
   return "commit" in figures ? [figures] : figures.runs;
 }
 
-/** A result that needs a new run, with the command that replaces it. A test run has no release. */
-export interface StaleResult {
+/** A result that needs a new run, with the command that replaces it. */
+export interface StaleResult extends Source {
   readonly file: string;
   readonly command: string;
-  readonly commit: string;
-  readonly release?: string;
-  readonly rulesVersion: number | null;
 }
 
-/** The test runs of older rules, and the benchmarks that have figures of another release. */
+/** The outdated runs of the campaign, and the benchmarks that have figures of another release. */
 export function staleResults(): readonly StaleResult[] {
   const campaign = readFigures("campaign")
-    .runs.filter(hasOlderRules)
-    .map(({ command, commit, rulesVersion }) => ({ file: "bench/campaign.json", command, commit, rulesVersion }));
+    .runs.filter(isOutdated)
+    .map(({ name, commit, release, rulesVersion }) => {
+      const command = `npm run campaign -- --only ${name}`;
+      return { file: "bench/campaign.json", command, commit, release, rulesVersion };
+    });
   const benchmarks = BENCHMARKS.flatMap((name) => {
     const old = sourcesOf(name).find(({ release }) => release !== VERSION);
     if (old === undefined) return [];
@@ -77,7 +78,7 @@ export function staleText(stale: readonly StaleResult[]): string {
   if (stale.length === 0) return `All stored results are current, for ${current}.`;
   const rows = stale.map(({ file, release, rulesVersion, command }) => [
     file,
-    release === undefined ? `rules version ${rulesVersion ?? "unknown"}` : `release ${release}`,
+    `release ${release}, rules version ${rulesVersion}`,
     command,
   ]);
   return `These results predate ${current}:\n\n${markdownTable([["file", "measured with", "command"], ...rows], true)}`;

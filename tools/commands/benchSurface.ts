@@ -42,7 +42,7 @@ const MIB = 2 ** 20;
 
 type Felt = ReturnType<typeof percentiles<50 | 99>>;
 
-interface Figures {
+export interface Figures {
   readonly quiet: Felt;
   readonly beside: { readonly idleStreams: Felt; readonly hostileRequests: Felt };
   readonly streams: number;

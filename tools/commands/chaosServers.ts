@@ -26,6 +26,11 @@ const OPTIONS = {
   },
 } as const satisfies Record<string, OptionSpec>;
 
+/** The last line of the output. */
+export interface ServersJson extends Tally {
+  readonly lost: readonly string[];
+}
+
 process.exitCode = await runWith("chaos:servers", OPTIONS, chaosServers);
 
 async function chaosServers({ rounds, outage }: Options<typeof OPTIONS>): Promise<number> {
@@ -38,7 +43,7 @@ async function chaosServers({ rounds, outage }: Options<typeof OPTIONS>): Promis
   try {
     const lost = await playRounds(fleet, { rounds, outageMs: outage * 1_000, say: console.log }, tally);
     for (const line of lost) console.error(`Lost: ${line}`);
-    console.log(JSON.stringify(tally));
+    console.log(JSON.stringify({ ...tally, lost } satisfies ServersJson));
     return lost.length === 0 ? 0 : 1;
   } finally {
     await fleet.end();

@@ -38,7 +38,7 @@ interface Test {
   readonly annotations: readonly { readonly type: string; readonly description?: string }[];
 }
 
-interface Row {
+export interface Row {
   readonly id: string;
   passed: number;
   times: number;

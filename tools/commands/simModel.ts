@@ -17,6 +17,14 @@ interface Explored extends Model, Exploration {
   readonly seconds: number;
 }
 
+/** The searches in the output of `--json`. A search without a bug must find nothing broken. */
+export type Searches = Readonly<
+  Record<
+    "holds" | "bugs" | "changes" | "revivals",
+    readonly (Pick<Exploration, "states" | "broken"> & { readonly bug: string | null })[]
+  >
+>;
+
 const OPTIONS = { json: { type: "flag", what: "print the results as JSON" } } as const satisfies Record<
   string,
   OptionSpec
@@ -36,7 +44,8 @@ function simModel({ json }: Options<typeof OPTIONS>): number {
   const bugs = MODEL_BUGS.map((bug) => timed({ rounds: ROUNDS_MAX, bug }, json));
   const changes = [null, ...SEAT_BUGS].map((bug) => timedSeats({ heights: HEIGHTS_MAX, bug }, json));
   const revivals = REVIVAL_MODELS.map((model) => timedRevivals(model, json));
-  if (json) console.log(JSON.stringify({ seats: 4, liars: 1, blocks: 2, holds, bugs, changes, revivals }, null, 1));
+  const searches: Searches = { holds, bugs, changes, revivals };
+  if (json) console.log(JSON.stringify({ seats: 4, liars: 1, blocks: 2, ...searches }, null, 1));
   const right = [...holds, ...[...changes, ...revivals].filter(({ bug }) => bug === null)];
   const wrong = [...bugs, ...[...changes, ...revivals].filter(({ bug }) => bug !== null)];
   if (right.some(({ broken }) => broken !== null)) return EXIT.safety;

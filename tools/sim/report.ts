@@ -22,7 +22,9 @@ function codeOf(invariant: string): number {
   return invariant.startsWith("S") ? EXIT.safety : EXIT.liveness;
 }
 
-export function jsonOf(plan: SimPlan, tally: Tally, seconds: number): Record<string, unknown> {
+export type SimJson = ReturnType<typeof jsonOf>;
+
+export function jsonOf(plan: SimPlan, tally: Tally, seconds: number) {
   const { counts, forks } = tally;
   return {
     seeds: plan.seeds,

@@ -1,0 +1,106 @@
+/** Resuming, failures and changes of the code, with steps that start no process. */
+import { expect, test } from "vitest";
+import type { CampaignRun } from "@/tools/bench/results";
+import { readFigures } from "@/tools/bench/stored";
+import { type Ended, type Outcome, runCampaign } from "./campaign";
+import { KINDS, type Kind, type Lane, minutesOf } from "./plan";
+import { lastJsonIn } from "./runStep";
+
+const kind = (name: string, lane: Lane, steps: number): Kind => ({
+  ...{ name, what: name, lane, minutes: 1, needsBuild: true },
+  commands: Array.from({ length: steps }, () => name),
+  lineOf: (outputs) => outputs.join(" "),
+});
+const PLAN = [kind("back", "background", 1), kind("front", "foreground", 1), kind("first", "alone", 2)];
+const ALL = ["build", "first-1", "first-2", "front-1", "back-1"];
+const ORIGIN = { machine: "One", node: "20.1.0", commit: "1234567", release: "1.0.0", rulesVersion: 1 };
+
+/** A checkout whose saved outcomes outlast each campaign. */
+function createCheckout() {
+  const saved = new Map<string, Outcome>();
+  const checkout = { code: "a", published: new Map<string, CampaignRun>(), start };
+  /** @param endOf returns how a step ends, if it does not simply pass */
+  async function start(endOf: (id: string, interrupt: () => void) => Partial<Ended> | undefined = () => undefined) {
+    const ran: string[] = [];
+    const stopped = new AbortController();
+    const passed = await runCampaign(PLAN, {
+      signal: stopped.signal,
+      codeNow: () => checkout.code,
+      originNow: () => ORIGIN,
+      build: async () => ran.push("build"),
+      async run({ id }) {
+        ran.push(id);
+        return { exitCode: 0, output: id, ...endOf(id, () => stopped.abort()) };
+      },
+      read: ({ id }) => saved.get(id) ?? null,
+      save: ({ id }, outcome) => void saved.set(id, outcome),
+      publish: (run) => void checkout.published.set(run.name, run),
+      say: () => undefined,
+    });
+    return { passed, ran };
+  }
+  return checkout;
+}
+
+test("a finished campaign runs nothing again, but publishes again", async () => {
+  const { start, published } = createCheckout();
+  expect(await start()).toEqual({ passed: true, ran: ALL });
+  published.clear();
+  expect(await start()).toEqual({ passed: true, ran: [] });
+  const { node: _, ...source } = ORIGIN;
+  const run = { name: "first", what: "first", passed: true, result: "first-1 first-2" };
+  expect(published.get("first")).toEqual({ ...source, ...run, machine: "One, Node 20.1.0" });
+});
+
+test("an interrupted step does not count although it exits with 0, and the next campaign begins with it", async () => {
+  const { start, published } = createCheckout();
+  const interrupted = await start((id, interrupt) => (id === "first-2" ? void interrupt() : undefined));
+  expect(interrupted).toEqual({ passed: false, ran: ["build", "first-1", "first-2"] });
+  expect(published.size).toBe(0);
+  expect(await start()).toEqual({ passed: true, ran: ALL.filter((id) => id !== "first-1") });
+});
+
+test.each([
+  [{ exitCode: 2 }, "first-1 first-2"],
+  [{ exitCode: 1, output: null }, "1 of 2 steps ended without a result; first-2"],
+  [{ exitCode: 0, output: null }, "1 of 2 steps ended without a result; first-2"],
+])("a step that ends with %j stops no other, is published as failed, and runs again", async (ended, result) => {
+  const { start, published } = createCheckout();
+  expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
+  expect(published.get("first")).toMatchObject({ passed: false, result });
+  expect(await start()).toEqual({ passed: true, ran: ["build", "first-1"] });
+  expect(published.get("first")).toMatchObject({ passed: true });
+});
+
+test("the results of other code are not kept", async () => {
+  const checkout = createCheckout();
+  await checkout.start();
+  checkout.code = "b";
+  expect(await checkout.start()).toEqual({ passed: true, ran: ALL });
+});
+
+test("a change of the code during a step stops the campaign, and that step does not count", async () => {
+  const checkout = createCheckout();
+  const changed = await checkout.start(() => {
+    checkout.code = "b";
+    return {};
+  });
+  expect(changed).toEqual({ passed: false, ran: ["build", "first-1"] });
+  checkout.code = "a";
+  expect((await checkout.start()).ran).toEqual(ALL);
+});
+
+test("the plan takes at most 80 minutes, in steps of at most 12, and each kind has a stored run", () => {
+  expect(minutesOf(KINDS)).toBeLessThanOrEqual(80);
+  for (const { name, minutes, commands } of KINDS) expect(minutes / commands.length, name).toBeLessThanOrEqual(12);
+  expect(readFigures("campaign").runs.map(({ name }) => name)).toEqual(KINDS.map(({ name }) => name));
+});
+
+test.each([
+  ['round 1\n{"a":1}\n', { a: 1 }],
+  [`{"level":30}\n[WebServer] ready\n${JSON.stringify([{ a: [1] }], null, 1)}\ndone\n`, [{ a: [1] }]],
+  ['{\n "a": 1,\n', null],
+  ["{no JSON}\n", null],
+])("the result in the output %j is %j", (text, value) => {
+  expect(lastJsonIn(text)).toEqual(value);
+});

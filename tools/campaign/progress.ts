@@ -1,0 +1,46 @@
+/** Keeps the outcome of each step in a file of its own, and identifies the code that an outcome belongs to. */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { writeAtomically } from "@/tools/bench/writeAtomically";
+import type { Outcome } from "./campaign";
+import type { Step } from "./plan";
+
+export function openProgress(folder: string) {
+  mkdirSync(folder, { recursive: true });
+  const pathOf = ({ id }: Step): string => join(folder, `${id}.json`);
+  return {
+    read(step: Step): Outcome | null {
+      try {
+        return JSON.parse(readFileSync(pathOf(step), "utf8")) as Outcome;
+      } catch {
+        // The file is missing or damaged, so the step runs again.
+        return null;
+      }
+    },
+    save: (step: Step, outcome: Outcome): void => writeAtomically(pathOf(step), JSON.stringify(outcome)),
+    forget: (step: Step): void => rmSync(pathOf(step), { force: true }),
+  };
+}
+
+/** The campaign writes to the first two, and runs none of these files. */
+const IGNORED = [":!bench", ":!docs", ":!*.md", ":!*.test.ts", ":!*.test.tsx"];
+/** An untracked file counts only in these folders, so that a log in the root folder does not. */
+const SOURCES = ["app", "components", "e2e", "lib", "public", "tools"];
+
+/**
+ * SHA-256 of the names and contents of a checkout's code, committed or not. Unlike the fingerprint of a build, it covers the
+ * tools and the browser tests.
+ */
+export function codeFingerprint(root: string): string {
+  const list = (...args: readonly string[]): readonly string[] =>
+    execFileSync("git", ["ls-files", "-z", ...args, ...IGNORED], { cwd: root, encoding: "utf8" }).split("\0");
+  const names = [...list("--"), ...list("--others", "--exclude-standard", "--", ...SOURCES)];
+  const hash = createHash("sha256");
+  for (const name of names.filter((each) => each !== "" && existsSync(join(root, each))).sort()) {
+    const content = readFileSync(join(root, name));
+    hash.update(`${name}\0${content.length}\0`).update(content);
+  }
+  return hash.digest("hex");
+}
