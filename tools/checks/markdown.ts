@@ -36,6 +36,13 @@ export function headingsIn(page: string): ReadonlySet<string> {
   return anchors;
 }
 
+/** The text below a heading of the second level, up to the next one. Empty if the page lacks the heading. */
+export const sectionOf = (page: string, heading: string): string =>
+  page.split(`\n## ${heading}\n`)[1]?.split("\n## ")[0] ?? "";
+
+/** The first cell of each row of each table, including the header and the line below it. */
+export const firstCellsIn = (page: string): readonly string[] => page.match(/(?<=^\| )[^|]+/gm) ?? [];
+
 export interface NamedCommand {
   readonly program: "npm" | "roundtable";
   /** Empty for `roundtable --version`. */

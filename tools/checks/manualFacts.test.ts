@@ -1,0 +1,135 @@
+/** Compares what the manual and the folders' READMEs say about folders, parameters and rule IDs with the code. */
+import { readdirSync } from "node:fs";
+import { posix, resolve } from "node:path";
+import { describe, expect, test } from "vitest";
+import { ROOT } from "@/lib/cli/tools";
+import { AMENDABLE } from "@/lib/protocol/chain/amendment";
+import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import type { Params } from "@/lib/protocol/chain/params";
+import { LAYERS } from "@/tools/layers/layers";
+import { readSources } from "@/tools/testing/sources";
+import { PAGES, read } from "./docPages";
+import { codeIn, firstCellsIn, sectionOf } from "./markdown";
+
+const sources = readSources();
+const READMES = ["lib", "tools"].flatMap((folder) =>
+  readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" })
+    .filter((name) => name.endsWith("README.md"))
+    .map((name) => `${folder}/${name.replaceAll("\\", "/")}`),
+);
+
+describe("the folders in the architecture", () => {
+  const order = firstCellsIn(sectionOf(read("docs/internals/architecture.md"), "Folders")).flatMap(codeIn);
+  const topOf = (path: string): string => path.split("/", path.startsWith("lib/") ? 2 : 1).join("/");
+  const isTestCode = (path: string): boolean => /\.test\.tsx?$|\/testing(\/|\.ts$|$)/.test(path);
+  const upward = (from: string, imported: readonly string[]): readonly string[] =>
+    imported.filter((to) => order.indexOf(topOf(to)) > order.indexOf(topOf(from))).map((to) => `${from}: ${to}`);
+
+  test("are the top folders of the table of layers", () => {
+    expect(order.toSorted()).toEqual([...new Set(Object.keys(LAYERS).map(topOf))].sort());
+  });
+
+  test("may import only earlier folders", () => {
+    const found = Object.entries(LAYERS).flatMap(([from, { folders }]) => {
+      const allowed = folders.map((name) => (name in LAYERS ? name : `lib/${name}`));
+      return isTestCode(from) ? [] : upward(from, allowed);
+    });
+    expect(found).toEqual([]);
+  });
+
+  // The table allows some folders all of lib, so only their sources show where they belong.
+  test("do import only earlier folders", () => {
+    const found = sources
+      .filter(({ path }) => order.includes(topOf(path)) && !isTestCode(path))
+      .flatMap(({ path, text }) => upward(path, text.match(/(?<=(?:from |import ?\(?)"@\/)[^"]+/g) ?? []));
+    expect(found).toEqual([]);
+  });
+});
+
+describe("the reference of the table parameters", () => {
+  // The compiler reports a field that these two lists lack.
+  const PARAMS: Record<keyof Params, 0> = {
+    roundMs: 0,
+    clearingMs: 0,
+    idleMs: 0,
+    maxDriftMs: 0,
+    awayMs: 0,
+    delegation: 0,
+    dedupWindow: 0,
+    maxTxBytes: 0,
+    maxBlockBytes: 0,
+    maxBlockTxs: 0,
+    maxLogSize: 0,
+    submitters: 0,
+    readers: 0,
+    evm: 0,
+    sealedMax: 0,
+  };
+  const EVM: Record<keyof EvmParams, 0> = {
+    namespace: 0,
+    fork: 0,
+    gasLimit: 0,
+    blockSeconds: 0,
+    faucet: 0,
+    accounts: 0,
+    rules: 0,
+    carriedFrom: 0,
+    l1: 0,
+  };
+  const [written = ""] = sectionOf(read("docs/reference/configuration.md"), "Table parameters").split("<!--");
+
+  test("describes every parameter", () => {
+    expect(firstCellsIn(written).flatMap(codeIn).sort()).toEqual(Object.keys(PARAMS).sort());
+  });
+
+  test("names every field of evm", () => {
+    const [, fields = ""] = /^\| `evm` +\| `\{ (.*?) \}`/m.exec(written) ?? [];
+    expect(fields.split(", ").sort()).toEqual(Object.keys(EVM).sort());
+  });
+
+  test("lists exactly the parameters that an amendment can set", () => {
+    const paragraph = written.split("\n\n").find((text) => text.includes("can [amend]")) ?? "";
+    expect(codeIn(paragraph).toSorted()).toEqual(AMENDABLE.toSorted());
+  });
+});
+
+describe("rule IDs", () => {
+  const ID = /\b[PEBSL]\d{1,2}\b/g;
+  const specification = PAGES.filter((path) => path.startsWith("docs/specification/")).map(read);
+  const defined = new Set(specification.join("\n").match(/(?<=^(?:#+|\|) )[PEBSL]\d+\b/gm));
+  const lastOf = (letter: string): number =>
+    Math.max(...[...defined].flatMap((id) => (id.startsWith(letter) ? [Number(id.slice(1))] : [])));
+
+  // L1 and L2 are also the layers of the bridge.
+  test("in the READMEs and the manual exist", () => {
+    const unknown = [...READMES, ...PAGES].flatMap((path) =>
+      (read(path).match(ID) ?? []).filter((id) => id !== "L2" && !defined.has(id)).map((id) => `${path}: ${id}`),
+    );
+    expect(unknown).toEqual([]);
+  });
+
+  test.each([...READMES, "docs/specification/README.md"])(
+    "in %s reach the last rule if they start at the first",
+    (path) => {
+      const text = read(path).replace(/\s+/g, " ");
+      const lasts = (text.match(/\b[PEBS](?=1 to )/g) ?? []).map((letter) => `${letter}${lastOf(letter)}`);
+      expect(lasts.filter((id) => !text.match(ID)?.includes(id))).toEqual([]);
+    },
+  );
+});
+
+describe.each(READMES)("%s", (path) => {
+  const folder = posix.dirname(path);
+  const page = read(path);
+
+  test("names source files that exist", () => {
+    const named = codeIn(page).filter((text) => /^[\w./-]+\.(tsx?|m?js)$/.test(text));
+    expect(named.filter((name) => !sources.some(({ path }) => `/${path}`.endsWith(`/${name}`)))).toEqual([]);
+  });
+
+  test("names each of its subfolders", () => {
+    const named = new Set(codeIn(page).map((text) => text.split("/")[0]));
+    const subfolders = readdirSync(resolve(ROOT, folder), { withFileTypes: true }).filter((it) => it.isDirectory());
+    expect(subfolders.map(({ name }) => name).filter((name) => name !== "testing" && !named.has(name))).toEqual([]);
+  });
+});
