@@ -1,5 +1,7 @@
 /** The arguments of a child process, and the pauses between its runs (keepChild.ts). WebRTC's native code can crash. */
+
 import { resolve } from "node:path";
+import { doubled } from "@/lib/base/doubled";
 import { IS_PACKAGE, programArgs, ROOT } from "./tools";
 
 export type RestartedCommand = "validator" | "gateway" | "devnet";
@@ -64,7 +66,7 @@ export function createRestarts(nowMs = (): number => performance.now()): Restart
     ended() {
       if (nowMs() - startedMs >= STEADY_MS) inRow = 0;
       count++;
-      return Math.min(FIRST_MS * 2 ** inRow++, LONGEST_MS);
+      return doubled(FIRST_MS, LONGEST_MS, inRow++);
     },
   };
 }

@@ -3,6 +3,7 @@
  * blocks the gateway can give no proof there and its streams stop. The observer fetches them from other peers. The whole
  * archive is checked once after the start, and then what is added to it.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { PROOF_BLOCKS_MAX } from "@/lib/validator/machine/sync/proof";
@@ -69,7 +70,7 @@ export function createCertifier(deps: CertifierDeps): Certifier {
       .then(() => {
         if (state === "closed") return;
         state = "waiting";
-        wait(Number.isFinite(doubtedFrom) ? PAUSE_MIN_MS : Math.min(PAUSE_MAX_MS, 2 * pauseMs));
+        wait(Number.isFinite(doubtedFrom) ? PAUSE_MIN_MS : doubled(pauseMs, PAUSE_MAX_MS));
       });
   }
 

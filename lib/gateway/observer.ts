@@ -3,6 +3,7 @@
  * observer enters and leaves the room when it is told to (attendance.ts), and after a failure it opens a new session by
  * itself. Subscriptions outlive sessions.
  */
+import { doubled } from "@/lib/base/doubled";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -176,7 +177,7 @@ function onFailure(state: State, code: string, detail: string): void {
       state.retry = undefined;
       void state.inTurn(() => openSession(state));
     }, state.pauseMs);
-    state.pauseMs = Math.min(2 * state.pauseMs, REOPEN_MS.most);
+    state.pauseMs = doubled(state.pauseMs, REOPEN_MS.most);
   }
   if (isNew) state.tell({ event: "failed", code, detail });
 }

@@ -1,4 +1,5 @@
 /** When a failed request is sent again. */
+import { doubled } from "@/lib/base/doubled";
 import { RoundtableError } from "./error";
 
 /**
@@ -39,7 +40,7 @@ export const hasCode = (fault: unknown, code: string): fault is RoundtableError 
 /** Milliseconds until the next attempt: growing to 5 s, or as the server asked. Null if a retry cannot help. */
 export function waitAfter(fault: unknown, attempt: number): number | null {
   if (!(fault instanceof RoundtableError) || !fault.retryable) return null;
-  const grownMs = Math.min(5_000, 100 * 2 ** attempt);
+  const grownMs = doubled(100, 5_000, attempt);
   return Math.max(asked.get(fault) ?? 0, grownMs * (0.75 + Math.random() / 4));
 }
 

@@ -1,4 +1,5 @@
 /** How far transactions have come, and the receipts of those that are final. */
+import { doubled } from "@/lib/base/doubled";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import type { Client } from "./api";
 import { durationOf, idOf } from "./arguments";
@@ -54,7 +55,7 @@ export function createTransactions({
     async waitForReceipt({ id: given, timeoutMs: waitedMs = WAIT_MS }) {
       const id = idOf(given);
       const untilMs = Date.now() + durationOf(waitedMs);
-      for (let waitMs: number = LOOK_MS[0]; ; waitMs = Math.min(2 * waitMs, LOOK_MS[1])) {
+      for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
         // The last look has time for its response too, or a slow table would be reported as an unreachable server.
         const found = await look(id, Math.max(LOOK_MS[1], untilMs - Date.now()));
         if (!("type" in found)) return found;

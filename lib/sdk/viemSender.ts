@@ -3,6 +3,7 @@
  * work. A transaction that is opened and then skipped is public, so each one is sealed only when it would be executed: after
  * its sender's earlier nonces, and with enough funds.
  */
+
 import {
   type EIP1193RequestFn,
   type Hex,
@@ -15,6 +16,7 @@ import {
   recoverTransactionAddress,
   type TransactionSerialized,
 } from "viem";
+import { doubled } from "@/lib/base/doubled";
 import type { Client } from "./api";
 import { RoundtableError } from "./error";
 import { pause } from "./retry";
@@ -132,7 +134,7 @@ async function checkExecutable({ rpc, raw, from }: Sending): Promise<void> {
 /** False if the condition is not met in time. */
 async function poll(waitMs: number, isMet: () => Promise<boolean>): Promise<boolean> {
   const untilMs = Date.now() + waitMs;
-  for (let pauseMs: number = LOOK_MS[0]; !(await isMet()); pauseMs = Math.min(2 * pauseMs, LOOK_MS[1])) {
+  for (let pauseMs: number = LOOK_MS[0]; !(await isMet()); pauseMs = doubled(pauseMs, LOOK_MS[1])) {
     if (Date.now() >= untilMs) return false;
     await pause(pauseMs);
   }

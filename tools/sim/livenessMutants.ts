@@ -72,7 +72,7 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "Status repeated without a pause",
-    edits: [edit("protocol/consensus/timers", "Math.min(2 * context.state.current.statusMs, STATUS_MAX_MS)", "1")],
+    edits: [edit("protocol/consensus/timers", "doubled(context.state.current.statusMs, STATUS_MAX_MS)", "1")],
   },
   {
     name: "claimed height reopens a settled block",

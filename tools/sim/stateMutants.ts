@@ -31,7 +31,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   bug("a binding holds on any network", "protocol/chain/stateBinding", "fromHex(networkId), "),
   // Hedging alone would get past a silent peer, so the bug removes it too.
   alsoEdit(
-    bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= doubled(TIMEOUT_MS, source)"),
+    bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source)"),
     edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < LATE_MS", "nowMs >= 0"),
   ),
   bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),

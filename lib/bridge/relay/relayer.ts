@@ -5,6 +5,7 @@
 
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
+import { doubled } from "@/lib/base/doubled";
 import { type BridgeView, type CertifiedView, NOT_ON_ARBITRUM, stallSeconds } from "@/lib/bridge/format/view";
 import { type Call, checkL1, RpcRefusal } from "@/lib/bridge/l1/call";
 import { type PortalStatus, readStatus } from "@/lib/bridge/l1/read";
@@ -71,7 +72,7 @@ export function startRelayer(options: RelayerOptions): { close(): Promise<void> 
       if (isClosed) return;
       // A stalled deposit is no reason to look less often, because the deadline is running.
       const isWorking = status.fault === null || status.fault.reason === "stalled";
-      factor = isWorking ? 1 : Math.min(2 * factor, BACKOFF_MAX);
+      factor = isWorking ? 1 : doubled(factor, BACKOFF_MAX);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, factor * pollMs);
         wake = () => resolve(clearTimeout(timer));

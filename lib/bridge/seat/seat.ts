@@ -1,5 +1,7 @@
 /** B1: which messages one seat sends, and when it repeats them. It has no clock or socket of its own, so the simulator runs it too. */
+
 import type { Bytes } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import { DEPOSITS_AHEAD_MAX, type Deposit, depositHash } from "@/lib/bridge/format/deposit";
 import { type Body, encodeMessage } from "@/lib/bridge/format/messages";
 import { outputDigest } from "@/lib/bridge/format/output";
@@ -39,7 +41,7 @@ export function createSeat(signer: StateSigner, binding: StateBinding | null): S
     const last = sent.get(type);
     const isRepeated = last !== undefined && (news === null || news === last.news);
     if (isRepeated && nowMs < last.atMs + last.pauseMs) return false;
-    const pauseMs = isRepeated ? Math.min(2 * last.pauseMs, REPEAT_MS.longest) : REPEAT_MS.first;
+    const pauseMs = isRepeated ? doubled(last.pauseMs, REPEAT_MS.longest) : REPEAT_MS.first;
     sent.set(type, { news: news ?? last?.news ?? "", atMs: nowMs, pauseMs });
     return true;
   }

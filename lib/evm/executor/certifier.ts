@@ -1,4 +1,5 @@
 /** E17: signs the due states of an open chain, counts the votes of the seats, and stores the newest certified state. */
+import { doubled } from "@/lib/base/doubled";
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certificates/format";
 import { votesOfSeats } from "@/lib/evm/certificates/signatures";
 import type { OpenChain } from "@/lib/evm/chain/chain";
@@ -80,7 +81,7 @@ export function pumpCertifier(context: Context, certifier: Certifier): void {
   const peer = facts.peers[asking.count++ % facts.peers.length];
   if (peer !== undefined) send(context, [peer], { type: "wantVotes", from: openHeight(certifier) });
   asking.atMs = nowMs + asking.pauseMs;
-  asking.pauseMs = Math.min(2 * asking.pauseMs, ASK_MS.longest);
+  asking.pauseMs = doubled(asking.pauseMs, ASK_MS.longest);
 }
 
 function takeDue(context: Context, certifier: Certifier, due: Due): void {

@@ -1,5 +1,7 @@
 /** E18: fetches the pieces of one state from several peers, and leaves a peer that sends false, slow or no pieces. */
+
 import type { Bytes } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import type { Certificate } from "@/lib/evm/certificates/format";
 import { isPieceOf, PIECES_PER_REQUEST_MAX, RESPONSE_BYTES, type Wanted } from "@/lib/evm/snapshot/pieces";
 import { beginLoading, hasPieces, readPiece, writePieces } from "@/lib/evm/snapshot/store";
@@ -56,7 +58,7 @@ const UNWRITTEN_MAX = { bytes: 4 * 1024 * 1024, ms: 3_000 };
 const TIMEOUT_MS = { first: 3_000, longest: 24_000 };
 const REST_MS = { first: 500, longest: 8_000 };
 
-const doubled = ({ first, longest }: typeof REST_MS, { failures }: Source) => Math.min(first * 2 ** failures, longest);
+const delayOf = ({ first, longest }: typeof REST_MS, { failures }: Source) => doubled(first, longest, failures);
 
 /** An untried peer ranks after those that have delivered in time, so new sessions cannot keep taking their turns. */
 export const newSource = (): Source => ({ offer: null, tookMs: LATE_MS, failures: 0, restsUntilMs: 0 });
@@ -81,7 +83,7 @@ export function pumpDownload(context: Context, download: Download, sources: Sour
   const { requests, unasked } = download;
   for (const [peer, { atMs }] of requests) {
     const source = sources.byPeer.get(peer);
-    if (source === undefined || context.nowMs - atMs >= doubled(TIMEOUT_MS, source))
+    if (source === undefined || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source))
       endRequest(context, download, sources, peer, false);
   }
   const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.walk.next(PIECES_PER_REQUEST_MAX) : [];
@@ -169,7 +171,7 @@ function endRequest({ nowMs }: Context, download: Download, sources: Sources, pe
   if (!request.isHedged) download.unasked.push(...missingOf(download, request.wanted));
   if (source === undefined) return;
   source.tookMs = nowMs - request.atMs;
-  source.restsUntilMs = isGood ? 0 : nowMs + doubled(REST_MS, source);
+  source.restsUntilMs = isGood ? 0 : nowMs + delayOf(REST_MS, source);
   if (!isGood) source.failures++;
   else if (source.tookMs < TIMEOUT_MS.first) source.failures = 0;
 }

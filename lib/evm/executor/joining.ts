@@ -1,4 +1,5 @@
 /** E18: finds a state that an honest seat has signed, and moves to a newer one if the peers release it during the download. */
+import { doubled } from "@/lib/base/doubled";
 import { type Certificate, STATE_PERIOD_MS, stateDigest } from "@/lib/evm/certificates/format";
 import { votesOfSeats } from "@/lib/evm/certificates/signatures";
 import { carriedState } from "@/lib/evm/snapshot/carried";
@@ -85,7 +86,7 @@ export function pumpJoining(context: Context, joining: Joining): boolean {
   if (best !== null && shouldStart(context, joining, best)) {
     if (joining.download !== null) flush(context, joining.download);
     joining.download = startDownload(context, best);
-    joining.startAtMs = nowMs + Math.min(START_MS.first * 2 ** ++joining.starts, START_MS.longest);
+    joining.startAtMs = nowMs + doubled(START_MS.first, START_MS.longest, ++joining.starts);
     for (const source of sources.byPeer.values()) source.restsUntilMs = 0;
   }
   const { download } = joining;

@@ -3,7 +3,9 @@
  * in any way, and the derivation skips a transaction that comes too early. Each resubmission needs a new cause (a skip, a
  * refusal or a loss), and each cause is bounded.
  */
+
 import type { Hex } from "ox/Hex";
+import { doubled } from "@/lib/base/doubled";
 import type { Derived } from "@/lib/evm/chain/types";
 import { SKIP_TEXTS } from "./admission";
 import type { Entry, Held } from "./held";
@@ -61,7 +63,7 @@ const PERMANENT_REFUSAL = /^(malformed|oversize|not-submitter|log-full|halted)\b
 /** @returns the reason to drop the transaction, or null if the pool retries after a pause */
 export function noteRefusal(entry: Entry, reason: string, nowMs: number): string | null {
   entry.flight = null;
-  entry.retryAtMs = nowMs + Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** entry.refusals);
+  entry.retryAtMs = nowMs + doubled(RETRY_MS_MIN, RETRY_MS_MAX, entry.refusals);
   entry.refusals++;
   const isHopeless = PERMANENT_REFUSAL.test(reason) || entry.refusals >= REFUSALS_MAX;
   return isHopeless ? `the table refused the transaction: ${reason}` : null;
@@ -71,7 +73,7 @@ export function noteRefusal(entry: Entry, reason: string, nowMs: number): string
 export function noteLoss(entry: Entry, tableHeight: number, nowMs: number): void {
   const { flight } = entry;
   if (flight === null || tableHeight < flight.tableHeight + LOST_TABLE_BLOCKS) return;
-  if (nowMs < flight.atMs + LOST_MS * 2 ** entry.losses) return;
+  if (nowMs < flight.atMs + doubled(LOST_MS, Number.POSITIVE_INFINITY, entry.losses)) return;
   entry.flight = null;
   entry.losses++;
 }

@@ -3,6 +3,7 @@
  * those that validators announced on earlier links. Calls do not wait for the server to fail, because a server that drops
  * packets takes many seconds to fail.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { callAddress } from "./introductions";
 import { type Connection, liveConnections, type PeerSet } from "./peerSet";
@@ -73,8 +74,8 @@ function isDue(set: PeerSet, { address, key }: Target, live: readonly Connection
   if (set.introductions.has(contact.last.way)) return false;
   // A validator that restarts calls its peers itself, so a peer that has other links can afford to back off.
   const isUrgent = key === null || live.every(({ member }) => member.seatKey === null);
-  const pauseMs = contact.last.isSelf ? PAUSE_MAX_MS : PAUSE_MS * (isUrgent ? 1 : 2 ** contact.calls);
-  return set.deps.world.nowMs() - contact.last.sinceMs >= Math.min(pauseMs, PAUSE_MAX_MS);
+  const pauseMs = contact.last.isSelf ? PAUSE_MAX_MS : doubled(PAUSE_MS, PAUSE_MAX_MS, isUrgent ? 0 : contact.calls);
+  return set.deps.world.nowMs() - contact.last.sinceMs >= pauseMs;
 }
 
 function call(set: PeerSet, book: AddressBook, { address, key }: Target): void {

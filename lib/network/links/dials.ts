@@ -5,6 +5,7 @@
  * and jitter, so that tabs that lost their network together do not reconnect together. A key is a seat's signing key or
  * an observer's session.
  */
+import { doubled } from "@/lib/base/doubled";
 import { remember } from "@/lib/base/recent";
 import { fullBucket, spend as spendTokens, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
 import type { Standing } from "./topology";
@@ -77,8 +78,8 @@ export function failed(dials: Dials, key: string, isFault: boolean, chance: numb
   each.failures++;
   if (isFault) each.faults++;
   const pauseMs = isFault
-    ? Math.min(FAULT_MAX_MS, FAULT_FIRST_MS * 2 ** (each.faults - 1))
-    : Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** (each.failures - 1));
+    ? doubled(FAULT_FIRST_MS, FAULT_MAX_MS, each.faults - 1)
+    : doubled(RETRY_FIRST_MS, RETRY_MAX_MS, each.failures - 1);
   each.notBeforeMs = Math.max(each.notBeforeMs, nowMs + pauseMs * (0.5 + chance / 2));
 }
 

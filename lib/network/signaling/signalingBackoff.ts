@@ -1,4 +1,6 @@
 /** Exponential backoff with jitter, so that many tabs that were disconnected together do not reconnect together. */
+import { doubled } from "@/lib/base/doubled";
+
 export interface BackoffDeps {
   /** Calls back once after `delayMs`; returns how to cancel. */
   schedule(callback: () => void, delayMs: number): () => void;
@@ -24,7 +26,7 @@ export function createBackoff({ schedule, random }: BackoffDeps): Backoff {
     again(attempt, leastMs = 0) {
       cancel();
       cancel = schedule(attempt, Math.max(leastMs, ceilingMs * (0.5 + random() / 2)));
-      ceilingMs = Math.min(LONGEST_MS, 2 * ceilingMs);
+      ceilingMs = doubled(ceilingMs, LONGEST_MS);
     },
     reset() {
       cancel();

@@ -1,4 +1,5 @@
 /** Expired timers (P13, P14). They only record how far the round has come; the rules decide what follows. */
+import { doubled } from "@/lib/base/doubled";
 import { graceMs, STATUS_MAX_MS, SUSPENDED_MIN_MS } from "./clock";
 import { voteToAll } from "./collect";
 import type { Timer } from "./effect";
@@ -53,7 +54,7 @@ function onDeadline(context: StepContext, lateMs: number): void {
 /** After the deadline Status is repeated at doubling intervals (P13). */
 function repeatStatus(context: StepContext): void {
   broadcastStatus(context);
-  const statusMs = Math.min(2 * context.state.current.statusMs, STATUS_MAX_MS);
+  const statusMs = doubled(context.state.current.statusMs, STATUS_MAX_MS);
   draftHeight(context).statusMs = statusMs;
   schedule(context, "status", statusMs);
 }

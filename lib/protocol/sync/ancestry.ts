@@ -3,7 +3,9 @@
  * validators can sign any block at their old heights. Only the parent IDs do, so the node reads the headers from the
  * checkpoint downwards. This file holds the IDs and chooses the peer to ask. The state is plain data.
  */
+
 import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
@@ -110,7 +112,7 @@ export function nextSource(
     (source) => isWaiting(source) && source.request?.needed === lowest.height,
   );
   const lastAskedMs = Math.max(...waiting.map(({ askedAtMs }) => askedAtMs));
-  if (nowMs - lastAskedMs < SECOND_ASKED_MS * 2 ** (waiting.length - 1)) return null;
+  if (nowMs - lastAskedMs < doubled(SECOND_ASKED_MS, Number.POSITIVE_INFINITY, waiting.length - 1)) return null;
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );

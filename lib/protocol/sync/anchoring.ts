@@ -3,6 +3,7 @@
  * peer is asked at a time, and ordinary sync continues meanwhile, so a faulty peer can only waste its own turn. The
  * state is plain data. lib/validator/machine decides whether the node wants an anchor, and verifies the responses.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { OUTLINE_IDS_MAX, RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
@@ -69,7 +70,7 @@ export function nextTurn(
 export function endTurn({ turns }: Anchoring, peer: PeerId, nowMs: number, wasLate: boolean): void {
   const turn = turns.get(peer);
   if (turn === undefined) return;
-  const timeoutMs = wasLate ? Math.min(TIMEOUT_MAX_MS, 2 * turn.timeoutMs) : turn.timeoutMs;
+  const timeoutMs = wasLate ? doubled(turn.timeoutMs, TIMEOUT_MAX_MS) : turn.timeoutMs;
   turns.set(peer, { dueMs: nowMs + PAUSE_MS, timeoutMs });
 }
 

@@ -2,6 +2,7 @@
  * P22: a validator that is far behind requests the newest blocks first, so that its UI can show them. These blocks are
  * not stored. Sync downloads them again when it reaches their heights.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Range } from "@/lib/protocol/wire/message";
@@ -32,7 +33,7 @@ export function newestDue(sync: Sync, tipHeight: Height, nowMs: number): readonl
   const from = Math.max(head - NEWEST_MAX, shown) + 1;
   const due = head < from ? null : ask(sync, { from, count: head - from + 1 }, nowMs);
   if (due === null) return [];
-  sync.newest = { from, askedAtMs: nowMs, pauseMs: 2 * pauseMs, shown };
+  sync.newest = { from, askedAtMs: nowMs, pauseMs: doubled(pauseMs, Number.POSITIVE_INFINITY), shown };
   return [due];
 }
 

@@ -4,6 +4,7 @@
  * right after the tip are late, a second peer is asked for them, so that no single peer can stall the sync. The state
  * is plain data. lib/validator/machine checks the signatures, the transactions and the log.
  */
+import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
@@ -273,14 +274,15 @@ function lateGap({ requests, ranges, paces, timeoutMs }: Sync, next: Height, now
   // The quickest peer indicates the speed of the validator's own link. Each further request doubles the wait, to avoid
   // congesting that link.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
-  if (first === undefined || nowMs - first.askedAtMs < usualMs * 2 ** (asked.length - 1)) return null;
+  const waitMs = doubled(usualMs, Number.POSITIVE_INFINITY, asked.length - 1);
+  if (first === undefined || nowMs - first.askedAtMs < waitMs) return null;
   return { from: next, count: first.from + first.count - next };
 }
 
 function giveUpLate(sync: Sync, nowMs: number): void {
   const late = [...sync.requests].filter(([, { askedAtMs }]) => nowMs - askedAtMs >= sync.timeoutMs);
   if (late.length === 0) return;
-  sync.timeoutMs = bounded(2 * sync.timeoutMs);
+  sync.timeoutMs = doubled(sync.timeoutMs, TIMEOUT_MAX_MS);
   for (const [peer, request] of late) {
     const before = sync.overdue.get(peer);
     dropPeer(sync, peer);

@@ -1,4 +1,5 @@
 /** Opens the envelopes of verified blocks with the validators' answers, which it reads with completeness proofs (P39). */
+import { doubled } from "@/lib/base/doubled";
 import { ANSWERS_NAMESPACE, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { OpenerBlock, Opening } from "@/lib/protocol/envelope/opener";
 import { setAt } from "@/lib/protocol/lightClient/sets";
@@ -76,7 +77,7 @@ class StillSealed extends RoundtableError {}
  */
 export function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new Map<number, Block>()): AnswersAt {
   return async (height) => {
-    for (let waitMs: number = LOOK_MS[0]; ; waitMs = Math.min(2 * waitMs, LOOK_MS[1])) {
+    for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
       if (!read.has(height))
         for (const block of await readNamespace(deps, ANSWERS_NAMESPACE, { from: height, count: PAGE }))
           read.set(block.header.height, block);
