@@ -10,6 +10,13 @@ import type { L1Endpoint, NewestOutput } from "@/lib/bridge/format/view";
 import { takeRestored } from "@/lib/cli/snapshot/restored";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
+import {
+  createRestartLoop,
+  KEEP_TRYING,
+  type RestartLoop,
+  type RestartPlan,
+  type RestartPolicy,
+} from "@/lib/evm/host/restartLoop";
 import { sessionBlocks } from "@/lib/evm/host/sessionBlocks";
 import { chainFileIn, evmGenesisOf } from "@/lib/gateway/evm/plan";
 import { createStateLog } from "@/lib/gateway/evm/signals";
@@ -63,20 +70,28 @@ interface State extends ExecutionDeps {
   readonly l1LateMs: ReturnType<typeof createLagClock>;
   readonly awaitedOutput: ReturnType<typeof createAwaitedOutput>;
   thread: Thread | null;
-  restart: NodeJS.Timeout | undefined;
-  pauseMs: number;
+  readonly restarts: RestartLoop<Recovery, Ending>;
   failure: { readonly detail: string; readonly tipHeight: number } | null;
-  /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
-  isFileNew: boolean;
   /** Undefined until the first reading has ended. */
   l1Fault: string | null | undefined;
   newestOutput: NewestOutput | undefined;
   isClosed: boolean;
 }
 
-/** The pause before a restart doubles with each run that is shorter than {@link STABLE_MS}. */
-const PAUSE_MS = { first: 1_000, longest: 30_000 };
-const STABLE_MS = 60_000;
+interface Recovery extends RestartPlan {
+  /** True if the run sets the chain's file aside. */
+  readonly isDamaged: boolean;
+  /** If a new file fails soon, the file is probably not the cause, so it must not overwrite the one that was set aside. */
+  readonly isFileNew: boolean;
+}
+
+const RECOVERY: RestartPolicy<Recovery, Ending> = {
+  first: { ...KEEP_TRYING.first, isDamaged: false, isFileNew: false },
+  next(last, ending) {
+    const isDamaged = ending === "damaged" && !last.isFileNew;
+    return { ...KEEP_TRYING.next(last), isDamaged, isFileNew: last.isFileNew || isDamaged };
+  },
+};
 
 /** Call it before the session starts. */
 export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
@@ -94,7 +109,7 @@ export function keepExecutor(deps: ExecutionDeps): KeptExecutor {
       unsubscribe();
       if (state === null) return;
       state.isClosed = true;
-      clearTimeout(state.restart);
+      state.restarts.cancel();
       await state.thread?.close();
     },
   };
@@ -112,24 +127,32 @@ function takeRestoredChain({ folder, tell }: ExecutionDeps, roomCode: string): v
   }
 }
 
-const createState = (deps: ExecutionDeps, genesis: EvmGenesis): State => ({
-  ...deps,
-  genesis,
-  file: chainFileIn(deps.folder, genesis.networkId),
-  link: deps.linkOf(deps.session),
-  log: createStateLog(deps.tell),
-  lateMs: createLagClock(),
-  l1LateMs: createLagClock(),
-  awaitedOutput: createAwaitedOutput(),
-  thread: null,
-  restart: undefined,
-  pauseMs: PAUSE_MS.first,
-  failure: null,
-  isFileNew: false,
-  l1Fault: undefined,
-  newestOutput: undefined,
-  isClosed: false,
-});
+function createState(deps: ExecutionDeps, genesis: EvmGenesis): State {
+  const state: State = {
+    ...deps,
+    genesis,
+    file: chainFileIn(deps.folder, genesis.networkId),
+    link: deps.linkOf(deps.session),
+    log: createStateLog(deps.tell),
+    lateMs: createLagClock(),
+    l1LateMs: createLagClock(),
+    awaitedOutput: createAwaitedOutput(),
+    thread: null,
+    restarts: createRestartLoop({
+      policy: RECOVERY,
+      after(delayMs, run) {
+        const timer = setTimeout(run, delayMs);
+        return () => clearTimeout(timer);
+      },
+      restart: ({ isDamaged }) => start(state, isDamaged),
+    }),
+    failure: null,
+    l1Fault: undefined,
+    newestOutput: undefined,
+    isClosed: false,
+  };
+  return state;
+}
 
 function read(state: State): Execution {
   const { thread, failure, session, lateMs, l1, l1Fault, newestOutput, l1LateMs, genesis } = state;
@@ -156,7 +179,6 @@ function read(state: State): Execution {
 
 function start(state: State, isDamaged: boolean): void {
   const { session, genesis, file, link } = state;
-  const startedMs = performance.now();
   let detail = "its thread has ended";
   const thread = startThread({
     plan: { genesis, policy: { history: "none" }, file, fileBytesMax: Number.POSITIVE_INFINITY, isDamaged },
@@ -177,6 +199,7 @@ function start(state: State, isDamaged: boolean): void {
     },
   });
   state.thread = thread;
+  state.restarts.running();
   thread.attach(link);
   void thread.ended.then((ending) => {
     state.thread = null;
@@ -185,7 +208,6 @@ function start(state: State, isDamaged: boolean): void {
     if (state.isClosed) return;
     // E19: a newcomer whose executor has failed must not take a seat.
     link.report({ keepFrom: 0, isReady: false });
-    if (performance.now() - startedMs >= STABLE_MS) [state.pauseMs, state.isFileNew] = [PAUSE_MS.first, false];
     recover(state, ending, detail);
   });
 }
@@ -210,11 +232,6 @@ function recover(state: State, ending: Ending, detail: string): void {
   if (detail !== state.failure?.detail)
     warn("executor-failed", `the Ethereum chain's executor has failed, and will be restarted: ${detail}`);
   state.failure = { detail, tipHeight: state.session.store.getState().view.tip.height };
-  const isReplaced = ending === "damaged" && !state.isFileNew;
-  if (isReplaced) {
-    state.isFileNew = true;
+  if (state.restarts.failed(ending)?.isDamaged)
     warn("state-damaged", `the Ethereum state will be loaded again, and its file renamed to ${state.file}.damaged`);
-  }
-  state.restart = setTimeout(() => start(state, isReplaced), state.pauseMs);
-  state.pauseMs = Math.min(2 * state.pauseMs, PAUSE_MS.longest);
 }

@@ -2,8 +2,10 @@
  * Keeps the EVM worker of one table running. The worker starts with the table's observer or with the first request, and
  * is restarted after a failure. Without an observer and without clients it ends, so that idle tables hold no thread.
  */
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
+import { createRestartLoop, KEEP_TRYING, type RestartLoop, type RestartPlan } from "@/lib/evm/host/restartLoop";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
 import { overLimit, type RpcError, unavailable } from "@/lib/evm/rpc/errors";
 import { refuseAll, requestsIn } from "@/lib/evm/rpc/jsonRpc";
@@ -49,13 +51,11 @@ interface State extends EvmPlace {
   readonly warn: (detail: string) => void;
   readonly clients: Map<number, Client>;
   thread: Thread | null;
-  /** Set while the worker waits for its restart. */
-  restart: NodeJS.Timeout | null;
+  readonly restarts: RestartLoop<RestartPlan, Ending>;
   /** The bound at which the chain has stopped, as a message for clients. */
   exceeded: string | null;
-  /** The file is replaced only once, because a second failure is probably not the file's fault. */
+  /** The file is replaced only once: a second failure is probably not its fault, and each new file executes every block. */
   file: "trusted" | "damaged" | "replaced";
-  pauseMs: number;
   lastWarning: string;
   openRequests: number;
   usedMs: number;
@@ -68,8 +68,6 @@ interface State extends EvmPlace {
 const OPEN_REQUESTS_MAX = 4_096;
 /** So that `eth_syncing` does not report a block that has only just become final. */
 const SETTLE_MS = 100;
-/** The pause before a restart doubles with each run that is shorter than {@link IDLE_MS}. */
-const PAUSE_MS = { first: 1_000, longest: 30_000 };
 const IDLE_MS = 60_000;
 
 export interface EvmPlace {
@@ -90,10 +88,16 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     warn,
     clients: new Map(),
     thread: null,
-    restart: null,
+    restarts: createRestartLoop({
+      policy: KEEP_TRYING,
+      after(delayMs, run) {
+        const timer = setTimeout(run, delayMs).unref();
+        return () => clearTimeout(timer);
+      },
+      restart: () => start(state),
+    }),
     exceeded: null,
     file: "trusted",
-    pauseMs: PAUSE_MS.first,
     lastWarning: "",
     openRequests: 0,
     usedMs: Number.NEGATIVE_INFINITY,
@@ -119,7 +123,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     },
     async close() {
       state.isClosed = true;
-      clearTimeout(state.restart ?? undefined);
+      state.restarts.cancel();
       await state.thread?.close();
     },
   };
@@ -155,13 +159,13 @@ async function handle(state: State, text: string, socket: number | null, name?: 
 }
 
 /** Why no chain is open, if that is not for lack of requests. */
-function obstacleOf({ table, thread, exceeded, restart, refusedMs, capacity }: State): RpcError | null {
+function obstacleOf({ table, thread, exceeded, restarts, refusedMs, capacity }: State): RpcError | null {
   if (startsTooLate(table))
     return unavailable(
       `the Ethereum chain needs every block of the table, but this gateway's archive starts at height ${table.archive?.first}; use another gateway`,
     );
   if (exceeded !== null) return overLimit(exceeded);
-  if (restart !== null) return unavailable("the Ethereum chain has failed and is being restarted; try again later");
+  if (restarts.isWaiting()) return unavailable("the Ethereum chain has failed and is being restarted; try again later");
   const waiting = thread?.waiting();
   if (waiting) return unavailable(waiting);
   if (thread !== null || performance.now() - refusedMs >= WAITING_MS) return null;
@@ -181,7 +185,7 @@ function faultOf(state: State): string | null {
 function start(state: State, isRequested = false): void {
   const { table, clients, capacity } = state;
   const { archive } = table;
-  if (archive === null || startsTooLate(table) || state.thread !== null || state.restart !== null) return;
+  if (archive === null || startsTooLate(table) || state.thread !== null || state.restarts.isWaiting()) return;
   const plan = planOf(archive, state);
   if (plan === null || state.isClosed || state.exceeded !== null) return;
   let isStopped = false;
@@ -201,13 +205,14 @@ function start(state: State, isRequested = false): void {
   const thread = openThread(state, archive, plan);
   state.thread = thread;
   if (plan.isDamaged) state.file = "replaced";
+  state.restarts.running();
   const looking = setInterval(() => {
-    state.pauseMs = PAUSE_MS.first;
     state.lastWarning = "";
     if (!table.observer.isInRoom() && runner.isUnused()) runner.stop();
   }, IDLE_MS).unref();
   void thread.ended.then((ending) => {
     clearInterval(looking);
+    state.restarts.cancel();
     capacity.release(runner);
     state.thread = null;
     dropClients(state);
@@ -268,7 +273,7 @@ function recover(state: State, ending: Ending, file: string): void {
   if (ending === "file-limit") stopAt(state, diskBound(state));
   // Without a bound of its own, the worker has merely run out of the machine's memory.
   else if (ending === "heap-limit" && heapMib !== undefined) stopAt(state, `${heapMib} MiB of heap memory`);
-  else restartLater(state);
+  else state.restarts.failed(ending);
   if (ending !== "damaged" || state.file !== "trusted") return;
   state.file = "damaged";
   state.warn(`the Ethereum chain will be derived again, and its file will be renamed to ${file}.damaged`);
@@ -280,14 +285,6 @@ const diskBound = ({ capacity }: State): string => `${capacity.diskMib} MiB on d
 function stopAt(state: State, bound: string): void {
   state.exceeded = `the Ethereum chain has stopped at this gateway's limit of ${bound}; use a standalone gateway`;
   state.warn(state.exceeded);
-}
-
-function restartLater(state: State): void {
-  state.restart = setTimeout(() => {
-    state.restart = null;
-    start(state);
-  }, state.pauseMs).unref();
-  state.pauseMs = Math.min(2 * state.pauseMs, PAUSE_MS.longest);
 }
 
 /** A fault that stays is reported once a minute at most. */

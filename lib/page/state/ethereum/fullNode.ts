@@ -1,9 +1,11 @@
 /** Keeps a tab's Ethereum worker running, publishes its state, and holds requests back until the chain is up to date. */
+
 import { createStore, type StoreApi } from "zustand/vanilla";
 import type { EthereumFault, StoreMode } from "@/lib/evm/browser/messages";
 import { chainIdOf } from "@/lib/evm/chain/chainId";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
+import { createRestartLoop, type RestartLoop } from "@/lib/evm/host/restartLoop";
 import type { Timers } from "@/lib/page/state/browser/timers";
 import { shared } from "@/lib/page/state/display/sharing";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
@@ -11,7 +13,7 @@ import { paramsIn } from "@/lib/validator/session/state";
 import type { EthereumNode, EthereumState } from "./node";
 import { type PageValidator, type PageValidators, watchValidators } from "./pageValidators";
 import { createProvider, PROVIDER_CODES, type Provider, ProviderError } from "./provider";
-import { FIRST_START, hasAllBlocks, type Recovery, recoveryAfter, WITHOUT_DELETING } from "./recovery";
+import { hasAllBlocks, RECOVERY, type Recovery, WITHOUT_DELETING } from "./recovery";
 import { steadyCertificate } from "./steadyCertificate";
 import { createStoreMemory, type StoreMemories } from "./storeMemory";
 import { LEFT, type Progress } from "./validatorSource";
@@ -45,9 +47,7 @@ interface Running {
   /** False while the chain is behind, because its nonces and balances are then out of date. */
   isServing: boolean;
   slot: number | null;
-  recovery: Recovery;
-  /** Cancels the restart, or the timer that declares the run healthy. */
-  cancel(): void;
+  readonly restarts: RestartLoop<Recovery, EthereumFault>;
   hasSeenFullDisk: boolean;
   /** True once the store has made room for the validator. The chain then stays in memory until the page is reloaded. */
   hasYieldedDisk: boolean;
@@ -58,8 +58,6 @@ interface Running {
 const SOCKET = 0;
 /** A request waits this long for a node that is starting. */
 const START_MS = 30_000;
-/** A fault this long after the node has caught up is not counted as a repetition of the one before. */
-const HEALTHY_MS = 60_000;
 
 const STARTING: Progress = { status: "starting", detail: null };
 
@@ -97,8 +95,7 @@ export function openFullNode(deps: FullNodeDeps): FullNode {
     deciding: 0,
     isServing: false,
     slot: slots.read(session.store.getState()),
-    recovery: FIRST_START,
-    cancel() {},
+    restarts: createRestartLoop({ policy: RECOVERY, after: deps.after, restart: (plan) => restart(node, plan) }),
     hasSeenFullDisk: false,
     hasYieldedDisk: false,
     isClosed: false,
@@ -178,8 +175,7 @@ const loadHistory = (node: Running): Promise<boolean> =>
     start(node, node.store.getState().durable ? "fresh" : "beside");
   });
 
-function restart(node: Running): void {
-  const { mode, isDamaged } = node.recovery;
+function restart(node: Running, { mode, isDamaged }: Recovery): void {
   if (node.hasYieldedDisk) return start(node, "memory");
   if (mode === "stored" || isDamaged) return start(node, mode);
   void decideOnStore(node, (mayDelete) => {
@@ -262,26 +258,25 @@ function onProgress(node: Running, fed: Progress): void {
   if (progress.status === "syncing" && progress !== LEFT) node.isServing = false;
   if (progress.status === "live" && !node.isServing) {
     node.isServing = true;
-    node.cancel();
-    node.cancel = node.deps.after(HEALTHY_MS, () => {
-      node.recovery = FIRST_START;
-    });
+    node.restarts.running();
   }
   if (progress.status !== status || progress.detail !== detail) node.store.setState(progress);
   if (progress.status !== "syncing") node.front.setDisconnected(progress.detail);
 }
 
 function onFault(node: Running, fault: EthereumFault): void {
-  const recovery = recoveryAfter(node.recovery, fault);
   const what = `The Ethereum node ${fault.cause === "load" ? "could not be loaded" : "has stopped"} (${fault.detail}).`;
-  if (recovery === null) return stop(node, { status: "failed", detail: `${what} Reload the page to try again.` });
-  stop(node, { status: "starting", detail: `${what} The tab is restarting it.` });
-  node.recovery = recovery;
-  node.cancel = node.deps.after(recovery.delayMs, () => restart(node));
+  if (node.restarts.failed(fault) === null)
+    endRun(node, { status: "failed", detail: `${what} Reload the page to try again.` });
+  else endRun(node, { status: "starting", detail: `${what} The tab is restarting it.` });
 }
 
 function stop(node: Running, progress: Progress & { readonly detail: string }): void {
-  node.cancel();
+  node.restarts.cancel();
+  endRun(node, progress);
+}
+
+function endRun(node: Running, progress: Progress & { readonly detail: string }): void {
   node.run?.close();
   node.run = null;
   node.validators.attachTo(null);

@@ -1,5 +1,10 @@
-/** Decides how a tab's Ethereum worker is restarted after a fault. */
+/**
+ * A tab's policy for restarting its Ethereum worker. A user waits for the worker, so the pauses are short and fixed, and the
+ * tab gives up after a few faults.
+ */
+
 import type { EthereumFault, StoreMode } from "@/lib/evm/browser/messages";
+import type { RestartPlan, RestartPolicy } from "@/lib/evm/host/restartLoop";
 import { NodeError } from "@/lib/validator/session/node";
 import type { Session } from "@/lib/validator/session/session";
 
@@ -8,22 +13,24 @@ const AFTER_STORE_FAULTS: readonly StoreMode[] = ["fresh", "memory"];
 /** Other faults, such as a trap of the engine, would recur without the store, so the worker continues from it. */
 const CRASHES_MAX = 3;
 
-export interface Recovery {
+export interface Recovery extends RestartPlan {
   readonly mode: StoreMode;
   /** True if the store is of no use, so that nothing is lost with it. */
   readonly isDamaged: boolean;
   readonly storeFaults: number;
   readonly crashes: number;
-  readonly delayMs: number;
 }
 
-export const FIRST_START: Recovery = { mode: "stored", isDamaged: false, storeFaults: 0, crashes: 0, delayMs: 0 };
+export const RECOVERY: RestartPolicy<Recovery, EthereumFault> = {
+  first: { mode: "stored", isDamaged: false, storeFaults: 0, crashes: 0, delayMs: 0 },
+  next: recoveryAfter,
+};
 
 const RESTART_MS = 250;
 const RELOAD_MS = 5_000;
 
 /** Null if no step is left. */
-export function recoveryAfter(last: Recovery, { cause }: EthereumFault): Recovery | null {
+function recoveryAfter(last: Recovery, { cause }: EthereumFault): Recovery | null {
   // The server is unreachable, which says nothing about the store.
   if (cause === "load") return { ...last, delayMs: RELOAD_MS };
   if (cause === "crash") {
