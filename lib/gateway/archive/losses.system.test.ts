@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { sql } from "kysely";
 import Sqlite from "libsql";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createFollower } from "@/lib/gateway/follower";
 import { DatabaseFault } from "@/lib/network/postgres/health";
@@ -99,58 +99,57 @@ const contentOf = async ({ database }: Storage) => [
   await database.selectFrom("tiles").selectAll().orderBy("level").orderBy("idx").execute(),
 ];
 
-describe.each(POSTGRES_FOLDER === undefined ? (["SQLite"] as const) : (["SQLite", "Postgres"] as const))(
-  "%s",
-  (kind) => {
-    test("a block is not written after one that the database has lost", async () => {
-      const storage = await open(kind);
-      const archive = await filled(storage, 5);
-      await lose(storage, 4, 5);
-      await expect(archive.append(blockAt(6))).rejects.toThrow(DatabaseFault);
-      expect(await archive.heads(4, 9)).toEqual([]);
-      expect([archive.tip.height, archive.sets.steps, storage.health.state]).toEqual([3, [], "behind"]);
-      const header = { ...blockAt(4).header, parentId: blockAt(1).blockId };
-      await expect(archive.append({ ...blockAt(4), header })).rejects.toThrow(Contradiction);
-      follow(archive);
-      await expect.poll(() => [archive.tip.height, storage.health.state], SOON).toEqual([LAST, "ok"]);
-    });
+describe.each(["SQLite", "Postgres"] as const)("%s", (kind) => {
+  beforeEach(({ skip }) => skip(kind === "Postgres" && POSTGRES_FOLDER === undefined));
 
-    test("no read skips a missing block, or calls its transaction unknown", async () => {
-      const storage = await open(kind);
-      await filled(storage);
-      const reads: readonly ((archive: TableArchive) => Promise<unknown>)[] = [
-        (archive) => archive.heads(5, 2),
-        (archive) => archive.blocks(1, 20, true),
-        (archive) => archive.namespaceBlocks(1, 6, 3),
-        (archive) => archive.find(present(blockAt(LAST).txIds[0], "a transaction")),
-      ];
-      const opened = await Promise.all(reads.map(() => openTable(storage, chain.signedGenesis)));
-      await lose(storage, 6, 6);
-      await lose(storage, LAST, LAST);
-      for (const [at, archive] of opened.entries()) {
-        await expect(reads[at]?.(archive)).rejects.toThrow(DatabaseFault);
-        expect([archive.tip.height, await archive.blocks(6, 3, true)]).toEqual([5, []]);
-      }
-    });
+  test("a block is not written after one that the database has lost", async () => {
+    const storage = await open(kind);
+    const archive = await filled(storage, 5);
+    await lose(storage, 4, 5);
+    await expect(archive.append(blockAt(6))).rejects.toThrow(DatabaseFault);
+    expect(await archive.heads(4, 9)).toEqual([]);
+    expect([archive.tip.height, archive.sets.steps, storage.health.state]).toEqual([3, [], "behind"]);
+    const header = { ...blockAt(4).header, parentId: blockAt(1).blockId };
+    await expect(archive.append({ ...blockAt(4), header })).rejects.toThrow(Contradiction);
+    follow(archive);
+    await expect.poll(() => [archive.tip.height, storage.health.state], SOON).toEqual([LAST, "ok"]);
+  });
 
-    test("holes that an earlier release has left are filled, and no other blocks are copied again", async () => {
-      const storage = await open(kind);
-      await filled(storage);
-      const whole = await contentOf(storage);
-      await lose(storage, 3, 4);
-      await lose(storage, 7, 7);
-      // The tile that block 3 completed is as it was after block 2.
-      await sql`update tiles set bytes = substr(bytes, 1, 192) where level = 0 and idx = 0`.execute(storage.database);
-      await storage.database.deleteFrom("tiles").where("level", "=", 1).execute();
-      const archive = await openTable(storage, chain.signedGenesis);
-      expect([archive.tip.height, archive.isRefilling]).toEqual([2, true]);
-      const copied = follow(archive);
-      await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 7, 8]);
-      expect([archive.isRefilling, archive.sets.steps.length]).toEqual([false, 1]);
-      expect(await contentOf(storage)).toEqual(whole);
-    });
-  },
-);
+  test("no read skips a missing block, or calls its transaction unknown", async () => {
+    const storage = await open(kind);
+    await filled(storage);
+    const reads: readonly ((archive: TableArchive) => Promise<unknown>)[] = [
+      (archive) => archive.heads(5, 2),
+      (archive) => archive.blocks(1, 20, true),
+      (archive) => archive.namespaceBlocks(1, 6, 3),
+      (archive) => archive.find(present(blockAt(LAST).txIds[0], "a transaction")),
+    ];
+    const opened = await Promise.all(reads.map(() => openTable(storage, chain.signedGenesis)));
+    await lose(storage, 6, 6);
+    await lose(storage, LAST, LAST);
+    for (const [at, archive] of opened.entries()) {
+      await expect(reads[at]?.(archive)).rejects.toThrow(DatabaseFault);
+      expect([archive.tip.height, await archive.blocks(6, 3, true)]).toEqual([5, []]);
+    }
+  });
+
+  test("holes that an earlier release has left are filled, and no other blocks are copied again", async () => {
+    const storage = await open(kind);
+    await filled(storage);
+    const whole = await contentOf(storage);
+    await lose(storage, 3, 4);
+    await lose(storage, 7, 7);
+    // The tile that block 3 completed is as it was after block 2.
+    await sql`update tiles set bytes = substr(bytes, 1, 192) where level = 0 and idx = 0`.execute(storage.database);
+    await storage.database.deleteFrom("tiles").where("level", "=", 1).execute();
+    const archive = await openTable(storage, chain.signedGenesis);
+    expect([archive.tip.height, archive.isRefilling]).toEqual([2, true]);
+    const copied = follow(archive);
+    await expect.poll(() => copied, SOON).toEqual([3, 4, 5, 7, 8]);
+    expect([archive.isRefilling, archive.sets.steps.length]).toEqual([false, 1]);
+    expect(await contentOf(storage)).toEqual(whole);
+  });
+});
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
   "an idle table refills a Postgres that was replaced by an empty one",
