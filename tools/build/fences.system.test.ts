@@ -127,6 +127,13 @@ describe("the table", () => {
     expect(upward).toEqual([]);
   });
 
+  test("lets no folder of lib/evm import lib/bridge", () => {
+    const named = layers.flatMap(([folder, { folders, tests = [] }]) =>
+      folder.startsWith("lib/evm/") ? [...folders, ...tests] : [],
+    );
+    expect(named.filter((name) => name === "lib" || name.startsWith("bridge/"))).toEqual([]);
+  });
+
   /** The packages that several folders may import: the schema library, three for SQL and two for Ethereum. */
   const SHARED = ["zod", "kysely", "pg", "libsql", "ox", "viem"];
 

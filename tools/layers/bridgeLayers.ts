@@ -1,12 +1,12 @@
-/** The rows of layers.ts for the bridge to a Layer 1. */
+/** The rows of layers.ts for the bridge to a Layer 1. lib/bridge may import lib/evm, but lib/evm never imports lib/bridge. */
 import type { Layer } from "./protocolLayers";
 
-/** These need nothing of lib/evm. */
+/** Of lib/evm, these need only the types in lib/evm/settlement. */
 export const BRIDGE_FORMAT_LAYERS = {
   "lib/bridge/format": {
     what: "deposits, outputs and the seats' messages: their bytes and hashes",
     program: "worker",
-    folders: ["base", "protocol/crypto", "protocol/chain"],
+    folders: ["base", "protocol/crypto", "protocol/chain", "evm/settlement"],
     packages: ["ox"],
   },
   "lib/bridge/portal": {
@@ -55,11 +55,27 @@ export const BRIDGE_NODE_LAYERS = {
     ],
     packages: ["ox"],
   },
+} as const satisfies Readonly<Record<string, Layer>>;
+
+/** These run next to a chain's worker, or in it. */
+export const BRIDGE_HOST_LAYERS = {
   "lib/bridge/seat": {
     what: "what a seat does for the bridge: binds its key, reports the Layer 1, and votes for outputs",
     program: "worker",
-    folders: ["base", "protocol/chain", "port", "bridge/format", "bridge/l1", "evm/certificates"],
+    folders: ["base", "protocol/chain", "port", "bridge/format", "bridge/l1", "evm/certificates", "evm/host"],
     packages: ["ox"],
     tests: ["bridge/chain"],
+  },
+  "lib/bridge/host": {
+    what: "what a host hands to a chain: the bridge's rules and the seats' agent, loaded only with a Layer 1",
+    program: "worker",
+    folders: ["bridge/chain", "bridge/seat", "evm/engine", "evm/chain", "evm/host"],
+    packages: [],
+  },
+  "lib/bridge/practice": {
+    what: "the practice Layer 1: an Ethereum chain that orders each transaction at once",
+    program: "worker",
+    folders: ["base", "protocol/chain", "bridge/format", "evm/chain", "evm/rpc", "evm/development", "evm/host"],
+    packages: [],
   },
 } as const satisfies Readonly<Record<string, Layer>>;

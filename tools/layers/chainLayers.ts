@@ -5,7 +5,7 @@ export const CHAIN_LAYERS = {
   "lib/evm/chain": {
     what: "derives an Ethereum chain from one namespace of a table, and stores it",
     program: "worker",
-    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "bridge/format", "evm/engine"],
+    folders: ["base", "protocol/crypto", "protocol/chain", "protocol/envelope", "evm/settlement", "evm/engine"],
     // viem signs transactions in the folder `testing`.
     packages: ["ox", "viem"],
   },
@@ -23,7 +23,7 @@ export const CHAIN_LAYERS = {
       "protocol/crypto",
       "protocol/chain",
       "port",
-      "bridge/format",
+      "evm/settlement",
       "evm/engine",
       "evm/certificates",
       "evm/chain",

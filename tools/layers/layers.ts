@@ -4,7 +4,7 @@
  * import rules in layers.biome.json.
  */
 
-import { BRIDGE_FORMAT_LAYERS, BRIDGE_NODE_LAYERS } from "./bridgeLayers";
+import { BRIDGE_FORMAT_LAYERS, BRIDGE_HOST_LAYERS, BRIDGE_NODE_LAYERS } from "./bridgeLayers";
 import { CHAIN_LAYERS } from "./chainLayers";
 import { type Layer, PROTOCOL_LAYERS } from "./protocolLayers";
 import { VALIDATOR_LAYERS } from "./validatorLayers";
@@ -12,6 +12,12 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
+  "lib/evm/settlement": {
+    what: "the types in which a chain reports its bridge",
+    program: "worker",
+    folders: [],
+    packages: ["ox"],
+  },
   ...BRIDGE_FORMAT_LAYERS,
   "lib/evm/engine": {
     what: "executes Ethereum transactions and keeps the state trie: revm in WebAssembly",
@@ -123,7 +129,6 @@ export const LAYERS = {
     what: "Ethereum's JSON-RPC methods on the derived chain, and the transactions that wait for a block",
     program: "worker",
     folders: [
-      "bridge/format",
       "base",
       "protocol/chain",
       "protocol/envelope",
@@ -178,12 +183,10 @@ export const LAYERS = {
     tests: ["evm/rpc/testing"],
   },
   "lib/evm/host": {
-    what: "runs a chain in a worker, for a gateway and for a tab: messages, loop, feed and storage in SQLite",
+    what: "runs a chain in a worker, for a gateway and for a tab: messages, loop, restarts, feed and storage in SQLite",
     program: "worker",
     folders: [
-      "bridge/format",
-      "bridge/chain",
-      "bridge/seat",
+      "evm/settlement",
       "base",
       "protocol/chain",
       "trace",
@@ -197,18 +200,13 @@ export const LAYERS = {
     ],
     packages: ["ox"],
   },
-  "lib/bridge/practice": {
-    what: "the practice Layer 1: an Ethereum chain that orders each transaction at once",
-    program: "worker",
-    folders: ["base", "protocol/chain", "bridge/format", "evm/chain", "evm/rpc", "evm/development", "evm/host"],
-    packages: [],
-  },
   "lib/evm/browser": {
-    what: "the Web Worker of a tab's Ethereum node, and its stores",
+    what: "the stores and the messages of a tab's Ethereum node",
     program: "worker",
-    folders: ["base", "validator/worker", "evm/engine", "evm/chain", "evm/host"],
+    folders: ["base", "validator/worker", "evm/chain", "evm/host"],
     packages: ["@sqlite.org/sqlite-wasm"],
   },
+  ...BRIDGE_HOST_LAYERS,
   "lib/gateway": {
     what: "tables over HTTP: an observer and an archive of each, and the server that answers from them",
     program: "page",
@@ -240,7 +238,7 @@ export const LAYERS = {
       "evm/development",
       "evm/executor",
       "evm/host",
-      "bridge/l1",
+      "bridge/host",
       "bridge/practice",
     ],
     packages: ["hono", "@hono/node-server", "@hono/zod-openapi", "kysely", "libsql", "prom-client", "ws", "node:*"],
@@ -256,6 +254,12 @@ export const LAYERS = {
     what: "the ring: where things stand, and what moves on it, painted in a thread of its own",
     program: "worker",
     folders: ["base", "trace", "port"],
+    packages: [],
+  },
+  "lib/page/ethereumWorker": {
+    what: "the Web Worker of a tab's Ethereum node",
+    program: "worker",
+    folders: ["evm/engine", "evm/chain", "evm/host", "evm/browser", "bridge/host"],
     packages: [],
   },
   "lib/page/selectors": {
@@ -290,6 +294,7 @@ export const LAYERS = {
       "bridge/l1",
       "bridge/user",
       "bridge/relay",
+      "bridge/host",
       "page/selectors",
     ],
     // Only the folders `ethereum` and `bridge`, which other tables do not load, use ox and zod.

@@ -10,7 +10,7 @@ import { hashOfWords } from "@/lib/bridge/format/parts";
 import { PASSER } from "@/lib/bridge/portal/passer";
 import { portalAddress } from "@/lib/bridge/portal/portal";
 import { canonical, type Recover } from "@/lib/evm/certificates/signatures";
-import type { EvmGenesis, Settlement, Settling, TableBlock } from "@/lib/evm/chain/types";
+import type { EvmGenesis, LoadedGenesis, Settlement, Settling, TableBlock } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
 import { engineRecover } from "@/lib/evm/executor/engineRecover";
 import { awaitsBinding, wantedCommittee, withBinding, withCommittee, withSeats } from "./committee";
@@ -34,7 +34,7 @@ const OWED_PER_SEAT = 4;
 const SIGNATURE_WORK = 60_000;
 
 /** The genesis of a chain with a Layer 1, as `openChain` needs it. */
-export function withSettlement(genesis: EvmGenesis, engine: Engine): EvmGenesis {
+export function withSettlement(genesis: EvmGenesis, engine: Engine): LoadedGenesis {
   const { networkId } = genesis;
   const { chainId: l1ChainId, deadlineSeconds, portal } = present(genesis.params.l1, "the Layer 1 of the chain");
   const terms = { networkId, l1ChainId, deadlineSeconds, ...(portal && { portalVersion: portal }) };

@@ -1,22 +1,12 @@
 /** B4: an output, and what its committee signs. */
+
 import { keccak256 } from "ox/Hash";
 import { concat, fromString, type Hex } from "ox/Hex";
+import type { Output } from "@/lib/evm/settlement/view";
 import { struct, u64 } from "@/lib/protocol/chain/codec";
 import { hash, hashOfWords } from "./parts";
 
-export interface Output {
-  /** From 1. */
-  readonly number: number;
-  /** Consecutive outputs can describe the same block. */
-  readonly l2BlockNumber: number;
-  readonly outputRoot: Hex;
-  /** How many deposits the chain has executed. */
-  readonly deposits: number;
-  readonly inboxHash: Hex;
-  /** The hashes of the committee that signs this output, and of the one that signs the next. */
-  readonly committee: Hex;
-  readonly nextCommittee: Hex;
-}
+export type { Output };
 
 const FIELDS = {
   number: u64,

@@ -1,7 +1,9 @@
 /** Runs the seats that share one executor: gets their keys, reads the L1 for all of them, and submits their messages. */
+
 import { toHex } from "@/lib/base/bytes";
 import { type L1Endpoint, NO_OUTPUT } from "@/lib/bridge/format/view";
 import { createStateSigner } from "@/lib/evm/certificates/signatures";
+import type { Agent } from "@/lib/evm/host/agent";
 import type { TableLink } from "@/lib/port/execution";
 import { keepReading, type ReadingDeps, type Seen } from "./reading";
 import { awaitsLeaver, createSeat, type Seat } from "./seat";
@@ -9,12 +11,6 @@ import { awaitsLeaver, createSeat, type Seat } from "./seat";
 export interface AgentDeps extends ReadingDeps {
   /** Without an endpoint, the seats still bind their keys and vote. */
   readonly l1?: L1Endpoint | undefined;
-}
-
-export interface Agent {
-  /** The view has changed. */
-  wake(): void;
-  close(): void;
 }
 
 interface Held {

@@ -1,20 +1,14 @@
 /** B3, B4: reads the portal for the seats of one executor, as rarely as a provider's free plan needs. */
 import type { Hex } from "ox/Hex";
 import type { BridgeView, L1Endpoint, NewestOutput, PortalReading } from "@/lib/bridge/format/view";
-import { type Call, checkL1, httpCall } from "@/lib/bridge/l1/call";
+import { checkL1, httpCall } from "@/lib/bridge/l1/call";
 import { readNewestOutput } from "@/lib/bridge/l1/newest";
 import { createLogReader, type PortalStatus, readPortal, readStatus } from "@/lib/bridge/l1/read";
-import type { TableLink } from "@/lib/port/execution";
+import type { AgentChain } from "@/lib/evm/host/agent";
 import { awaitsLeaver } from "./seat";
 import { createSteadyReading } from "./steady";
 
-export interface ReadingDeps {
-  /** The attached validators, and the key of each one's seat. */
-  links(): readonly { readonly link: TableLink; readonly signingKey: string | null }[];
-  /** Null unless the executor has caught up. */
-  view(): BridgeView | null;
-  /** The JSON-RPC of the executor's own chain. */
-  readonly l2: Call;
+export interface ReadingDeps extends AgentChain {
   /** True for a validator that has a seat, even if it may not use it. Before a revival (P43), it must know the portal. */
   ownsSeat?: (() => boolean) | undefined;
   onNewestOutput?: ((newest: NewestOutput) => void) | undefined;

@@ -1,7 +1,6 @@
 /** The derived chain, as the JSON-RPC methods and the hosts see it. All calls are synchronous. */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
-import type { BridgeView } from "@/lib/bridge/format/view";
 import type {
   BlockContext,
   Engine,
@@ -11,6 +10,7 @@ import type {
   State,
   Withdrawal,
 } from "@/lib/evm/engine/types";
+import type { BridgeView } from "@/lib/evm/settlement/view";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import type { Steering } from "./controls";
 import type { FaucetRefusal } from "./faucet";
@@ -22,8 +22,13 @@ export interface EvmGenesis {
   readonly params: EvmParams;
   /** Of the first validator set. Needed only with `params.l1`. */
   readonly signingKeys?: readonly string[];
-  /** With `params.l1`, the thread that derives the chain adds it (lib/bridge/chain/settlement.ts). */
-  readonly settlement?: Settlement;
+  /** With `params.l1`, the thread that derives the chain adds it (lib/bridge/host/genesis.ts). */
+  readonly settlement?: Settlement | undefined;
+}
+
+/** A genesis to which the host has added the bridge, if the chain has one. A worker cannot serve a chain without it. */
+export interface LoadedGenesis extends EvmGenesis {
+  readonly settlement: Settlement | undefined;
 }
 
 /** A validator set: the first height that it decides, and its keys in seat order. */

@@ -1,12 +1,12 @@
 /** The executor as its hosts see it: a worker (lib/evm/host/serve.ts) or the simulator. It has no clock, timer or key of its own. */
 import type { Bytes } from "@/lib/base/bytes";
-import type { BridgeView } from "@/lib/bridge/format/view";
 import type { Certificate, SignedState } from "@/lib/evm/certificates/format";
 import type { CheckVote, StateSigner } from "@/lib/evm/certificates/signatures";
 import type { OpenBlocks } from "@/lib/evm/chain/opening";
 import type { FedBlock } from "@/lib/evm/chain/tableBlock";
 import type { Derived, EvmChain, EvmGenesis, Storage } from "@/lib/evm/chain/types";
 import type { Engine } from "@/lib/evm/engine/types";
+import type { BridgeView } from "@/lib/evm/settlement/view";
 import type { ExecutionProgress, TableFacts } from "@/lib/port/execution";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 

@@ -1,16 +1,17 @@
 /** The table's end of one run of a chain's worker: feeds the worker, passes requests on, and serves what the worker asks. */
 import { unreachable } from "@/lib/base/assert";
 import { createCalls } from "@/lib/base/calls";
-import type { AgentDeps } from "@/lib/bridge/seat/agent";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import type { TableLink } from "@/lib/port/execution";
-import { lazyAgent } from "./bridgeAgent";
+import type { Agent, AgentChain } from "./agent";
 import { createFeed, type OpenSource } from "./feed";
 import type { EthereumHead, FromWorker, Submitted, ToWorker } from "./messages";
 import { createTableLinks } from "./tableLinks";
 
-export interface ClientDeps extends Pick<AgentDeps, "l1" | "onL1Fault" | "ownsSeat" | "onNewestOutput"> {
+export interface ClientDeps {
   readonly source: OpenSource;
+  /** Called for every chain. The agent does nothing until the chain reports a bridge. */
+  openAgent(chain: AgentChain): Agent;
   tell(message: ToWorker): void;
   /** Resolves to null for each transaction that is durable, else to `<code>: <detail>`. Never rejects. */
   submit(txs: readonly Submitted[], withinMs: number, client: string): Promise<readonly (string | null)[]>;
@@ -66,11 +67,7 @@ export function createWorkerClient(deps: ClientDeps): WorkerClient {
     isClosed
       ? null
       : requests.ask((id) => tell({ type: "request", id, socket, text, isCurrent, client, refusal: deps.refusal?.() }));
-  const agent = lazyAgent({
-    l1: deps.l1,
-    onL1Fault: deps.onL1Fault,
-    ownsSeat: deps.ownsSeat,
-    onNewestOutput: deps.onNewestOutput,
+  const agent = deps.openAgent({
     l2: (method, params) => callOwnChain(request, method, params),
     links: links.seats,
     view: () => status?.bridge ?? null,

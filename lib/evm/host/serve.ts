@@ -1,5 +1,7 @@
 /** The loop of a chain's worker: gives the executor its clock, its key and the client's messages, and serves JSON-RPC. */
+
 import { createStateSigner, createVoteCheck } from "@/lib/evm/certificates/signatures";
+import type { LoadedGenesis } from "@/lib/evm/chain/types";
 import { engineRecover } from "@/lib/evm/executor/engineRecover";
 import { createExecutor } from "@/lib/evm/executor/executor";
 import { type ExecutorDeps, TICK_MS } from "@/lib/evm/executor/types";
@@ -8,7 +10,8 @@ import { PEER_MESSAGES_PER_RECEIPT, type ToWorker } from "./messages";
 import { createRequests, type RequestDeps } from "./requests";
 import { createSlices } from "./slices";
 
-export interface ServeDeps extends RequestDeps, Pick<ExecutorDeps, "engine" | "genesis" | "policy" | "newOpening"> {
+export interface ServeDeps extends RequestDeps, Pick<ExecutorDeps, "engine" | "policy" | "newOpening"> {
+  readonly genesis: LoadedGenesis;
   /** The chain has stored new blocks. */
   onGrown?(): void;
 }

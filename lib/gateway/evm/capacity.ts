@@ -1,5 +1,5 @@
 /** Bounds the Ethereum chains of one gateway. Behind a web server, every visitor can create a table with a chain. */
-import type { ClientDeps } from "@/lib/evm/host/client";
+import type { AgentHost } from "@/lib/bridge/host/lazyAgent";
 import type { Settings } from "@/lib/gateway/settings";
 
 export interface Capacity {
@@ -10,7 +10,7 @@ export interface Capacity {
   /** Of one worker's JavaScript heap; undefined for Node's own limit. */
   readonly heapMib: number | undefined;
   /** What the operator has chosen for every chain. */
-  readonly node: Partial<Pick<Settings, "evmStateSeconds" | "devnet">> & Pick<ClientDeps, "l1">;
+  readonly node: Partial<Pick<Settings, "evmStateSeconds" | "devnet">> & Pick<AgentHost, "l1">;
   /**
    * Reserves a place for the chain. Chains with requests get places in the order of their first refusal. If no place is
    * free, such a chain stops an unused chain, or else the chain that has run longest, once that chain has had its turn.
@@ -37,7 +37,7 @@ export const TURN_MS = 5 * 60_000;
 export const WAITING_MS = 60_000;
 
 export function createCapacity(
-  given: Partial<Pick<Settings, "evmChains" | "evmDiskMib" | "evmStateSeconds" | "devnet">> & Pick<ClientDeps, "l1">,
+  given: Partial<Pick<Settings, "evmChains" | "evmDiskMib" | "evmStateSeconds" | "devnet">> & Pick<AgentHost, "l1">,
   isStandalone: boolean,
 ): Capacity {
   // The only user of a devnet is its operator.

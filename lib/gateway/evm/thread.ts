@@ -1,12 +1,14 @@
 /** One run of an EVM worker, for a gateway or a headless validator: starts the thread, and tells why it has ended. */
+
 import type { Worker } from "node:worker_threads";
+import { type AgentHost, lazyAgent } from "@/lib/bridge/host/lazyAgent";
 import { DAMAGE_CODE } from "@/lib/evm/engine/damage";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/lib/evm/host/client";
 import { createInterlock, terminate } from "./interlock";
 import { EXIT_FULL, type FromThread, type ToThread, type WorkerData, type WorkerPlan } from "./messages";
 import { spawnWorker } from "./spawn";
 
-export interface ThreadDeps extends Omit<ClientDeps, "tell"> {
+export interface ThreadDeps extends Omit<ClientDeps, "tell" | "openAgent">, AgentHost {
   readonly plan: WorkerPlan;
   readonly heapMib?: number | undefined;
   /** The socket has lost notifications. */
@@ -35,7 +37,7 @@ export function startThread(deps: ThreadDeps): Thread {
     resourceLimits: { ...(heapMib && { maxOldGenerationSizeMb: heapMib }) },
   });
   const tell = (message: ToThread): void => worker.postMessage(message);
-  const client = createWorkerClient({ ...deps, tell });
+  const client = createWorkerClient({ ...deps, tell, openAgent: (chain) => lazyAgent(deps, chain) });
   worker.on("message", (it: FromThread) => (it.type === "overflow" ? deps.drop?.(it.socket) : client.take(it)));
   const ended = endingOf(worker, warn).finally(client.close);
   return {

@@ -5,10 +5,10 @@
 import { setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { present } from "@/lib/base/assert";
+import { loadGenesis } from "@/lib/bridge/host/genesis";
 import { loadOpenings } from "@/lib/evm/chain/opening";
 import type { Storage } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
-import { loadGenesis } from "@/lib/evm/host/genesis";
 import { serveChain } from "@/lib/evm/host/serve";
 import { openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { createBacklog } from "./backlog";

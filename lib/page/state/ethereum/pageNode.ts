@@ -86,4 +86,4 @@ export async function openPageNode(
 }
 
 const spawn = (): Worker =>
-  new Worker(new URL("../../../evm/browser/worker.ts", import.meta.url), { type: "module", name: "ethereum" });
+  new Worker(new URL("../../ethereumWorker/worker.ts", import.meta.url), { type: "module", name: "ethereum" });

@@ -1,4 +1,5 @@
 /** One run of a tab's Ethereum worker: starts the worker, and connects it to the validator. */
+import { type AgentHost, lazyAgent } from "@/lib/bridge/host/lazyAgent";
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
 import { type ClientDeps, createWorkerClient, type WorkerClient } from "@/lib/evm/host/client";
 import type { BlockSource } from "@/lib/evm/host/feed";
@@ -16,7 +17,10 @@ export interface EthereumWorker {
   terminate(): void;
 }
 
-export interface RunDeps extends SourceDeps, Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed" | "l1"> {
+export interface RunDeps
+  extends SourceDeps,
+    Pick<ClientDeps, "notify" | "onHead" | "onStatus" | "onClosed">,
+    Pick<AgentHost, "l1"> {
   readonly validators: Pick<PageValidators, "supplier" | "onSupplier">;
   onOpened(slot: number | null): void;
   /** The caller must close the run. */
@@ -29,6 +33,7 @@ export function startRun(worker: EthereumWorker, open: ToEthereum & { type: "ope
   const client = createWorkerClient({
     ...deps,
     source: (wake) => supplierSource(deps, wake),
+    openAgent: (chain) => lazyAgent(deps, chain),
     tell: (message) => worker.postMessage(message),
     submit: (txs, withinMs) => submit(deps.session, txs, withinMs),
     refusal: () => refusal(deps.session),

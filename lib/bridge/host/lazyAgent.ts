@@ -1,7 +1,12 @@
 /** Loads the seats' agent (lib/bridge/seat) when an executor first reports a bridge. */
-import type { Agent, AgentDeps } from "@/lib/bridge/seat/agent";
+import type { AgentDeps } from "@/lib/bridge/seat/agent";
+import type { Agent, AgentChain } from "@/lib/evm/host/agent";
 
-export function lazyAgent(deps: AgentDeps): Agent {
+/** What a host tells the agent, and what the host learns of the Layer 1. */
+export type AgentHost = Omit<AgentDeps, keyof AgentChain>;
+
+export function lazyAgent(host: AgentHost, chain: AgentChain): Agent {
+  const deps = { ...host, ...chain };
   let agent: Agent | "absent" | "loading" | "closed" = "absent";
   async function load(): Promise<void> {
     agent = "loading";

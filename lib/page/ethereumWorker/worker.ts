@@ -2,15 +2,16 @@
  * The Web Worker of a tab's Ethereum node. It has a thread of its own, so that execution never delays a vote. After any
  * exception the page terminates the worker and starts another (lib/page/state/ethereum/fullNode.ts).
  */
+
+import { loadGenesis } from "@/lib/bridge/host/genesis";
+import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
+import { loadSqlite } from "@/lib/evm/browser/sqlite";
+import { openStore, snapshotBytesMax, takeSlot } from "@/lib/evm/browser/stores";
 import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpenings } from "@/lib/evm/chain/opening";
 import { Damage } from "@/lib/evm/engine/damage";
 import { loadEngine } from "@/lib/evm/engine/engine";
-import { loadGenesis } from "@/lib/evm/host/genesis";
 import { type Served, serveChain } from "@/lib/evm/host/serve";
-import type { EthereumFault, FromEthereum, ToEthereum } from "./messages";
-import { loadSqlite } from "./sqlite";
-import { openStore, snapshotBytesMax, takeSlot } from "./stores";
 
 const say = (message: FromEthereum): void => self.postMessage(message);
 const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
