@@ -64,12 +64,12 @@ test.each([
   [{ exitCode: 2 }, "first-1 first-2"],
   [{ exitCode: 1, output: null }, "1 of 2 steps ended without a result; first-2"],
   [{ exitCode: 0, output: null }, "1 of 2 steps ended without a result; first-2"],
-])("a step that ends with %j stops no other, is published as failed, and runs again", async (ended, result) => {
+])("a step that ends with %j stops no other, is published as failed, and stays failed", async (ended, result) => {
   const { start, published } = createCheckout();
   expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
   expect(published.get("first")).toMatchObject({ passed: false, result });
-  expect(await start()).toEqual({ passed: true, ran: ["build", "first-1"] });
-  expect(published.get("first")).toMatchObject({ passed: true });
+  expect(await start()).toEqual({ passed: false, ran: [] });
+  expect(published.get("first")).toMatchObject({ passed: false, result });
 });
 
 test("the results of other code are not kept", async () => {

@@ -1,4 +1,4 @@
-/** Runs the steps that have not passed on the current code, and publishes each kind's result once all its steps have ended. */
+/** Runs the steps that have not ended on the current code, and publishes each kind's result once all its steps have ended. */
 import { present } from "@/lib/base/assert";
 import type { Origin } from "@/tools/bench/origin";
 import { type CampaignRun, resultLabel } from "@/tools/bench/results";
@@ -38,7 +38,8 @@ export async function runCampaign(kinds: readonly Kind[], deps: Deps): Promise<b
     const outcome = deps.read(step);
     return outcome?.code === code ? outcome : null;
   };
-  const dueOf = (kind: Kind): readonly Step[] => stepsOf(kind).filter((step) => !hasPassed(outcomeOf(step)));
+  // A failed step does not run again, because a second try could hide a rare fault, and would overwrite its logs.
+  const dueOf = (kind: Kind): readonly Step[] => stepsOf(kind).filter((step) => outcomeOf(step) === null);
   const mustStop = (): boolean => deps.signal.aborted || deps.codeNow() !== code;
 
   async function runLane(lane: Lane): Promise<void> {
@@ -68,7 +69,7 @@ export async function runCampaign(kinds: readonly Kind[], deps: Deps): Promise<b
   await runLane("alone");
   await Promise.all([runLane("foreground"), runLane("background")]);
   if (deps.codeNow() !== code) deps.say("The code has changed, so the campaign has stopped.");
-  const left = kinds.flatMap(dueOf).map(({ id }) => id);
+  const left = kinds.flatMap(stepsOf).flatMap((step) => (hasPassed(outcomeOf(step)) ? [] : step.id));
   deps.say(left.length === 0 ? "All steps passed." : `Failed or not run: ${left.join(", ")}.`);
   return left.length === 0;
 }

@@ -38,7 +38,8 @@ const SIM_SLICE =
 /** The largest count in a slice, so that no seed runs twice. */
 const SIM_SLICE_SEEDS = 500;
 
-const REPORTED = "--reporter=list,json";
+/** A retry would turn a rare fault into a pass. */
+const REPORTED = "--retries=0 --reporter=list,json";
 /** These chaos tests do not depend on the machine's speed. CI also runs them three at a time. */
 const KILLS = "chaos/(gateway|killed|renderer|olderPrograms|tableLife)";
 /** These mostly wait for other processes, so two files run at a time. */

@@ -24,7 +24,7 @@ import { SCRIPTS } from "@/tools/testing/help";
 const NAMES = KINDS.map(({ name }) => name);
 const OPTIONS = {
   only: { type: "text", what: "comma-separated list of the kinds to run", default: NAMES.join(",") },
-  fresh: { type: "flag", what: "also repeat the steps that have passed on this code" },
+  fresh: { type: "flag", what: "also repeat the steps that have passed or failed on this code" },
   list: { type: "flag", what: "print the steps and their commands, without running them" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -46,11 +46,15 @@ async function campaign({ only, fresh, list }: Options<typeof OPTIONS>): Promise
     for (const { id, command } of steps) console.log(`${id.padEnd(12)} ${typed(command)}`);
     return 0;
   }
+  if (names.value.includes("chaos") && !process.env.ROUNDTABLE_RELEASE) {
+    console.error(
+      "The chaos tests need older releases in ROUNDTABLE_RELEASE. `.ci/install` installs them and prints the variable.",
+    );
+    return EXIT_USAGE;
+  }
   const progress = openProgress(FOLDER);
   if (fresh) for (const step of steps) progress.forget(step);
   console.log(`Estimated duration from the start: ${minutesOf(kinds)} min on two fast CPUs. Logs: ${FOLDER}`);
-  if (names.value.includes("chaos") && !process.env.ROUNDTABLE_RELEASE)
-    console.log("ROUNDTABLE_RELEASE is not set, so the chaos tests with older releases will not run.");
   const stopped = new AbortController();
   for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => stopped.abort());
   const { signal } = stopped;
