@@ -5,7 +5,7 @@ const ROW = /^ {2}(\S.*?) {2,}(\S.*)$/gm;
 
 /** Operands such as FILE are in capitals too, but they appear in the usage line. */
 const isVariable = (name: string, help: string): boolean =>
-  /^[A-Z_]+$/.test(name) && !help.split("\n", 1)[0]?.includes(name);
+  /^[A-Z][A-Z0-9_]*$/.test(name) && !help.split("\n", 1)[0]?.includes(name);
 
 /** Help texts are plain text, in which Markdown would read `<` and `*` as markup. */
 const escaped = (text: string): string => text.replace(/`[^`]*`|[<*]/g, (found) => found.replace(/^[<*]/, "\\$&"));
