@@ -1,6 +1,6 @@
 /** A seat changes hands by what people press; `npm run chaos` replaces all four validators of a busy table. */
 import { expect } from "@playwright/test";
-import { type Actor, expectFinal, expectRole, test } from "./actors";
+import { type Actor, expectBlocks, expectFinal, expectRole, openView, test } from "./actors";
 
 test("who leaves for good gives the seat to somebody who waited, and the chain goes on", async ({
   network,
@@ -21,4 +21,29 @@ test("who leaves for good gives the seat to somebody who waited, and the chain g
   await expect(ada.page.getByText("Your seat has a new owner")).toBeVisible();
   await expectFinal(ben, id);
   await expectFinal(ada, (await ben.submit("by the second one")).id);
+});
+
+test("a validator that hands over says that it waits for its pending transaction, until that is final", async ({
+  network,
+  browser,
+}) => {
+  // Five tabs.
+  test.slow();
+  const [ada, ...others] = (await network.open(4)) as [Actor, ...Actor[]];
+  const eve = await network.tab((await ada.status()).room, "", await browser.newContext({ reducedMotion: "reduce" }));
+  await eve.page.getByRole("button", { name: "Stand in" }).click();
+  await expect(ada.page.getByText(/is waiting for a seat/)).toBeVisible({ timeout: 30_000 });
+  // P31: validators must have known a newcomer for some blocks.
+  await expectBlocks(ada, 5);
+  await openView(ada.page, "Validators");
+  const paused = others.slice(1);
+  for (const each of paused) await each.pause();
+  await ada.submit("accepted before the handover");
+  await ada.page.evaluate(() => window.roundtable?.seats.handOver());
+  const waits = ada.page.getByRole("list", { name: "What this node waits for" });
+  await expect(waits).toHaveText(/1 transaction that this validator has accepted must be final first/, {
+    timeout: 60_000,
+  });
+  for (const each of paused) await each.resume();
+  await expect(waits).toBeHidden({ timeout: 60_000 });
 });
