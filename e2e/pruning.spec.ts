@@ -52,8 +52,11 @@ test("a tab prunes and keeps voting, and a newcomer joins at an anchor and takes
 
   await openView(page, "Chain");
   await expect(page.getByText(prunedWords)).toBeVisible();
+  // The list renders only the rows near its viewport, and the first kept block is the last row.
+  const list = page.getByRole("region", { name: "Final blocks" });
+  await list.evaluate((element) => element.scrollTo({ top: element.scrollHeight }));
   // The first kept block has no parent in this tab.
-  await page.getByRole("region", { name: "Final blocks" }).getByText(`#${first}`, { exact: true }).click();
+  await list.getByText(`#${first}`, { exact: true }).click();
   await expect(page.getByRole("heading", { name: `Block #${first}` }).first()).toBeVisible();
   await page.getByRole("button", { name: "Verify in this tab" }).click();
   await expect(page.getByText(/Verified in this tab in/)).toBeVisible({ timeout: JOIN_MS });
