@@ -13,8 +13,8 @@ export interface ProviderFaults {
   readonly lagging: number;
   /** The most blocks in `eth_getLogs`. */
   readonly logBlocks: number;
-  /** After this many requests, the provider refuses all others until its day ends. */
-  readonly quota: { readonly requests: number; readonly dayMs: number };
+  /** After this many requests, the provider refuses all others for the rest of its day. Then the next day begins. */
+  readonly quota: { readonly requests: number; readonly restMs: number };
   /** The share of the transactions that the provider accepts, and then forgets. */
   readonly dropping: number;
 }
@@ -39,7 +39,7 @@ const BLOCK_AT: Readonly<Record<string, number>> = {
 export async function openProvider(nodeUrl: string, faults: ProviderFaults) {
   const random = randomStream(faults.seed, "provider");
   const counts = { lagged: 0, tooWide: 0, overQuota: 0, dropped: 0 };
-  let [day, used] = [0, 0];
+  let [used, dayEndMs] = [0, Number.POSITIVE_INFINITY];
 
   async function pass(request: Request): Promise<Answer> {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, ...request });
@@ -48,9 +48,9 @@ export async function openProvider(nodeUrl: string, faults: ProviderFaults) {
 
   async function answer(request: Request): Promise<Answer> {
     const { method, params } = request;
-    const today = Math.floor(Date.now() / faults.quota.dayMs);
-    [day, used] = [today, today === day ? used + 1 : 1];
-    if (used > faults.quota.requests) {
+    if (Date.now() >= dayEndMs) [used, dayEndMs] = [0, Number.POSITIVE_INFINITY];
+    if (++used > faults.quota.requests) {
+      dayEndMs = Math.min(dayEndMs, Date.now() + faults.quota.restMs);
       counts.overQuota++;
       return { status: 429, error: { code: -32005, message: "daily request count exceeded" } };
     }

@@ -17,7 +17,7 @@ import { ETHER, L1_CHAIN_ID, PATIENCE, type SettledTable, startSettledTable } fr
 const [RELAYER, , ALICE] = DEVELOPMENT_ACCOUNTS;
 const RECIPIENT = addressOf(`0x${"09".repeat(32)}`);
 const COUNT = 50;
-const FAULTS = { seed: 1, lagging: 0.25, logBlocks: 5, quota: { requests: 200, dayMs: 6_000 }, dropping: 0.3 };
+const FAULTS = { seed: 1, lagging: 0.25, logBlocks: 5, quota: { requests: 200, restMs: 2_000 }, dropping: 0.3 };
 
 function relay({ workspace, l2Url }: SettledTable, l1Url: string) {
   const args = [...programArgs("lib/cli/commands/relay.ts"), "--l2-url", l2Url, "--l1-url", l1Url, "--poll-ms", "200"];
