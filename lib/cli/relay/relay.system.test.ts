@@ -52,7 +52,8 @@ async function relay(key: Hex, l1Url = table.l1Url, ...more: readonly string[]) 
   return {
     ...started,
     get,
-    becomes: (reason: string) => expect.poll(readiness, PATIENCE).toBe(reason),
+    becomes: (reason: string) =>
+      started.until(`the state "${reason}"`, async () => (await readiness().catch(() => null)) === reason),
     gauge: async (name: string) =>
       Number(new RegExp(`^roundtable_relayer_${name} (.*)`, "m").exec(await (await get("/metrics")).text())?.[1]),
   };
