@@ -1,6 +1,6 @@
 /** P42: a table turns readers on, lists and revokes keys, and removes a member. Real sessions, processes, folders and TCP. */
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { assert, present } from "@/lib/base/assert";
 import { streamId } from "@/lib/network/server/testing/serverFixtures";
 import { ROOM_OBSERVERS_MAX } from "@/lib/network/signaling/fields";
@@ -10,18 +10,24 @@ import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import type { Seats } from "@/lib/validator/session/seatsApi";
 import { startPeer } from "@/tools/harness/peers";
-import { openWorkspace } from "@/tools/harness/workspace";
+import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 90_000, interval: 200 };
 const authorization = `Basic ${btoa("ada:lemons")}`;
-const workspace = openWorkspace("readers");
-const server = await serveSignaling(authorization);
-const { code: roomCode } = await server.room({ seats: 5, preset: "fast", version: 3 });
 const running = new Set<Headless>();
-afterAll(async () => {
+let workspace: Workspace;
+let server: Awaited<ReturnType<typeof serveSignaling>>;
+let roomCode: HeadlessOptions["roomCode"];
+beforeEach(async () => {
+  workspace = openWorkspace("readers");
+  server = await serveSignaling(authorization);
+  roomCode = (await server.room({ seats: 5, preset: "fast", version: 3 })).code;
+});
+afterEach(async () => {
   await Promise.all([...running].map(({ close }) => close()));
+  running.clear();
   server.stop();
   await workspace.close();
 });
@@ -95,7 +101,9 @@ test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATI
   // The removed validator returns, gets the blocks up to its removal, and no more.
   const former = await start("eve");
   await until(() => expect(stateOf(former).unlisted).toEqual({ key: eveKey }));
-  expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt }, peers: [] });
+  expect(stateOf(former).view).toMatchObject({ seat: null, tip: { height: removedAt } });
+  // It may have served an observer before it knew the list of readers. Such a link ends 5 seconds later.
+  await until(() => expect(stateOf(former).view.peers).toEqual([]));
   const gatewayTip = () => fetch(`${url}`).then(async (response) => (await response.json()).tip?.height, String);
   await gateway.until("a block after the listing", async () => (await gatewayTip()) > listedAt);
   await agree(validators, (seats) => seats.amend({ revokeReaders: [ofGateway.key] }));
@@ -124,5 +132,6 @@ test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATI
   const height = heightOf(ada);
   await until(() => expect(Math.min(heightOf(reader), heightOf(fay))).toBeGreaterThanOrEqual(height));
   await until(() => expect(ada.api.seats.list()?.standIns).toMatchObject([{ name: "fay" }]));
-  expect([stateOf(reader).unlisted, stateOf(fay).unlisted, heightOf(former)]).toEqual([null, null, removedAt]);
+  await until(() => expect([stateOf(reader).unlisted, stateOf(fay).unlisted]).toEqual([null, null]));
+  expect(heightOf(former)).toBe(removedAt);
 });

@@ -135,3 +135,13 @@ test("a validator that knows only former validators dials the present ones, alth
   expect(isFullMesh([ada, ...present])).toBe(true);
   expect(story(ada)).toEqual(["up", "up", "up"]);
 });
+
+test("a validator that may be behind still ends the link of a stranger that it has only served", async () => {
+  const table = createMemoryTable(48);
+  const ada = come(table, "ada", "tab");
+  come(table, "stranger", "observer");
+  expect(await table.whenReady(() => ada.links.size === 1, 20_000)).toBe(true);
+  restrict([ada]);
+  await elapse(table, GRACE_MS + 5_000);
+  expect(ada.links.size).toBe(0);
+});
