@@ -92,7 +92,7 @@ async function waitingFees(): Promise<readonly bigint[]> {
   return senders.flatMap(Object.values).map(({ maxFeePerGas }) => BigInt(maxFeePerGas));
 }
 
-describe("roundtable relay", { tags: "long", timeout: 180_000, retry: 0 }, () => {
+describe("roundtable relay", { tags: "long", timeout: 180_000 }, () => {
   const ends: (() => Promise<void>)[] = [];
   beforeAll(async () => {
     table = await startSettledTable(2, (end) => ends.push(end));
@@ -114,7 +114,8 @@ describe("roundtable relay", { tags: "long", timeout: 180_000, retry: 0 }, () =>
     expect(await l1Height()).toBe(0);
   });
 
-  test("deploys the CREATE2 deployer and the portal, and submits outputs", async () => {
+  // A second attempt would find the portal deployed.
+  test("deploys the CREATE2 deployer and the portal, and submits outputs", { retry: 0 }, async () => {
     const file = join(table.workspace.folder, "relayer.key");
     writeFileSync(file, `${FIRST.privateKey}\r\n`);
     const relayer = await relay("0x", table.l1Url, "--key-file", file);
