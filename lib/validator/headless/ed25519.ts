@@ -5,19 +5,25 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Bytes } from "@/lib/base/bytes";
+import { UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import { SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
 import { pkcs8Of, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifierOn, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { sodium } from "./sodium";
 
 /** The validator serves its other peers while it waits for a verdict (P23), so each verdict comes in the next turn. */
-export function createNodeVerifier(library: typeof sodium | null = sodium): Verifier {
+export function createNodeVerifier(library: typeof sodium | null = sodium, shared = UNSHARED): Verifier {
   if (library)
     return createVerifierOn<Bytes>({
       importKey: async (publicKey) => publicKey.slice(),
       // sodium-native would ignore the bytes after a signature.
-      verify: (key, signature, message) =>
-        nextTurn(signature.length === SIGNATURE_BYTES && library.crypto_sign_verify_detached(signature, message, key)),
+      verify: (key, signature, bytes) =>
+        nextTurn(
+          signature.length === SIGNATURE_BYTES &&
+            shared.signatures([{ key, signature, bytes }], () =>
+              library.crypto_sign_verify_detached(signature, bytes, key),
+            ),
+        ),
     });
   return createVerifierOn<KeyObject>({
     async importKey(publicKey) {

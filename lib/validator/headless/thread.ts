@@ -2,18 +2,24 @@
  * Runs the validator's host, the same as in a tab's worker, in the process itself. It is behind a port as there, so the
  * two sides share messages only. A thread would gain nothing, as there is no page to keep responsive.
  */
+import { createSharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import type { WorkerLike } from "@/lib/validator/session/node";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { serveHost } from "@/lib/validator/worker/serve";
 import { createNodeVerifier, withNodeSigning } from "./ed25519";
 import { openLocalChannel } from "./localChannel";
+import { sodium } from "./sodium";
+
+const DEVNET_CHECKS = createSharedChecks();
 
 export function spawnHere(seats: Seats, isDevnet = false): WorkerLike {
   const { port1: page, port2: here } = openLocalChannel();
+  const sharedChecks = isDevnet ? DEVNET_CHECKS : UNSHARED;
   const served = serveHost({
     seats,
     subtle: crypto.subtle,
-    verifier: createNodeVerifier(),
+    verifier: createNodeVerifier(sodium, sharedChecks),
+    sharedChecks,
     withSigning: withNodeSigning,
     isHeadless: true,
     isDevnet,

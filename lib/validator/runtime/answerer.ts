@@ -1,5 +1,7 @@
 /** P38: runs the procedures of answering.ts with the validator's real keys and store, in short slices of time. */
-import { loadPrimitives } from "@/lib/protocol/envelope/primitives";
+
+import { UNSHARED } from "@/lib/protocol/chain/sharedChecks";
+import { loadPrimitives, type Primitives } from "@/lib/protocol/envelope/primitives";
 import { nextTask } from "@/lib/trace/nextTask";
 import type { AnsweringEffect, AnsweringInput } from "@/lib/validator/machine/state/answeringState";
 import { runAsync } from "@/lib/validator/storage/procedure";
@@ -16,8 +18,8 @@ export async function runAnswering(
   { signing, vrfSecret }: SeatKeys,
   effect: AnsweringEffect,
 ): Promise<AnsweringInput> {
-  const { node, clock } = runtime.deps;
-  const primitives = await loadPrimitives();
+  const { node, clock, messageVerifier } = runtime.deps;
+  const primitives = sharing(await loadPrimitives(), messageVerifier.shared);
   let untilMs = clock.now().monotonicMs + SLICE_MS;
   async function pause(): Promise<void> {
     await nextTask();
@@ -34,3 +36,9 @@ export async function runAnswering(
   };
   return runAsync(performAnswering(answerer, effect));
 }
+
+const sharing = ({ verify, verifyBatch, ...others }: Primitives, shared = UNSHARED): Primitives => ({
+  ...others,
+  verify: (check) => shared.signatures([check], () => verify(check)),
+  verifyBatch: verifyBatch && ((checks) => shared.signatures(checks, () => verifyBatch(checks))),
+});

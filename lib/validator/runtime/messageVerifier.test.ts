@@ -4,6 +4,7 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { type Checks, checksOf, mintVerified, type VrfCheck } from "@/lib/protocol/chain/checks";
 import type { NetworkId, Seed } from "@/lib/protocol/chain/ids";
 import { vrfAlpha } from "@/lib/protocol/chain/seed";
+import { createSharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { signedBytes } from "@/lib/protocol/chain/votes";
 import { vrfKey, vrfProve } from "@/lib/protocol/crypto/ecvrf";
@@ -140,15 +141,15 @@ test("P16: what a seat signs verifies under its key, and under no other", async 
 });
 
 test.each([1, 4, 5, 11, 65, 70])("with WebAssembly each of %i signatures counts, wherever it stands", async (count) => {
-  const { verifyAll } = createMessageVerifier(
-    createVerifier(crypto.subtle),
-    present(await loadWasmCurve(), "WebAssembly"),
-  );
+  const curve = present(await loadWasmCurve(), "WebAssembly");
   const { signing } = await keysOf(1);
   const bytes = Uint8Array.of(1);
   const good = { key: signing.publicKey, bytes, signature: await signing.sign(bytes) };
   const checks = Array.from({ length: count }, () => good);
-  expect(await verifyAll(checks)).toBe(true);
-  for (const at of checks.keys())
-    expect(await verifyAll(checks.with(at, { ...good, bytes: Uint8Array.of(2) })), `at ${at}`).toBe(false);
+  for (const shared of [UNSHARED, createSharedChecks()]) {
+    const { verifyAll } = createMessageVerifier(createVerifier(crypto.subtle), curve, shared);
+    expect(await verifyAll(checks)).toBe(true);
+    for (const at of checks.keys())
+      expect(await verifyAll(checks.with(at, { ...good, bytes: Uint8Array.of(2) })), `at ${at}`).toBe(false);
+  }
 });

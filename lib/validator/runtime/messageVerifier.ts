@@ -9,6 +9,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Checks, VrfCheck } from "@/lib/protocol/chain/checks";
 import type { Height, NetworkId, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
+import { type SharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
 import { signedBytes } from "@/lib/protocol/chain/votes";
 import type { Curve } from "@/lib/protocol/crypto/curve";
@@ -20,6 +21,8 @@ import type { WasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 export interface MessageVerifier {
   /** The curve implementation for the VRF. Default: the noble library. */
   readonly curve?: Curve | undefined;
+  /** For the signatures of envelopes, which are verified elsewhere (answerer.ts). */
+  readonly shared?: SharedChecks;
   verifyAll(checks: readonly SignatureCheck[]): Promise<boolean>;
   /** β, or null if the proof does not verify. */
   verifyVrf(check: VrfCheck): Bytes | null;
@@ -36,7 +39,7 @@ const BATCH_MIN = 5;
 /** The size of the largest certificate. A batch of this size blocks the thread for a few milliseconds. */
 const BATCH_MAX = 64;
 
-export function createMessageVerifier(verifier: Verifier, curve?: WasmCurve): MessageVerifier {
+export function createMessageVerifier(verifier: Verifier, curve?: WasmCurve, shared = UNSHARED): MessageVerifier {
   const verifyEach = async (checks: readonly SignatureCheck[]): Promise<boolean> => {
     const verdicts = checks.map(({ signature, bytes, key }) => verifier.verify(signature, bytes, key));
     return (await Promise.all(verdicts)).every(Boolean);
@@ -45,19 +48,22 @@ export function createMessageVerifier(verifier: Verifier, curve?: WasmCurve): Me
   const verifySome = async (checks: readonly SignatureCheck[]): Promise<boolean> =>
     curve === undefined || checks.length < BATCH_MIN
       ? verifyEach(checks)
-      : (await verifyEach(checks.slice(0, 1))) && curve.verifyBatch(checks.slice(1));
+      : (await verifyEach(checks.slice(0, 1))) &&
+        shared.signatures(checks.slice(1), () => curve.verifyBatch(checks.slice(1)));
   const atOnce = curve === undefined ? SIGNATURES_AT_ONCE : BATCH_MAX;
   const verifyAll = async (checks: readonly SignatureCheck[]): Promise<boolean> => {
     for (let at = 0; at < checks.length; at += atOnce)
       if (!(await verifySome(checks.slice(at, at + atOnce)))) return false;
     return true;
   };
-  const verifyVrf = ({ key, alpha, proof }: VrfCheck): Bytes | null => {
-    const verified = vrfVerify(key, alpha, proof, curve);
-    return verified.ok ? verified.value : null;
-  };
+  const verifyVrf = (check: VrfCheck): Bytes | null =>
+    shared.proof(check, () => {
+      const verified = vrfVerify(check.key, check.alpha, check.proof, curve);
+      return verified.ok ? verified.value : null;
+    });
   return {
     curve,
+    shared,
     verifyAll,
     verifyVrf,
     async check({ signatures, vrf }) {

@@ -11,6 +11,7 @@ import { type ChainConfig, openChainConfig } from "@/lib/protocol/chain/genesis"
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
+import type { SharedChecks } from "@/lib/protocol/chain/sharedChecks";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
@@ -35,6 +36,8 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   readonly openMesh: (port: Port) => OpenMesh;
   /** Default: WebCrypto. */
   readonly verifier?: Verifier;
+  /** Set if other validators run in the same thread. */
+  readonly sharedChecks?: SharedChecks;
   /** True in a Node process, which has no page that shows or replays the trace. */
   readonly isHeadless?: boolean;
   /** True in a devnet, whose validators accept lies, and show failures as tabs do (P44). */
@@ -102,7 +105,7 @@ export async function createHost(
       isRecorded: !platform.isHeadless,
       mayLie: platform.isDevnet ?? false,
       alwaysSkips: platform.isHeadless === true && !platform.isDevnet,
-      messageVerifier: createMessageVerifier(verifier, curve),
+      messageVerifier: createMessageVerifier(verifier, curve, platform.sharedChecks),
       clock,
       tracer,
       links,

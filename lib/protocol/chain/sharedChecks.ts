@@ -1,0 +1,41 @@
+/**
+ * Lets the validators of one thread share the results of identical checks. A devnet's validators all receive the same
+ * certificates, commitments and envelopes, and would spend a quarter of their thread on repeating each other's checks.
+ * Failures are not kept, because libsodium rejects some signatures that are valid under ZIP-215.
+ */
+import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
+import { sha256 } from "@/lib/protocol/crypto/hash";
+import type { VrfCheck } from "./checks";
+import type { SignatureCheck } from "./votes";
+
+/** Each function calls `verify`, unless a call with the same bytes has succeeded recently. */
+export interface SharedChecks {
+  signatures(checks: readonly SignatureCheck[], verify: () => boolean): boolean;
+  /** β, or null if the proof does not verify. */
+  proof(check: VrfCheck, verify: () => Bytes | null): Bytes | null;
+}
+
+/** For a validator that has its thread to itself. */
+export const UNSHARED: SharedChecks = { signatures: (_, verify) => verify(), proof: (_, verify) => verify() };
+
+/** More than ten heights of the largest devnet. */
+export const SUCCESSES_MAX = 1_024;
+
+export function createSharedChecks(): SharedChecks {
+  const [signed, proved] = [new Map<string, boolean>(), new Map<string, Bytes | null>()];
+  return {
+    signatures: (checks, verify) => once(signed, checks.flatMap(partsOf), verify),
+    proof: ({ key, alpha, proof }, verify) => once(proved, [key, alpha, proof], verify)?.slice() ?? null,
+  };
+}
+
+const partsOf = ({ key, signature, bytes }: SignatureCheck): readonly Bytes[] => [key, signature, bytes];
+
+function once<T>(successes: Map<string, T>, parts: readonly Bytes[], verify: () => T): T {
+  // The lengths tell apart inputs whose bytes differ only in where a part ends.
+  const id = `${toHex(sha256(concatBytes(...parts)))} ${parts.map(({ length }) => length)}`;
+  const result = successes.get(id) ?? verify();
+  if (result) remember(successes, id, result, SUCCESSES_MAX);
+  return result;
+}
