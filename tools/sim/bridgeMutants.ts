@@ -26,4 +26,11 @@ export const BRIDGE_MUTANTS: readonly Mutant[] = [
   bug("a handover is dropped before the L1 has it", OUTPUTS, "[...handovers, ", "["),
   bug("a seat signs beside an output of another chain", "bridge/seat/seat", "if (!isPortalsChain) return payloads;"),
   bug("a seat never repeats a message", "bridge/seat/seat", " && nowMs < last.atMs + last.pauseMs"),
+  // The progress checks exempt a host that the list of readers leaves out, but not the whole table.
+  bug(
+    "a list of readers keeps state votes from the validators",
+    "validator/runtime/tableFacts",
+    "mayRead(node, peer)",
+    "mayRead(node, { ...peer, seat: null })",
+  ),
 ];
