@@ -151,7 +151,7 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   await page.getByRole("button", { name: "Close the details" }).click();
   // What leads away is asked about while a transaction is pending.
   await page.getByRole("button", { name: /^Pause ./ }).press("Enter");
-  await expect(page.getByRole("button", { name: /^Resume ./ })).toBeFocused();
+  await expect(page.getByRole("button", { name: /^Resume (?!all)/ })).toBeFocused();
   await page.evaluate(() => window.roundtable?.submit("pending"));
   await expect.poll(() => page.evaluate(() => window.roundtable?.view().pool.own)).toBe(1);
   const home = page.getByRole("link", { name: "Roundtable, start page" });
@@ -159,7 +159,7 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   await expect(page.getByRole("dialog", { name: "Leave this page?" })).toContainText("is not final yet");
   await page.getByRole("button", { name: "Stay" }).press("Enter");
   await expect(home).toBeFocused();
-  await page.getByRole("button", { name: /^Resume ./ }).press("Enter");
+  await page.getByRole("button", { name: /^Resume (?!all)/ }).press("Enter");
   await page.getByRole("button", { name: /^You:/ }).press("Enter");
   await page.getByRole("button", { name: "Leave the network" }).press("Enter");
   await page.getByRole("button", { name: "Leave", exact: true }).press("Enter");
