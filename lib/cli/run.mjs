@@ -34,9 +34,12 @@ const REQUIRE = 'import { createRequire } from "node:module"; const require = cr
 
 const program = resolve(process.argv[2] ?? "");
 process.argv.splice(1, 2, program);
-const bundle = join(KEPT, `${relative(ROOT, program).replaceAll(/[^\w.-]/g, "_")}.mjs`);
-// Make stack traces point to the original sources.
-process.setSourceMapsEnabled(true);
+/**
+ * Only with `--enable-source-maps`. A source map slows every start, and Node parses all of it for the first stack trace,
+ * which blocks a validator for up to a second and doubles its memory.
+ */
+const isMapped = process.sourceMapsEnabled;
+const bundle = join(KEPT, `${relative(ROOT, program).replaceAll(/[^\w.-]/g, "_")}${isMapped ? ".mapped" : ""}.mjs`);
 if (isFresh() || (await make())) await import(pathToFileURL(bundle).href);
 else {
   const { register } = await import("tsx/esm/api");
@@ -86,7 +89,7 @@ async function make() {
       target: "node20",
       external: EXTERNAL,
       banner: { js: REQUIRE },
-      sourcemap: "inline",
+      sourcemap: isMapped && "inline",
       sourcesContent: false,
       logLevel: "silent",
     });

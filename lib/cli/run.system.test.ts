@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { programArgs, ROOT } from "./tools";
 
 const root = mkdtempSync(join(tmpdir(), "roundtable-run-"));
@@ -78,7 +78,10 @@ test("what is kept is used until a source changes", async () => {
   expect((await run()).out).toBe("two program.ts\n");
 });
 
-test("an error names the line of its source", async () => {
+test("an error names its function, and with --enable-source-maps the line of its source", async () => {
+  expect((await run("fail")).err).toContain("at say (");
+  vi.stubEnv("NODE_OPTIONS", "--enable-source-maps");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const { code, err } = await run("fail");
   expect([code, err]).toEqual([1, expect.stringContaining(`at say (${join(root, "lib/program.ts")}:9:`)]);
 });
