@@ -47,9 +47,9 @@ export default defineConfig({
     pool: "forks",
     // One more than there are processors: a third of the time a test waits, for other programs or for time to pass.
     maxWorkers: availableParallelism() + 1,
-    // Property tests with many runs and programs that tests start share the processors.
-    testTimeout: 60_000,
-    hookTimeout: 60_000,
+    // These only end a test that hangs. On a slow and busy machine, a test takes ten times as long as on an idle one.
+    testTimeout: 240_000,
+    hookTimeout: 240_000,
     // The default of one second is too short for a first import or real cryptography on a busy machine.
     expect: { poll: { timeout: 20_000 } },
     tags: [{ name: "long", description: "The slowest tests, which `npm test -- long` selects." }],

@@ -30,7 +30,7 @@ test("--help writes the options to the standard output, and is no error", async 
   const args = [...programArgs("tools/commands/layers.ts"), "--help"];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd: ROOT });
   expect([stdout, stderr]).toEqual([expect.stringMatching(/^Usage: npm run layers .*\n.*\n\n {2}--check /), ""]);
-}, 60_000);
+});
 
 test("what a command does not understand is told with its options, and it does nothing", async () => {
   const run = () => expect.unreachable();
@@ -50,11 +50,11 @@ test("a failure of a file is one line and exit code 1, and a bug keeps its stack
     { code: 1, stderr: "none.txt: no such file or folder\n" },
     { code: 1, stderr: expect.stringMatching(/TypeError.*\n\s+at /) },
   ]);
-}, 60_000);
+});
 
 test("a command whose reader has enough ends quietly", async () => {
   const child = spawn(process.execPath, [...programArgs("tools/commands/layers.ts"), "-h"], { cwd: ROOT });
   child.stdout.destroy();
   const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   expect([complaint, code]).toEqual(["", 0]);
-}, 60_000);
+});

@@ -58,7 +58,7 @@ test("an observer drops archived bodies, serves them from the archive, and downl
   expect(await dropsWith(whole)).toBe(true);
   store.close();
   await Promise.all([store.closed(), empty.close(), full.close()]);
-}, 240_000);
+});
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
   "a gateway that moves to Postgres fills the database without any peer",

@@ -54,7 +54,7 @@ test.concurrent("if the validator has the blocks, each transaction is final once
   const last = await submit("last");
   await expect.poll(() => stateOf(last.id), WAIT).toMatchObject({ type: "final" });
   await expect.poll(() => api.view().final, WAIT).toBe(OTHERS + 3);
-}, 120_000);
+});
 
 test.concurrent("if the validator has pruned, the gateway warns, reports `expired` and accepts nothing", async (context) => {
   const { expect } = context;
@@ -63,4 +63,4 @@ test.concurrent("if the validator has pruned, the gateway warns, reports `expire
   for (const { id } of [both, own]) expect.soft(await stateOf(id)).toMatchObject({ type: "refused", code: "expired" });
   expect(await submit("new")).toMatchObject({ http: 503, code: "not-ready" });
   await expect.poll(() => api.view().final, WAIT).toBe(OTHERS + 1);
-}, 120_000);
+});

@@ -55,7 +55,7 @@ async function squat(code: string, attempt: number): Promise<string> {
   return networkId;
 }
 
-describe.runIf((await loadWebRtc()).ok)("a gateway", { timeout: 240_000 }, () => {
+describe.runIf((await loadWebRtc()).ok)("a gateway", () => {
   test("spends no observer on empty lobbies, and is ready with them as without any table", async () => {
     const gateway = await site.gateway();
     expect(await gateway.ask("/ready")).toMatchObject({ http: 200 });

@@ -18,7 +18,6 @@ const SOON = { timeout: 60_000, interval: 20 };
 
 test.for(["SQLite", "Postgres"])(
   "an archive in %s that has gaps at the start gets certificates",
-  { timeout: 120_000 },
   async (kind, { skip }) => {
     skip(kind === "Postgres" && POSTGRES_FOLDER === undefined);
     const folder = mkdtempSync(join(tmpdir(), "roundtable-certifier-"));
@@ -88,4 +87,4 @@ test("a gateway that caught up from a peer that leaves out certificates gives re
     (await gateway.ask(`/tables/${network.table.networkId}/transactions/${id}/receipt`)).status;
   // The test gateway never refills its rate limit, so the whole wait must take fewer requests than the burst.
   await expect.poll(receipt, { ...SOON, interval: 200 }).toBe(200);
-}, 120_000);
+});

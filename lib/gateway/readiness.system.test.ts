@@ -13,9 +13,9 @@ import { type SiteGateway, startSite } from "./testing/testSite";
 const WAIT = { timeout: 45_000 };
 const [alice, bob] = ACCOUNTS;
 
-test("a gateway that joins or restarts gives no old head, nonce or state of a transaction", {
-  timeout: 120_000,
-}, async ({ onTestFinished }) => {
+test("a gateway that joins or restarts gives no old head, nonce or state of a transaction", async ({
+  onTestFinished,
+}) => {
   const site = await startSite();
   onTestFinished(site.close);
   const room = await site.room({

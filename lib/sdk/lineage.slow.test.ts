@@ -111,7 +111,7 @@ test("ancestors are fetched a page at a time, and once", async () => {
   for (const height of [2, 3, 4, 5, 258, 259]) await client.getBlock({ height });
   // The link's block, two pages on the way down, and the upper page again on the way up.
   expect(pages).toBe(4);
-}, 60_000);
+});
 
 test.each([
   ["of the link's block", receiptOf(chain, 6, 0), identity, "none"],

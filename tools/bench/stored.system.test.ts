@@ -45,7 +45,7 @@ test("the suite's commands exist and take their flags", async () => {
     const taken = flagsIn(help.get(command.split(" ")[0] as CommandName) ?? "");
     expect(taken, command).toEqual(expect.arrayContaining([...flagsIn(command)]));
   }
-}, 120_000);
+});
 
 test.each([
   [VERSION, RULES_VERSION, false, VERSION],
@@ -70,4 +70,4 @@ test("npm run bench -- --stale prints exactly the stale results", async () => {
   const args = [...programArgs("tools/commands/bench.ts"), "--stale", "--json"];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: ROOT });
   expect(JSON.parse(stdout)).toEqual(staleResults());
-}, 60_000);
+});

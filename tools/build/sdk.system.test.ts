@@ -54,7 +54,7 @@ beforeAll(async () => {
     const args = ["install", "--no-audit", "--no-fund", "--prefix", join(home, name, "ledger")];
     await run("npm", args, { cwd: join(home, name, "ledger"), shell: process.platform === "win32" });
   }
-}, 240_000);
+});
 afterAll(() => {
   stop();
   rmSync(home, { recursive: true });

@@ -45,7 +45,7 @@ test("a planted leak of native memory counts as off-heap memory, and not as mapp
   if (process.platform === "linux") expect(after.mappedBytes).toBeGreaterThan(0);
 });
 
-test("finds a steady and a stepwise leak, and passes a process whose rise ends", { timeout: 120_000 }, async () => {
+test("finds a steady and a stepwise leak, and passes a process whose rise ends", async () => {
   const processes = Object.entries({
     steady: (count: number) => count % 4 === 0,
     stepwise: (count: number) => count % 7 === 0,

@@ -23,7 +23,7 @@ const PACKAGED = Object.keys(SUMMARIES);
 let help: Awaited<ReturnType<typeof readHelp>>;
 beforeAll(async () => {
   help = await readHelp();
-}, 120_000);
+});
 
 test("the table of contents links to every page of the manual", () => {
   const listed = new Set(linksIn(read("docs/README.md")).map((link) => posix.join("docs", link)));

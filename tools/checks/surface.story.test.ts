@@ -30,7 +30,7 @@ test("everything in the public surface of releases 1.0.0 to 1.2.0 still exists",
     const lost = released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line));
     expect.soft(lost, release).toEqual([]);
   }
-}, 120_000);
+});
 
 // The lists below cover release 0.1.0, and the operands, addresses and links that `readSurface` does not list.
 const NPM_RUN =
@@ -70,7 +70,7 @@ describe("the command line", () => {
   let help: Awaited<ReturnType<typeof readHelp>>;
   beforeAll(async () => {
     help = await readHelp();
-  }, 120_000);
+  });
 
   test.each(NPM_RUN)("npm run %s", (name) => expect(SCRIPTS).toHaveProperty([name]));
 

@@ -70,7 +70,7 @@ describe("opens in Replay:", () => {
     expect(file.perspectives[0]?.events).toEqual(events);
     for (const type of ["fault", "healed", "pooled", "tx", "peerDown", "certified"])
       expect(typesOf(file)).toContain(type);
-  }, 120_000);
+  });
 
   test("a run of the simulator that failed", async () => {
     const [seed, dials] = [3, forkOf(4, 3)];
@@ -78,5 +78,5 @@ describe("opens in Replay:", () => {
     const file = await opened(traceOfFailure(seed, dials, invariant).text);
     expect(file.of).toMatchObject({ type: "run", seed, violation: expect.stringContaining(`${invariant}: `) });
     expect(file.perspectives.length).toBeGreaterThan(4);
-  }, 120_000);
+  });
 });

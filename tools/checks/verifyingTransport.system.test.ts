@@ -44,7 +44,7 @@ const forging = (change: (certificate: Certificate) => Certificate): Lies => ({
   },
 });
 
-describe.skipIf(!isWebRtcInstalled())("the verifying transport", { timeout: 90_000, tags: ["long"] }, () => {
+describe.skipIf(!isWebRtcInstalled())("the verifying transport", { tags: ["long"] }, () => {
   let folder: string;
   let child: EvmDevnet;
   let devnet: Required<Announcement>;
@@ -100,7 +100,7 @@ describe.skipIf(!isWebRtcInstalled())("the verifying transport", { timeout: 90_0
       hash: await client.deployContract({ abi, bytecode: STORE_CODE }),
     });
     address = present(receipt.contractAddress ?? undefined, "the contract's address");
-  }, 120_000);
+  });
   beforeEach(() => {
     lies = {};
   });

@@ -13,7 +13,7 @@ import { VERSION_3_DECODERS } from "@/tools/fuzz/version3";
 
 const ALL = [...SIGNED, ...SEALED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS, DERIVATION];
 
-test("2 000 changed inputs: nothing throws, nothing that was changed is taken", { timeout: 120_000 }, async () => {
+test("2 000 changed inputs: nothing throws, nothing that was changed is taken", async () => {
   const { cases, failures } = await fuzz(ALL, { seed: 0, count: 2_000 });
   expect(failures).toEqual([]);
   expect(new Set(Object.keys(cases))).toEqual(new Set(ALL.map(({ name }) => name)));

@@ -6,7 +6,7 @@ import { type Page, readPages } from "./reference";
 let pages: readonly Page[];
 beforeAll(async () => {
   pages = await readPages();
-}, 120_000);
+});
 
 /** The lines of a page, without the padding that the formatter adds to tables. */
 const linesOf = (page: string): readonly string[] => page.replace(/ +/g, " ").replace(/-{3,}/g, "---").split(/\n+/);

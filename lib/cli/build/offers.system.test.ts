@@ -66,7 +66,7 @@ async function shell(command: string): Promise<readonly string[]> {
   return stdout.trim().split(/\r?\n/);
 }
 
-test("after an upgrade neither npx nor npm install runs the old package", { timeout: 120_000 }, async () => {
+test("after an upgrade neither npx nor npm install runs the old package", async () => {
   const install = `${installCommand(`${origin}/packages/roundtable.tgz`)} --prefix . --silent`;
   const installed = "node node_modules/roundtable/dist/cli.mjs";
   const old = upgrade("old");

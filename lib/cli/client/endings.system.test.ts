@@ -108,7 +108,7 @@ test.concurrent("submit --wait says what it waits for, and takes all places from
   const out = txIds.map((id, i) => `${id}\t3\t${2 + i}\n`).join("");
   const err = expect.stringContaining(`Line 1 was accepted as ${txIds[0]}. Waiting for it to become final.`);
   expect([await ended, asked.size]).toEqual([{ code: 0, out, err }, 1]);
-}, 60_000);
+});
 
 /** `follow --once` at a gateway that has one of the two blocks, and knows that it is not ready. */
 async function followBehind() {
@@ -166,7 +166,7 @@ test.concurrent("follow --once prints the archive while the gateway's observer i
   await until(() => said.out.includes("pay ben 2"));
   gateway.change = (_path, response) => response;
   expect(await ended).toMatchObject({ code: 0 });
-}, 60_000);
+});
 
 test.skipIf(isWindows).concurrent("follow --once that is interrupted names the next block", async () => {
   const { child, ended } = await followBehind();

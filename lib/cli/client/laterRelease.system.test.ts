@@ -56,4 +56,4 @@ test("the SDK and a validator name the parameter that they do not know", async (
   vi.stubGlobal("fetch", laterFetch);
   const client = createClient({ url: new URL(gateway.url).origin, table: roomCode });
   await expect(client.getTable()).rejects.toThrow(`unknown parameter "${later}": this table needs a later release`);
-}, 60_000);
+});

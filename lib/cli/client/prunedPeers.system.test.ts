@@ -36,4 +36,4 @@ test("the archive starts at the observer's anchor, and proves everything from th
   const { txIds } = await client.getBlock({ height: first });
   expect(await client.getReceipt({ id: String(txIds[0]) })).toMatchObject({ height: first, position: 0 });
   expect(await client.waitForReceipt(await client.submit("new"))).toMatchObject({ index: 2_000 });
-}, 120_000);
+});

@@ -123,7 +123,7 @@ test("the page's checks, the older proof format and `roundtable verify` take a p
   );
   const verified = await run("verify", ["-", "--network", networkId], text);
   expect(verified).toMatchObject({ code: 0, out: expect.stringContaining("entry 4294967600 of 4294967601") });
-}, 60_000);
+});
 
 test("reads, watchers and `roundtable follow` fail with the first height below it, and start from it", async () => {
   const pruned = { code: "pruned", first: FIRST, retryable: false };
@@ -140,4 +140,4 @@ test("reads, watchers and `roundtable follow` fail with the first height below i
       .map((line) => line.split("\t")[2]),
   ).toEqual(blocks.flatMap(({ txIds }) => txIds));
   expect(followed.code, followed.err).toBe(0);
-}, 60_000);
+});

@@ -20,9 +20,7 @@ async function finalize({ api }: Headless, count: number): Promise<void> {
   await expect.poll(() => api.view().final, WAIT).toBe(before + count);
 }
 
-test("a backup that is more than a window old restores the blocks that the validator has pruned", {
-  timeout: 240_000,
-}, async () => {
+test("a backup that is more than a window old restores the blocks that the validator has pruned", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const roomCode = await site.room({ params: { dedupWindow: WINDOW, maxBlockTxs: 200 } });

@@ -23,7 +23,7 @@ async function snapshot(...args: readonly string[]) {
   return JSON.parse(stdout);
 }
 
-test("E18: a snapshot file restores the only node that had the chain", { timeout: 240_000 }, async () => {
+test("E18: a snapshot file restores the only node that had the chain", async () => {
   const { folder, close } = openWorkspace("snapshot");
   onTestFinished(close);
   const [data, file] = [join(folder, "devnet"), join(folder, "monday's state")];

@@ -53,7 +53,7 @@ async function useElevenActions({ devnet, user }: Started): Promise<void> {
   expect(await l1.getBalance({ address: devnet.l1.portal })).toBe(1_002n * ETHER);
 }
 
-describe("the bridge of a devnet", { timeout: 240_000 }, () => {
+describe("the bridge of a devnet", () => {
   test("works on the practice L1, also for a withdrawal that is proved after 200 blocks, 20 minutes and a restart", () =>
     withWorkspace("bridge", async ({ folder }) => {
       const data = ["--data", join(folder, "devnet")];

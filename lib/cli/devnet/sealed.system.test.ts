@@ -14,7 +14,7 @@ async function run(command: string, args: readonly string[], input = ""): Promis
   return (await running).stdout.trimEnd().split("\n");
 }
 
-describe.skipIf(!isWebRtcInstalled())("a new devnet", { tags: "long", timeout: 180_000 }, () => {
+describe.skipIf(!isWebRtcInstalled())("a new devnet", { tags: "long" }, () => {
   test("opens sealed lines after a plain one", async () => {
     const devnet = startEvmDevnet(["--preset", "fast"]);
     onTestFinished(async () => void (await devnet.stop()));

@@ -44,7 +44,7 @@ const PAYEE = `0x${"ab".repeat(20)}` as const;
 const PAYMENT = { to: PAYEE, value: 1n, gas: 21_000n };
 const run = promisify(execFile);
 
-describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { timeout: 90_000, tags: ["long"] }, () => {
+describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { tags: ["long"] }, () => {
   let folder: string;
   let devnet: Required<Announcement>;
   let stop = async (): Promise<unknown> => undefined;
@@ -71,7 +71,7 @@ describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { timeout: 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "roundtable-sealed-evm-test-"));
     await Promise.all([start("--evm", "--seats", "4"), once(proxy.listen(0, "127.0.0.1"), "listening")]);
-  }, 90_000);
+  });
   afterAll(async () => {
     proxy.close().closeAllConnections();
     await stop();

@@ -14,7 +14,7 @@ import { validatorFolder } from "./folder";
 
 const PATIENCE = { timeout: 60_000, interval: 200 };
 
-describe("a devnet with --evm", { tags: "long", timeout: 120_000 }, () => {
+describe("a devnet with --evm", { tags: "long" }, () => {
   let workspace: Workspace;
   let devnet: EvmDevnet;
   let about: Awaited<EvmDevnet["ready"]>;
@@ -24,7 +24,7 @@ describe("a devnet with --evm", { tags: "long", timeout: 120_000 }, () => {
     workspace = openWorkspace("shared-executor");
     devnet = startEvmDevnet(["--evm", "--no-webrtc", "--data", data()], { LOG_LEVEL: "error" });
     about = await devnet.ready;
-  }, 120_000);
+  });
   afterAll(() => devnet.stop().then(workspace.close));
 
   const order = (it: Order) => post(about.url + CONTROL_PATH, { secret: about.link.split("/control=")[1], order: it });

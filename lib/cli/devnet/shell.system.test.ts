@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
 import { startProcess } from "@/tools/harness/process";
 
-test("says why it stops when the script ends", { tags: "long", timeout: 180_000 }, async () => {
+test("says why it stops when the script ends", { tags: "long" }, async () => {
   const devnet = [
     ...programArgs("lib/cli/devnet/testing/withoutPages.ts"),
     "--seats=1",

@@ -20,7 +20,7 @@ afterAll(async () => {
   await keeper.end();
   await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: PATIENCE_MS });
   rmSync(folder, { recursive: true });
-}, 60_000);
+});
 
 /** Starting a process takes a second, or many where others do the same. */
 const PATIENCE_MS = 60_000;

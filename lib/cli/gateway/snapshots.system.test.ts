@@ -26,7 +26,7 @@ const CREATION = {
 
 const firstHeightOf = async ({ api }: Gateway): Promise<number> => (await (await fetch(api)).json()).first;
 
-describe("after the only whole archive is lost, a new gateway", { tags: "long", timeout: 120_000 }, () => {
+describe("after the only whole archive is lost, a new gateway", { tags: "long" }, () => {
   let workspace: Workspace;
   let args: readonly string[];
   /** Has started with the first gateway's chain file, and nothing else. */
@@ -54,7 +54,7 @@ describe("after the only whole archive is lost, a new gateway", { tags: "long", 
       cpSync(join(first.folder, code, name), join(workspace.folder, "restored", code, name));
     restored = await startGateway(workspace, "restored", args);
     await certifiedHead(restored);
-  }, 200_000);
+  });
   afterAll(() => workspace.close());
 
   test("continues a chain file that is ahead of its empty archive", async () => {

@@ -92,11 +92,11 @@ async function waitingFees(): Promise<readonly bigint[]> {
   return senders.flatMap(Object.values).map(({ maxFeePerGas }) => BigInt(maxFeePerGas));
 }
 
-describe("roundtable relay", { tags: "long", timeout: 180_000 }, () => {
+describe("roundtable relay", { tags: "long" }, () => {
   const ends: (() => Promise<void>)[] = [];
   beforeAll(async () => {
     table = await startSettledTable(2, (end) => ends.push(end));
-  }, 180_000);
+  });
   afterAll(() => Promise.all(ends.map((end) => end())));
 
   test("refuses mainnet, another chain, and an account without ether", async () => {

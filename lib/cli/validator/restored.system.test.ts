@@ -19,7 +19,7 @@ import { runSeat } from "./seat";
 const PATIENCE = { timeout: 60_000 };
 const authorization = `Basic ${btoa("ada:lemons")}`;
 
-test("a restored validator votes again without a restart and without a server", { timeout: 240_000 }, async () => {
+test("a restored validator votes again without a restart and without a server", async () => {
   const home = mkdtempSync(join(tmpdir(), "roundtable-restored-"));
   const server = await serveSignaling(authorization);
   const endings = new Map<string, () => Promise<unknown>>();

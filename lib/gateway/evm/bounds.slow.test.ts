@@ -64,7 +64,7 @@ describe("if all places are in use", () => {
   });
 });
 
-describe("a host", { tags: "long", timeout: 60_000 }, () => {
+describe("a host", { tags: "long" }, () => {
   let gateway: TestGateway;
   let scratch: string;
   /** A file with one large block, and with one transaction that waits for a lower nonce. */
@@ -108,7 +108,7 @@ describe("a host", { tags: "long", timeout: 60_000 }, () => {
     await close();
     change(file, "select 1");
     sound = file;
-  }, 60_000);
+  });
   afterAll(async () => {
     await gateway.close();
     rmSync(scratch, { recursive: true, maxRetries: 3 });

@@ -91,7 +91,7 @@ test("a reader that stalls holds no other reader back, and then gets every block
   expect(text === (await quick(height))).toBe(true);
   const heights = Array.from(text.matchAll(/^id: (\d+)$/gm), ([, id]) => Number(id));
   expect(heights).toEqual(Array.from({ length: height + 1 - from }, (_, at) => from + at));
-}, 60_000);
+});
 
 test("while the database is locked a stream gets the backlog and pauses, and then continues without a gap", async () => {
   const from = archive().tip.height + 1;
@@ -110,7 +110,7 @@ test("while the database is locked a stream gets the backlog and pauses, and the
   await submit("unlocked", 1, 100);
   const { height } = archive().tip;
   expect(await until(height)).toBe(await (await open(`from=${from}&bodies=1`))(height));
-}, 60_000);
+});
 
 test("an event is the JSON of its block, with the fields in the documented order", async () => {
   const chain = await growingChain();

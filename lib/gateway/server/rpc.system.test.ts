@@ -23,7 +23,7 @@ let gateway: TestGateway;
 beforeAll(async () => {
   gateway = await startTestGateway({}, PARAMS);
   await vi.waitFor(async () => expect(await gateway.tell("/rpc", NUMBER)).toMatchObject({ result: "0x0" }), 30_000);
-}, 40_000);
+});
 afterAll(() => gateway.close());
 
 /** Another server for the same table, with fresh limits whose clock stands still. */
@@ -156,12 +156,9 @@ test("a block with too many notifications disconnects the subscriber, and is der
   await closed;
   expect(received).toBeLessThan(32);
   expect(gateway.warnings).toEqual([]);
-}, 30_000);
+});
 
-test("a block does not wait for all the expensive calls that have arrived before it", {
-  tags: ["long"],
-  timeout: 60_000,
-}, async () => {
+test("a block does not wait for all the expensive calls that have arrived before it", { tags: ["long"] }, async () => {
   const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
   const raw = await sign(bob, { chainId, nonce: 0, to: alice.address });
   const { evm: host } = gateway.table;

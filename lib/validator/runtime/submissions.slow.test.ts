@@ -33,7 +33,6 @@ test("P19: what is more than a few blocks' worth waits for its response, and bec
 
 test("P19: seats that all submit soon have no more waiting together than one alone, but for what each may always have", {
   tags: "long",
-  timeout: 120_000,
 }, async () => {
   network = await createTestNetwork(4, { maxBlockTxs: 5, roundMs: 1_000 });
   const { hosts } = network;
@@ -104,11 +103,10 @@ test("P19: a submission that the own lane has no room for waits, and no smaller 
   expect(responses.filter(({ ok }) => !ok)).toEqual([]);
   await network.until(() => tables.ids.length === responses.length);
   expect(tables.ids).toEqual(responses.map(({ id }) => id));
-}, 120_000);
+});
 
 test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", {
   tags: "long",
-  timeout: 120_000,
 }, async () => {
   const maxTxBytes = 256 * 1024;
   network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });

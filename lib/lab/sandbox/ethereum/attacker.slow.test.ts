@@ -83,38 +83,32 @@ function countsOf(entries: readonly PoolEntry[], swaps: readonly PoolEntry[]) {
 
 /** A share of the swaps. A late proposer collects more than its quarter of them. */
 const MANY = 0.25;
-/** A run takes about ten seconds, and several times as long on a busy machine. */
-const LONG = { timeout: 180_000 };
 
-test("many of 200 unsealed swaps are sandwiched", LONG, async ({ annotate }) => {
+test("many of 200 unsealed swaps are sandwiched", async ({ annotate }) => {
   const counts = await measure(defaultEvm(), false);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ swaps: SWAPS, executed: SWAPS, belowQuote: counts.sandwiched });
   expect(counts.sandwiched).toBeGreaterThan(SWAPS * MANY);
 });
 
-test(
-  "none of 200 sealed swaps is sandwiched, although many are skipped and replayed (E13)",
-  LONG,
-  async ({ annotate }) => {
-    const counts = await measure(defaultEvm(), true);
-    await annotate(JSON.stringify(counts));
-    const skipped = counts.skippedForFee + counts.skippedForWork;
-    expect(counts).toMatchObject({ swaps: SWAPS, executed: SWAPS - skipped, sandwiched: 0, belowQuote: 0 });
-    expect(counts).toMatchObject({ replayed: skipped, replaysRefused: skipped });
-    expect(skipped).toBeGreaterThan(SWAPS * MANY);
-    expect(counts.gainEther).toBeLessThan(0);
-  },
-);
+test("none of 200 sealed swaps is sandwiched, although many are skipped and replayed (E13)", async ({ annotate }) => {
+  const counts = await measure(defaultEvm(), true);
+  await annotate(JSON.stringify(counts));
+  const skipped = counts.skippedForFee + counts.skippedForWork;
+  expect(counts).toMatchObject({ swaps: SWAPS, executed: SWAPS - skipped, sandwiched: 0, belowQuote: 0 });
+  expect(counts).toMatchObject({ replayed: skipped, replaysRefused: skipped });
+  expect(skipped).toBeGreaterThan(SWAPS * MANY);
+  expect(counts.gainEther).toBeLessThan(0);
+});
 
-test("none of 30 sealed swaps is sandwiched if the attacker uses up the allowance", LONG, async ({ annotate }) => {
+test("none of 30 sealed swaps is sandwiched if the attacker uses up the allowance", async ({ annotate }) => {
   const counts = await measure({ ...defaultEvm(), rules: { ...defaultRules(), workPerSecond: 10_000_000 } }, true, 30);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ sandwiched: 0, belowQuote: 0, replaysRefused: counts.replayed });
   expect(Math.min(counts.skippedForWork, counts.replayed)).toBeGreaterThan(0);
 });
 
-test("under the first rules, the same attacker sandwiches many of 50 sealed swaps", LONG, async ({ annotate }) => {
+test("under the first rules, the same attacker sandwiches many of 50 sealed swaps", async ({ annotate }) => {
   const counts = await measure({ ...defaultEvm(), rules: undefined }, true, 50);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ swaps: 50, executed: 50, sandwiched: counts.replayed });

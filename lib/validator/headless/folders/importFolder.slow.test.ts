@@ -104,7 +104,7 @@ describe.each(FOLDERS)("a folder %s", (_which, files) => {
       expect((await fs.readdir(left)).sort()).toEqual(["seat.db"]);
     }
     expect([...states]).toEqual(["seat", "seat seat.db.new", "seat.db.new seat.imported", "seat.db seat.imported"]);
-  }, 60_000);
+  });
 });
 
 describe("a damaged folder", () => {

@@ -38,7 +38,6 @@ test("all seats fill the log at once: each submission is final, or refused as lo
 
 test("a peer that ignores its share strands a transaction, which is reported, and the seat still changes hands", {
   tags: "long",
-  timeout: 120_000,
 }, async () => {
   network = await createTestNetwork(4, { awayMs: 0, maxLogSize: 10 }, 1);
   const { hosts, until, table } = network;

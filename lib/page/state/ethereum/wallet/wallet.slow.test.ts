@@ -328,7 +328,7 @@ test.each<readonly [string, bigint | string]>([
   expect(read.ok ? read.value : read.error).toBe(outcome);
 });
 
-test("sampleToken.json holds the bytecode that solc makes of examples/dapp/src/Token.sol", { timeout: 60_000 }, () => {
+test("sampleToken.json holds the bytecode that solc makes of examples/dapp/src/Token.sol", () => {
   const sources = { "Token.sol": { content: readFileSync("examples/dapp/src/Token.sol", "utf8") } };
   const settings = {
     optimizer: { enabled: true },
