@@ -65,7 +65,7 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-/** Steps that run only when they are named. `.ci/run` names `system` and `kills`, and runs the simulator beside them. */
+/** Steps that run only when they are named. `.ci/run` names `system` and `kills`, and then runs the simulator. */
 const OPTIONAL: readonly Step[] = [
   { name: "changed", run: () => biome("--no-errors-on-unmatched", ...changedFiles().filter(exists)) },
   { name: "affected", run: () => vitest(["fast"], ...affectedTests()) },
