@@ -17,6 +17,7 @@ import { hexOf, quantity } from "@/lib/evm/rpc/params";
 import { requestOf } from "@/lib/evm/rpc/testing/testServer";
 import { cacheFolder, fillOnce } from "@/tools/harness/cache";
 
+/** `.ci/install` reads this line. */
 const VERSION = "1.17.10";
 
 /** The executable that `GETH` names, or else one that Go builds on first use. Null if there is neither. */
