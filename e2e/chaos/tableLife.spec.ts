@@ -57,9 +57,18 @@ test("a table of release 1.1.0 is upgraded, amended and revived, and loses nothi
   await test.step("every accepted transaction is final once", expectAllFinalOnce);
   await test.step("a new gateway joins the pruned history", joinPruned);
   await test.step("every receipt verifies", verifyReceipts);
-  const warnings = started.flatMap(([, service]) => service.warnings());
-  expect(warnings.filter((code) => /^(evidence|crash|blamed|state-|executor-)/.test(code))).toEqual([]);
+  expect(started.flatMap(([folder, service]) => faultsOf(service).map((fault) => `${folder}: ${fault}`))).toEqual([]);
 });
+
+/** `@roamhq/wrtc` can crash when a peer stops. That is excused only in the founders, which run release 1.1.0. */
+function faultsOf(service: Service): readonly string[] {
+  const isOlder = started.slice(0, FOUNDERS.length).some(([, founder]) => founder === service);
+  return service
+    .of("warning")
+    .map(({ code, detail }) => `${code}: ${detail}`)
+    .filter((fault) => /^(evidence|crash|blamed|state-|executor-)/.test(fault))
+    .filter((fault) => !(isOlder && /^crash: .*SIGSEGV/.test(fault)));
+}
 
 const STAGES: Readonly<Record<string, () => Promise<void>>> = {
   async "found with release 1.1.0"() {
