@@ -10,7 +10,8 @@ import { responds } from "@/tools/harness/process";
 import { openWorkspace } from "@/tools/harness/workspace";
 
 const WINDOW = 1_024;
-const PARAMS = { dedupWindow: WINDOW, maxTxBytes: EVM_MAX_TX_BYTES, idleMs: 500, evm: defaultEvm() };
+/** A node prunes whole blocks, and keeps one more as its anchor. It could prune nothing if a burst fit into a few blocks. */
+const PARAMS = { dedupWindow: WINDOW, maxBlockTxs: 256, maxTxBytes: EVM_MAX_TX_BYTES, idleMs: 500, evm: defaultEvm() };
 const OPTIONS = ["--no-webrtc", "--stdin", "--json", "--keep-for=0s"];
 
 test("a validator votes while its executor fails, and replaces a damaged state by a snapshot", {
