@@ -40,7 +40,7 @@ async function emptyContainer() {
   return { HOSTNAME: "127.0.0.1", PORT: `${web}`, GATEWAY_PORT: `${gateway}`, METRICS_PORT: `${metrics}` };
 }
 
-describe.skipIf(!isWebRtcInstalled())("operating processes", { timeout: 3 * PATIENCE.timeout }, () => {
+describe.skipIf(!isWebRtcInstalled())("operating processes", () => {
   test("a validator is ready only with a quorum, stays healthy without one, and counts its blocks", async () => {
     const { code } = await server.room({ seats: 2, preset: "fast" });
     const env = await emptyContainer();

@@ -76,7 +76,7 @@ async function lend(client: Client): Promise<Client> {
 
 const untilReturned = ({ atServer }: Client) => vi.waitUntil(() => !atServer.isPaused(), PATIENCE);
 
-describe.skipIf(process.platform === "win32")("a connection", { timeout: PATIENCE.timeout }, () => {
+describe.skipIf(process.platform === "win32")("a connection", () => {
   beforeAll(async () => {
     const { hub } = startServer();
     const receive = createFront(web, { hub, trustsProxy: false, rpcTable: RPC_TABLE })(

@@ -5,11 +5,10 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { openGateway } from "@/lib/gateway/gateway";
 import { readSettings } from "@/lib/gateway/settings";
 
-vi.setConfig({ testTimeout: 60_000 });
 const ALICE = `0x${"a1".repeat(20)}`;
 
 function newFolder(): string {

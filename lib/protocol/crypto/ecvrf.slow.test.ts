@@ -9,13 +9,11 @@ import { Point } from "./point";
 import { RFC_9381 } from "./testing/rfcVectors";
 import { vrfVerdicts, wrongVerdicts } from "./testing/vectors";
 
-const MANY_VERIFICATIONS_MS = 60_000;
-
 test("proves, verifies and hashes as RFC 9381 Appendix B.3 says", () => {
   expect(wrongVerdicts(vrfVerdicts(RFC_9381))).toEqual([]);
 });
 
-test("refuses a proof with any one bit flipped", { timeout: MANY_VERIFICATIONS_MS }, () => {
+test("refuses a proof with any one bit flipped", () => {
   const accepted: number[] = [];
   // Each bit in one of the vectors' proofs in turn: a check takes some milliseconds.
   for (let bit = 0; bit < 8 * VRF_PROOF_BYTES; bit++) {
@@ -30,30 +28,26 @@ test("refuses a proof with any one bit flipped", { timeout: MANY_VERIFICATIONS_M
 const secretKeys = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const alphas = fc.uint8Array({ maxLength: 200 });
 
-test(
-  "what a key proves verifies, for that key and alpha only, and draws one value",
-  () => {
-    fc.assert(
-      fc.property(secretKeys, secretKeys, alphas, alphas, (mine, other, alpha, otherAlpha) => {
-        const key = vrfKey(mine);
-        const proof = vrfProve(key, alpha);
-        expect(proof).toHaveLength(VRF_PROOF_BYTES);
-        expect(vrfProve(vrfKey(mine), alpha)).toEqual(proof);
+test("what a key proves verifies, for that key and alpha only, and draws one value", () => {
+  fc.assert(
+    fc.property(secretKeys, secretKeys, alphas, alphas, (mine, other, alpha, otherAlpha) => {
+      const key = vrfKey(mine);
+      const proof = vrfProve(key, alpha);
+      expect(proof).toHaveLength(VRF_PROOF_BYTES);
+      expect(vrfProve(vrfKey(mine), alpha)).toEqual(proof);
 
-        const verified = vrfVerify(key.publicKey, alpha, proof);
-        expect(verified).toEqual(vrfProofToHash(proof));
-        expect(verified.ok && verified.value.length).toBe(VRF_OUTPUT_BYTES);
+      const verified = vrfVerify(key.publicKey, alpha, proof);
+      expect(verified).toEqual(vrfProofToHash(proof));
+      expect(verified.ok && verified.value.length).toBe(VRF_OUTPUT_BYTES);
 
-        const changed = concatBytes(alpha, otherAlpha, Uint8Array.of(0));
-        expect(vrfVerify(key.publicKey, changed, proof)).toEqual(err("vrf-proof-wrong"));
-        fc.pre(Buffer.compare(mine, other) !== 0);
-        expect(vrfVerify(vrfKey(other).publicKey, alpha, proof)).toEqual(err("vrf-proof-wrong"));
-      }),
-      { numRuns: 20 },
-    );
-  },
-  MANY_VERIFICATIONS_MS,
-);
+      const changed = concatBytes(alpha, otherAlpha, Uint8Array.of(0));
+      expect(vrfVerify(key.publicKey, changed, proof)).toEqual(err("vrf-proof-wrong"));
+      fc.pre(Buffer.compare(mine, other) !== 0);
+      expect(vrfVerify(vrfKey(other).publicKey, alpha, proof)).toEqual(err("vrf-proof-wrong"));
+    }),
+    { numRuns: 20 },
+  );
+});
 
 test("is total: hostile bytes have a verdict", () => {
   fc.assert(

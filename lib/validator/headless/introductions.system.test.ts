@@ -27,7 +27,6 @@ import { listenForWires, UNUSED_MAX } from "./wires";
 const ROOM = "7QK4MZ2X";
 const NETWORK = "11".repeat(32) as NetworkId;
 const PATIENCE = { timeout: 20_000, interval: 10 };
-vi.setConfig({ testTimeout: 3 * PATIENCE.timeout });
 
 const home = mkdtempSync(join(tmpdir(), "roundtable-introductions-"));
 const checks = createSignalChecks(crypto.subtle);
