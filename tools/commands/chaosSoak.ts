@@ -85,7 +85,7 @@ async function chaosSoak(options: Options<typeof OPTIONS>, workspace: Workspace)
   mkdirSync(probes);
   const gatewayPort = await freePort();
   const env = {
-    NODE_OPTIONS: `--import ${await buildProbe(folder)}`,
+    NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} --import ${await buildProbe(folder)}`,
     ROUNDTABLE_PROBE: probes,
     ROUNDTABLE_PROBE_MS: String(1_000 * options["sample-seconds"]),
   };
