@@ -14,10 +14,17 @@ interface WasmModule {
   /** The name of cargo's output. */
   readonly file: string;
   readonly isGzipped: boolean;
+  readonly rustFlags?: readonly string[];
 }
 
 export const WASM_MODULES = {
-  curve: { folder: resolve(ROOT, "lib/protocol/crypto/wasm"), file: "roundtable_curve.wasm", isGzipped: false },
+  curve: {
+    folder: resolve(ROOT, "lib/protocol/crypto/wasm"),
+    file: "roundtable_curve.wasm",
+    isGzipped: false,
+    // SIMD speeds up the constant-time table lookups. A runtime without SIMD refuses the module, and uses noble.
+    rustFlags: ["-Ctarget-feature=+simd128"],
+  },
   evm: { folder: resolve(ROOT, "lib/evm/engine/wasm"), file: "roundtable_evm.wasm", isGzipped: true },
 } as const satisfies Record<string, WasmModule>;
 
@@ -39,10 +46,11 @@ interface Crate {
  * Returns the contents of the generated files, by path.
  * @throws Error if Rust or its WebAssembly target is missing
  */
-export function compileWasm({ folder, file, isGzipped }: WasmModule): Readonly<Record<string, string>> {
+export function compileWasm({ folder, file, isGzipped, rustFlags = [] }: WasmModule): Readonly<Record<string, string>> {
   const crates = linkedCrates(folder);
   // Panic messages contain source paths, which must not depend on the machine.
-  const flags = crates.map(({ manifest_path, name }) => `--remap-path-prefix=${dirname(manifest_path)}=${name}`);
+  const paths = crates.map(({ manifest_path, name }) => `--remap-path-prefix=${dirname(manifest_path)}=${name}`);
+  const flags = [...paths, ...rustFlags];
   output(folder, "cargo", ["build", "--locked", "--release", "--target", WASM_TARGET, "--target-dir", OUT], flags);
   const code = readFileSync(join(OUT, WASM_TARGET, "release", file));
   const path = join(folder, "module.json");

@@ -6,24 +6,34 @@ import { assert } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { HASH_BYTES, sha256 } from "./hash";
 
+/** HMAC-SHA256 (RFC 2104) of the concatenated parts. The key has at most 64 bytes. */
+export type Hmac = (key: Bytes, parts: readonly Bytes[]) => Bytes;
+
 /** RFC 5869 §2.2: 32 bytes. */
-export const extract = (salt: Bytes, ikm: Bytes): Bytes => hmac(salt, ikm, NO_COUNTER);
+export const extract = (salt: Bytes, ikm: readonly Bytes[], hmac: Hmac = plainHmac): Bytes => hmac(salt, ikm);
 
 /** RFC 5869 §2.3: the first `length` bytes of T(1). */
-export function expand(prk: Bytes, info: Bytes, length: number): Bytes {
+export function expand(prk: Bytes, info: readonly Bytes[], length: number, hmac: Hmac = plainHmac): Bytes {
   assert(length <= HASH_BYTES, "the output has at most one block");
-  const block = hmac(prk, info, FIRST_COUNTER);
+  const block = hmac(prk, [...info, FIRST_COUNTER]);
   return length === HASH_BYTES ? block : block.slice(0, length);
 }
 
-/** RFC 2104 §2, of text ‖ suffix. */
-function hmac(key: Bytes, text: Bytes, suffix: Bytes): Bytes {
-  assert(key.length <= BLOCK_BYTES, "the key fits into a block");
-  const length = BLOCK_BYTES + text.length + suffix.length;
+export function hmacKeyLength({ length }: Bytes): number {
+  assert(length <= BLOCK_BYTES, "the key fits into a block");
+  return length;
+}
+
+/** An {@link Hmac} that needs no WebAssembly. */
+export function plainHmac(key: Bytes, parts: readonly Bytes[]): Bytes {
+  const length = parts.reduce((sum, part) => sum + part.length, BLOCK_BYTES);
   const input = length <= scratch.length ? scratch : new Uint8Array(length);
   writePaddedKey(input, key, 0x36);
-  input.set(text, BLOCK_BYTES);
-  input.set(suffix, BLOCK_BYTES + text.length);
+  let at = BLOCK_BYTES;
+  for (const part of parts) {
+    input.set(part, at);
+    at += part.length;
+  }
   const inner = sha256(input.subarray(0, length));
   writePaddedKey(input, key, 0x5c);
   input.set(inner, BLOCK_BYTES);
@@ -33,11 +43,10 @@ function hmac(key: Bytes, text: Bytes, suffix: Bytes): Bytes {
 }
 
 function writePaddedKey(into: Bytes, key: Bytes, pad: number): void {
-  into.fill(pad, 0, BLOCK_BYTES);
+  into.fill(pad, hmacKeyLength(key), BLOCK_BYTES);
   for (let i = 0; i < key.length; i++) into[i] = (key[i] as number) ^ pad;
 }
 
 const BLOCK_BYTES = 64;
-const NO_COUNTER = new Uint8Array(0);
 const FIRST_COUNTER = Uint8Array.of(1);
 const scratch = new Uint8Array(512);

@@ -7,11 +7,16 @@ import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { AEAD_KEY_BYTES, AEAD_NONCE_BYTES, AEAD_TAG_BYTES, type AeadKey, aeadDecrypt, aeadEncrypt } from "./chacha";
 import { ascii, HASH_BYTES } from "./hash";
-import { expand, extract } from "./hkdf";
+import { expand, extract, type Hmac } from "./hkdf";
 import { type X25519, X25519_BYTES, type X25519Peer } from "./x25519";
 
 /** What encryption adds to a message: the encapsulated key and the tag. */
 export const HPKE_OVERHEAD_BYTES = X25519_BYTES + AEAD_TAG_BYTES;
+
+export interface HpkeEngine {
+  readonly x25519: X25519;
+  readonly hmac: Hmac;
+}
 
 export interface KeyPair {
   readonly secret: Bytes;
@@ -29,62 +34,59 @@ interface Binding {
  * @throws if the recipient's key has small order (§7.1.4)
  */
 export function hpkeEncrypt(
-  dh: X25519,
+  { hmac }: HpkeEngine,
   recipient: X25519Peer,
   { info, aad = EMPTY }: Binding,
   ikmE: Bytes,
   plain: Bytes,
 ): Bytes {
-  const { secret, publicKey: enc } = deriveKeyPair(dh, ikmE);
-  const agreed = recipient.sharedSecret(secret);
+  const { publicKey: enc, shared: agreed } = recipient.exchange(deriveSecret(hmac, ikmE));
   assert(agreed !== null, "the recipient's key has large order");
-  const key = keySchedule(extractAndExpand(agreed, enc, recipient.publicKey), info);
+  const key = keySchedule(hmac, extractAndExpand(hmac, agreed, enc, recipient.publicKey), info);
   return concatBytes(enc, aeadEncrypt(key, aad, plain));
 }
 
 /** OpenBase of enc ‖ ciphertext. Null for every failure, so that a sender cannot tell failures apart. */
 export function hpkeDecrypt(
-  dh: X25519,
+  { x25519, hmac }: HpkeEngine,
   recipient: KeyPair,
   { info, aad = EMPTY }: Binding,
   ciphertext: Bytes,
 ): Bytes | null {
   if (ciphertext.length < HPKE_OVERHEAD_BYTES) return null;
   const enc = ciphertext.subarray(0, X25519_BYTES);
-  const agreed = dh.sharedSecret(recipient.secret, enc);
+  const agreed = x25519.sharedSecret(recipient.secret, enc);
   if (agreed === null) return null; // §7.1.4
-  const key = keySchedule(extractAndExpand(agreed, enc, recipient.publicKey), info);
+  const key = keySchedule(hmac, extractAndExpand(hmac, agreed, enc, recipient.publicKey), info);
   return aeadDecrypt(key, aad, ciphertext.subarray(X25519_BYTES));
 }
 
-/** §7.1.3. */
-export function deriveKeyPair(dh: X25519, ikm: Bytes): KeyPair {
-  const secret = labeledExpand(labeledExtract(EMPTY, DKP_PRK, ikm), SK, EMPTY, X25519_BYTES);
-  return { secret, publicKey: dh.publicKey(secret) };
-}
+/** §7.1.3: the secret of DeriveKeyPair. */
+export const deriveSecret = (hmac: Hmac, ikm: Bytes): Bytes =>
+  labeledExpand(hmac, labeledExtract(hmac, EMPTY, DKP_PRK, ikm), SK, [], X25519_BYTES);
 
 /** §4.1: the KEM's shared secret. */
-const extractAndExpand = (agreed: Bytes, enc: Bytes, pkR: Bytes): Bytes =>
-  labeledExpand(labeledExtract(EMPTY, EAE_PRK, agreed), SHARED_SECRET, concatBytes(enc, pkR), HASH_BYTES);
+const extractAndExpand = (hmac: Hmac, agreed: Bytes, enc: Bytes, pkR: Bytes): Bytes =>
+  labeledExpand(hmac, labeledExtract(hmac, EMPTY, EAE_PRK, agreed), SHARED_SECRET, [enc, pkR], HASH_BYTES);
 
 /** §5.1 without a pre-shared key. The only message has sequence number 0, so its nonce is `base_nonce` (§5.2). */
-function keySchedule(sharedSecret: Bytes, info: Bytes): AeadKey {
-  pskIdHash ??= labeledExtract(EMPTY, PSK_ID_HASH, EMPTY);
-  const context = concatBytes(MODE_BASE, pskIdHash, labeledExtract(EMPTY, INFO_HASH, info));
-  const secret = labeledExtract(sharedSecret, SECRET, EMPTY);
+function keySchedule(hmac: Hmac, sharedSecret: Bytes, info: Bytes): AeadKey {
+  pskIdHash ??= labeledExtract(hmac, EMPTY, PSK_ID_HASH, EMPTY);
+  const context = [MODE_BASE, pskIdHash, labeledExtract(hmac, EMPTY, INFO_HASH, info)];
+  const secret = labeledExtract(hmac, sharedSecret, SECRET, EMPTY);
   return {
-    key: labeledExpand(secret, KEY, context, AEAD_KEY_BYTES),
-    nonce: labeledExpand(secret, BASE_NONCE, context, AEAD_NONCE_BYTES),
+    key: labeledExpand(hmac, secret, KEY, context, AEAD_KEY_BYTES),
+    nonce: labeledExpand(hmac, secret, BASE_NONCE, context, AEAD_NONCE_BYTES),
   };
 }
 
 let pskIdHash: Bytes | undefined;
 
 /** §4. A label here includes the version and the suite's ID. */
-const labeledExtract = (salt: Bytes, label: Bytes, ikm: Bytes): Bytes => extract(salt, concatBytes(label, ikm));
+const labeledExtract = (hmac: Hmac, salt: Bytes, label: Bytes, ikm: Bytes): Bytes => extract(salt, [label, ikm], hmac);
 
-const labeledExpand = (prk: Bytes, label: Bytes, info: Bytes, length: number): Bytes =>
-  expand(prk, concatBytes(Uint8Array.of(length >> 8, length), label, info), length);
+const labeledExpand = (hmac: Hmac, prk: Bytes, label: Bytes, info: readonly Bytes[], length: number): Bytes =>
+  expand(prk, [Uint8Array.of(length >> 8, length), label, ...info], length, hmac);
 
 /** The IDs of §7: KEM 0x0020, KDF 0x0001, AEAD 0x0003. */
 const kemLabel = (name: string): Bytes => ascii(`HPKE-v1KEM\x00\x20${name}`);

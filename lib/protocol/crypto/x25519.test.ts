@@ -52,12 +52,20 @@ test("the Montgomery form of a VRF key pair is an X25519 key pair", () => {
 
 test("a peer gives the same results before and after it gets a table, also if negated or with a torsion component", () => {
   const point = Point.fromBytes(vrfKey(named("VRF key")).publicKey);
-  const want = SECRETS.map((secret) => noble.peerOf(bytesOf(point)).sharedSecret(secret));
+  const want = SECRETS.map((secret) => noble.peerOf(bytesOf(point)).exchange(secret));
   for (const variant of [point.negate(), ...TORSION.map((torsion) => point.add(torsion))]) {
     const [slow, fast] = [noble.peerOf(bytesOf(variant)), wasm.peerOf(bytesOf(variant))];
     expect(fast.publicKey).toEqual(slow.publicKey);
-    expect(SECRETS.map(slow.sharedSecret)).toEqual(want);
+    expect(SECRETS.map(slow.exchange)).toEqual(want);
     for (let uses = 0; uses <= TABLE_AFTER_USES + SECRETS.length; uses += SECRETS.length)
-      expect(SECRETS.map(fast.sharedSecret)).toEqual(want);
+      expect(SECRETS.map(fast.exchange)).toEqual(want);
+  }
+});
+
+test("a peer of small order gives no shared secret, and leaves the public key intact, also with a table", () => {
+  const want = { publicKey: noble.publicKey(named("a")), shared: null };
+  for (const point of TORSION.filter((each) => !each.is0())) {
+    const peer = wasm.peerOf(bytesOf(point));
+    for (let uses = 0; uses <= TABLE_AFTER_USES; uses++) expect(peer.exchange(named("a"))).toEqual(want);
   }
 });

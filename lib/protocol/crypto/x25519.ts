@@ -19,8 +19,15 @@ export interface X25519 {
 /** A fixed public key, for which an implementation may keep precomputed values. */
 export interface X25519Peer {
   readonly publicKey: Bytes;
-  sharedSecret(secret: Bytes): Bytes | null;
+  /** The public key of an ephemeral secret, and that secret's {@link X25519.sharedSecret} with this peer. */
+  exchange(secret: Bytes): { readonly publicKey: Bytes; readonly shared: Bytes | null };
 }
+
+/** A peer without precomputed values. */
+export const plainPeer = (dh: Omit<X25519, "peerOf">, publicKey: Bytes): X25519Peer => ({
+  publicKey,
+  exchange: (secret) => ({ publicKey: dh.publicKey(secret), shared: dh.sharedSecret(secret, publicKey) }),
+});
 
 /** Reads all bytes, so that the time does not depend on the result (RFC 7748 §6.1). */
 export const unlessZero = (shared: Bytes): Bytes | null =>
@@ -35,10 +42,7 @@ export const NOBLE_X25519: X25519 = {
       return null;
     }
   },
-  peerOf(edwardsKey) {
-    const publicKey = montgomeryKeyOf(edwardsKey);
-    return { publicKey, sharedSecret: (secret) => NOBLE_X25519.sharedSecret(secret, publicKey) };
-  },
+  peerOf: (edwardsKey) => plainPeer(NOBLE_X25519, montgomeryKeyOf(edwardsKey)),
 };
 
 /**

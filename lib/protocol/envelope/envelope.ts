@@ -4,7 +4,7 @@
  * and thereby check every slot, including those of seats that have not answered.
  */
 import { assert } from "@/lib/base/assert";
-import { type Bytes, concatBytes, equalBytes, fromHex } from "@/lib/base/bytes";
+import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
@@ -66,13 +66,13 @@ export function sealedPayloadMax(params: Pick<Params, "maxTxBytes">, seats: numb
  * the seeds are therefore unrelated, and opening one envelope reveals nothing about the other.
  */
 export const seedOf = (context: Bytes, secret: Bytes, payload: Bytes): Bytes =>
-  extract(secret, concatBytes(SEED_LABEL, context, payload));
+  extract(secret, [SEED_LABEL, context, payload]);
 
 /** Everything that is derived from the seed. Each value has its own label and index. */
 export function keysOf(context: Bytes, seed: Bytes) {
-  const prk = extract(context, seed);
+  const prk = extract(context, [seed]);
   const derive = (name: string, index: number): Bytes =>
-    expand(prk, concatBytes(ascii(`rt/sealed/${name}/v1`), Uint8Array.of(index)), SHARE_BYTES);
+    expand(prk, [ascii(`rt/sealed/${name}/v1`), Uint8Array.of(index)], SHARE_BYTES);
   return {
     // The key encrypts one message, so a constant nonce is safe.
     content: (): AeadKey => ({ key: derive("content-key", 0), nonce: new Uint8Array(AEAD_NONCE_BYTES) }),

@@ -3,7 +3,8 @@ import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
-import { hpkeDecrypt, hpkeEncrypt, type KeyPair } from "@/lib/protocol/crypto/hpke";
+import { plainHmac } from "@/lib/protocol/crypto/hkdf";
+import { type HpkeEngine, hpkeDecrypt, hpkeEncrypt, type KeyPair } from "@/lib/protocol/crypto/hpke";
 import { withNativeX25519 } from "@/lib/protocol/crypto/nativeX25519";
 import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
 import { montgomerySecretOf, NOBLE_X25519, type X25519, type X25519Peer } from "@/lib/protocol/crypto/x25519";
@@ -13,6 +14,7 @@ export type { Primitives, SealTable } from "./types";
 
 export const NOBLE_PRIMITIVES: Primitives = primitivesOf({
   x25519: NOBLE_X25519,
+  hmac: plainHmac,
   publicKeyOf,
   sign: signWith,
   verify: ({ key, bytes, signature }) => verifyZip215(signature, bytes, key),
@@ -31,11 +33,10 @@ export function loadPrimitives(): Promise<Primitives> {
   return loaded;
 }
 
-interface Engine extends Pick<Primitives, "publicKeyOf" | "sign" | "verify" | "verifyBatch"> {
-  readonly x25519: X25519;
-}
+type Engine = HpkeEngine & Pick<Primitives, "publicKeyOf" | "sign" | "verify" | "verifyBatch">;
 
-function primitivesOf({ x25519, publicKeyOf, sign, verify, verifyBatch }: Engine): Primitives {
+function primitivesOf(engine: Engine): Primitives {
+  const { x25519, publicKeyOf, sign, verify, verifyBatch } = engine;
   /** Converting a key costs more than encrypting to it. */
   const recipients = new Map<string, X25519Peer>();
   /** Keyed by the caller's array, so that a secret is not kept longer than the caller keeps it. */
@@ -45,12 +46,12 @@ function primitivesOf({ x25519, publicKeyOf, sign, verify, verifyBatch }: Engine
       const id = toHex(vrfKey);
       const recipient = recipients.get(id) ?? x25519.peerOf(vrfKey);
       remember(recipients, id, recipient, RECIPIENTS_MAX);
-      return hpkeEncrypt(x25519, recipient, { info }, ikmE, plain);
+      return hpkeEncrypt(engine, recipient, { info }, ikmE, plain);
     },
     decryptWith(vrfSecret, info, sealed) {
       const own = ownKeys.get(vrfSecret) ?? keyPairOf(x25519, montgomerySecretOf(vrfSecret));
       ownKeys.set(vrfSecret, own);
-      return hpkeDecrypt(x25519, own, { info }, sealed);
+      return hpkeDecrypt(engine, own, { info }, sealed);
     },
     publicKeyOf,
     sign,

@@ -1,4 +1,4 @@
-//! Exports functions of curve25519-dalek, ed25519-zebra and sha2 to wasmCurve.ts. It has no arithmetic of its own.
+//! Exports functions of curve25519-dalek, ed25519-zebra, hmac and sha2 to wasmCurve.ts. It has no arithmetic of its own.
 //!
 //! The caller writes the arguments of a function into the memory that `room` returns, one after the other, and finds
 //! the result at the same place. A point, or a table of its multiples, is passed as it lies in memory, and is always
@@ -9,8 +9,9 @@ use curve25519_dalek::{
 };
 use curve25519_dalek::{edwards::EdwardsBasepointTable, traits::BasepointTable};
 use ed25519_zebra::{Signature, SigningKey, VerificationKey, VerificationKeyBytes, batch};
+use hmac::{Hmac, KeyInit, Mac};
 use rand_core::{TryCryptoRng, TryRng, utils::next_word_via_fill};
-use sha2::{Digest, Sha512};
+use sha2::{Digest, Sha256, Sha512};
 
 const POINT_BYTES: usize = size_of::<EdwardsPoint>();
 const TABLE_BYTES: usize = size_of::<EdwardsBasepointTable>();
@@ -86,6 +87,16 @@ extern "C" fn sha512() -> usize {
     call::<64>(|args| Some(Sha512::digest(args.0).into()))
 }
 
+/// HMAC-SHA256. The arguments are the length of the key (u8), the key and the text.
+#[unsafe(no_mangle)]
+extern "C" fn hmac_sha256() -> usize {
+    call::<32>(|args| {
+        let [length] = args.array();
+        let mac = Hmac::<Sha256>::new_from_slice(args.bytes(length.into())).ok()?;
+        Some(mac.chain_update(args.0).finalize().into_bytes().into())
+    })
+}
+
 /// X25519 of a secret and the base point, in constant time.
 #[unsafe(no_mangle)]
 extern "C" fn x25519_base() -> usize {
@@ -98,7 +109,7 @@ extern "C" fn x25519() -> usize {
     call(|args| Some(MontgomeryPoint(args.array()).mul_clamped(args.array()).0))
 }
 
-/// Multiples of a point, for `x25519_table`.
+/// Multiples of a point, for `x25519_exchange`.
 #[unsafe(no_mangle)]
 extern "C" fn table() -> usize {
     call::<TABLE_BYTES>(|args| {
@@ -107,13 +118,17 @@ extern "C" fn table() -> usize {
     })
 }
 
-/// X25519 of the Montgomery form of a table's point and a secret, in constant time.
+/// X25519 of a secret and the base point, followed by X25519 of the secret and the Montgomery form of a table's point.
+/// Runs in constant time. The two results share one field inversion.
 #[unsafe(no_mangle)]
-extern "C" fn x25519_table() -> usize {
-    call(|args| {
+extern "C" fn x25519_exchange() -> usize {
+    call::<64>(|args| {
         // SAFETY: these bytes come from `table`.
         let table: EdwardsBasepointTable = unsafe { core::mem::transmute(args.array::<TABLE_BYTES>()) };
-        Some(table.mul_base_clamped(args.array()).to_montgomery().0)
+        let secret = args.array();
+        let points = [EdwardsPoint::mul_base_clamped(secret), table.mul_base_clamped(secret)];
+        let results = EdwardsPoint::to_montgomery_batch(&points);
+        [results[0].0, results[1].0].as_flattened().try_into().ok()
     })
 }
 

@@ -7,8 +7,9 @@ import type { Brand } from "@/lib/base/brand";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Curve } from "@/lib/protocol/crypto/curve";
 import { PUBLIC_KEY_BYTES, SECRET_KEY_BYTES, SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
+import { type Hmac, hmacKeyLength } from "@/lib/protocol/crypto/hkdf";
 import { POINT_BYTES, Point } from "@/lib/protocol/crypto/point";
-import { montgomeryKeyOf, unlessZero, type X25519, X25519_BYTES } from "@/lib/protocol/crypto/x25519";
+import { montgomeryKeyOf, plainPeer, unlessZero, type X25519, X25519_BYTES } from "@/lib/protocol/crypto/x25519";
 import built from "./module.json" with { type: "json" };
 
 /** A point as it lies in the module's memory. */
@@ -29,9 +30,10 @@ export interface WasmCurve extends Curve<RawPoint> {
   publicKeyOf(secretKey: Bytes): Bytes;
   sign(secretKey: Bytes, message: Bytes): Bytes;
   readonly x25519: X25519;
+  readonly hmac: Hmac;
 }
 
-/** Undefined where WebAssembly is switched off, or forbidden by a content security policy. */
+/** Undefined where WebAssembly lacks SIMD, is switched off, or is forbidden by a content security policy. */
 export const createWasmCurve = (): Promise<WasmCurve | undefined> => instantiate().then(curveOf, () => undefined);
 
 let loaded: Promise<WasmCurve | undefined> | undefined;
@@ -50,10 +52,11 @@ type Name =
   | "multiply"
   | "difference"
   | "sha512"
+  | "hmac_sha256"
   | "x25519_base"
   | "x25519"
   | "table"
-  | "x25519_table"
+  | "x25519_exchange"
   | "public_key"
   | "sign"
   | "verify"
@@ -68,8 +71,12 @@ async function instantiate(): Promise<Call> {
   const random = (at: number, length: number) => void crypto.getRandomValues(memory().subarray(at, at + length));
   const { instance } = await WebAssembly.instantiate(code, { host: { random } });
   const exported = instance.exports as Exports;
-  // A memory that grows has a new buffer.
-  const memory = (): Bytes => new Uint8Array(exported.memory.buffer);
+  let view = new Uint8Array(0);
+  function memory(): Bytes {
+    // When the memory grows, it gets a new buffer, and views of the old one become empty.
+    if (view.length === 0) view = new Uint8Array(exported.memory.buffer);
+    return view;
+  }
   return (name, args) => {
     const start = exported.room(args.reduce((sum, { length }) => sum + length, 0));
     const into = memory();
@@ -104,6 +111,7 @@ function curveOf(call: Call): WasmCurve {
     publicKeyOf: (secretKey) => call("public_key", [checked(secretKey)]),
     sign: (secretKey, message) => call("sign", [checked(secretKey), message]),
     x25519: x25519Of(call, decode),
+    hmac: (key, parts) => call("hmac_sha256", [Uint8Array.of(hmacKeyLength(key)), key, ...parts]),
   };
 }
 
@@ -111,25 +119,26 @@ function curveOf(call: Call): WasmCurve {
 export const TABLE_AFTER_USES = 40;
 
 function x25519Of(call: Call, decode: WasmCurve["decode"]): X25519 {
-  const sharedSecret: X25519["sharedSecret"] = (secret, publicKey) =>
-    publicKey.length === X25519_BYTES ? unlessZero(call("x25519", [publicKey, checked(secret)])) : null;
-  return {
+  const x25519: X25519 = {
     publicKey: (secret) => call("x25519_base", [checked(secret)]),
-    sharedSecret,
+    sharedSecret: (secret, publicKey) =>
+      publicKey.length === X25519_BYTES ? unlessZero(call("x25519", [publicKey, checked(secret)])) : null,
     peerOf(edwardsKey) {
-      const publicKey = montgomeryKeyOf(edwardsKey);
+      const plain = plainPeer(x25519, montgomeryKeyOf(edwardsKey));
       let uses = 0;
       let table: Bytes | undefined;
       return {
-        publicKey,
-        sharedSecret(secret) {
-          if (++uses <= TABLE_AFTER_USES) return sharedSecret(secret, publicKey);
+        publicKey: plain.publicKey,
+        exchange(secret) {
+          if (++uses <= TABLE_AFTER_USES) return plain.exchange(secret);
           table ??= call("table", [present(decode(edwardsKey), "the peer's point")]);
-          return unlessZero(call("x25519_table", [table, checked(secret)]));
+          const both = call("x25519_exchange", [table, checked(secret)]);
+          return { publicKey: both.slice(0, X25519_BYTES), shared: unlessZero(both.slice(X25519_BYTES)) };
         },
       };
     },
   };
+  return x25519;
 }
 
 /** An argument that is too short would trap, and leave the module unusable. */
