@@ -19,6 +19,7 @@ export function expand(prk: Bytes, info: readonly Bytes[], length: number, hmac:
   return length === HASH_BYTES ? block : block.slice(0, length);
 }
 
+/** @throws if the key is too long for an {@link Hmac} */
 export function hmacKeyLength({ length }: Bytes): number {
   assert(length <= BLOCK_BYTES, "the key fits into a block");
   return length;

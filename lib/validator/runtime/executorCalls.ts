@@ -60,5 +60,9 @@ function bridgeKey({ deps: { keys, formerVrfSecret, node } }: ValidatorRuntime):
   const wasSeated = sets.some(({ seats }) => seats.some((seat) => seat.signingKey === signingKey));
   const secret = wasSeated ? keys?.vrfSecret : formerVrfSecret;
   if (secret === undefined || table.params.evm?.l1 === undefined) return null;
-  return expand(extract(fromHex(table.networkId), secret), ascii("rt/bridge-key/v1"), 32);
+  return bridgeKeyOf(fromHex(table.networkId), secret);
 }
+
+/** The portal knows a validator by this key, so the derivation must never change. */
+export const bridgeKeyOf = (networkId: Bytes, vrfSecret: Bytes): Bytes =>
+  expand(extract(networkId, [vrfSecret]), [ascii("rt/bridge-key/v1")], 32);

@@ -1,5 +1,5 @@
 /**
- * The arithmetic of curve25519-dalek and the signatures of ed25519-zebra, in WebAssembly. They give the results
+ * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, and HMAC, in WebAssembly. They give the results
  * that noble gives, several times as quickly. exports.rs says how they are called; `npm run wasm` makes module.json of it.
  */
 import { assert, present } from "@/lib/base/assert";
