@@ -30,8 +30,8 @@ export interface Known {
   from: Height;
   /** The seat whose message the current round is waiting for, and the reason that voters give if it does not arrive. */
   leader: { readonly height: Height; readonly round: Round; readonly seat: Seat; readonly reason: string } | null;
-  /** The newest draw. It can come before its round is entered (P44). */
-  drawn: Extract<TraceEvent, { type: "drawn" }> | null;
+  /** The draws of the newest height. A draw can come before its round is entered, and out of order (P44). */
+  draws: readonly Extract<TraceEvent, { type: "drawn" }>[];
   skipped: Extract<TraceEvent, { type: "skipped" }> | null;
   /** The newest proposal, and the newest one that this node has rejected. */
   proposed: Extract<TraceEvent, { type: "proposed" }> | null;
@@ -42,14 +42,14 @@ export const nothingKnown = (): Known => ({
   validators: [],
   from: 1,
   leader: null,
-  drawn: null,
+  draws: [],
   skipped: null,
   proposed: null,
   refused: null,
 });
 
 export function learn(known: Known, event: TraceEvent): void {
-  if (event.type === "drawn") known.drawn = event;
+  if (event.type === "drawn") known.draws = [...known.draws.filter(({ height }) => height === event.height), event];
   if (event.type === "skipped") known.skipped = event;
   if (event.type === "proposed") [known.proposed, known.refused] = [event, null];
   // Any seat can send a proposal out of turn, which must not count against the round's proposer.
@@ -58,14 +58,17 @@ export function learn(known: Known, event: TraceEvent): void {
   if (event.type === "began") [known.validators, known.from] = [event.table.validators, 1];
   else if (event.type === "sets") known.from = event.from;
   else if (event.type === "seated") [known.validators, known.from] = [event.validators, event.from];
-  else if (event.type === "entered" && event.cause !== "roused")
-    known.leader =
-      known.drawn !== null && isAt(known.drawn, event)
-        ? { ...event, seat: known.drawn.proposer, reason: "no-proposal" }
-        : { ...event, seat: event.committer, reason: "no-commitment" };
+  else if (event.type === "entered" && event.cause !== "roused") known.leader = leaderAtEntry(known, event);
   else if (event.type === "drawn" && isAt(known.leader, event))
     known.leader = { ...event, seat: event.proposer, reason: "no-proposal" };
   else if (event.type === "proposed" && isAt(known.leader, event)) known.leader = null;
+}
+
+function leaderAtEntry({ draws }: Known, entered: Extract<TraceEvent, { type: "entered" }>): Known["leader"] {
+  const draw = draws.find((each) => isAt(each, entered));
+  return draw === undefined
+    ? { ...entered, seat: entered.committer, reason: "no-commitment" }
+    : { ...entered, seat: draw.proposer, reason: "no-proposal" };
 }
 
 export function failedRound(
@@ -83,8 +86,8 @@ export function failedRound(
   // A node that has just connected lacks messages that the voters received, and must not blame their sender.
   const leader = isAt(known.leader, certificate) ? known.leader : null;
   const skipped = isAt(known.skipped, certificate);
-  const waitedFor = membersOf(known.validators).find(
-    ({ seat }) => seat === leader?.seat && (skipped || leader.reason in reasons),
+  const waitedFor = membersOf(known.validators).find(({ seat }) =>
+    skipped ? seat === known.skipped?.seat : seat === leader?.seat && leader.reason in reasons,
   );
   const rejected = rejectedIn(known, certificate, "invalid-proposal" in reasons);
   return {
