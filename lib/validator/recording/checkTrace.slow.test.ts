@@ -63,6 +63,11 @@ describe("the events of a trace", () => {
     expect(checked.ok && checked.events).toBeGreaterThan(20);
   });
 
+  test.each(["silent", "skipped"] as const)("P44: cannot call a seat %s if no step did", (type) => {
+    const forged = atEnd({ type, height: 7, round: 0, seat: 1 });
+    expect(checkTrace({ events: [...events, forged], recording })).toMatchObject({ ok: false, event: forged.seq });
+  });
+
   test("may begin and end anywhere, as an export does that is capped, or of a page that lags", () => {
     const whole = checkTrace({ events, recording });
     const from = whole.ok ? whole.from : 0;

@@ -44,7 +44,7 @@ export type Checked =
 
 /** Events that follow from the validator's steps; the others come from links and clocks. */
 const DECIDED: readonly TraceEvent["type"][] = [
-  ...(["entered", "drawn", "proposed", "counted", "certified"] as const),
+  ...(["entered", "drawn", "proposed", "counted", "certified", "silent", "skipped", "heardAgain"] as const),
   ...(["refused", "final", "accused", "behind", "unserved", "pruned", "halted"] as const),
 ];
 
