@@ -53,6 +53,7 @@ import {
   type TestNode,
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
+import { oweBelowAnchor } from "./answering";
 
 describe("P38: a validator", () => {
   test("decrypts when the block is final, and not at its attestation or its finality vote", () => {
@@ -281,6 +282,17 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
     const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
     const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
     expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
+  });
+
+  test("P40: does not wait for blocks from before the amendment that turned sealing on", () => {
+    const lostIfSealingFrom = (from: number) => {
+      const { node } = createTestNode({ seat: SEAT, params });
+      const before = { from: 1, seats: table.validators, params: { ...params, sealedMax: undefined } };
+      const amended = { ...node, table: { ...node.table, from }, sets: [before] };
+      oweBelowAnchor({ node: amended }, 5, 5);
+      return node.answering.lostHeight;
+    };
+    expect([4, 5].map(lostIfSealingFrom)).toEqual([4, null]);
   });
 
   test("still waits after a restart, but not without sealing, and not for blocks that it has pruned", () => {

@@ -44,10 +44,11 @@ export function restoreAnswering({ node, out }: Context): void {
 }
 
 /** Notes the answers that this validator may owe below an anchor. Call after the node has entered the sets up to the anchor. */
-export function oweBelowAnchor({ node }: Context, anchor: Height, tip: Height): void {
+export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
   for (let height = firstAnswerable(tip); height < anchor; height++)
-    if (seatAt(node, node.signingKey, height) !== null) node.answering.lostHeight = height;
+    if (tableAt(node, height).params.sealedMax && seatAt(node, node.signingKey, height) !== null)
+      node.answering.lostHeight = height;
 }
 
 function markUnseen(node: NodeState, from: Height, until: Height) {
