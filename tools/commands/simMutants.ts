@@ -61,14 +61,15 @@ async function findOne(mutant: Mutant): Promise<Found> {
   const worker = startWorker(overlay.root);
   try {
     let first: Failure | null = null;
-    for (let from = 0; from < SEEDS_MAX && first === null; from++) {
+    const { firstSeed = 0 } = mutant;
+    for (let from = firstSeed; from < firstSeed + SEEDS_MAX && first === null; from++) {
       const part: Part = { kind: mutant.hunt ?? "swarm", from, count: 1, seats: null };
       first = (await tallyOf(worker, part)).failures[0] ?? null;
     }
     if (first !== null) await requireClean(mutant, first.seed);
     return {
       name: mutant.name,
-      seeds: first === null ? null : first.seed + 1,
+      seeds: first === null ? null : first.seed + 1 - firstSeed,
       invariant: first?.invariant ?? null,
       detail: first?.detail.split("\n")[0]?.slice(0, 200) ?? null,
       seconds: Math.round((performance.now() - startedMs) / 100) / 10,

@@ -98,6 +98,10 @@ const BUGS: readonly Mutant[] = [
     ],
   },
   {
+    name: "envelope: a block is kept although a quorum has answered",
+    edits: [edit("validator/machine/sealing/rules/answerLanes", "whole.length < tableAt(node, height).q", "whole")],
+  },
+  {
     name: "envelope: an anchor discards a block that needs an answer",
     edits: [edit("validator/machine/sync/join", " || mayOweAnswers(node, head.height)", "")],
   },

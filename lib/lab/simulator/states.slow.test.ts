@@ -5,3 +5,7 @@ import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 test("L14: headless validators have no chain at a table that keeps the first rules", async () => {
   expect((await runPart({ kind: "state", from: 308, count: 1, seats: null })).failures).toEqual([]);
 });
+
+test("S19: answers that a host pooled before it knew of sealing do not release their block", async () => {
+  expect((await runPart({ kind: "state", from: 9, count: 1, seats: null })).failures).toEqual([]);
+});

@@ -28,7 +28,10 @@ export function noteSigned(world: World, host: Host, height: Height, txs: readon
     answers.set(id, { key: host.key, height, batch, isAgain: answers.has(id) });
 }
 
-export function notePooled({ oracle: { envelopes } }: World, host: Host, ids: readonly TxId[]): void {
+export function notePooled(world: World, host: Host, ids: readonly TxId[]): void {
+  const { envelopes } = world.oracle;
+  // A host that has not reached the amendment which turns sealing on takes answers as ordinary transactions, unverified.
+  if (!paramsAt(world, (host.node?.core.tip.height ?? 0) + 1).sealedMax) return;
   for (const id of ids) if (envelopes.answers.has(id)) envelopes.pooled.add(`${host.index}/${host.incarnation}/${id}`);
 }
 
@@ -124,6 +127,12 @@ function isBelowAnchor({ oracle }: World, { index }: Host, height: Height): bool
   return position > 0 && (oracle.chain.get(height)?.logSize ?? 0) <= position;
 }
 
+/** The heights below a host's anchor whose blocks may need its answers, which would still count at height `at`. */
+export const owedBelowAnchor = (world: World, host: Host, at: Height): Height[] =>
+  heightsIn(Math.max(1, at - ANSWER_HEIGHTS), host.disk.anchor ?? 0).filter(
+    (height) => paramsAt(world, height).sealedMax && seatAt(world, height, host) >= 0,
+  );
+
 /**
  * Whether a correct validator may not attest a block with these transactions that changes the set: it is working on
  * answers, it has signed one that is neither final nor in that block, or it lacks a block that may need one.
@@ -133,8 +142,7 @@ export function owesAnswer(world: World, host: Host, at: Height, proposed: reado
   const isRecent = (height: Height): boolean => height >= at - ANSWER_HEIGHTS && seatAt(world, height, host) >= 0;
   if ((envelopes.workingUntilMs.get(host.index) ?? -1) >= world.nowMs) return true;
   const { from, until } = host.disk.missing ?? { from: 0, until: 0 };
-  const belowAnchor = heightsIn(Math.max(1, at - ANSWER_HEIGHTS), host.disk.anchor ?? 0);
-  const lacking = [...host.unreadable, ...heightsIn(from, until), ...belowAnchor];
+  const lacking = [...host.unreadable, ...heightsIn(from, until), ...owedBelowAnchor(world, host, at)];
   const isPending = (id: TxId): boolean => (final.get(id) ?? at) >= at && !proposed.includes(id);
   return (
     lacking.some(isRecent) ||

@@ -8,6 +8,8 @@
 import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { capacityOf } from "./admission";
+import { owedBelowAnchor } from "./answers";
+import { ANSWER_HEIGHTS } from "./envelopes";
 import { faultyMax } from "./ownCodec";
 import { keyAt, latestSet } from "./setBooks";
 
@@ -81,10 +83,11 @@ export function seatDemand(world: World, newcomer: Host): Demand {
   const set = latestSet(oracle);
   // Each faulty validator can cost two turns: one for a false invitation, and one by being silent towards the newcomer.
   const turns = 2 * faultyMax(set.keys.length) + 2;
+  const waits = world.hosts.map((host) => (host.node === null ? 0 : anchorWait(world, host)));
   return {
     invariant: "L5",
     ms: (table.params.awayMs ?? 0) + NOTICE_MS + turns * TURN_MS,
-    blocks: BLOCKS_MIN + blocksFor(world, backlogOf(world)) + anchorWait(world),
+    blocks: BLOCKS_MIN + blocksFor(world, backlogOf(world)) + Math.max(...waits),
     isMet: () => latestSet(oracle) !== set,
     describe() {
       const { node, index } = newcomer;
@@ -95,9 +98,9 @@ export function seatDemand(world: World, newcomer: Host): Demand {
 }
 
 /** P38: a validator that may owe answers for blocks below its anchor attests no change until they are 256 heights old. */
-function anchorWait(world: World): number {
-  const heights = world.hosts.flatMap(({ node }) => node?.answering.lostHeight ?? []);
-  return Math.max(0, ...heights.map((height) => height + 256 - world.oracle.chain.size));
+export function anchorWait(world: World, host: Host): number {
+  const tip = world.oracle.chain.size;
+  return Math.max(0, ...owedBelowAnchor(world, host, tip + 1).map((height) => height + ANSWER_HEIGHTS - tip));
 }
 
 /** The number of final blocks above a height whose proposer is correct. */
