@@ -143,7 +143,8 @@ export const KINDS: readonly Kind[] = [
     name: "soak",
     what: "Soak test",
     lane: "foreground",
-    minutes: 12,
+    // The run doubles, because the archive's page cache fills for eleven minutes.
+    minutes: 24,
     commands: ["chaos:soak --short --minutes 12 --sample-seconds 15 --json"],
     needsBuild: true,
     lineOf: lines.soakLine,

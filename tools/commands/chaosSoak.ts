@@ -57,7 +57,10 @@ const OPTIONS = {
   // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
   preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
   "sample-seconds": { type: "integer", what: "time between two samples", min: 1, max: 600, default: 60 },
-  short: { type: "flag", what: "find only fast leaks, in a run that ends before the caches are full; never doubles" },
+  short: {
+    type: "flag",
+    what: "find only fast leaks, in a run that ends before the caches are full; doubles at most once",
+  },
   json: { type: "flag", what: "end the output with the results, as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -183,7 +186,7 @@ async function watch(
   }
   const onExtended = (rising: readonly string[]) =>
     console.log(`The run takes twice as long, to see whether these rises end: ${rising.join(", ")}.`);
-  const [judge, doublingsMax] = short ? [judgeShortRun, 0] : [judgeSamples, doublings];
+  const [judge, doublingsMax] = short ? [judgeShortRun, Math.min(1, doublings)] : [judgeSamples, doublings];
   const found = await findLeaks({ planned, doublingsMax, everyMs, judge, take, onExtended });
   return { ...found, ended, minutes: Math.round((Date.now() - startMs) / MINUTE_MS) };
 }
