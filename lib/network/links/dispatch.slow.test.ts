@@ -1,5 +1,5 @@
 /** Meshes whose signaling is really signed, with a server between them that can be away or silent. Virtual time. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import { signDialMessage } from "@/lib/network/signaling/dialMessage";
 import { SIGNAL_VERSION } from "@/lib/network/signaling/presence";
@@ -171,6 +171,22 @@ describe("a relayed signal that does not verify changes nothing", () => {
     ada.mesh.post(null, encode({ presence: dee.presence }));
     await world.time.runUntil(world.time.nowMs() + 10_000);
     expect(ben.sent.some(({ to }) => to === dee.session)).toBe(true);
+  });
+
+  test("presences keep their order if the first takes longer to verify, because observers dial the first", async () => {
+    const world = createWorld(7);
+    const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
+    const others = [await open(world, "cai"), await open(world, "dee")];
+    const verify = checks.presence;
+    const slowed = vi.spyOn(checks, "presence").mockImplementationOnce(async (presence) => {
+      await new Promise<void>((done) => world.time.after(500, done));
+      return verify(presence);
+    });
+    onTestFinished(() => slowed.mockRestore());
+    const learned = vi.spyOn(ben.mesh, "onPresence");
+    for (const { presence } of others) ada.mesh.post(ben.session, encode({ presence }));
+    await world.time.runUntil(world.time.nowMs() + 2_000);
+    expect(learned.mock.calls.map(([{ session }]) => session)).toEqual(others.map(({ session }) => session));
   });
 
   /** A relayed signal from one to the other, signed with a key of its own unless the sender's is given. */

@@ -5,6 +5,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
+import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { type DialMessage, dialMessageSchema, signDialMessage } from "@/lib/network/signaling/dialMessage";
 import { parse, ROOM_SESSIONS_MAX, type RoomCode, type SessionId } from "@/lib/network/signaling/fields";
@@ -51,6 +52,7 @@ export function createDispatch(deps: DispatchDeps): Dispatch {
     early: new Map(),
     isOffline: false,
     seq: 0,
+    inOrder: createSerialQueue(),
     stops: [],
   };
   return {
@@ -93,6 +95,8 @@ interface State {
   early: Map<SessionId, Presence> | null;
   isOffline: boolean;
   seq: number;
+  /** Keeps relayed presences in their order, although a seat's takes longer to verify than an observer's. */
+  readonly inOrder: SerialQueue;
   readonly stops: (() => void)[];
 }
 
@@ -172,6 +176,8 @@ function introduce(state: State, newcomer: SessionId): void {
   const neighbours = new Set(state.mesh?.neighbours());
   const others = [...state.known.values()].filter(({ session }) => session !== newcomer);
   const linked = others.filter(({ session }) => neighbours.has(session));
+  // An observer dials the first peers that it learns of.
+  linked.sort((a, b) => Number(a.seatKey === null) - Number(b.seatKey === null));
   const unlinked = others.filter(({ session }) => !neighbours.has(session)).slice(-UNLINKED_MAX);
   for (const presence of [...linked, ...unlinked]) post(state, newcomer, { presence });
   const theirs = state.known.get(newcomer);
@@ -220,7 +226,7 @@ async function receive(state: State, bytes: Bytes): Promise<void> {
   const signal = jsonObject(bytes);
   const presence = parse(presenceSchema, signal.presence);
   if (presence.ok && presence.value.room === deps.room) {
-    const verified = await deps.checks.presence(presence.value);
+    const verified = await state.inOrder(() => deps.checks.presence(presence.value));
     if (verified.ok) learnFromPeer(state, verified.value);
   }
   const dialMessage = parse(dialMessageSchema, signal.envelope);
