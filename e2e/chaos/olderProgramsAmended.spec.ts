@@ -137,8 +137,11 @@ for (const { version, runOlder, startOlder } of releasesOf("1.1.0"))
     const port = await freePort();
     const launch = { env: { ...UNSUPERVISED, GATEWAY_PORT: String(port) } };
     const upgraded = startPeer(workspace, "validator", "validator", peerArgs(link), launch);
-    const watching = startPeer(workspace, "validator", "observer", peerArgs(link, "--watch"), launch);
-    startPeer(workspace, "gateway", "gateway", ["--room", link], launch);
+    // Release 1.1.0 does not exchange addresses on every link, so it may have stored none.
+    const hint = (folder: string) => (openPeersFile(folder, () => undefined).validators().size > 0 ? [] : peer);
+    const watchArgs = peerArgs(link, "--watch", ...hint(observer.folder));
+    const watching = startPeer(workspace, "validator", "observer", watchArgs, launch);
+    startPeer(workspace, "gateway", "gateway", ["--room", link, ...hint(join(gateway.folder, room))], launch);
     for (const each of [upgraded, watching]) await expect.poll(() => finalIds(each)).toContain(after.txId);
     const client = createClient({ url: `http://127.0.0.1:${port}`, table: room });
     for (const { txId, height } of [before, after])
