@@ -10,15 +10,13 @@ import { type Failure, type Part, runPart } from "@/lib/lab/simulator/campaigns/
 import { helpText } from "@/tools/help";
 import type { Mutant } from "@/tools/sim/mutant";
 import { type Hunt, parseMutantArgs } from "@/tools/sim/mutantArgs";
+import { knownSeeds, rememberSeed, seedsToTry } from "@/tools/sim/mutantSeeds";
 import { plant } from "@/tools/sim/overlay";
 import { startWorker, tallyOf } from "@/tools/sim/pool";
 
-/** Enough for any bug that a campaign of `npm run sim` would find. */
-const SEEDS_MAX = 5_000;
-
 export interface Found {
   readonly name: string;
-  /** The number of seeds needed. Null if the bug was not found. */
+  /** The number of seeds tried, the remembered one first. Null if the bug was not found. */
   readonly seeds: number | null;
   readonly invariant: string | null;
   readonly detail: string | null;
@@ -61,15 +59,19 @@ async function findOne(mutant: Mutant): Promise<Found> {
   const worker = startWorker(overlay.root);
   try {
     let first: Failure | null = null;
-    const { firstSeed = 0 } = mutant;
-    for (let from = firstSeed; from < firstSeed + SEEDS_MAX && first === null; from++) {
+    const seeds = seedsToTry(knownSeeds()[mutant.name]);
+    for (const from of seeds) {
       const part: Part = { kind: mutant.hunt ?? "swarm", from, count: 1, seats: null };
       first = (await tallyOf(worker, part)).failures[0] ?? null;
+      if (first !== null) break;
     }
-    if (first !== null) await requireClean(mutant, first.seed);
+    if (first !== null) {
+      await requireClean(mutant, first.seed);
+      rememberSeed(mutant.name, first.seed);
+    }
     return {
       name: mutant.name,
-      seeds: first === null ? null : first.seed + 1 - firstSeed,
+      seeds: first === null ? null : seeds.indexOf(first.seed) + 1,
       invariant: first?.invariant ?? null,
       detail: first?.detail.split("\n")[0]?.slice(0, 200) ?? null,
       seconds: Math.round((performance.now() - startedMs) / 100) / 10,

@@ -112,11 +112,8 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     "revival: lost validators count each other's heights",
     inProtocol("consensus/memory", "=> voteFloor > height;", "=> voteFloor < 0 && height > 0;"),
   ),
-  {
-    ...bug(
-      "sealing: the wait for blocks below an anchor never ends",
-      inMachine("sealing/answering", "(node.answering.lostHeight ?? from) < from", "from < 0"),
-    ),
-    firstSeed: 1_009,
-  },
+  bug(
+    "sealing: the wait for blocks below an anchor never ends",
+    inMachine("sealing/answering", "(node.answering.lostHeight ?? from) < from", "from < 0"),
+  ),
 ];

@@ -6,8 +6,6 @@ export interface Mutant {
   readonly edits: readonly Edit[];
   /** The kind of run that finds the bug. Default: swarm seeds. */
   readonly hunt?: Part["kind"];
-  /** Where the search starts, for a bug that few seeds reach. Default: 0. */
-  readonly firstSeed?: number;
 }
 
 interface Edit {
