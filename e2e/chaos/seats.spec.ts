@@ -21,11 +21,11 @@ async function standIn(newcomer: Actor): Promise<void> {
   await lookAway(newcomer.page);
 }
 
-/** Everybody who stays gives the free seat to the only one who waits. */
+/** Everybody who stays gives the free seat to the only one who waits. One press counts for all tabs of a browser. */
 async function give(seat: number, by: readonly Actor[]): Promise<void> {
-  for (const { page } of by) {
+  for (const page of new Map(by.map(({ page }) => [page.context(), page])).values()) {
     await openView(page, "Validators");
-    await page.getByRole("button", { name: new RegExp(`^Give .* seat ${seat} \\(`) }).click();
+    await page.getByRole("button", { name: new RegExp(`^Give .* seat ${seat} \\(`) }).click({ timeout: JOIN_MS });
     await lookAway(page);
   }
 }
