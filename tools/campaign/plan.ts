@@ -143,7 +143,7 @@ export const KINDS: readonly Kind[] = [
     name: "soak",
     what: "Soak test",
     lane: "foreground",
-    // The run doubles, because the archive's page cache fills for eleven minutes.
+    // The run doubles, because the gateway's memory still rises after twelve minutes.
     minutes: 24,
     commands: ["chaos:soak --short --minutes 12 --sample-seconds 15 --json"],
     needsBuild: true,
