@@ -21,7 +21,7 @@ async function standIn(newcomer: Actor): Promise<void> {
   await lookAway(newcomer.page);
 }
 
-/** Everybody who stays gives the free seat to the only one who waits. One press counts for all tabs of a browser. */
+/** The remaining validators give the free seat to the newcomer. One press counts for all tabs of a browser. */
 async function give(seat: number, by: readonly Actor[]): Promise<void> {
   for (const page of new Map(by.map(({ page }) => [page.context(), page])).values()) {
     await openView(page, "Validators");
