@@ -1,7 +1,15 @@
 import { describe, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import { createSignalRelay, forget, post, receive, SIGNAL_BYTES_MAX, type SignalRelay } from "./signalRelay";
+import {
+  createSignalRelay,
+  forget,
+  type Outgoing,
+  post,
+  receive,
+  SIGNAL_BYTES_MAX,
+  type SignalRelay,
+} from "./signalRelay";
 
 const [ADA, BEN, CAI, DEE, EVE] = ["a1", "b2", "c3", "d4", "e5"].map((byte) => byte.repeat(32) as SessionId) as [
   SessionId,
@@ -49,6 +57,19 @@ describe("a relayed signal", () => {
       [BEN, DEE],
     ] as const;
     expect(carry(links, ADA, CAI)).toEqual({ readers: [CAI], carried: 2 });
+  });
+
+  test.each([EVE, null])("to %s is forwarded once, also if a copy without hops left arrives first", (to) => {
+    const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
+    const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
+    const ben = createSignalRelay(BEN);
+    const handled = [
+      receive(ben, CAI, detour.bytes, [EVE], 0),
+      receive(ben, ADA, direct.bytes, [EVE], 0),
+      receive(ben, ADA, direct.bytes, [EVE], 0),
+    ];
+    expect(handled.map(({ forward }) => forward.map((each) => each.to))).toEqual([[], [EVE], []]);
+    expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
   });
 
   test("goes straight to a neighbour", () => {

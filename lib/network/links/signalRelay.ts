@@ -25,7 +25,8 @@ export interface SignalRelay {
   readonly self: SessionId;
   /** P42: a carrier can read what it forwards, which may be a message between pages. */
   readonly mayCarry: (neighbour: SessionId) => boolean;
-  readonly seen: Set<string>;
+  /** By a signal's hash, the most hops that a copy of it had left. */
+  readonly seen: Map<string, number>;
   readonly allowances: Map<SessionId, TokenBucket>;
 }
 
@@ -43,7 +44,7 @@ export interface Incoming {
 export const createSignalRelay = (self: SessionId, mayCarry: SignalRelay["mayCarry"] = () => true): SignalRelay => ({
   self,
   mayCarry,
-  seen: new Set(),
+  seen: new Map(),
   allowances: new Map(),
 });
 
@@ -55,7 +56,7 @@ export function post(
   neighbours: readonly SessionId[],
 ): Outgoing[] {
   assert(signal.length > 0 && signal.length <= SIGNAL_BYTES_MAX, "a signal is within its bound");
-  isNew(relay, to, signal);
+  noteCopy(relay, to, signal, HOPS_MAX);
   return route(relay, to, signal, HOPS_MAX, neighbours);
 }
 
@@ -77,11 +78,13 @@ export function receive(
   if (!isSound || !isAllowed(relay, from, nowMs)) return NOTHING;
   const address = toHex(bytes.subarray(1, HEADER_BYTES)) as SessionId;
   const to = address === EVERYBODY ? null : address;
-  if (!isNew(relay, to, signal)) return NOTHING;
+  // A copy on its last hop can overtake the sender's own copy, which must still be forwarded.
+  const hopsBefore = noteCopy(relay, to, signal, hops);
+  if (hops <= hopsBefore) return NOTHING;
   const others = neighbours.filter((neighbour) => neighbour !== from);
   const onward = to === null ? shareOf(relay.self, others, mesh) : others;
   return {
-    signal: to === null || to === relay.self ? signal : null,
+    signal: hopsBefore === 0 && (to === null || to === relay.self) ? signal : null,
     forward: to === relay.self || hops === 1 ? [] : route(relay, to, signal, hops - 1, onward),
   };
 }
@@ -119,12 +122,13 @@ function shareOf(self: SessionId, others: readonly SessionId[], mesh: ReadonlySe
   return [...others.filter((other) => !mesh.has(other)), ...followers];
 }
 
-function isNew(relay: SignalRelay, to: SessionId | null, signal: Bytes): boolean {
+/** Returns the most hops that an earlier copy had left, or 0 for a new signal. */
+function noteCopy(relay: SignalRelay, to: SessionId | null, signal: Bytes, hops: number): number {
   const id = toHex(sha256(concatBytes(fromHex(to ?? EVERYBODY), signal)));
-  if (relay.seen.has(id)) return false;
-  relay.seen.add(id);
+  const hopsBefore = relay.seen.get(id) ?? 0;
+  relay.seen.set(id, Math.max(hops, hopsBefore));
   dropOldest(relay.seen, SEEN_MAX);
-  return true;
+  return hopsBefore;
 }
 
 function isAllowed(relay: SignalRelay, from: SessionId, nowMs: number): boolean {
