@@ -60,6 +60,15 @@ describe("with the server there", () => {
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
   });
 
+  test("the mesh learns of a snapshot's seats first, because observers dial the first", async () => {
+    const world = createWorld(10);
+    const [ada, ben, cai] = [await open(world, "ada"), await open(world, "ben"), await open(world, "cai")];
+    const learned = vi.spyOn(ada.mesh, "onPresence");
+    const room = { ...emptyRoom([{ ...ben.presence, seatKey: null }, cai.presence]), networks: [] };
+    ada.tell({ type: "snapshot", room });
+    expect(learned.mock.calls.map(([{ session }]) => session)).toEqual([cai.session, ben.session]);
+  });
+
   test("a snapshot tells who left: no link ends, and nobody is dialled in vain", async () => {
     const world = createWorld(2);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];

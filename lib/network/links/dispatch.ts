@@ -170,14 +170,16 @@ function onMesh(state: State, event: MeshEvent): void {
   if (state.isOffline || state.introduced.has(event.session as SessionId)) introduce(state, event.session as SessionId);
 }
 
+/** An observer dials the first peers that it learns of. */
+const seatsFirst = (presences: Iterable<Presence>): readonly Presence[] =>
+  [...presences].sort((a, b) => Number(a.seatKey === null) - Number(b.seatKey === null));
+
 /** Does the server's job: sends the known presences to a new neighbour, and its presence to all others. */
 function introduce(state: State, newcomer: SessionId): void {
   if (state.own !== null) post(state, null, { presence: state.own });
   const neighbours = new Set(state.mesh?.neighbours());
   const others = [...state.known.values()].filter(({ session }) => session !== newcomer);
-  const linked = others.filter(({ session }) => neighbours.has(session));
-  // An observer dials the first peers that it learns of.
-  linked.sort((a, b) => Number(a.seatKey === null) - Number(b.seatKey === null));
+  const linked = seatsFirst(others.filter(({ session }) => neighbours.has(session)));
   const unlinked = others.filter(({ session }) => !neighbours.has(session)).slice(-UNLINKED_MAX);
   for (const presence of [...linked, ...unlinked]) post(state, newcomer, { presence });
   const theirs = state.known.get(newcomer);
@@ -191,14 +193,14 @@ function reconcile(state: State, members: readonly Presence[]): void {
     state.known.delete(session);
     state.mesh?.onLeft(session);
   }
-  for (const presence of members) learn(state, presence);
+  for (const presence of seatsFirst(members)) learn(state, presence);
 }
 
 /** The ICE servers are known, or the server does not name any for the time being. */
 function learnEarly(state: State): void {
   const presences = state.early?.values() ?? [];
   state.early = null;
-  for (const presence of presences) learn(state, presence);
+  for (const presence of seatsFirst(presences)) learn(state, presence);
 }
 
 function learn({ deps, known, mesh }: State, presence: Presence): void {
