@@ -90,9 +90,9 @@ test("a change of the code during a step stops the campaign, and that step does 
   expect((await checkout.start()).ran).toEqual(ALL);
 });
 
-test("the plan takes at most 90 minutes, in steps of at most 24, and each kind has a stored run", () => {
-  expect(minutesOf(KINDS)).toBeLessThanOrEqual(90);
-  for (const { name, minutes, commands } of KINDS) expect(minutes / commands.length, name).toBeLessThanOrEqual(24);
+test("the plan takes at most 80 minutes, in steps of at most 12, and each kind has a stored run", () => {
+  expect(minutesOf(KINDS)).toBeLessThanOrEqual(80);
+  for (const { name, minutes, commands } of KINDS) expect(minutes / commands.length, name).toBeLessThanOrEqual(12);
   expect(readFigures("campaign").runs.map(({ name }) => name)).toEqual(KINDS.map(({ name }) => name));
 });
 

@@ -143,8 +143,7 @@ export const KINDS: readonly Kind[] = [
     name: "soak",
     what: "Soak test",
     lane: "foreground",
-    // The run doubles, because the gateway's memory still rises after twelve minutes.
-    minutes: 24,
+    minutes: 12,
     commands: ["chaos:soak --short --minutes 12 --sample-seconds 15 --json"],
     needsBuild: true,
     lineOf: lines.soakLine,

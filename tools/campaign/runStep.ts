@@ -20,7 +20,7 @@ export interface Launch {
  * The signal is SIGINT, because Playwright then ends its browsers and its server.
  */
 const GUARD = 'exec 3<&0; (cat <&3; kill -s INT 0) >/dev/null 2>&1 & exec "$@" </dev/null 3<&-';
-/** A step that takes twice as long as the longest planned step hangs. */
+/** A step that takes four times as long as the longest planned step hangs. */
 const STEP_MS = 48 * 60_000;
 /** A background step may get no CPU time until the foreground steps have ended. */
 const BACKGROUND_STEP_MS = 3 * STEP_MS;

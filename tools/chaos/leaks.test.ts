@@ -82,14 +82,6 @@ test.each<[string, Rise, Rise, Rise, string[]]>([
   expect(shortSoak(offHeap, heap, files).rising).toEqual(leaks);
 });
 
-test("a short run that has doubled tells the archive's page cache from a leak of the same speed", () => {
-  const leak: Rise = (minute) => 4 * Math.max(0, minute - 3);
-  const cache: Rise = (minute) => Math.min(leak(minute), 34);
-  expect(shortSoak(cache, level, level).rising).toEqual([OFF_HEAP]);
-  expect(shortSoak(cache, level, level, 96).rising).toEqual([]);
-  expect(shortSoak(leak, level, level, 96).rising).toEqual([OFF_HEAP]);
-});
-
 test("a short run with too few samples has no verdict", () => {
   expect(shortSoak(level, level, level, 19).lines).toEqual([]);
 });

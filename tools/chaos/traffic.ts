@@ -31,8 +31,11 @@ const BATCH_MS = 5_000;
 const SEALED_PER_BATCH = 2;
 const LOOK_MS = 1_000;
 
-/** @param rate transactions per second */
-export function startTraffic(client: Client, rate: number): Traffic {
+/**
+ * @param rate transactions per second
+ * @param bytesMin shorter payloads are padded to this size
+ */
+export function startTraffic(client: Client, rate: number, bytesMin: number): Traffic {
   const faults = new Map<string, number>();
   // A block can arrive before the response to the submission of its transactions.
   const [waiting, early] = [new Set<string>(), new Set<string>()];
@@ -44,7 +47,10 @@ export function startTraffic(client: Client, rate: number): Traffic {
     for (let turn = 0; !isOver; turn++) {
       const nextMs = Date.now() + BATCH_MS;
       const length = (rate * BATCH_MS) / 1_000;
-      const batch = Array.from({ length }, (_, i) => ({ payload: `soak ${turn}/${i}`, namespace: NAMESPACE }));
+      const batch = Array.from({ length }, (_, i) => ({
+        payload: `soak ${turn}/${i}`.padEnd(bytesMin),
+        namespace: NAMESPACE,
+      }));
       const results = [...(await answerTo(() => client.submitBatch(batch.slice(SEALED_PER_BATCH))))];
       for (const { payload } of batch.slice(0, SEALED_PER_BATCH))
         results.push(...(await answerTo(async () => [await client.submitSealed(payload, NAMESPACE)])));

@@ -57,10 +57,7 @@ const OPTIONS = {
   // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
   preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
   "sample-seconds": { type: "integer", what: "time between two samples", min: 1, max: 600, default: 60 },
-  short: {
-    type: "flag",
-    what: "find only fast leaks, in a run that ends before the caches are full; doubles at most once",
-  },
+  short: { type: "flag", what: "find only fast leaks, in a run that ends before all caches are full; never doubles" },
   json: { type: "flag", what: "end the output with the results, as one line of JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -77,6 +74,11 @@ const MINUTE_MS = 60_000;
 /** The timeout for all seats to be taken, generous enough for a busy machine. */
 const BEGIN_MS = 180_000;
 const SETTLE_MS = 60_000;
+/**
+ * At the default rate, these payloads fill the archive's page cache of 32 MiB in four minutes. The smallest payloads take
+ * fifteen, and a short run cannot tell that rise from a leak.
+ */
+const SHORT_RUN_PAYLOAD_BYTES = 1_024;
 
 process.exitCode = await runWith("chaos:soak", OPTIONS, (options) =>
   withWorkspace("soak", (workspace) => chaosSoak(options, workspace)),
@@ -130,7 +132,7 @@ async function live({ seats, rate, preset, workspace, env, ...place }: Soak): Pr
   const visits = comeAndGo(validators[0] as ValidatorWanted, over.signal);
   const client = createClient({ url: origin, table: room, allowUnknownNetwork: true, timeoutMs: BEGIN_MS });
   await client.getTable();
-  const traffic = startTraffic(client, rate);
+  const traffic = startTraffic(client, rate, place.short ? SHORT_RUN_PAYLOAD_BYTES : 0);
   const record = await watch(place, residents, traffic);
   await traffic.settle(SETTLE_MS);
   over.abort();
@@ -186,7 +188,7 @@ async function watch(
   }
   const onExtended = (rising: readonly string[]) =>
     console.log(`The run takes twice as long, to see whether these rises end: ${rising.join(", ")}.`);
-  const [judge, doublingsMax] = short ? [judgeShortRun, Math.min(1, doublings)] : [judgeSamples, doublings];
+  const [judge, doublingsMax] = short ? [judgeShortRun, 0] : [judgeSamples, doublings];
   const found = await findLeaks({ planned, doublingsMax, everyMs, judge, take, onExtended });
   return { ...found, ended, minutes: Math.round((Date.now() - startMs) / MINUTE_MS) };
 }
