@@ -35,7 +35,7 @@ export const ALL_SUMMARIES = {
   "bench:servers": "Measures two web servers that share one Postgres database and serve thousands of tables.",
   fuzz: "Feeds mutated messages, proofs, JSON and HTTP requests to every decoder and verifier.",
   sim: "Runs validators in a deterministic simulation with network faults, crashes and Byzantine validators.",
-  "sim:mutants": "Plants known bugs in a copy of the sources and counts the seeds needed to find each bug.",
+  "sim:mutants": "Plants known bugs in a copy of the sources and checks that the simulator finds each bug.",
   "sim:model": "Checks every reachable state of small models of the voting rules, set changes and the revival.",
   sdk: "Builds the roundtable-sdk package.",
   wasm: "Compiles the WebAssembly modules for VRF proofs, signatures and the EVM. Requires Rust.",

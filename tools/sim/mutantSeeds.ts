@@ -6,7 +6,7 @@ import { writeAtomically } from "@/tools/bench/writeAtomically";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
 const FILE = resolve(ROOT, "bench/mutantSeeds.json");
-/** Enough for any bug that a campaign of `npm run sim` would find. */
+/** The search for one bug ends after this many seeds. */
 const SEEDS_MAX = 5_000;
 
 /** By the name of the bug. */
