@@ -107,6 +107,10 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     "revival: a liar that claims to vote prevents the revival without it",
     inReviving(" && !without.some((named) => named === key)"),
   ),
+  bug(
+    "revival: repeated requests let a liar use up the rounds",
+    inReviving(" - ROUNDS_PER_REQUEST * (seats - table.q)"),
+  ),
   bug("revival: an unfinished one is not reported as stuck", inReviving("lost.length + apart.length", "lost.length")),
   bug(
     "revival: lost validators count each other's heights",

@@ -179,6 +179,34 @@ test.each<readonly [string, (survivor: TestNode) => void]>([
   expect(survivor.tables.revival?.round).toBeLessThan(ROUNDS_MAX / 8);
 });
 
+test("however often an operator repeats a request, false reports leave rounds for a revival without the liar", () => {
+  const survivor = promising();
+  for (let round = 253; round < ROUNDS_MAX; round += 256) {
+    revive(survivor);
+    report(survivor, 0, { round });
+  }
+  const used = present(survivor.tables.revival, "a promise").round;
+  expect(used).toBeGreaterThan(ROUNDS_MAX / 2);
+  const without = [present(survivor.table.validators[0], "the liar").signingKey];
+  revive(survivor, without);
+  for (const seat of [2, 3]) report(survivor, seat, { nonce: 2, without });
+  expect(ownOf(survivor).promised).not.toBeNull();
+  expect(survivor.tables.revival?.round).toBe(used + 2);
+});
+
+test("after a plan has been opened, the next request also allows only 256 more rounds", () => {
+  const survivor = promising();
+  report(survivor, 0, { round: 200 });
+  const { promised } = ownOf(survivor);
+  for (const seat of OTHERS) report(survivor, seat, seat === 0 ? { round: 200 } : {}, promised);
+  expect(survivor.tables.revival).toMatchObject({ round: 202, isOpen: true });
+  for (const seat of OTHERS) report(survivor, seat, { nonce: 2, round: 600 });
+  revive(survivor);
+  expect(survivor.tables.revival?.round).toBe(202);
+  revive(survivor);
+  expect(survivor.tables.revival?.round).toBe(602);
+});
+
 test("a plan relies on a finality vote only after a certificate has shown that such a vote was possible", () => {
   const survivor = linked();
   const blockId = hashOf<BlockId>("block");

@@ -29,10 +29,9 @@ export const heldSeat = ({ core, table, signingKey }: NodeState): Seat | null =>
 
 /** P17: the first height at which this validator may vote after lost memory; 0 if nothing keeps it from voting. */
 export function lostUntilOf(node: NodeState): Height {
-  const { core } = node;
   if (heldSeat(node) === null) return 0;
-  if (core.seat === null || core.mode.type === "amnesiac") return Number.MAX_SAFE_INTEGER;
-  return core.voteFloor > core.current.height ? core.voteFloor : 0;
+  if (node.core.seat === null || node.core.mode.type === "amnesiac") return Number.MAX_SAFE_INTEGER;
+  return node.core.voteFloor > node.core.current.height ? node.core.voteFloor : 0;
 }
 
 /** A peer that is a height behind still needs to know this validator's revival. */
@@ -115,8 +114,8 @@ export function requestRevival({ node, now }: Context, without: readonly PublicK
 }
 
 /**
- * A promised round is never taken back, and a height has a last round. So each request allows only this many more, or a faulty
- * participant could use them all up, and with them every later revival without it.
+ * A promised round is never taken back, and a height has a last round. So each request allows only this many more, and as many
+ * stay reserved for each validator that may still be named as absent. Otherwise a liar could rule out a revival without it.
  */
 const ROUNDS_PER_REQUEST = 256;
 
@@ -196,7 +195,7 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
   const plan = planOf(node, standings);
   // Only a plan of other requests can have been opened. If every new plan changed the reports, they could change for ever.
   if (hasOtherRequests(own, plan)) return refresh(node, own);
-  if (!isPossible(node, plan) || standings.some((each) => hasOtherRequests(each, plan))) return;
+  if (!isPossible(node, plan, standings.length) || standings.some((each) => hasOtherRequests(each, plan))) return;
   const isOpen = standings.every(({ promised }) => promised === plan.id);
   if (own.promised === plan.id && !isOpen) return;
   const { vote, isLost: wasLost } = own.report;
@@ -212,8 +211,9 @@ export function pumpRevival(context: Context): WriteBatch | undefined {
 }
 
 /** A finality vote follows an attestation certificate, which its voter passes on. Without one, no block could follow the vote. */
-function isPossible({ core: { current }, seating }: NodeState, { round, vote }: Plan): boolean {
-  const isInReach = round < Math.min(ROUNDS_MAX, current.round + seating.requests.reach);
+function isPossible({ core: { current }, seating, table }: NodeState, { round, vote }: Plan, seats: number): boolean {
+  const reach = Math.max(seating.requests.reach, current.round + ROUNDS_PER_REQUEST);
+  const isInReach = round < Math.min(reach, ROUNDS_MAX - ROUNDS_PER_REQUEST * (seats - table.q));
   return isInReach && (vote === null || vote.round <= (highestAttested(current)?.round ?? -1));
 }
 

@@ -14,7 +14,7 @@ export interface Requests {
   revival: RevivalStanding | null;
   /** True while the promise is being written. The peers must not learn of it yet. */
   isPromising: boolean;
-  /** How many rounds above its own this validator follows a plan. */
+  /** The round below which the requests of its operator let this validator follow a plan. */
   reach: number;
   /** The wall-clock time at which each request ends, by {@link requestIdOf}. */
   readonly expiries: Map<string, number>;
