@@ -143,7 +143,10 @@ export function judgeSizes(world: World): void {
     const uncertified = neededFrom === undefined ? 0 : host.node.core.tip.logSize - logSizeAt(world, neededFrom - 1);
     const bound =
       2 * Math.max(keep, windowOf(world)) + 2 * largest + skipped + young + heldFor(world, host) + uncertified;
-    if (disk.ids.length > bound || disk.places.size > bound)
+    // The run may end while the disk carries out a write that prunes.
+    const keptNext = Math.max(disk.kept.height, ...host.writes.map(({ batch }) => batch.pruneBefore ?? 0));
+    const dropping = logSizeAt(world, keptNext - 1) - logSizeAt(world, disk.kept.height - 1);
+    if (Math.max(disk.ids.length, disk.places.size) - dropping > bound)
       fail("S19", `host ${index} stores ${disk.ids.length} log entries, want at most ${bound}`);
     const old = disk.blocks.slice(0, disk.kept.height - 1).filter((block) => block).length;
     if (old >= sets.length) fail("S19", `host ${index} stores ${old} blocks below its first kept height`);
