@@ -1,6 +1,7 @@
 /**
  * Checks the responses that P13 requires: a Status on a new link, the decision for a peer that is behind, and all
- * nullifications that a peer lacks. Compares each input with its effects.
+ * nullifications that a peer lacks. Compares each input with its effects. Also checks that the Status of an active peer
+ * ends idle mode (P14), and that the Status of a recovering peer does not count towards a recovery (P17).
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -61,9 +62,14 @@ export function judgeBehaviour(
     effects.some((effect) => effect.type === "send" && effect.to.includes(from) && matches(effect.message));
   if (message.type === "hello" && !before.greeted && !says(({ type }) => type === "status"))
     fail("P13", `host ${host.index} says no Status on its new link to ${from}`);
-  if (message.type !== "status" || !before.answers) return;
-  judgeResponse(world, host, from, message.status, effects, says);
+  if (message.type !== "status") return;
+  if (message.status.voteFloor > message.status.height && effects.some(countsHeight))
+    fail("P17", `host ${host.index} recovers from the height of ${from}, which has lost memory too`);
+  if (before.answers) judgeResponse(world, host, from, message.status, effects, says);
 }
+
+const countsHeight = (effect: NodeEffect): boolean =>
+  effect.type === "trace" && effect.note.type === "amnesia" && effect.note.heard > 0;
 
 function judgeResponse(
   world: World,
@@ -81,6 +87,9 @@ function judgeResponse(
     return mark(world, "a neighbour was handed the decision it missed");
   }
   if (status.height !== current.height) return;
+  const isBelowCheckpoint = current.height <= (host.checkpoint?.height ?? 0);
+  if (status.restFrom > current.height && current.phase.resting && current.decision === null && !isBelowCheckpoint)
+    fail("P14", `host ${host.index} stays in idle mode at height ${current.height}, although ${from} has left it`);
   for (const [round, { nullified }] of current.rounds) {
     if (nullified === null || ((status.nullified[round >> 3] ?? 0) >> (round & 7)) & 1) continue;
     const sent = says(({ type, ...rest }) => {
