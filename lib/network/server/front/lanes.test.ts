@@ -40,7 +40,7 @@ test("lanes take turns, whatever waits in them", () => {
   for (const name of ["a1", "a2", "a3", "a4"]) enter("a", name);
   for (const name of ["b1", "b2"]) enter("b", name);
   for (let i = 0; i < 6; i++) end(begun.at(-1) ?? "");
-  expect(begun).toEqual(["a1", "a2", "b1", "a3", "b2", "a4"]);
+  expect(begun).toEqual(["a1", "b1", "a2", "b2", "a3", "a4"]);
 });
 
 test("a lane has no more places than it may, and leaves the others to others", () => {

@@ -31,14 +31,18 @@ export function createLanes({ atOnce, perLaneAtOnce, perLaneMax, waitingMax }: L
 
   const isFree = (lane: string): boolean => working < atOnce && (busy.get(lane) ?? 0) < perLaneAtOnce;
 
+  function moveToBack(lane: string): void {
+    const jobs = lanes.get(lane) ?? [];
+    lanes.delete(lane);
+    if (jobs.length > 0) lanes.set(lane, jobs);
+  }
+
   function next(): void {
     for (const [lane, jobs] of lanes) {
       if (working >= atOnce) return;
       if (!isFree(lane)) continue;
       const job = jobs.shift();
-      // Re-inserted behind the other lanes.
-      lanes.delete(lane);
-      if (jobs.length > 0) lanes.set(lane, jobs);
+      moveToBack(lane);
       if (job === undefined) continue;
       waiting--;
       start(lane, job);
@@ -56,6 +60,8 @@ export function createLanes({ atOnce, perLaneAtOnce, perLaneMax, waitingMax }: L
       const left = (busy.get(lane) ?? 1) - 1;
       if (left === 0) busy.delete(lane);
       else busy.set(lane, left);
+      // Otherwise a lane that has arrived during this job would wait for this lane's next job too.
+      moveToBack(lane);
       next();
     });
   }
