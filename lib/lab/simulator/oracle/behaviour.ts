@@ -35,7 +35,8 @@ export function lookBefore(world: World, host: Host, input: NodeInput): Before |
   const isExempt = (peer.seat === null && !isListed) || (isAmending && peer.level < 2);
   if (message.type === "hello")
     return { greeted: isExempt || message.sealed === null || peer.network === "ours", answers: false };
-  if (message.type !== "status" || message.status.height > node.core.current.height) return null;
+  if (message.type !== "status") return null;
+  if (message.status.height > node.core.current.height) return { greeted: true, answers: false };
   const kind = message.status.height === node.core.current.height ? "level" : "behind";
   return { greeted: true, answers: mayAnswer(world, host, `${from}/${kind}`) && !isExempt };
 }
