@@ -72,7 +72,10 @@ export const FILE_BUCKET: BucketSize = { burst: 15_000, perSecond: 600, keysMax:
  * one address cannot fill the server's store within a working day.
  */
 export const MOMENT_BUCKET: BucketSize = { burst: 65_536, perSecond: 18, keysMax: 10_000 };
-/** Malformed requests per address. Beyond this limit, responses to the address are delayed. */
+/**
+ * Malformed requests per address. Beyond this limit, their responses are delayed and the address gets no pages, until at
+ * most ten seconds after the last one.
+ */
 export const FAULT_BUCKET: BucketSize = { burst: 100, perSecond: 10, keysMax: 10_000 };
 
 /** The maximum body size for a path, in bytes. */

@@ -276,6 +276,12 @@ describe("the front refuses", () => {
     expect(order).toEqual(["served", "malformed"]);
   });
 
+  test("pages for an address that has sent too many malformed requests", async () => {
+    for (let i = 0; i <= FAULT_BUCKET.burst; i++) await front.say(RAW_REQUESTS[0]?.bytes ?? "");
+    expect(await front.say(HEALTH.replace("/api/health", "/"))).toMatch(/^HTTP\/1\.1 429 /);
+    expect(front.passed).toEqual([]);
+  });
+
   test("more connections of one address than it may have", async () => {
     const narrow = await startFront({}, { socketsPerAddressMax: 3 });
     const sockets = await Promise.all(Array.from({ length: 3 }, narrow.open));

@@ -75,7 +75,7 @@ interface Front extends FrontDeps {
   readonly lanes: Lanes;
   readonly pageLanes: Lanes;
   readonly responseDelay: ResponseDelay;
-  /** Counts malformed requests per address. Beyond the limit, responses are delayed. */
+  /** Counts malformed requests per address. */
   readonly faults: Buckets;
   readonly transfers: Transfers;
   /** Connections that are waiting for a delayed response. */
@@ -86,13 +86,14 @@ interface Front extends FrontDeps {
 
 /** Installs the front on `server`. @returns a function that wraps Next's request handler */
 export function createFront(server: Server, deps: FrontDeps): (handle: Handle) => Handle {
+  const faults = createBuckets(FAULT_BUCKET);
   const front: Front = {
     ...deps,
-    gate: createGate(deps.hub),
+    gate: createGate(deps.hub, faults),
     lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
     pageLanes: createLanes(PAGE_LANES),
     responseDelay: createResponseDelay(HOLD),
-    faults: createBuckets(FAULT_BUCKET),
+    faults,
     transfers: createTransfers(),
     waiting: new WeakSet(),
     server,
@@ -203,7 +204,11 @@ function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Duple
   answerInTurn(front, { address, socket, isLate }, () => answerClientError(fault, socket));
 }
 
-const mayErr = ({ faults, hub }: Front, address: string): boolean => faults.take(address, 1, hub.now()) === 0;
+/** Counts a malformed request, even beyond the limit, so that the address stays in debt while it floods. */
+function mayErr({ faults, hub }: Front, address: string): boolean {
+  faults.owe(address, 1, hub.now());
+  return faults.take(address, 0, hub.now()) === 0;
+}
 
 interface PendingResponse {
   readonly address: string;

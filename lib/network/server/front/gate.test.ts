@@ -1,13 +1,14 @@
 /** Which addresses pass, what they cost, and from which bucket: what Next would read otherwise does not get through. */
 import { beforeEach, describe, expect, test } from "vitest";
-import { API_BUCKET, ENDPOINT_COST, PAGE_BUCKET } from "@/lib/network/server/costs";
+import { createBuckets } from "@/lib/network/http/buckets";
+import { API_BUCKET, ENDPOINT_COST, FAULT_BUCKET, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { createGate, type Gate } from "./gate";
 
 let gate: Gate;
 beforeEach(() => {
-  gate = createGate(startServer().hub);
+  gate = createGate(startServer().hub, createBuckets(FAULT_BUCKET));
 });
 
 const ask = (url: string) => gate({ url, address: "203.0.113.7", contentLength: undefined });
@@ -119,4 +120,18 @@ test("pages and the API have buckets of their own, and a detour leads into neith
   expect(outcome("/api/rooms")).toBe("rate-limited");
   expect(outcome("/_next/../api/rooms")).toBe("malformed");
   expect(outcome("/_next/static/chunk.js")).toBe(0);
+});
+
+test("an address that has sent too many malformed requests gets no pages for ten seconds at most", () => {
+  let nowMs = 0;
+  const faults = createBuckets(FAULT_BUCKET);
+  const strict = createGate({ ...startServer().hub, now: () => nowMs }, faults);
+  const ask = (url: string, address = "flooder") => strict({ url, address, contentLength: undefined });
+  faults.owe("flooder", FAULT_BUCKET.burst, nowMs);
+  expect(ask("/").ok).toBe(true);
+  faults.owe("flooder", 1_000_000, nowMs);
+  expect(ask("/")).toMatchObject({ error: { code: "rate-limited", detail: expect.stringContaining("malformed") } });
+  expect([ask("/", "other"), ask("/api/health"), ask("/stream.js")].map(({ ok }) => ok)).toEqual([true, true, true]);
+  nowMs += 10_000;
+  expect(ask("/").ok).toBe(true);
 });

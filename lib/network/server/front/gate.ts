@@ -3,8 +3,8 @@
  * flood does little harm. The routes validate the body.
  */
 import { err, ok, type Result } from "@/lib/base/result";
-import { createBuckets } from "@/lib/network/http/buckets";
-import { bodyBytesMax, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
+import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
+import { bodyBytesMax, FAULT_BUCKET, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { charge, type Hub } from "@/lib/network/server/hub";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 
@@ -18,7 +18,8 @@ export interface Asked {
 /** If the request may proceed, returns the number of API tokens that were charged. */
 export type Gate = (asked: Asked) => Result<number, Refusal>;
 
-export function createGate(hub: Hub): Gate {
+/** @param faults an address that is in debt here, for too many malformed requests, gets no pages */
+export function createGate(hub: Hub, faults: Buckets): Gate {
   const pages = createBuckets(PAGE_BUCKET);
   const files = createBuckets(FILE_BUCKET);
 
@@ -28,11 +29,12 @@ export function createGate(hub: Hub): Gate {
       const refusal = charge(hub, address, cost);
       return refusal === undefined ? ok(cost) : err(refusal);
     }
+    // Of all requests in a flood, the pages take most of the thread, and each one delays another address's page.
+    const debtMs = kind === "page" ? faults.take(address, 0, hub.now()) : 0;
+    if (debtMs > 0) return err(tooMany("malformed", FAULT_BUCKET.perSecond, debtMs));
     const [bucket, { perSecond }] = kind === "page" ? [pages, PAGE_BUCKET] : [files, FILE_BUCKET];
     const retryAfterMs = bucket.take(address, cost, hub.now());
-    if (retryAfterMs === 0) return ok(0);
-    const detail = `got more than ${perSecond} ${kind} requests a second from one address`;
-    return err(refuse("rate-limited", detail, { limit: perSecond, retryAfterMs }));
+    return retryAfterMs === 0 ? ok(0) : err(tooMany(kind, perSecond, retryAfterMs));
   }
 
   return (asked) => {
@@ -47,6 +49,9 @@ export function createGate(hub: Hub): Gate {
     return take(asked, path);
   };
 }
+
+const tooMany = (kind: string, limit: number, retryAfterMs: number): Refusal =>
+  refuse("rate-limited", `got more than ${limit} ${kind} requests a second from one address`, { limit, retryAfterMs });
 
 /** Fast path: segments of only letters, digits, `_` and `-`, as in API paths, are already normalized. */
 const PLAIN = /^(?:\/[\w-]+)+$/;
