@@ -46,6 +46,15 @@ const KILLS = "chaos/(gateway|killed|renderer|olderPrograms|tableLife)";
 const PROCESSES = "chaos/(compose|install|knownValidators|withoutServer)";
 
 export const KINDS: readonly Kind[] = [
+  // The model checker has one thread. At the end of the campaign, it would leave the other CPU idle.
+  {
+    name: "model",
+    what: "Model checking",
+    lane: "background",
+    minutes: 3,
+    commands: ["sim:model --json"],
+    lineOf: lines.modelLine,
+  },
   {
     name: "sim",
     what: "Simulator",
@@ -69,17 +78,9 @@ export const KINDS: readonly Kind[] = [
     name: "mutants",
     what: "Planted bugs",
     lane: "background",
-    minutes: 28,
+    minutes: 8,
     commands: slices(16, (k) => `sim:mutants --slice ${k}/16 --json`),
     lineOf: lines.mutantsLine,
-  },
-  {
-    name: "model",
-    what: "Model checking",
-    lane: "background",
-    minutes: 3,
-    commands: ["sim:model --json"],
-    lineOf: lines.modelLine,
   },
   { name: "fuzz", what: "Fuzzing", lane: "alone", minutes: 2, commands: ["fuzz --json"], lineOf: lines.fuzzLine },
   {
