@@ -282,6 +282,23 @@ describe("the front refuses", () => {
     expect(front.passed).toEqual([]);
   });
 
+  test("no page because a lecture hall's connections were reset or stayed unused", async () => {
+    const hall = await startFront({ headersTimeout: 500, connectionsCheckingInterval: 50 });
+    onTestFinished(hall.stop);
+    const faults: unknown[] = [];
+    hall.server.on("clientError", ({ code }: NodeJS.ErrnoException) => faults.push(code));
+    for (let i = 0; i <= FAULT_BUCKET.burst; i++) {
+      const [socket] = await Promise.all([hall.open(), once(hall.server, "connection")]);
+      if (i % 2 === 0) socket.resetAndDestroy();
+      else socket.resume();
+    }
+    await expect.poll(() => faults.length, { timeout: 10_000 }).toBeGreaterThan(FAULT_BUCKET.burst);
+    expect(faults).toEqual(expect.arrayContaining(["ECONNRESET", "ERR_HTTP_REQUEST_TIMEOUT"]));
+    hall.server.headersTimeout = 10_000;
+    await hall.say(HEALTH.replace("/api/health", "/"));
+    expect(hall.passed).toEqual(["GET /"]);
+  });
+
   test("more connections of one address than it may have", async () => {
     const narrow = await startFront({}, { socketsPerAddressMax: 3 });
     const sockets = await Promise.all(Array.from({ length: 3 }, narrow.open));

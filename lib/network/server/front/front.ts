@@ -200,7 +200,9 @@ function turnAway(front: Front, request: IncomingMessage, response: ServerRespon
 /** Responds to data that is not a valid request. Behind a proxy, the sender is the proxy, so no client is charged. */
 function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Duplex & { remoteAddress?: string }): void {
   const address = addressKey(socket.remoteAddress ?? "");
-  const isLate = !front.trustsProxy && !mayErr(front, address);
+  // Only the parser's errors count. Browsers reset connections, and open spare ones that time out.
+  const isMalformed = fault.code?.startsWith("HPE_") === true;
+  const isLate = isMalformed && !front.trustsProxy && !mayErr(front, address);
   answerInTurn(front, { address, socket, isLate }, () => answerClientError(fault, socket));
 }
 
