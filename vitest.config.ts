@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
-import { TIERS, type Tier, testFiles } from "./tools/testing/tiers.ts";
+import { localImports } from "./tools/testing/localImports.ts";
+import { TIERS, type Tier, testFiles, tierOf } from "./tools/testing/tiers.ts";
 
 const ROOT = import.meta.dirname;
 /**
@@ -21,13 +22,16 @@ function shares(path: string): boolean {
   return !CHANGES.test(source) && !SEALS.test(source);
 }
 
+const FILES = testFiles(ROOT);
+const SHARED = new Set(FILES.filter(shares));
+
 /** `--project "fast*"` selects both projects of that tier. */
 const projectsOf = (tier: Tier) =>
   [true, false].map((isShared) => ({
     extends: true as const,
     test: {
       name: `${tier}:${isShared ? "shared" : "own"}`,
-      include: testFiles(ROOT, tier).filter((path) => shares(path) === isShared),
+      include: FILES.filter((path) => tierOf(path) === tier && SHARED.has(path) === isShared),
       isolate: !isShared,
       retry: IN_PROCESS.includes(tier) ? 0 : 1,
       setupFiles: [
@@ -40,8 +44,11 @@ const projectsOf = (tier: Tier) =>
 
 export default defineConfig({
   resolve: { alias: { "@": ROOT } },
+  plugins: [localImports],
   test: {
     environment: "node",
+    // Otherwise each project of each run compiles the sources again. `npx vitest --clearCache` empties the cache.
+    experimental: { fsModuleCache: true },
     // Threads would be a tenth faster, but Node 20 aborts the whole process if a thread is ended while it parses HTTP
     // (v8::ToLocalChecked in llhttp).
     pool: "forks",

@@ -6,7 +6,10 @@ import { type DataColumn, DataTable } from "./dataTable";
 
 // A server renders what a store began with, so the choice is given here.
 let choice: ColumnChoice = { hidden: [], pinned: [] };
-vi.mock("@/lib/page/state/display/columnChoice", () => ({ useColumnChoice: () => choice }));
+vi.mock("@/lib/page/state/display/columnChoice", async (original) => ({
+  ...(await original<object>()),
+  useColumnChoice: () => choice,
+}));
 
 interface Fruit {
   readonly name: string;

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { posix } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 import { readSources } from "./sources";
-import { testFiles } from "./tiers";
+import { testFiles, tierOf } from "./tiers";
 
 type Sources = readonly { readonly path: string; readonly text: string }[];
 
@@ -23,7 +23,11 @@ export function changedFiles(): readonly string[] {
 }
 
 export const affectedTests = (): readonly string[] =>
-  affectedBy(changedFiles(), testFiles(ROOT, "fast"), readSources());
+  affectedBy(
+    changedFiles(),
+    testFiles(ROOT).filter((path) => tierOf(path) === "fast"),
+    readSources(),
+  );
 
 export function affectedBy(changed: readonly string[], tests: readonly string[], sources: Sources): readonly string[] {
   if (changed.some((path) => EVERYTHING.test(path) || FIXTURE.test(path))) return tests;

@@ -19,8 +19,10 @@ import {
 } from "@/lib/validator/storage/contract/samples";
 import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
 import { StorageError } from "@/lib/validator/storage/store";
-import * as engines from "./sqliteEngine";
+import { openSqliteEngine } from "./sqliteEngine";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./sqliteSeat";
+
+vi.mock("./sqliteEngine", { spy: true });
 
 /** Runs of four ids: a log of a few dozen has runs of every level. */
 const OPTIONS = { shape: { runIds: 4, bucketIds: 2, levels: 3 }, reservePauseMs: 0 };
@@ -173,13 +175,11 @@ describe("a store in a SQLite file", () => {
     await end(store);
     await fs.writeFile(path, file);
     await fs.writeFile(`${path}-wal`, log.fill(7, 100, 200));
-    const { openSqliteEngine } = engines;
-    const opening = vi.spyOn(engines, "openSqliteEngine").mockImplementationOnce(async () => ({
+    vi.mocked(openSqliteEngine).mockImplementationOnce(async () => ({
       ...(await openSqliteEngine(path)),
       write: () => Promise.reject(new StorageError("quota", "the disk is full")),
     }));
     await expect(openSqliteSeat(path, OPTIONS)).rejects.toMatchObject({ code: "quota" });
-    opening.mockRestore();
     const again = await openSqliteSeat(path, OPTIONS);
     expect(await again.boot()).toMatchObject({ slots: [], intact: false });
     await again.write({ voteFloor: 4 });
@@ -220,7 +220,7 @@ describe("a store in a SQLite file", () => {
   test("of a later format is refused", async () => {
     const path = pathFor();
     await end(await create(path));
-    const engine = await engines.openSqliteEngine(path);
+    const engine = await openSqliteEngine(path);
     const later = STORE_FORMAT + 1;
     for (const version of [later + 1, later])
       await engine.write(["marks"], "strict", async () => ({ changes: [needsFormat(version)], value: undefined }));
