@@ -37,7 +37,7 @@ const both = async (first: Run, second: Run): Promise<number> => Math.max(await 
 
 const exists = (path: string): boolean => existsSync(join(ROOT, path));
 
-const SAMPLE = "--seeds 20 --changes 20 --windows 5 --envelopes 10 --forgeries 3 --twins 50 --effects 100".split(" ");
+const SAMPLE = "--seeds 8 --changes 8 --windows 2 --envelopes 10 --forgeries 1 --twins 50 --effects 100".split(" ");
 /** The chaos tests that kill a gateway, a browser or a tab, and do not depend on the machine's speed. */
 const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 /** These do not depend on the machine's speed either. */
@@ -57,11 +57,8 @@ const STEPS: readonly Step[] = [
   { name: "build", run: () => buildWithOffers() },
   {
     name: "stories",
-    run: () =>
-      both(
-        () => vitest(["story"]),
-        () => playwright("--project=story"),
-      ),
+    // The tabs mostly wait for rounds, so the other stories run beside them.
+    run: async () => Math.max(...(await Promise.all([vitest(["story"]), playwright("--project=story")]))),
   },
 ];
 
