@@ -38,7 +38,7 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
   },
   api: {
     minutes: 8,
-    commands: [`bench:api ${API_PARTS} --rates 2000 --overload-seconds 120`],
+    commands: [`bench:api ${API_PARTS} --rates 500 --overload-seconds 120`],
     smoke: `bench:api ${API_PARTS} --rates 50 --seconds 1 --times 1 --readers 20 --overload-seconds 3`,
   },
   evm: {
