@@ -147,6 +147,7 @@ async function checkTypes(): Promise<number> {
   const generated = await runTool("next", ["typegen"]);
   if (generated !== 0) return generated;
   const configs = ["tsconfig.core.json", "tsconfig.worker.json", "tsconfig.json"];
-  const codes = await Promise.all(configs.map((config) => runTool("typescript", ["-p", config])));
+  // Each checker resolves the shared types again, so the default of four wastes time on two CPUs.
+  const codes = await Promise.all(configs.map((config) => runTool("typescript", ["-p", config, "--checkers", "2"])));
   return Math.max(...codes);
 }
