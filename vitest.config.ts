@@ -1,10 +1,11 @@
 /** Tests that run in Node.js are next to what they test. A file's name says its tier: see docs/internals/testing.md. */
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { localImports } from "./tools/testing/localImports.ts";
-import { TIERS, type Tier, testFiles, tierOf } from "./tools/testing/tiers.ts";
+import { sourcePaths, TIERS, type Tier, tierOf } from "./tools/testing/tiers.ts";
 
 const ROOT = import.meta.dirname;
 /**
@@ -22,8 +23,10 @@ function shares(path: string): boolean {
   return !CHANGES.test(source) && !SEALS.test(source);
 }
 
-const FILES = testFiles(ROOT);
-const SHARED = new Set(FILES.filter(shares));
+const FILES = sourcePaths(ROOT);
+const SHARED = new Set(FILES.filter((path) => tierOf(path) !== null && shares(path)));
+/** A cached module has the resolved paths of its imports, so it is outdated when `x.ts` becomes `x.tsx` or `x/index.ts`. */
+const CACHE_KEY = hash("sha1", FILES.filter((path) => /(\.tsx|\/index\.ts)$/.test(path)).join());
 
 /** `--project "fast*"` selects both projects of that tier. */
 const projectsOf = (tier: Tier) =>
@@ -47,8 +50,8 @@ export default defineConfig({
   plugins: [localImports],
   test: {
     environment: "node",
-    // Otherwise each project of each run compiles the sources again. `npx vitest --clearCache` empties the cache.
-    experimental: { fsModuleCache: true },
+    // Otherwise each project of each run compiles the sources again.
+    experimental: { fsModuleCache: true, fsModuleCachePath: resolve(ROOT, "node_modules/.cache/vitest", CACHE_KEY) },
     // Threads would be a tenth faster, but Node 20 aborts the whole process if a thread is ended while it parses HTTP
     // (v8::ToLocalChecked in llhttp).
     pool: "forks",

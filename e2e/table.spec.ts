@@ -92,7 +92,7 @@ test.describe("at a table of one", () => {
   });
 });
 
-test("who comes late and only watches gets the whole chain and checks all of it", async ({ network, browser }) => {
+test("a late observer gets the whole chain and checks all of it", async ({ network, browser }) => {
   const actors = await network.open(2);
   const [ada] = actors as [Actor];
   const { id } = await ada.submit("long ago");

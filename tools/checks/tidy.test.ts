@@ -32,6 +32,11 @@ describe("this repository", () => {
     expect(long).toEqual([]);
   });
 
+  test("neither reassigns an export nor spies on one, because tools/testing/localImports.ts would hide the change", () => {
+    const changesExport = /^export (?:let|var) |^import \* as (\w+) from "[@.]\.?\/.*\bspyOn\(\1,/ms;
+    expect(files.filter(({ text }) => changesExport.test(text)).map(({ path }) => path)).toEqual([]);
+  });
+
   test("counts nothing on screen in the plural alone: countOf knows that there may be one", () => {
     const things =
       "blocks|transactions|signatures|rounds|events|validators|messages|seats|links|times|steps|attestations";

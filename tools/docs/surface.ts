@@ -1,6 +1,6 @@
 /**
  * Lists the public surface of the product, one line for each thing that a program or a script can depend on.
- * tools/checks/surface.story.test.ts compares these lines with those of a release.
+ * tools/checks/surface.system.test.ts compares these lines with those of a release.
  */
 import { type Checker, SignatureKind, SymbolFlags, type Type, TypeFlags } from "typescript/sync";
 import { readHelp, SCRIPTS } from "@/tools/testing/help";

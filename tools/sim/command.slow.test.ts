@@ -21,7 +21,7 @@ test("a campaign of seeds brings forks, foundings and crashes along; a few seeds
   expect(planOf("--seeds", "3", "--nodes", "7", "--json")).toMatchObject({ seats: 7, json: true });
 });
 
-test("without a word it is some of everything, as npm test wants it", () => {
+test("without arguments, the plan has a few runs of every kind", () => {
   const { seeds, changes, twins, forks, sealings, everyEffect } = planOf();
   for (const some of [seeds, changes, twins, forks, sealings, everyEffect]) expect(some).toBeGreaterThan(0);
 });

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { posix } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
 import { readSources } from "./sources";
-import { testFiles, tierOf } from "./tiers";
+import { sourcePaths, tierOf } from "./tiers";
 
 type Sources = readonly { readonly path: string; readonly text: string }[];
 
@@ -25,7 +25,7 @@ export function changedFiles(): readonly string[] {
 export const affectedTests = (): readonly string[] =>
   affectedBy(
     changedFiles(),
-    testFiles(ROOT).filter((path) => tierOf(path) === "fast"),
+    sourcePaths(ROOT).filter((path) => tierOf(path) === "fast"),
     readSources(),
   );
 

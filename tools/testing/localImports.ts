@@ -1,6 +1,6 @@
 /**
  * A Vite plugin that makes a module read each of its imports once. Vitest otherwise calls a getter at every use of an import,
- * which V8 cannot inline. The result is the same, because the sources have no import cycles and export no variables.
+ * which V8 cannot inline. The result is the same, because the sources have no import cycles and never reassign an export.
  * A test replaces an export with `vi.mock`, because `vi.spyOn` would come too late.
  */
 import type { Plugin } from "vitest/config";

@@ -5,12 +5,14 @@ import { resolve } from "node:path";
 export const TIERS = ["fast", "slow", "story", "system"] as const;
 export type Tier = (typeof TIERS)[number];
 
-export const tierOf = (path: string): Tier => TIERS.find((tier) => path.includes(`.${tier}.test.`)) ?? "fast";
+/** Returns null for a file that is not a test. */
+export const tierOf = (path: string): Tier | null =>
+  /\.test\.tsx?$/.test(path) ? (TIERS.find((tier) => path.includes(`.${tier}.test.`)) ?? "fast") : null;
 
-/** Returns paths relative to `root`, with forward slashes. */
-export const testFiles = (root: string): string[] =>
+/** Lists the folders that have tests. Returns paths relative to `root`, with forward slashes. */
+export const sourcePaths = (root: string): string[] =>
   ["lib", "components", "tools"].flatMap((folder) =>
-    readdirSync(resolve(root, folder), { recursive: true, encoding: "utf8" })
-      .filter((path) => /\.test\.tsx?$/.test(path))
-      .map((path) => `${folder}/${path.replaceAll("\\", "/")}`),
+    readdirSync(resolve(root, folder), { recursive: true, encoding: "utf8" }).map(
+      (path) => `${folder}/${path.replaceAll("\\", "/")}`,
+    ),
   );

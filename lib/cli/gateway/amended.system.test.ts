@@ -161,7 +161,7 @@ test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, as
   // A gateway that has seen its revocation gives the same final refusal after it has lost its links.
   // P42: the block that shuts a gateway out may never reach it, so the revocation is an amendment of its own.
   await amend({ revokeSubmitters: [key] });
-  await untilReadiness({ detail: expect.stringContaining("submitters") });
+  await untilReadiness({ detail: expect.stringContaining("among its submitters") });
   await amend({ params: { readers: "listed" } });
   await untilReadiness({ detail: expect.stringContaining("readers") });
   expect(await codeOf(client.submit("too late"))).toBe("not-submitter");

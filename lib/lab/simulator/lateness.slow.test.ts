@@ -112,10 +112,7 @@ const CONDITIONS = (["fast", "50 ms", "uneven"] as const).flatMap((links) =>
 describe.each(CONDITIONS)("on $links links with $load", (condition) => {
   const four = { ...condition, preset: "fast", seats: 4, seed: 2 } as const;
 
-  // Uneven links are the hardest case for the rule, so only they run in `npm test`.
-  const tags = condition.links === "uneven" ? [] : ["long"];
-
-  test("every honest validator names the late proposer, and no other seat", { tags }, () =>
+  test("every honest validator names the late proposer, and no other seat", { tags: "long" }, () =>
     check({ ...four, late: [1] }),
   );
 

@@ -31,6 +31,6 @@ test("a replay of it is the recorded run, line by line", () => {
 test("where in the code it happened stands beside it", () => {
   expect(run(SEED, dials).violation).toMatchObject({
     detail: "our own mistake",
-    stack: expect.stringMatching(/^AssertionError: our own mistake\n.*ownMistake\.test/s),
+    stack: expect.stringMatching(/^AssertionError: our own mistake\n.*ownMistake\./s),
   });
 });
