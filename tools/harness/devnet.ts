@@ -11,9 +11,13 @@ export interface EvmDevnet {
 }
 
 /** The announcement is complete only if `args` has `--evm`, or names the folder of a devnet that had it. */
-export function startEvmDevnet(args: readonly string[], env: Launch["env"] = {}): EvmDevnet {
+export function startEvmDevnet(
+  args: readonly string[],
+  env: Launch["env"] = {},
+  stderr: Launch["stderr"] = "inherit",
+): EvmDevnet {
   const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), "--json", ...args];
-  const devnet = startProcess(process.execPath, program, { env: { ...env, PORT: "0", HOSTNAME: "127.0.0.1" } });
+  const devnet = startProcess(process.execPath, program, { env: { ...env, PORT: "0", HOSTNAME: "127.0.0.1" }, stderr });
   return {
     ready: devnet.until("the devnet's announcement", () => devnet.out[0], Infinity).then((line) => JSON.parse(line)),
     pid: devnet.pid,

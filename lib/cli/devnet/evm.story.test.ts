@@ -23,7 +23,7 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
@@ -58,9 +58,16 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
   let devnet: Required<Announcement>;
   let bytecode: Hex;
   let stop = async (): Promise<unknown> => undefined;
+  /** The chain restarts after a failure, so only the log shows it. A test removes the failures that it has caused. */
+  const failures: string[] = [];
+
+  function readLog(line: string): void {
+    if (line.includes("the Ethereum chain has failed")) failures.push(line);
+    else process.stderr.write(`${line}\n`);
+  }
 
   async function start(...args: readonly string[]): Promise<void> {
-    const child = startEvmDevnet(["--data", folder, ...args]);
+    const child = startEvmDevnet(["--data", folder, ...args], {}, readLog);
     stop = child.stop;
     devnet = await child.ready;
   }
@@ -71,6 +78,7 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     bytecode = compile();
     await starting;
   });
+  afterEach(() => expect(failures.splice(0)).toEqual([]));
   afterAll(async () => {
     await stop();
     rmSync(folder, { recursive: true });
@@ -227,6 +235,7 @@ describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
     const receipt = () => client.getTransactionReceipt({ hash: keccak256(signed) });
     await expect.poll(receipt, PATIENCE).toMatchObject({ status: "success" });
     expect(existsSync(`${file}.damaged`), "a locked file is not a damaged file").toBe(false);
+    expect(failures.splice(0)).toEqual([expect.stringContaining("SQLITE_BUSY")]);
   });
 
   test("resumes the chain from its folder", async () => {
