@@ -15,7 +15,7 @@ import type { ClientOptions } from "./api";
 import { notProven, unverifiable } from "./refusals";
 import { once } from "./retry";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
-import type { Gap } from "./verifying/history";
+import { createGapWarnings, excuse } from "./verifying/gaps";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";
 import { type Subscribing, subscribeVerified } from "./viemSubscriptions";
@@ -24,8 +24,8 @@ type Request = { readonly method: string; readonly params?: unknown };
 type RequestOptions = Parameters<EIP1193RequestFn>[1];
 
 /**
- * A read of the `state` is always verified, and a read of the `history` unless `unverified` names the method. The methods of
- * a `filter` follow the method that has made the filter.
+ * A read of the `state` is always verified, and a read of the `history` unless `unverified` names the method or is plain
+ * (gaps.ts). The methods of a `filter` follow the method that has made the filter.
  */
 const VERIFIED: Readonly<Record<Exclude<keyof Reader, "proveSent">, "state" | "history" | "filter">> = {
   eth_chainId: "state",
@@ -54,12 +54,6 @@ const VERIFIED: Readonly<Record<Exclude<keyof Reader, "proveSent">, "state" | "h
 };
 const kindOf = (method: string) => (Object.hasOwn(VERIFIED, method) ? VERIFIED[method as keyof typeof VERIFIED] : null);
 const RETURNS_RECEIPT = ["eth_getTransactionReceipt", "eth_sendRawTransactionSync"];
-/** A plain `unverified` transport accepts these shortfalls, with one warning for each. */
-const WARNINGS: Readonly<Record<Gap | "unsigned", string>> = {
-  pruned: "the gateway says that it lacks the first blocks, so reads from `earliest` may be incomplete",
-  old: "the gateway's newest certificate is old, so the newest blocks, receipts and logs may be missing",
-  unsigned: "this table has no `evm.rules`, so blocks, receipts and logs are not verified",
-};
 /** An unverified receipt must not hold reads back for ever. By then, a certificate that lacks its block is too old. */
 const RECEIPT_MS = 10 * 60_000;
 
@@ -73,16 +67,10 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
   let receipt = { blockNumber: 0, atMs: 0 };
   const written = (): number =>
     Date.now() - receipt.atMs < Math.max(RECEIPT_MS, stateAgeMaxMs ?? 0) ? receipt.blockNumber : 0;
-  const warned = new Set<keyof typeof WARNINGS>();
-  function warn(kind: keyof typeof WARNINGS): void {
-    if (warned.has(kind)) return;
-    warned.add(kind);
-    // biome-ignore lint/suspicious/noConsole: the console is the one channel that Node and browsers share.
-    console.warn(`roundtable-sdk: ${WARNINGS[kind]}. To refuse such reads, name the methods of \`unverified\`.`);
-  }
+  const onGap = named === null ? createGapWarnings() : null;
   const open = once(async () => {
     const { openReader } = await import("@/lib/sdk/verifying/reader");
-    return openReader(options, { stateAgeMaxMs, written, onGap: named === null ? warn : null });
+    return openReader(options, { stateAgeMaxMs, written, onGap });
   });
   const isNamed = (method: string): boolean => named?.includes(method) ?? false;
   const refusal = (what: string, request: Request): Error =>
@@ -106,17 +94,16 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
     async function respond(body: Request, requestOptions?: RequestOptions): Promise<unknown> {
       const { method } = body;
       const params = Array.isArray(body.params) ? body.params : [];
-      /** @param unproven gives the response on a chain that has no proofs */
+      const isHistory = kindOf(method) === "history" || method === "eth_sendRawTransactionSync";
+      /** @param unproven gives the response if a missing proof is excused */
       const prove = (name: keyof Reader, args: readonly unknown[], unproven: () => unknown) =>
         untilAborted(
           requestOptions?.signal,
           open()
             .then<unknown>((reader) => reader[name](args))
             .catch((fault: Error) => {
-              if (named !== null || kindOf(method) === "state" || !Object(fault).hasFirstRules)
-                throw errorOf(fault, body, url);
-              warn("unsigned");
-              return unproven();
+              if (isHistory && excuse(fault, onGap)) return unproven();
+              throw errorOf(fault, body, url);
             }),
         );
       if (isVerified(method, params))

@@ -163,6 +163,8 @@ describe.skipIf(!isWebRtcInstalled())("the verifying transport", { tags: ["long"
       createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions),
     ];
     const receipt = await client.writeContractSync({ address, abi, functionName: "set", args: [77n] });
+    // A read of the state waits for the certificate, however slow the table is.
+    await client.getBalance({ address });
     const [hash, at] = [receipt.transactionHash, { blockNumber: receipt.blockNumber, includeTransactions: true }];
     expect(receipt).toEqual(await direct.getTransactionReceipt({ hash }));
     expect(await client.getBlock(at)).toEqual(await direct.getBlock(at));

@@ -40,14 +40,22 @@ export interface Certified {
 const USUAL_WAIT_MS = 2 * STATE_PERIOD_MS;
 /** Between two requests for the certificate: during the usual wait, and after it. */
 const LOOK_MS = { first: 200, later: 1_000 };
+/** The usual wait, and one more look in case the newest block is empty. */
+const BRIEF_WAIT_MS = USUAL_WAIT_MS + LOOK_MS.later;
 
-/** @param onOld is called for a certificate that is too old, which is then accepted */
+/**
+ * @param onOld is given by a caller that can do without a certificate. It is called for one that is too old, which is then
+ * accepted. Such a caller waits only briefly for the next certificate, and only once.
+ */
 export function createCertified(deps: CertifiedDeps, onOld?: () => void): Certified {
   const { ask, table, timeoutMs, onRetry } = deps;
   const follower = followCertificates(deps);
   const params = () => (follower.known()?.set ?? table).params;
   // After a change of the set, the new validators need a table block or two for their first certificate.
   const handoverMs = () => USUAL_WAIT_MS + 2 * params().roundMs;
+  const patienceMs = onOld === undefined ? timeoutMs : Math.min(timeoutMs, BRIEF_WAIT_MS);
+  /** What was known when a brief wait last ran out. */
+  let stalledAt: ReturnType<typeof follower.known> | undefined;
 
   function covering(number: number): ProvenBlock | RoundtableError {
     const known = follower.known();
@@ -73,7 +81,12 @@ export function createCertified(deps: CertifiedDeps, onOld?: () => void): Certif
       const found = shortfall ?? covering(number);
       if (!(found instanceof Error)) return found;
       const waitedMs = Date.now() - startMs;
-      if (waitedMs >= timeoutMs || (shortfall !== null && waitedMs >= handoverMs())) throw found;
+      if (shortfall !== null) {
+        if (waitedMs >= Math.min(timeoutMs, handoverMs())) throw found;
+      } else if (waitedMs >= patienceMs || stalledAt === follower.known()) {
+        if (onOld !== undefined) stalledAt = follower.known();
+        throw found;
+      }
       const isLate = waitedMs >= USUAL_WAIT_MS;
       if (isLate) onRetry?.(found);
       // If a table enters idle mode just after an empty block, that block's certificate follows only a minute later.

@@ -5,6 +5,7 @@ import { createWalletClient, custom, type Hex, keccak256, numberToHex, publicAct
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
+import { CODES } from "@/lib/evm/rpc/errors";
 import { hexOf } from "@/lib/evm/rpc/params";
 import { addressOf, PROXY, STORE, setting, word } from "@/lib/evm/rpc/testing/contracts";
 import { SET_TOPIC, STORE_ABI } from "@/lib/evm/rpc/testing/testServer";
@@ -140,7 +141,7 @@ test("a false receipt, block, header or transaction is refused, also with a tran
   }
   for (const method of ["debug_getRawHeader", "debug_getRawBlock"]) {
     gateway.lies = { [method]: () => ({ result: "0x" }) };
-    expect(await failureOf(logs())).toMatch(/^unverifiable: the gateway lacks block/);
+    expect(await failureOf(clientOf().getLogs({ fromBlock: 0n }))).toMatch(/^unverifiable: the gateway lacks block/);
   }
   gateway.lies = { eth_getTransactionReceipt: (given) => ({ result: { ...given, l1Fee: "0x1" } }) };
   expect(await receipt(paid)()).not.toHaveProperty("l1Fee");
@@ -278,7 +279,7 @@ async function withBothClients(...given: Parameters<typeof certifiedChain>) {
   return {
     ...made,
     warn: vi.spyOn(console, "warn").mockReturnValue(),
-    plain: made.clientOf({ unverified: transport }),
+    plain: made.clientOf({ timeoutMs: 1_000, unverified: transport }),
     naming: made.clientOf({ timeoutMs: 1_000, unverified: { transport, methods: [] } }),
   };
 }
@@ -312,9 +313,9 @@ test("with a plain `unverified`, the history of a halted table is still proven, 
     expect(failure).toMatch(/^stale/);
 });
 
-test("a plain `unverified` gets the history of a chain with the first rules, with a warning", async () => {
+test("a plain `unverified` gets the history of a halted chain with the first rules, with a warning", async () => {
   const { rules: _, ...firstRules } = defaultEvm();
-  const { plain, naming, warn, paid } = await withBothClients(firstRules);
+  const { plain, naming, warn, paid } = await withBothClients(firstRules, Date.now() - 3_600_000);
   expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
   expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
   expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
@@ -322,13 +323,59 @@ test("a plain `unverified` gets the history of a chain with the first rules, wit
     expect(failure).toMatch(/^no-certificates/);
 });
 
-test("a gateway cannot make a plain `unverified` get the history, by an error or by an old head", async () => {
-  const { rules: _, ...firstRules } = defaultEvm();
-  const hiding = await withHistory(firstRules, Date.now() - 3_600_000);
-  const unverified = custom(hiding.server.provider);
-  expect(await failureOf(hiding.clientOf({ timeoutMs: 1_000, unverified }).getLogs(ALL))).toMatch(/^stale/);
-  const { gateway, plain } = await withBothClients();
-  gateway.http.change = () =>
-    Response.json({ code: "no-certificates", detail: "", retryable: false, hasFirstRules: true }, { status: 400 });
-  await expect(plain.getLogs(ALL)).rejects.toMatchObject({ name: "VerifiedReadError" });
+test("a plain `unverified` gets what a halted table has not certified, and waits only once", async () => {
+  const { server, gateway, certify, plain, naming, warn } = await withBothClients();
+  const [logs, blocks] = await Promise.all([plain.createEventFilter(ALL), plain.createBlockFilter()]);
+  const [hash = "0x"] = await server.include({ to: STORE, data: setting(10) });
+  expect(await plain.getTransactionReceipt({ hash })).toMatchObject({ status: "success", blockNumber: 3n });
+  gateway.asked.length = 0;
+  expect(await plain.getBlock()).toMatchObject({ number: 3n, transactions: [hash] });
+  expect(gateway.asked).toEqual(["eth_blockNumber", "roundtable_getCertificate"]);
+  expect(await plain.getTransaction({ hash })).toMatchObject({ blockNumber: 3n });
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9, 10]);
+  expect(valuesOf(await plain.getFilterLogs({ filter: logs }))).toEqual([7, 8, 9, 10]);
+  expect(valuesOf(await plain.getFilterChanges({ filter: logs }))).toEqual([10]);
+  expect(await plain.getFilterChanges({ filter: blocks })).toEqual([server.chain.header(3)?.hash]);
+  server.table.automatic = true;
+  const serializedTransaction = hexOf(await sign(ACCOUNTS[1], { chainId: 4_242, nonce: 0, to: addressOf(500) }));
+  expect(await plain.sendRawTransactionSync({ serializedTransaction })).toMatchObject({ blockNumber: 4n });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
+  const refused = [naming.getTransactionReceipt({ hash }), naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])];
+  for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^stale/);
+
+  await certify();
+  expect(await plain.getFilterChanges({ filter: logs })).toEqual([]);
+  gateway.lies.eth_getTransactionReceipt = (given) => ({ result: { ...given, status: "0x0" } });
+  expect(await failureOf(plain.getTransactionReceipt({ hash }))).toMatch(/^not-proven/);
+});
+
+test("a plain `unverified` downloads no proof for a long search, a large block or an old block", async () => {
+  const { server, gateway, certify, plain, paid } = await withBothClients();
+  for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
+  // An invalid instruction uses all the gas.
+  const [large = "0x"] = await server.include({ data: "0xfe", gas: 6_000_000n });
+  await certify();
+  expect(await plain.getTransactionReceipt({ hash: large })).toMatchObject({ gasUsed: 6_000_000n });
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
+  vi.spyOn(HISTORY, "address", "get").mockReturnValue(addressOf(77) as typeof HISTORY.address);
+  expect(await plain.getBlock({ blockNumber: 2n })).toMatchObject({ number: 2n });
+  expect(gateway.asked.filter((method) => method.startsWith("debug_"))).toEqual([]);
+  vi.spyOn(HISTORY, "blocks", "get").mockReturnValue(300 as typeof HISTORY.blocks);
+  gateway.asked.length = 0;
+  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ blockNumber: 2n });
+  expect(gateway.asked).toEqual(["eth_getTransactionReceipt", "roundtable_getCertificate"]);
+});
+
+test.each([
+  ["roundtable_getCertificate", { result: null }, /^stale/],
+  ["debug_getRawBlock", { result: "0x" }, /^unverifiable/],
+  ["debug_getRawReceipts", { error: { code: CODES.unknownMethod } }, /^no-certificates/],
+  ["debug_getRawHeader", { error: { code: CODES.limit } }, /^rate-limited/],
+])("a gateway that withholds %s is believed only with a plain `unverified`", async (method, response, refusal) => {
+  const { gateway, plain, naming, warn } = await withBothClients();
+  gateway.lies[method] = () => response;
+  const [logs, failure] = await Promise.all([plain.getLogs(ALL), failureOf(naming.getLogs(ALL))]);
+  expect(valuesOf(logs)).toEqual([7, 8, 9]);
+  expect(warn).toHaveBeenCalledOnce();
+  expect(failure).toMatch(refusal);
 });

@@ -8,11 +8,9 @@ import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { unverifiable } from "@/lib/sdk/refusals";
 import { proveBlock } from "./bodies";
 import type { Certified } from "./certified";
+import type { OnGap } from "./gaps";
 import { type Ask, type AskEach, dataForm, quantityForm } from "./gateway";
 import { expectValue, HISTORY, type ProvenBlock, proveHeader, proveRecentHash } from "./proofs";
-
-/** Why proven history may be incomplete: the gateway lacks the first blocks, or its newest certificate is old. */
-export type Gap = "pruned" | "old";
 
 interface HistoryDeps {
   readonly ask: Ask;
@@ -20,8 +18,8 @@ interface HistoryDeps {
   readonly certified: Certified;
   /** The newest block in which the caller has seen a receipt. */
   readonly written: () => number;
-  /** Null if `earliest` is block 0, whatever the gateway has. */
-  readonly onGap: ((gap: Gap) => void) | null;
+  /** Unless this is null, `earliest` is the gateway's first block, and a large proof is `unverifiable`. */
+  readonly onGap: OnGap;
 }
 
 export type History = ReturnType<typeof createHistory>;
@@ -34,6 +32,10 @@ const NEAR = 8;
 const MARKS_MAX = 4_096;
 /** Callers read the receipts of one block one after another. A block can take many megabytes. */
 const BLOCKS_MAX = 4;
+/** A block with more gas makes a large proof. This is 238 payments, which take about 200 KB with their receipts. */
+const SMALL_BLOCK_GAS = 5_000_000;
+
+const largeProof = () => unverifiable("the proof would be large");
 
 const numberedForm = orNull(fields({ number: quantityForm }));
 
@@ -75,6 +77,7 @@ export function createHistory(deps: HistoryDeps) {
   }
 
   async function blockOf(header: ProvenBlock): Promise<EvmBlock> {
+    if (onGap !== null && header.gasUsed > SMALL_BLOCK_GAS) throw largeProof();
     const block = blocks.get(header.hash) ?? (await proveBlock(ask, header));
     remember(blocks, header.hash, block, BLOCKS_MAX);
     return block;
@@ -86,7 +89,7 @@ export function createHistory(deps: HistoryDeps) {
 /** `earliest` is block 0, because a gateway that could name its own first block could hide all earlier logs. */
 export const numberOf = (id: unknown): number => (id === "earliest" ? 0 : Number(parseQuantity(id, "block")));
 
-function createDescent({ ask, askEach, certified }: HistoryDeps) {
+function createDescent({ ask, askEach, certified, onGap }: HistoryDeps) {
   /** Proven hashes by number, from which a later walk can start. */
   const marks = new Map<number, Hex>();
   let signers = certified.signers();
@@ -107,9 +110,11 @@ function createDescent({ ask, askEach, certified }: HistoryDeps) {
     // P34: a former set could have signed another past.
     if (signers !== certified.signers()) marks.clear();
     signers = certified.signers();
+    if (onGap !== null && (to - from >= PAGE || top.number - to > HISTORY.blocks)) throw largeProof();
     if (to === top.number && from <= to) yield top;
     if (from >= top.number || from > to) return;
     for (let [at, hash] = await startFor(top, to); at >= from; remember(marks, at, hash, MARKS_MAX)) {
+      if (onGap !== null && at - to >= PAGE) throw largeProof();
       const numbers = Array.from({ length: Math.min(PAGE, at - from + 1) }, (_, i) => quantity(at - i));
       for (const encoded of await askEach(dataForm, "debug_getRawHeader", numbers)) {
         if (encoded === "0x") throw unverifiable(`the gateway lacks block ${at}`);

@@ -9,8 +9,9 @@ import { RoundtableError } from "@/lib/sdk/error";
 import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
 import { createCertified } from "./certified";
 import { createFilters } from "./filters";
+import type { OnGap } from "./gaps";
 import { createAsk, createAskEach } from "./gateway";
-import { createHistory, type Gap } from "./history";
+import { createHistory } from "./history";
 import { historyMethods } from "./historyMethods";
 import { logMethods } from "./logs";
 import { type ProvenBlock, proveAccount, proveAncestor, proveCode, proveSlot } from "./proofs";
@@ -23,8 +24,7 @@ interface ReaderDeps {
   readonly stateAgeMaxMs: number | null;
   /** Returns the newest block in which the caller has seen a receipt. */
   readonly written: () => number;
-  /** Null if history that may be incomplete is refused. Otherwise it is told why the history may be incomplete. */
-  readonly onGap: ((gap: Gap) => void) | null;
+  readonly onGap: OnGap;
 }
 
 /** @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable` */
@@ -33,16 +33,11 @@ export async function openReader(options: ClientOptions, { stateAgeMaxMs, writte
   const opened = await connection.verifyTable();
   const { evm } = opened.table.params;
   if (evm === undefined) throw noEthereum();
-  const amendedRules = async (headAgeMaxMs: number | null) =>
-    (await createCurrentSet({ ...connection, ...opened, headAgeMaxMs })()).params.evm?.rules;
-  // E20: an amendment may have given the chain the second rules. Only a recent head shows that no amendment has.
-  let rules = evm.rules ?? (await amendedRules(ANY_AGE));
-  if (onGap !== null) rules ??= await amendedRules(connection.headAgeMaxMs ?? stateAgeMaxMs);
-  if (rules === undefined) {
-    const detail = "this table has no `evm.rules`, so its validators sign no state";
-    // A gateway can send any code, but not this field.
-    throw Object.assign(new RoundtableError("no-certificates", detail), { hasFirstRules: true });
-  }
+  // E20: an amendment may have given the chain the second rules.
+  const rules =
+    evm.rules ?? (await createCurrentSet({ ...connection, ...opened, headAgeMaxMs: ANY_AGE })()).params.evm?.rules;
+  if (rules === undefined)
+    throw new RoundtableError("no-certificates", "this table has no `evm.rules`, so its validators sign no state");
   const chainId = chainIdOf(opened.table.networkId, evm);
   const ask = createAsk(connection);
   const deps = { ...connection, ...opened, ask, chainId, stateAgeMaxMs };
@@ -65,7 +60,7 @@ export async function openReader(options: ClientOptions, { stateAgeMaxMs, writte
   return {
     ...historyMethods(history, ask, opened.transport),
     ...logMethods(history),
-    ...createFilters(history),
+    ...createFilters(history, ask, onGap),
     eth_chainId: async () => quantity(chainId),
     eth_blockNumber: async () => quantity((await blockAt("latest")).number),
     eth_getBalance: async ([address, tag]) => quantity((await accountAt(parseAddress(address), tag)).balance),
