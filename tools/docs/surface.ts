@@ -2,7 +2,14 @@
  * Lists the public surface of the product, one line for each thing that a program or a script can depend on.
  * tools/checks/surface.system.test.ts compares these lines with those of a release.
  */
-import { type Checker, SignatureKind, SymbolFlags, type Type, TypeFlags } from "typescript/sync";
+import {
+  type Checker,
+  SignatureKind,
+  SymbolFlags,
+  type Type,
+  TypeFlags,
+  type Symbol as TypeSymbol,
+} from "typescript/sync";
 import { readHelp, SCRIPTS } from "@/tools/testing/help";
 import { readSources } from "@/tools/testing/sources";
 import { type GatewayFacts, readGateway, type Schema } from "./gateway";
@@ -17,7 +24,7 @@ async function commandLines(): Promise<readonly string[]> {
   const packaged = readSources().find(({ path }) => path === "lib/cli/commands/roundtable.ts")?.text ?? "";
   return [
     ...Object.keys(SCRIPTS).map((name) => `npm run ${name}`),
-    ...Array.from(packaged.matchAll(/^ {2}(\w+): \(\) => import/gm), ([, name]) => `roundtable ${name}`),
+    ...Array.from(packaged.matchAll(/^ {2}"?([\w-]+)"?: \(\) => import/gm), ([, name]) => `roundtable ${name}`),
     ...[...(await readHelp())].flatMap(([name, help]) =>
       // Only the rows of options: a note below them may mention the flags of other programs.
       Array.from(help.matchAll(/^ {2}(--\S+)/gm), ([, flag]) => `npm run ${name} ${flag}`),
@@ -76,9 +83,12 @@ function httpLines({ operations, schemas }: GatewayFacts): readonly string[] {
 
 const SDK = "lib/sdk/index.ts";
 const WINDOW = "lib/validator/session/api.ts";
+const FIXTURE = "lib/playwright/index.ts";
+/** The fixture exports these too, but they are listed under `window.roundtable`. */
+const OF_WINDOW = ["ActiveFault", "Fault", "RoundtableApi", "Status", "TraceEvent", "TxStatus", "View"];
 
 const typeLines = (): readonly string[] =>
-  withCompiler([SDK, WINDOW], ({ checker, exportsOf }) => [
+  withCompiler([SDK, WINDOW, FIXTURE], ({ checker, exportsOf }) => [
     ...exportsOf(SDK).flatMap((symbol) => {
       const isValue = symbol.flags & SymbolFlags.Variable;
       const type = isValue ? checker.getTypeOfSymbol(symbol) : checker.getDeclaredTypeOfSymbol(symbol);
@@ -87,7 +97,20 @@ const typeLines = (): readonly string[] =>
     ...exportsOf(WINDOW)
       .filter(({ name }) => name === "RoundtableApi")
       .flatMap((symbol) => walkType(checker, checker.getDeclaredTypeOfSymbol(symbol), "window roundtable", false)),
+    ...fixtureLines(checker, exportsOf(FIXTURE)),
   ]);
+
+/** Lists each exported type once, and not again inside the others. */
+function fixtureLines(checker: Checker, symbols: readonly TypeSymbol[]): readonly string[] {
+  const ids = symbols.map((symbol) => checker.getDeclaredTypeOfSymbol(symbol).id);
+  return symbols.flatMap((symbol) => {
+    const at = `playwright ${symbol.name}`;
+    if (OF_WINDOW.includes(symbol.name)) return [at];
+    const type = checker.getDeclaredTypeOfSymbol(symbol);
+    const others = ids.filter((id) => id !== type.id);
+    return [at, ...walkType(checker, type, at, symbol.name.endsWith("Options"), others)];
+  });
+}
 
 const PRIMITIVE = TypeFlags.StringLike | TypeFlags.NumberLike | TypeFlags.BooleanLike | TypeFlags.Null;
 

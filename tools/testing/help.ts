@@ -25,7 +25,8 @@ async function loadAll(): Promise<ReadonlyMap<CommandName, string>> {
   console.log = (...texts: readonly string[]) => void printed.push(...texts);
   // Some commands call process.exit. Its type says that it never returns, but here it must.
   process.exit = (() => undefined) as typeof exit;
-  process.argv = [...argv.slice(0, 2), "--help"];
+  // Under `node -e`, argv names no script. Without a stand-in, each command would miss the flag, and run.
+  process.argv = [process.execPath, argv[1] ?? "help", "--help"];
   try {
     for (const name of Object.keys(ALL_SUMMARIES) as CommandName[]) {
       printed = [];
