@@ -80,11 +80,23 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   },
   {
     name: "transaction pooled before its predecessor",
-    edits: [edit("protocol/mempool/early", "if (!mayFollow) return", "if (!mayFollow && id < '') return")],
+    edits: [
+      edit(
+        "protocol/mempool/early",
+        "if (after === null) return true;",
+        "if (after === null || after > '') return true;",
+      ),
+    ],
   },
   {
     name: "shared transaction: any peer's copy counts as the predecessor",
-    edits: [edit("protocol/mempool/early", "pool.lanes.get(lane)?.tails.get(after) === from && ", "")],
+    edits: [
+      edit(
+        "protocol/mempool/early",
+        "return lane?.queue.get(after)?.from === from ||",
+        "return isAfterFinal || [...lanes.values()].some(({ queue }) => queue.has(after)) ||",
+      ),
+    ],
   },
   {
     name: "shared transaction: its successor has no predecessor once it is final",

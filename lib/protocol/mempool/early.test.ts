@@ -3,11 +3,12 @@ import { expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { type Early, heldTx, offer, release, resolve, takeOrphans } from "./early";
+import { type Early, heldTx, offer, release, resolve, takeGaps, takeOrphans } from "./early";
 import {
   addToPool,
   confirm,
   createPool,
+  emptyPool,
   LANE_LIMITS,
   type LaneId,
   type Pool,
@@ -104,6 +105,83 @@ test("S16: however transactions are shared, routed, lost and cut into blocks, ea
   );
 });
 
+test("S16: a relay that is an origin too passes each origin's order on, whatever the next node misses", () => {
+  const order = (name: string) =>
+    fc.shuffledSubarray([`${name}0`, `${name}1`, `${name}2`, "s0", "s1"], { minLength: 3 });
+  const steps = fc.array(fc.tuple(fc.nat(7), fc.nat(10)), { maxLength: 120, size: "max" });
+  fc.assert(
+    fc.property(fc.tuple(order("a"), order("b"), order("c")), steps, ([a, b, own], moves) => {
+      const [relay, proposer] = [createProposer(), createProposer()];
+      // Each of two origins reaches the relay over two links.
+      const links = [a, a, b, b].map((ids, at) => ({ ids, lane: `guest ${at}` as const, sent: 0 }));
+      const unsubmitted = [...own] as TxId[];
+      const forward = (id: TxId | undefined) => {
+        const after = id && predecessorToSend(relay.pool, id);
+        if (id !== undefined && after !== undefined) proposer.receive("guest 0", id, after);
+      };
+      for (const [kind, at] of moves) {
+        const link = links[kind];
+        const id = link?.ids[link.sent];
+        if (link !== undefined && id !== undefined) relay.receive(link.lane, id, link.ids[link.sent++ - 1] ?? null);
+        else if (kind === 4) for (const next of unsubmitted.splice(0, 1)) addToPool(relay.pool, "own", next, txOf());
+        else forward([...relay.pool.laneOf.keys()][at]);
+      }
+      for (let left = relay.pool.laneOf.size; left >= 0; left--) {
+        proposer.decide();
+        removeFromPool(relay.pool, proposer.log as TxId[]);
+        for (const id of relay.pool.laneOf.keys()) forward(id);
+      }
+      expect(relay.pool.laneOf.size).toBe(0);
+      for (const ids of [a, b, own]) {
+        const unique = ids.filter((id) => !id.startsWith("s"));
+        const final = proposer.log.filter((id) => unique.includes(id));
+        expect(final).toEqual(unique.slice(0, final.length));
+      }
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test("a transaction that another lane has behind a backlog does not delay its successor", () => {
+  const { receive, decide, log } = createProposer();
+  for (const id of "123456d") receive("seat 1", id, null);
+  receive("seat 2", "d", null);
+  receive("seat 2", "y", "d");
+  decide(4);
+  expect(log.join("")).toBe("1d2y");
+});
+
+test("the backlog that a validator forwards for an observer delays only what follows it", () => {
+  const { receive, decide, log } = createProposer();
+  for (const lane of ["guest 0", "seat 1"] as const)
+    for (let at = 1; at <= 6; at++) receive(lane, `${at}`, at === 1 ? null : `${at - 1}`);
+  receive("seat 1", "y", null);
+  receive("seat 1", "7", "6");
+  decide();
+  expect(log.join("")).toBe("1y234567");
+});
+
+test("S16: what a link has delivered before an anchor is no predecessor afterwards, pending or final", () => {
+  const { pool, receive, log } = createProposer();
+  receive("guest 0", "x", null);
+  receive("guest 0", "d", "x");
+  emptyPool(pool);
+  log.push("d");
+  expect(receive("guest 0", "y", "d")).toBe("held");
+  receive("guest 1", "x", null);
+  expect(receive("guest 0", "y", "x")).toBe("held");
+  receive("guest 0", "x", null);
+  expect(predecessorToSend(pool, "y" as TxId)).toBe("x");
+});
+
+test("P23: a gap is requested once, with a limited part of what precedes it", () => {
+  const { pool, early, receive } = createProposer();
+  receive("seat 2", "y", "d");
+  for (const id of "abcd") receive("seat 1", id, null, txOf(100_000));
+  const asked = () => takeGaps(pool, early, "seat 2" as PeerId, "seat 2").join("");
+  expect([asked(), asked()]).toEqual(["bcd", ""]);
+});
+
 test("P23: an orphan is requested again once for each time that it arrives", () => {
   const { receive, decide, early } = createProposer();
   receive("seat 1", "d", null);
@@ -124,6 +202,7 @@ test.each([
   receive("guest 0", "d", null);
   if (isRelayed) predecessorToSend(pool, "d" as TxId);
   for (const id of "xdy") submitToPool(pool, id as TxId, txOf());
+  for (const id of "xdy") confirm(pool, id as TxId);
   expect(predecessorToSend(pool, "y" as TxId)).toBe(expected);
 });
 
@@ -163,11 +242,11 @@ test("an own submission follows the last one that was stored", () => {
   expect([predecessorToSend(pool, first), predecessorToSend(pool, third)]).toEqual([null, first]);
 });
 
-test("a peer's transaction that could not be stored here returns to its place before its successor", () => {
+test("a peer's transaction that could not be stored here keeps its place before its successor", () => {
   const { pool, decide, log } = createProposer();
   const [first, second] = ["a0", "a1"] as [TxId, TxId];
   addToPool(pool, "seat 1", first, txOf());
-  addToPool(pool, "seat 1", second, txOf(), first);
+  addToPool(pool, "seat 1", second, txOf());
   submitToPool(pool, first, txOf());
   withdraw(pool, first);
   expect(predecessorToSend(pool, second)).toBe(first);

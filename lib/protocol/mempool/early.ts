@@ -1,18 +1,16 @@
 /**
- * P19: a transaction enters the mempool only after its predecessor, the transaction that its origin accepted before it.
+ * P19: a transaction enters its sender's lane once the same link has delivered its predecessor there.
  * A transaction that arrives earlier, or at a full lane, is held here. What a peer says about predecessors is unsigned,
  * so each peer has its own buffer: a lie delays only the liar's copy. Plain data that only these functions change.
  *
- * Only the same peer's copy of the predecessor counts (S16). Another peer's copy may come from a second origin, and then
- * says nothing about the earlier transactions of the first. The successor waits until that copy is final, and is then
- * requested again, because its sender names the nearest transaction that is still pending.
+ * What other links have delivered makes no difference (S16). Their copy of the predecessor may come from a second origin,
+ * and then says nothing about the earlier transactions of the first.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
-import { remember } from "@/lib/base/recent";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { type Added, addToPool, LANE_LIMITS, type LaneId, type Pool } from "./pool";
+import { type Added, addToPool, entryOf, LANE_LIMITS, type LaneId, type Pool, pass, type Source } from "./pool";
 
 /** Only peers with held transactions have an entry. */
 export type Early = Map<PeerId, Held>;
@@ -25,6 +23,8 @@ interface Held {
   readonly ready: Set<TxId>;
   /** The held transactions whose predecessor is final, and that have not been requested again yet. */
   readonly orphans: Set<TxId>;
+  /** Awaited predecessors that the mempool has from another link, so that the fetcher does not request them. */
+  readonly gaps: Set<TxId>;
   bytes: number;
 }
 
@@ -38,8 +38,8 @@ export interface Arrival {
 
 /** P23: with its lane, a peer has as much room here as in its own lane. What is dropped is announced again. */
 const HELD_LIMITS = LANE_LIMITS.other;
-/** A peer continues one sequence for each of its lanes, fewer than 100. A forgotten tail only makes its successor wait. */
-const TAILS_MAX = 128;
+/** Limits one request for transactions that this node has already. */
+const GAP_LIMITS = { txs: 1_024, bytes: 256 * 1024 } as const;
 
 /**
  * Adds a transaction that is not final to the mempool, or holds it. Call {@link release} afterwards.
@@ -52,30 +52,82 @@ export function offer(
   lane: LaneId,
   arrival: Arrival,
 ): "added" | "duplicate" | "held" | "full" {
-  const { id, after, isAfterFinal } = arrival;
-  if (pool.laneOf.has(id)) return "duplicate";
-  const mayFollow =
-    after === null || (pool.lanes.get(lane)?.tails.get(after) === from && (isAfterFinal || pool.laneOf.has(after)));
-  if (!mayFollow) return hold(early, from, arrival, after) ? "held" : "full";
-  if (enter(pool, early, from, lane, arrival) === "added") return "added";
+  const { id, after } = arrival;
+  if (pool.lanes.get(lane)?.queue.get(id)?.from === from) return "duplicate";
+  if (!mayFollow(pool, from, lane, arrival)) {
+    if (!hold(early, from, arrival, after)) return "full";
+    if (after !== null) noteGap(pool, early, from, after);
+    return "held";
+  }
+  const added = enter(pool, early, from, lane, arrival);
+  if (typeof added !== "object") return added;
   hold(early, from, arrival, null);
   return "full";
 }
 
-/** Unless the lane is full, the copies of the transaction are dropped, and its successors from the same peer are ready. */
-function enter(pool: Pool, early: Early, from: PeerId, lane: LaneId, { id, tx, after }: Arrival): Added {
-  const added = addToPool(pool, lane, id, tx, after);
+export function mayFollow({ lanes }: Pool, from: PeerId, laneId: LaneId, { after, isAfterFinal }: Arrival): boolean {
+  if (after === null) return true;
+  const lane = lanes.get(laneId);
+  return lane?.queue.get(after)?.from === from || (isAfterFinal && lane?.passed.get(after)?.from === from);
+}
+
+/** A transaction that is final when it arrives takes no place, but its successors may follow it. */
+export function offerFinal(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): void {
+  if (!mayFollow(pool, from, lane, arrival)) return;
+  pass(pool, lane, arrival.id, sourceOf(pool, from, lane, arrival));
+  wake(early, from, arrival.id);
+}
+
+function enter(pool: Pool, early: Early, from: PeerId, lane: LaneId, arrival: Arrival): Added {
+  const { id, tx } = arrival;
+  const added = addToPool(pool, lane, id, tx, sourceOf(pool, from, lane, arrival));
   if (typeof added === "object") return added;
-  if (added === "added") {
-    const { tails } = present(pool.lanes.get(lane), "the lane of a new transaction");
-    if (after !== null) tails.delete(after);
-    remember(tails, id, from, TAILS_MAX);
-    const held = early.get(from);
-    for (const successor of held?.successors.get(id) ?? []) held?.ready.add(successor);
-    held?.successors.delete(id);
-  }
-  dropCopies(early, id);
+  wake(early, from, id);
+  if (added === "added") for (const peer of early.keys()) noteGap(pool, early, peer, id);
   return added;
+}
+
+function sourceOf({ lanes }: Pool, from: PeerId, laneId: LaneId, { id, after }: Arrival): Source {
+  const lane = lanes.get(laneId);
+  return { from, chain: after === null ? id : ((lane?.queue.get(after) ?? lane?.passed.get(after))?.chain ?? null) };
+}
+
+/** The link has delivered this transaction in order, so its successors are ready. */
+function wake(early: Early, from: PeerId, id: TxId): void {
+  const held = early.get(from);
+  if (held === undefined) return;
+  for (const successor of held.successors.get(id) ?? []) held.ready.add(successor);
+  held.successors.delete(id);
+  held.gaps.delete(id);
+  remove(held, id);
+  if (held.arrivals.size === 0) early.delete(from);
+}
+
+/** Marks the transaction for {@link takeGaps}, if this link's buffer waits for it and only other links have delivered it. */
+export function noteGap(pool: Pool, early: Early, from: PeerId, id: TxId): void {
+  const held = early.get(from);
+  if (held?.successors.has(id) && !held.arrivals.has(id) && pool.laneOf.has(id)) held.gaps.add(id);
+}
+
+/** The gaps to request from a peer. The transactions before a gap probably are the next gaps, so they are included. */
+export function takeGaps(pool: Pool, early: Early, from: PeerId, lane: LaneId): TxId[] {
+  const gaps = early.get(from)?.gaps ?? new Set();
+  const ids = new Set<TxId>();
+  const isMissing = (id: TxId): boolean =>
+    !ids.has(id) && !isHeld(early, from, id) && pool.lanes.get(lane)?.queue.get(id)?.from !== from;
+  let bytes = 0;
+  const hasRoom = (): boolean => ids.size < GAP_LIMITS.txs && bytes < GAP_LIMITS.bytes;
+  for (const gap of gaps) {
+    if (!hasRoom()) break;
+    gaps.delete(gap);
+    let entry = entryOf(pool, gap);
+    while (entry !== undefined && isMissing(entry.id) && hasRoom()) {
+      ids.add(entry.id);
+      bytes += entry.bytes;
+      entry = entry.previous === null ? undefined : entryOf(pool, entry.previous);
+    }
+  }
+  return [...ids].reverse();
 }
 
 function hold(early: Early, from: PeerId, arrival: Arrival, awaited: TxId | null): boolean {
@@ -97,14 +149,16 @@ const createHeld = (): Held => ({
   successors: new Map(),
   ready: new Set(),
   orphans: new Set(),
+  gaps: new Set(),
   bytes: 0,
 });
 
 /** The peer has lost its mempool, and may accept its transactions again in another order. So nothing continues its old order. */
 export function forgetOrder(pool: Pool, early: Early, from: PeerId, lane: LaneId): void {
   early.delete(from);
-  const tails = pool.lanes.get(lane)?.tails;
-  for (const [id, peer] of tails ?? []) if (peer === from) tails?.delete(id);
+  const into = pool.lanes.get(lane);
+  into?.passed.clear();
+  for (const entry of into?.queue.values() ?? []) if (entry.from === from) entry.from = null;
 }
 
 /** This transaction is final, or can never be: its copies are dropped, and its held successors are orphans. */
@@ -140,7 +194,9 @@ function remove(held: Held, id: TxId): void {
   if (arrival.after === null) return;
   const siblings = held.successors.get(arrival.after);
   siblings?.delete(id);
-  if (siblings?.size === 0) held.successors.delete(arrival.after);
+  if (siblings?.size !== 0) return;
+  held.successors.delete(arrival.after);
+  held.gaps.delete(arrival.after);
 }
 
 /** Moves ready transactions into the mempool as far as the lanes have room. Returns their IDs, by peer. */

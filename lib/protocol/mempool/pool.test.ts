@@ -106,11 +106,12 @@ describe("P19: the proposer takes", () => {
 });
 
 describe("P19: the pool", () => {
-  test("keeps a transaction once, in the lane it came by first", () => {
+  test("counts and proposes a transaction once, however many lanes have it", () => {
     const pool = createPool();
     expect(add(pool, "guest 0", "aa")).toEqual(["added", "duplicate"]);
     expect(add(pool, "seat 1", "a")).toEqual(["duplicate"]);
     expect([poolSize(pool), isOwn(pool, idOf("a"))]).toEqual([1, false]);
+    expect([taken(pool), poolBytes(pool)]).toEqual(["a", encodedTxBytes(SMALL)]);
   });
 
   test("makes a peer's transaction its own when it is submitted here, behind the others submitted here", () => {
@@ -210,7 +211,7 @@ test("P19: the pool does what a plain list does", () => {
           const added = addToPool(pool, step.lane, idOf(step.name), txOf(step.bytes));
           expect(added).toBe(naiveAdd(naive, step.lane, step.name, step.bytes));
         }
-        expect(poolSize(pool)).toBe(naive.entries.length);
+        expect(poolSize(pool)).toBe(new Set(naive.entries.map((entry) => entry.name)).size);
         expect(ownIds(pool)).toEqual(
           naive.entries.filter((entry) => entry.lane === "own").map((entry) => idOf(entry.name)),
         );
@@ -258,11 +259,11 @@ describe("P19: a submission that is being written", () => {
     expect(seen(pool)).toEqual(["a", 1, 1]);
   });
 
-  test("goes back into the lane of the peer that had delivered it", () => {
+  test("keeps its place in the lane of the peer that had delivered it", () => {
     const pool = createPool();
     add(pool, "seat 3", "a");
     submitToPool(pool, A, SMALL);
-    expect(seen(pool)).toEqual(["", 0, 0]);
+    expect([taken(pool), ownIds(pool)]).toEqual(["a", []]);
     withdraw(pool, A);
     expect([...seen(pool), pool.laneOf.get(A)]).toEqual(["a", 1, 0, "seat 3"]);
   });

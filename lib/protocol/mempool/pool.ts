@@ -1,13 +1,14 @@
 /**
  * P19: the mempool. Transactions wait in lanes: one for those submitted here, one for each seat that delivers some, and
  * one for each link to an observer. Each validator also has a lane for its answers to envelopes (P38). A full lane refuses new ones; accepted ones are removed only when they are final. The pool is
- * plain data that only these functions change. A transaction is in one lane at most.
+ * plain data that only these functions change.
  *
- * Order: a transaction enters the lane that its predecessor has entered (early.ts), and a block takes a lane from its
- * front. This node passes the order of its lanes on: as the predecessor, it names the previous transaction of the lane.
+ * Order (S16): a lane repeats its sender's order (early.ts), so a transaction has a place in the lane of each sender. A
+ * block takes every lane from its front, and no lane waits for another.
  */
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { remember } from "@/lib/base/recent";
 import type { PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
@@ -44,34 +45,40 @@ export function freeGuestLane(others: Iterable<Bringer>): GuestLane {
 const isGuest = (lane: LaneId): lane is GuestLane => lane.startsWith("guest ");
 const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith("answers ");
 
-export interface Pooled {
+/** How a transaction has entered a lane. */
+export interface Source {
+  /** The link that has delivered it; null if no link may continue from here. */
+  from: PeerId | null;
+  /** The transaction with which its chain of predecessors began; null if it follows everything before it in the lane. */
+  chain: TxId | null;
+}
+
+const NO_SOURCE: Readonly<Source> = { from: null, chain: null };
+
+export interface Pooled extends Source {
   readonly id: TxId;
   readonly tx: Transaction;
   readonly bytes: number;
-  /** Counts up in the order in which transactions enter their lanes. */
-  readonly arrival: number;
-  /** The predecessor that the delivering peer named. It leaves the lane if a client submits it here too. */
-  readonly after: TxId | null;
   /** Its neighbours among the ordered transactions of its lane. Both are null if it is not part of the order. */
   previous: TxId | null;
   next: TxId | null;
-  /** True if this node has sent it to a peer in the order of another origin. */
-  isRelayed: boolean;
+  /** True if this node has sent or named it to a peer in the order of this lane. */
+  isSent: boolean;
 }
 
 export interface Pool {
   readonly lanes: Map<LaneId, Lane>;
+  /** The own lane for a transaction that was submitted here, otherwise the first lane that it entered. */
   readonly laneOf: Map<TxId, LaneId>;
-  /** Own submissions that are being stored. They are not proposed or announced yet, because storing may still fail. */
-  readonly unwritten: Map<TxId, Unwritten>;
-  arrivals: number;
-}
-
-interface Unwritten {
-  /** Where it was before it was submitted here; null if it is new. */
-  readonly before: { readonly lane: LaneId; readonly entry: Pooled } | null;
-  /** Writes under way, since the same bytes can be submitted again; one that succeeds is enough. */
-  writes: number;
+  /** The further lanes of a transaction that has several senders, oldest first. */
+  readonly copies: Map<TxId, readonly LaneId[]>;
+  /**
+   * Own submissions that are being stored, and so are not proposed or announced yet. The same bytes can be submitted
+   * again, so each has a number of writes under way. One that succeeds is enough.
+   */
+  readonly unwritten: Map<TxId, number>;
+  /** Counts each transaction once. */
+  bytes: number;
 }
 
 /** A Map keeps insertion order, so it is a queue with removal from the middle. */
@@ -80,9 +87,12 @@ interface Lane {
   bytes: number;
   /** The newest of the ordered transactions in the queue. */
   last: TxId | null;
-  /** The transactions that a successor may follow into this lane, each with the peer that delivered it (early.ts). */
-  readonly tails: Map<TxId, PeerId>;
+  /** The latest final transactions with their links, because a sender names one until it learns of the block. */
+  readonly passed: Map<TxId, Source>;
 }
+
+/** The successor of a forgotten one is requested again. */
+const PASSED_MAX = 128;
 
 const MIB = 1024 * 1024;
 /** Own submissions have a lane of their own, so that peers cannot fill up their space (P23). */
@@ -95,7 +105,8 @@ export const createPool = (): Pool => ({
   lanes: new Map(),
   laneOf: new Map(),
   unwritten: new Map(),
-  arrivals: 0,
+  copies: new Map(),
+  bytes: 0,
 });
 
 export type Added = "added" | "duplicate" | Rejection;
@@ -108,11 +119,16 @@ export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
   return Math.min(txs - queue.size, byBytes);
 }
 
-/** Appends a transaction to a lane. One that a peer delivered moves to the own lane when it is submitted here. */
-export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, after: TxId | null = null): Added {
-  const held = pool.laneOf.get(id);
-  if (held !== undefined && (held === "own" || lane !== "own")) return "duplicate";
+/** Appends a transaction to a lane, unless it is in that lane already. `duplicate`: the pool had the transaction before. */
+export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, { from, chain } = NO_SOURCE): Added {
+  const first = pool.laneOf.get(id);
   const into = laneIn(pool, lane);
+  const placed = into.queue.get(id);
+  if (placed !== undefined) {
+    placed.from = from;
+    if (placed.chain !== chain) placed.chain = null;
+  }
+  if (placed !== undefined || (first !== undefined && lane !== "own" && !isOrdered(lane, tx))) return "duplicate";
   const bytes = encodedTxBytes(tx);
   const limit = lane === "own" ? LANE_LIMITS.own : LANE_LIMITS.other;
   if (into.queue.size >= limit.txs || into.bytes + bytes > limit.bytes)
@@ -120,25 +136,23 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, a
       "pool-full",
       `got a transaction for a full lane (${lane}), want fewer than ${limit.txs} and ${limit.bytes} bytes waiting`,
     );
-  const isRelayed = held !== undefined && entryOf(pool, id)?.isRelayed === true;
-  if (held !== undefined) drop(pool, id);
-  const entry = { id, tx, bytes, arrival: pool.arrivals++, after, previous: null, next: null, isRelayed };
+  const entry = { id, tx: pooledTx(pool, id) ?? tx, bytes, from, chain, previous: null, next: null, isSent: false };
   into.queue.set(id, entry);
-  link(into, lane, entry);
+  if (isOrdered(lane, tx)) link(into, entry);
   into.bytes += bytes;
-  pool.laneOf.set(id, lane);
-  return held === undefined ? "added" : "duplicate";
+  if (first === undefined || lane === "own") pool.laneOf.set(id, lane);
+  if (first === undefined) pool.bytes += bytes;
+  else pool.copies.set(id, lane === "own" ? [first, ...copiesOf(pool, id)] : [...copiesOf(pool, id), lane]);
+  return first === undefined ? "added" : "duplicate";
 }
 
-/**
- * Appends an entry to the order of its lane. Answers have no order (P38), and a change of the validator set goes first in
- * its block (P29). An own transaction that this node has relayed is no predecessor either: a peer that has only the
- * relayed copy would let the successor overtake the earlier own transactions.
- */
-function link(into: Lane, lane: LaneId, entry: Pooled): void {
-  if (isOfAnswers(lane) || entry.tx.namespace === CHANGES_NAMESPACE || (lane === "own" && entry.isRelayed)) return;
+const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
+
+/** Answers have no order (P38), and a change of the validator set goes first in its block (P29). */
+const isOrdered = (lane: LaneId, tx: Transaction): boolean => !isOfAnswers(lane) && tx.namespace !== CHANGES_NAMESPACE;
+
+function link(into: Lane, entry: Pooled): void {
   entry.previous = into.last;
-  entry.next = null;
   if (into.last !== null) queued(into, into.last).next = entry.id;
   into.last = entry.id;
 }
@@ -147,36 +161,40 @@ const queued = ({ queue }: Lane, id: TxId): Pooled => present(queue.get(id), "a 
 
 /** Adds a submission that is being stored. It is not proposed before {@link confirm}; {@link withdraw} removes it. */
 export function submitToPool(pool: Pool, id: TxId, tx: Transaction): Added {
-  const [lane, entry] = [pool.laneOf.get(id), entryOf(pool, id)];
-  const before = lane === undefined || entry === undefined ? null : { lane, entry };
+  const lane = pool.laneOf.get(id);
   const added = addToPool(pool, "own", id, tx);
   if (typeof added === "object") return added;
-  const unwritten = pool.unwritten.get(id);
-  if (unwritten !== undefined) unwritten.writes++;
-  else if (lane !== "own") pool.unwritten.set(id, { before, writes: 1 });
+  const writes = pool.unwritten.get(id) ?? 0;
+  if (writes > 0 || lane !== "own") pool.unwritten.set(id, writes + 1);
   return lane === "own" ? "duplicate" : "added";
 }
 
 /** The submission is stored. True the first time, unless it has become final meanwhile. */
 export const confirm = (pool: Pool, id: TxId): boolean => pool.unwritten.delete(id);
 
-/** The submission could not be stored: puts the transaction back into the lane it was in before, if any. */
+/** The submission could not be stored. It keeps its places in the lanes of peers. */
 export function withdraw(pool: Pool, id: TxId): void {
-  const unwritten = pool.unwritten.get(id);
-  if (unwritten === undefined || --unwritten.writes > 0) return;
-  drop(pool, id);
-  if (unwritten.before === null) return;
-  const { lane, entry } = unwritten.before;
-  if (addToPool(pool, lane, id, entry.tx) !== "added") return;
-  // Back to its former place: behind its own successors it would block the lane.
-  const into = laneIn(pool, lane);
-  const entries = [...into.queue.set(id, entry).values()].sort((a, b) => a.arrival - b.arrival);
-  into.queue.clear();
-  into.last = null;
-  for (const each of entries) {
-    into.queue.set(each.id, each);
-    link(into, lane, each);
-  }
+  const writes = pool.unwritten.get(id);
+  if (writes === undefined) return;
+  if (writes > 1) return void pool.unwritten.set(id, writes - 1);
+  const [first, ...others] = copiesOf(pool, id);
+  if (first === undefined) return drop(pool, id);
+  leave(pool, "own", id);
+  pool.unwritten.delete(id);
+  pool.laneOf.set(id, first);
+  pool.copies.set(id, others);
+}
+
+/** Removes everything but the submissions that are being stored, and with it the order of every peer. */
+export function emptyPool(pool: Pool): void {
+  for (const id of pool.laneOf.keys()) if (!pool.unwritten.has(id)) drop(pool, id);
+  for (const lane of pool.lanes.keys()) if (lane !== "own") pool.lanes.delete(lane);
+  pool.copies.clear();
+}
+
+/** Notes that this link has delivered a transaction in order that is now final. */
+export function pass(pool: Pool, lane: LaneId, id: TxId, source: Source): void {
+  remember(laneIn(pool, lane).passed, id, source, PASSED_MAX);
 }
 
 /** Removes final transactions; unknown ids are ignored. */
@@ -184,16 +202,44 @@ export function removeFromPool(pool: Pool, ids: Iterable<TxId>): void {
   for (const id of ids) drop(pool, id);
 }
 
-function entryOf(pool: Pool, id: TxId): Pooled | undefined {
+export function entryOf(pool: Pool, id: TxId): Pooled | undefined {
   const lane = pool.laneOf.get(id);
   return lane === undefined ? undefined : pool.lanes.get(lane)?.queue.get(id);
 }
 
-/** The predecessor with which this node sends a transaction: null if none is pending, undefined if it is not in the pool. */
+/**
+ * The predecessor with which this node sends a transaction, or null if none is pending. The receiver follows these names
+ * back, and must so reach all that precedes the transaction in its lane. Undefined if the transaction is not in the pool,
+ * or while those names would lead into another lane and leave something out.
+ */
 export function predecessorToSend(pool: Pool, id: TxId): TxId | null | undefined {
-  const entry = entryOf(pool, id);
-  if (entry !== undefined && !isOwn(pool, id)) entry.isRelayed = true;
-  return entry?.previous;
+  if (!pool.laneOf.has(id)) return undefined;
+  const lane = sendingLane(pool, id);
+  const predecessor = previousIn(pool, lane, id);
+  for (let at = predecessor; at !== null && sendingLane(pool, at) !== lane; ) {
+    const previous = previousIn(pool, lane, at);
+    if (previous !== null && previous !== previousIn(pool, sendingLane(pool, at), at)) return undefined;
+    at = previous;
+  }
+  for (const each of [id, predecessor])
+    if (each !== null) queued(laneIn(pool, sendingLane(pool, each)), each).isSent = true;
+  return predecessor;
+}
+
+/** The lane in whose order this node sends a transaction. A submission does not change what peers have been told. */
+function sendingLane(pool: Pool, id: TxId): LaneId {
+  const lane = present(pool.laneOf.get(id), "a pending transaction");
+  const first = lane === "own" ? copiesOf(pool, id)[0] : undefined;
+  return first !== undefined && (pool.unwritten.has(id) || queued(laneIn(pool, first), id).isSent) ? first : lane;
+}
+
+/** Own and relayed transactions have different origins, so neither kind names the other. */
+function previousIn(pool: Pool, laneId: LaneId, id: TxId): TxId | null {
+  const lane = laneIn(pool, laneId);
+  let { previous } = queued(lane, id);
+  while (previous !== null && (sendingLane(pool, previous) === "own") !== (laneId === "own"))
+    previous = queued(lane, previous).previous;
+  return previous;
 }
 
 export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => entryOf(pool, id)?.tx;
@@ -201,8 +247,7 @@ export const pooledTx = (pool: Pool, id: TxId): Transaction | undefined => entry
 /** How many may be proposed. */
 export const poolSize = (pool: Pool): number => pool.laneOf.size - pool.unwritten.size;
 
-export const poolBytes = ({ lanes }: Pool): number =>
-  Array.from(lanes.values()).reduce((sum, { bytes }) => sum + bytes, 0);
+export const poolBytes = ({ bytes }: Pool): number => bytes;
 
 export const isOwn = (pool: Pool, id: TxId): boolean => pool.laneOf.get(id) === "own";
 
@@ -214,8 +259,10 @@ export const ownIds = (pool: Pool): TxId[] =>
   [...(pool.lanes.get("own")?.queue.keys() ?? [])].filter((id) => !pool.unwritten.has(id));
 
 /** Of those that observers have brought, the ids. */
-export const guestIds = ({ lanes }: Pool): TxId[] =>
-  [...lanes].flatMap(([lane, { queue }]) => (isGuest(lane) ? [...queue.keys()] : []));
+export function guestIds(pool: Pool): TxId[] {
+  const ids = [...pool.lanes].flatMap(([lane, { queue }]) => (isGuest(lane) ? [...queue.keys()] : []));
+  return [...new Set(ids)].filter((id) => !isOwn(pool, id));
+}
 
 /** The waiting answers of each validator, oldest first. */
 export const answerQueues = ({ lanes }: Pool): ReadonlyMap<TxId, Pooled>[] =>
@@ -234,14 +281,13 @@ const ANSWERS_LAST_EVERY = 4;
 /**
  * Selects the transactions of a new block: round-robin over the turns, first in first out within each lane, until a limit
  * is reached. They stay in the pool, since the round may fail. A transaction that does not fit ends its lane, so that the
- * order within a lane is kept. A lane misses its turn while the predecessor of its next transaction waits in another lane.
+ * order within a lane is kept. A lane passes over the transactions that the block has from other lanes.
  * `rotation` selects who is first; it should change from block to block for fairness. The answer lanes have the
  * first turns, but only one turn each like any lane, so a faulty validator's lane crowds out no other.
  */
 export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {
   const rare = Math.floor(rotation / ANSWERS_LAST_EVERY);
-  const answerTurns = (): Turn[] =>
-    rotated(answerQueues(pool), rotation - rare).map((queue) => [{ rest: queue.values(), head: undefined }]);
+  const answerTurns = (): Turn[] => rotated(answerQueues(pool), rotation - rare).map((queue) => [queue.values()]);
   const first = answerTurns();
   const mayStarve = first.length > 0 && rotation % ANSWERS_LAST_EVERY === 0;
   const taken = takeInTurns(pool, limits, [...first, ...turnsOf(pool, rotation)]);
@@ -252,8 +298,9 @@ export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pool
 function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
   const { capped } = limits;
   const taken = new Map<TxId, Pooled>();
-  const mayFollow = (next: Pooled): boolean =>
-    next.after === null || taken.has(next.after) || !waitsFor(pool, next, next.after);
+  const own = pool.lanes.get("own")?.queue;
+  const isSkipped = (next: Pooled): boolean =>
+    taken.has(next.id) || (pool.unwritten.has(next.id) && own?.get(next.id) === next);
   let room = limits.bytes;
   let cappedRoom = capped?.max ?? 0;
   const fits = (next: Pooled): boolean => next.bytes <= room && (cappedRoom > 0 || !capped?.has(next.tx));
@@ -261,7 +308,7 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
   for (let before = -1; taken.size > before; open = open.filter((turn) => turn.length > 0)) {
     before = taken.size;
     for (const turn of open) {
-      const next = taken.size < limits.txs ? takeTurn(pool, turn, fits, mayFollow) : undefined;
+      const next = taken.size < limits.txs ? takeTurn(turn, fits, isSkipped) : undefined;
       if (next === undefined) continue;
       taken.set(next.id, next);
       room -= next.bytes;
@@ -271,30 +318,42 @@ function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
   return [...taken.values()];
 }
 
-/**
- * True if `next` must be ordered after this pending transaction. A predecessor can be behind its successor in the mempool:
- * after a failed write, or if the predecessor was final and is submitted again after the window (P20). Waiting would then
- * block the lane. So a transaction waits only for an earlier arrival, or for the own lane, which waits for no other lane.
- */
-function waitsFor(pool: Pool, next: Pooled, predecessor: TxId): boolean {
-  const entry = entryOf(pool, predecessor);
-  return entry !== undefined && (entry.arrival < next.arrival || (isOwn(pool, predecessor) && !isOwn(pool, next.id)));
-}
-
 /** Lanes that take turns with each other, the next one first. */
-type Turn = { readonly rest: Iterator<Pooled, undefined>; head: Pooled | undefined }[];
+type Turn = Iterator<Pooled, undefined>[];
 
 /** One turn for each lane, but a common one for all observers: many of them shall not outweigh the seats. */
-function turnsOf({ lanes }: Pool, rotation: number): Turn[] {
+function turnsOf(pool: Pool, rotation: number): Turn[] {
   const turns = new Map<LaneId | "guests", Turn>();
-  for (const [lane, { queue }] of lanes) {
+  for (const [lane, { queue }] of pool.lanes) {
     if (queue.size === 0 || isOfAnswers(lane)) continue;
     const key = isGuest(lane) ? "guests" : lane;
     const turn = turns.get(key) ?? [];
     turns.set(key, turn);
-    turn.push({ rest: queue.values(), head: undefined });
+    turn.push(lane === "own" || isGuest(lane) ? queue.values() : withoutForwarded(pool, queue.values()));
   }
   return rotated([...turns.values()], rotation).map((turn) => rotated(turn, rotation));
+}
+
+/**
+ * A seat's lane, without the transactions that an observer's lane has too, unless another transaction follows them.
+ * Otherwise the backlog that a validator forwards would use up the turns of that validator's own clients.
+ */
+function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
+  const omitted = new Map<TxId, Pooled[]>();
+  for (const entry of entries) {
+    const { id, chain } = entry;
+    if (chain !== null && (isGuest(pool.laneOf.get(id) ?? "own") || copiesOf(pool, id).some(isGuest))) {
+      const list = omitted.get(chain) ?? [];
+      omitted.set(chain, list);
+      list.push(entry);
+      continue;
+    }
+    for (const each of chain === null ? omitted.keys() : [chain]) {
+      yield* omitted.get(each) ?? [];
+      omitted.delete(each);
+    }
+    yield entry;
+  }
 }
 
 const rotated = <T>(list: readonly T[], by: number): T[] =>
@@ -302,25 +361,22 @@ const rotated = <T>(list: readonly T[], by: number): T[] =>
 
 /** The next transaction of a turn that fits. Lanes without one drop out. */
 function takeTurn(
-  pool: Pool,
   turn: Turn,
   fits: (next: Pooled) => boolean,
-  mayFollow: (next: Pooled) => boolean,
+  isSkipped: (next: Pooled) => boolean,
 ): Pooled | undefined {
-  for (let left = turn.length; left > 0; left--) {
-    const lane = present(turn.shift(), "a lane of the turn");
-    let next = lane.head ?? lane.rest.next().value;
-    while (next !== undefined && pool.unwritten.has(next.id)) next = lane.rest.next().value;
+  for (let lane = turn.shift(); lane !== undefined; lane = turn.shift()) {
+    let next = lane.next().value;
+    while (next !== undefined && isSkipped(next)) next = lane.next().value;
     if (next === undefined || !fits(next)) continue;
     turn.push(lane);
-    lane.head = mayFollow(next) ? undefined : next;
-    if (lane.head === undefined) return next;
+    return next;
   }
   return undefined;
 }
 
 function laneIn(pool: Pool, id: LaneId): Lane {
-  const lane = pool.lanes.get(id) ?? { queue: new Map(), bytes: 0, last: null, tails: new Map() };
+  const lane = pool.lanes.get(id) ?? { queue: new Map(), bytes: 0, last: null, passed: new Map() };
   pool.lanes.set(id, lane);
   return lane;
 }
@@ -328,14 +384,21 @@ function laneIn(pool: Pool, id: LaneId): Lane {
 function drop(pool: Pool, id: TxId): void {
   const laneId = pool.laneOf.get(id);
   if (laneId === undefined) return;
+  pool.bytes -= queued(laneIn(pool, laneId), id).bytes;
+  for (const lane of [laneId, ...copiesOf(pool, id)]) leave(pool, lane, id);
+  pool.laneOf.delete(id);
+  pool.copies.delete(id);
+  pool.unwritten.delete(id);
+}
+
+function leave(pool: Pool, laneId: LaneId, id: TxId): void {
   const lane = laneIn(pool, laneId);
-  const { bytes, previous, next } = queued(lane, id);
+  const { bytes, from, chain, previous, next } = queued(lane, id);
   // A transaction that two origins share can leave from the middle. Its successor then follows its predecessor.
   if (previous !== null) queued(lane, previous).next = next;
   if (next !== null) queued(lane, next).previous = previous;
   if (lane.last === id) lane.last = previous;
   lane.bytes -= bytes;
   lane.queue.delete(id);
-  pool.laneOf.delete(id);
-  pool.unwritten.delete(id);
+  if (from !== null) pass(pool, laneId, id, { from, chain });
 }

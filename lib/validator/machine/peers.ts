@@ -50,6 +50,7 @@ function neighbourOf(
     height: 0,
     asks: fullBucket(),
     ownAsks: fullBucket(),
+    gapAsks: fullBucket(),
     discarded: new Map(),
     lookUps: 0,
   };

@@ -9,9 +9,9 @@ export interface Naive {
 
 export function naiveAdd(naive: Naive, lane: LaneId, name: string, bytes: number): string {
   const held = naive.entries.find((entry) => entry.name === name);
-  if (held !== undefined && (held.lane === "own" || lane !== "own")) return "duplicate";
+  if (naive.entries.some((entry) => entry.name === name && entry.lane === lane)) return "duplicate";
   if (!naive.lanes.includes(lane)) naive.lanes.push(lane);
-  naive.entries = [...naive.entries.filter((entry) => entry !== held), { lane, name, bytes }];
+  naive.entries.push({ lane, name, bytes });
   return held === undefined ? "added" : "duplicate";
 }
 
@@ -32,7 +32,7 @@ export function naiveTake({ entries, lanes }: Naive, txs: number, room: number, 
     for (const group of queues) {
       while (group.length > 0 && out.length < txs) {
         const [queue = []] = group.splice(0, 1);
-        const next = queue.shift();
+        const next = queue.find(({ name }) => !out.includes(name));
         if (next === undefined || next.bytes > left) continue;
         out += next.name;
         left -= next.bytes;

@@ -91,6 +91,39 @@ test("S16: a second origin's copy of B does not let C overtake A", () => {
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
+test("a predecessor that only another link has delivered is requested, and again after an announcement", () => {
+  const node = linked();
+  hear(node, OLD, { type: "transactions", txs: [A, B] });
+  const request = [{ type: "want", ids: [ID_A, ID_B] }];
+  expect(wantsIn(hear(node, NEW, { type: "transactions", txs: [C], after: [ID_B] }))).toEqual(request);
+  expect(wantsIn(hear(node, NEW, { type: "announce", ids: [ID_A, ID_B, ID_C] }))).toEqual(request);
+  hear(node, NEW, { type: "transactions", txs: [A, B], after: ["none", "previous"] });
+  expect(nextBlock(node)).toEqual([ID_A, ID_B, ID_C]);
+});
+
+test("a transaction that is final when it arrives does not delay its successor", () => {
+  const node = linked({ chain: chainOf(table, [["b"]]) });
+  hear(node, NEW, { type: "transactions", txs: [A, B, C], after: ["none", "previous", "previous"] });
+  expect(nextBlock(node)).toEqual([ID_A, ID_C]);
+});
+
+test("a transaction that stays pending does not hold back those that name it one after another", () => {
+  const node = linked();
+  hear(node, NEW, { type: "transactions", txs: [A, B], after: ["none", "previous"] });
+  finalize(node, ["b"]);
+  hear(node, NEW, { type: "transactions", txs: [C], after: [ID_A] });
+  expect(nextBlock(node)).toEqual([ID_A, ID_C]);
+});
+
+test("a transaction enters the mempool although its link closes during the lookup", () => {
+  const node = linked();
+  hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
+  const lookUp = node.hear(NEW, { type: "transactions", txs: [B], after: [ID_A] });
+  node.dispatch({ type: "peerDown", peer: peerOf(NEW) });
+  node.settle(lookUp);
+  expect(nextBlock(node)).toEqual([ID_A, ID_B]);
+});
+
 test("S16: an origin names the nearest pending transaction after a later one has become final", () => {
   const node = linked();
   all(node, submit(node, [A, B, C]).flat());

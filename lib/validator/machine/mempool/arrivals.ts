@@ -1,17 +1,30 @@
 /**
  * P19: adds transactions from peers to the mempool. To preserve submission order, a transaction may name a predecessor:
- * the previous transaction that was submitted to the same node. A transaction enters the mempool only after its
- * predecessor has entered it from the same peer (lib/protocol/mempool/early.ts). To find out whether a transaction or its
+ * the previous transaction that was submitted to the same node. A transaction enters a lane only after its
+ * predecessor has entered it over the same link (lib/protocol/mempool/early.ts). To find out whether a transaction or its
  * predecessor is already final, this node first looks up the two IDs in the log.
  */
 
 import type { PeerId } from "@/lib/base/peer";
+import { takeToken } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { reject } from "@/lib/protocol/chain/rejection";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
+import { bodyIn } from "@/lib/protocol/gossip/assembly";
 import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
-import { awaitedBy, heldAfter, isHeld, offer, release, takeOrphans } from "@/lib/protocol/mempool/early";
+import {
+  awaitedBy,
+  heldAfter,
+  isHeld,
+  mayFollow,
+  noteGap,
+  offer,
+  offerFinal,
+  release,
+  takeGaps,
+  takeOrphans,
+} from "@/lib/protocol/mempool/early";
 import { laneOf, pooledTx, roomIn } from "@/lib/protocol/mempool/pool";
 import { IDS_PER_MESSAGE_MAX, WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { TransactionsMessage } from "@/lib/protocol/wire/message";
@@ -49,6 +62,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   if (toAll && node.core.peers.get(from)?.linkedAt !== node.core.current.height)
     feed(context, { type: "linked", peer: from });
   const isAllowed = mayDeliver(node, node.peers.get(from));
+  const lane = laneOf(node.peers.get(from));
+  const namesOrder = isAllowed && message.after !== undefined && node.peers.has(from) && !isStale(node, pendingAt);
   const txs: Transaction[] = [];
   const ids: TxId[] = [];
   const after: (TxId | null)[] = [];
@@ -74,11 +89,16 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const named =
       predecessor === "previous" ? previous : predecessor === "none" || predecessor === "unknown" ? null : predecessor;
     const awaited = inherited(node, from, named);
+    const isCopy = !isNew && namesOrder && predecessor !== "unknown";
+    const arrival = { id, tx, after: awaited, isAfterFinal: false };
     if (isReserved(node.table.params, tx)) {
       const candidate = candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
       if (isNew && isAllowed && discard(node, from, id, tx, awaited)) discarded.push(id);
-    } else if (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt))) {
+    } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {
+      // The transaction is known to be pending, so it needs no lookup.
+      offer(node.pool, node.early, from, lane, arrival);
+    } else if (isCopy || (isNew && (isAllowed || isNewChange(context, from, id, tx, pendingAt)))) {
       txs.push(tx);
       ids.push(id);
       after.push(awaited);
@@ -86,13 +106,17 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     previous = id;
   }
   deliverSuccessors(context, from, discarded);
+  if (node.early.get(from)?.ready.size) {
+    releaseEarly(context);
+    poolChanged(context);
+  }
   if (isStale(node, pendingAt)) return;
   verifyAnswers(context, from, answers, pendingAt);
   const others = after.filter((id, i): id is TxId => id !== null && id !== ids[i - 1]);
   const asked = [...ids, ...others];
   if (txs.length === 0 || !mayLookUp(node, from, loadOf(asked, txs))) return;
   const tip = node.core.tip.height;
-  const purpose = { type: "deliver", from, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
+  const purpose = { type: "deliver", from, lane, txs, after, pendingAt, tip, ...(toAll && { toAll }) } as const;
   out.push({ type: "lookUp", ids: asked, purpose });
 }
 
@@ -157,12 +181,12 @@ function endsRequest({ txWants, pool, early }: NodeState, from: PeerId, id: TxId
  */
 export function onDelivered(
   context: Context,
-  { from, txs, after, pendingAt, toAll, signers }: Delivery["purpose"],
+  { from, lane: formerLane, txs, after, pendingAt, toAll, signers }: Delivery["purpose"],
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
   const { node } = context;
-  const lane = laneOf(node.peers.get(from));
+  const lane = (node.peers.has(from) ? undefined : formerLane) ?? laneOf(node.peers.get(from));
   const final = new Set(ids.filter((_, i) => places[i] !== null));
   const added: TxId[] = [];
   const orphans: TxId[] = [];
@@ -175,17 +199,19 @@ export function onDelivered(
     const id = ids[i] as TxId;
     const signer = signers?.[i];
     if (signer !== undefined && !isTooOld && takeAnswer(node, signer, id, tx, final.has(id))) added.push(id);
+    const predecessor = after[i] ?? null;
+    const isAfterFinal = predecessor !== null && final.has(predecessor);
+    const arrival = { id, tx, after: predecessor, isAfterFinal };
+    if (final.has(id) && signer === undefined && !isTooOld) offerFinal(node.pool, node.early, from, lane, arrival);
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
     if (node.txWants.wants.get(id)?.needed && got(node.txWants, id)) supplyBody(context, id, tx);
     if (signer !== undefined || isTooOld || (!isAllowed && isChangePooled(node, tx))) continue;
     // P40: an amendment may have turned sealing on during the lookup.
     if (isReserved(node.table.params, tx)) continue;
-    const predecessor = after[i] ?? null;
-    const isAfterFinal = predecessor !== null && final.has(predecessor);
     // A peer that names the same final predecessor again is behind, and is asked only after the next block.
     const isNewOrphan = isAfterFinal && awaitedBy(node.early, from, id) !== predecessor;
-    const outcome = offer(node.pool, node.early, from, lane, { id, tx, after: predecessor, isAfterFinal });
+    const outcome = offer(node.pool, node.early, from, lane, arrival);
     if (outcome === "held" && isNewOrphan) orphans.push(id);
     isFull ||= outcome === "full";
     if (outcome === "added") added.push(id);
@@ -213,6 +239,20 @@ export function onDelivered(
 export function releaseEarly(context: Context): void {
   const { pool, early, peers } = context.node;
   for (const [from, ids] of release(pool, early, (peer) => laneOf(peers.get(peer)))) onPooled(context, from, ids);
+  for (const from of early.keys()) requestGaps(context, from);
+}
+
+/** P23: leaves most of this node's allowance at the peer for other requests. */
+const GAP_RATE = { burst: 16, perSecond: 4 } as const;
+
+/** Asks a peer for its own copies of pending transactions, if a transaction has no other way into a block. */
+function requestGaps(context: Context, from: PeerId): void {
+  const { pool, early, peers, assembly } = context.node;
+  const [held, peer] = [early.get(from), peers.get(from)];
+  if (held === undefined || peer === undefined || held.gaps.size === 0) return;
+  if (!takeToken(peer.gapAsks, GAP_RATE, context.now.monotonicMs)) return;
+  if ([...held.arrivals.keys()].some((id) => !pool.laneOf.has(id) && bodyIn(assembly, id) === undefined))
+    requestAgain(context, from, takeGaps(pool, early, from, laneOf(peer)));
 }
 
 /** Runs after a block is final: requests the held transactions whose predecessors are final, to learn their current ones. */
@@ -236,10 +276,14 @@ function onPooled(context: Context, from: PeerId, ids: readonly TxId[], toAll = 
   if (ids.length > 0) trace(context, { type: "pooled", ids, own: false });
 }
 
-export function onAnnounce({ node, out }: Context, from: PeerId, ids: readonly TxId[]): void {
+export function onAnnounce(context: Context, from: PeerId, ids: readonly TxId[]): void {
+  const { node, out } = context;
   if (!mayDeliver(node, node.peers.get(from)) || !hasWindow(node)) return;
   const discarded = node.peers.get(from)?.discarded;
   const announced = new Set(ids.filter((id) => !discarded?.has(id)));
+  // An earlier request for a gap, or its response, may have been lost.
+  for (const id of announced) noteGap(node.pool, node.early, from, id);
+  requestGaps(context, from);
   // The predecessor of a held transaction may be final or expired at the peer, and will then never arrive. If the peer no
   // longer announces the predecessor, request the transaction again to learn its current predecessor.
   const isOrphan = (id: TxId): boolean => {

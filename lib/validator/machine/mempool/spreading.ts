@@ -69,19 +69,21 @@ export function onFlush(context: Context): void {
   if (!waitsForNextRound(node) && !mayOffer(node)) forward(context);
 }
 
-/** Sends the transactions in the outbox. */
+/** Sends the transactions in the outbox. One whose predecessor this node cannot name yet stays there. */
 export function forward(context: Context): void {
   const { node } = context;
   const small = new Map<TxId, Transaction>();
   const large: TxId[] = [];
+  const later: TxId[] = [];
   for (const id of new Set(node.outbox)) {
     const tx = pooledTx(node.pool, id);
     if (tx === undefined) continue;
     const bytesMax = isOwn(node.pool, id) ? ownPushedBytesMax(node) : PUSHED_TX_BYTES_MAX;
-    if (maySubmit(node) && encodedTxBytes(tx) <= bytesMax) small.set(id, tx);
+    if (predecessorToSend(node.pool, id) === undefined) later.push(id);
+    else if (maySubmit(node) && encodedTxBytes(tx) <= bytesMax) small.set(id, tx);
     else large.push(id);
   }
-  node.outbox = [];
+  node.outbox = later;
   if (node.roundsHeld.size > 0) node.roundsHeld = new Map();
   const to = towardsSeats(context);
   sendBodies(context, to, small, reachesAll(node, to));

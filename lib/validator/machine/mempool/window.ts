@@ -11,7 +11,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { got } from "@/lib/protocol/gossip/fetcher";
-import { isOwn, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
+import { emptyPool, isOwn, ownIds, pooledTx, removeFromPool } from "@/lib/protocol/mempool/pool";
 import { noteDroppedAnswers } from "@/lib/validator/machine/sealing/rules/answerLanes";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -56,12 +56,9 @@ export const expiredAtAnchor = ({ expired, pool }: NodeState): TxId[] =>
 export function expirePending(context: Context): void {
   const { node, out } = context;
   const { pool, expired } = node;
-  const dropped = [...pool.laneOf.keys()].filter((id) => !pool.unwritten.has(id));
-  const ids = dropped.filter((id) => isOwn(pool, id));
+  const ids = ownIds(pool);
   noteDroppedAnswers(node);
-  removeFromPool(pool, dropped);
-  // If the write of a kept submission fails, the submission must not return to the lane of the peer that delivered it.
-  for (const [id, unwritten] of pool.unwritten) pool.unwritten.set(id, { ...unwritten, before: null });
+  emptyPool(pool);
   node.early.clear();
   // S16: the peers must not continue the order of the dropped transactions (spreading.ts).
   sendTo(context, neighbours(context), { type: "hello", sealed: null });

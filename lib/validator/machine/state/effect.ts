@@ -19,6 +19,7 @@ import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck, SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
 import type { Note, StandDownReason, Timer } from "@/lib/protocol/consensus/effect";
+import type { LaneId } from "@/lib/protocol/mempool/pool";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
 import type { WriteBatch } from "@/lib/validator/records/writes";
@@ -135,6 +136,8 @@ export type LookUpPurpose =
       readonly type: "deliver";
       readonly from: PeerId;
       readonly txs: readonly Transaction[];
+      /** The sender's lane, in case its link closes during the lookup. */
+      readonly lane?: LaneId;
       /** For each transaction, the ID of the transaction that must be ordered before it, if any (P19). */
       readonly after: readonly (TxId | null)[];
       /** The log size at which the sender knew the transactions to be pending; 0 if the sender named none (P19). */

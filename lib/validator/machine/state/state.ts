@@ -196,6 +196,8 @@ export interface Neighbour {
   readonly asks: TokenBucket;
   /** The rate limiter for this peer's own seat requests. */
   readonly ownAsks: TokenBucket;
+  /** Limits the requests to this peer for transactions that other links have delivered (P19). */
+  readonly gapAsks: TokenBucket;
   /** The peer's newest transactions that no mempool takes because of their namespace, each with its predecessor (P38). */
   readonly discarded: Map<TxId, TxId | null>;
   /** The number of store lookups in progress for this peer. A large lookup counts as several lookups. */
