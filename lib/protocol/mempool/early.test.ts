@@ -232,6 +232,15 @@ test("a small transaction does not overtake a large one that a full lane has no 
   expect(log).toEqual(["a0", "a1", "a2"]);
 });
 
+test("S16: a transaction that waits for room does not overtake in the lane of its sender's new seat", () => {
+  const { pool, early, receive } = createProposer();
+  const large = txOf(LANE_LIMITS.other.bytes / 2);
+  receive("guest 0", "a0", null, large);
+  receive("guest 0", "a1", "a0", large);
+  expect(release(pool, early, () => "seat 1").size).toBe(0);
+  expect(takeGaps(pool, early, "guest 0" as PeerId, "seat 1")).toEqual(["a0"]);
+});
+
 test("an own submission follows the last one that was stored", () => {
   const pool = createPool();
   const [first, failed, third] = ["first", "failed", "third"] as [TxId, TxId, TxId];

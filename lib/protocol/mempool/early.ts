@@ -207,6 +207,12 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
     // The loop also visits the successors that become ready meanwhile.
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
+      const { after } = arrival;
+      // A peer that has gained or lost a seat meanwhile has another lane.
+      if (after !== null && pool.laneOf.has(after) && !mayFollow(pool, peer, laneOf(peer), arrival)) {
+        offer(pool, early, peer, laneOf(peer), arrival);
+        continue;
+      }
       const added = enter(pool, early, peer, laneOf(peer), arrival);
       if (typeof added === "object") break;
       if (added === "added") ids.push(id);
