@@ -1,5 +1,5 @@
 /** Keeps the offers of new tables in a room (offer.ts). */
-import { type Offer, OTHER_OFFERS_MAX } from "./offer";
+import { OFFERS_MAX, type Offer } from "./offer";
 import { changed, type RoomStep, refusing, seatKeys } from "./state";
 
 /** The caller has verified the offer. */
@@ -16,7 +16,7 @@ export function keepOffer(step: RoomStep, offer: Offer): RoomStep {
   const all = [...offers.filter((it) => it !== earlier), offer];
   // The server knows the founders only. Any visitor can make other keys, so only the offers of other keys give way.
   const founders: readonly (string | null)[] = seatKeys(step.room);
-  const dropped = all.filter((it) => !founders.includes(it.presence.seatKey)).at(-OTHER_OFFERS_MAX - 1);
+  const dropped = all.length > OFFERS_MAX ? all.find((it) => !founders.includes(it.presence.seatKey)) : undefined;
   // A new revision makes the server store the room, although there is no event.
   return changed(step, { offers: all.filter((it) => it !== dropped), revision: revision + 1 });
 }

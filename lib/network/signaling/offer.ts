@@ -13,8 +13,8 @@ import { bytesOf, ROOM_SEATS_MAX, type RoomCode, roomField, type SignatureHex, s
 import { type Presence, presenceSchema, verifyPresence } from "./presence";
 import { type Refusal, refuse } from "./problem";
 
-/** A room keeps one offer for each founder, and for this many other keys. An offer has about 1 KB. */
-export const OTHER_OFFERS_MAX = 8;
+/** Enough for every validator of a full table. An offer has about 1 KB. Pages of release 1.3.0 refuse a longer list. */
+export const OFFERS_MAX = ROOM_SEATS_MAX + 8;
 
 /** The body of `POST /api/rooms/:code/offers`. `next` is the room code of the new table. The presence gives the time. */
 export const offerSchema = z.strictObject({
@@ -26,7 +26,7 @@ export type Offer = z.output<typeof offerSchema>;
 
 /** The response to a GET or a POST, oldest first. */
 export const offersSchema = z.object({
-  offers: z.array(offerSchema).check(z.maxLength(ROOM_SEATS_MAX + OTHER_OFFERS_MAX)),
+  offers: z.array(offerSchema).check(z.maxLength(OFFERS_MAX)),
 });
 
 export async function signOffer(

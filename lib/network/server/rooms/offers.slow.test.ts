@@ -11,15 +11,18 @@ import { createWriter, type WriterDeps } from "@/lib/network/server/shared/write
 import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { START_MS, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
-import { type Offer, OTHER_OFFERS_MAX } from "@/lib/network/signaling/offer";
+import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
+import { OFFERS_MAX, type Offer, offersSchema } from "@/lib/network/signaling/offer";
 import { createPerson, foundTable, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { createRoomFiles } from "./roomFiles";
 import { inputFromJson, inputToJson } from "./storedRoom";
 
 const [code, NEXT] = ["7QK4MZ2X", "N3XT0000"];
+/** Between two visitors, so that their shared address stays within its rate. */
+const STEP_MS = 400;
 
-async function startedTable(others: readonly Person[] = []) {
+async function startedTable() {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
@@ -28,7 +31,7 @@ async function startedTable(others: readonly Person[] = []) {
   const { record, networkId } = await foundTable(
     code,
     { version: 3, params: unboundedParams(PRESETS.live), genesisTimeMs: START_MS },
-    [ada, ...others],
+    [ada],
   );
   async function enter(person: Person, role: "seat" | "standin" | "observer") {
     const presence = await person.presence(code, { networkId, role });
@@ -70,24 +73,27 @@ test("a later offer replaces the earlier one, which cannot be sent again", async
 test("visitors with new keys cannot push a founder's offer out", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
-  for (let at = 0; at <= OTHER_OFFERS_MAX; at++) {
+  for (let at = 0; at < OFFERS_MAX; at++) {
     const mallory = await createPerson("Mallory");
     await send(await enter(mallory, "standin"));
     await server.signal(code, streamId(1), { type: "leave", session: mallory.session });
+    server.pass(STEP_MS);
   }
-  expect(await listed()).toHaveLength(1 + OTHER_OFFERS_MAX);
+  expect(offersSchema.parse({ offers: await listed() }).offers).toHaveLength(72);
   expect(await listed()).toContainEqual(offer);
 });
 
-test("when a class starts over at once, the room keeps the first offer, which all pages follow", async () => {
-  const pupils = await Promise.all(Array.from({ length: OTHER_OFFERS_MAX }, (_, at) => createPerson(`Pupil ${at}`)));
-  const { offer, enter, send, listed } = await startedTable(pupils);
-  await send(offer);
-  for (const pupil of pupils) await send(await enter(pupil, "seat"));
-  const late = await enter(await createPerson("Lea"), "standin");
-  await send(late);
-  const kept = await listed();
-  expect([kept[0], kept.at(-1)]).toEqual([offer, late]);
+test("when a full table of later validators starts over, each gets the first offer, which all pages follow", async () => {
+  const { server, enter, send } = await startedTable();
+  const offers: Offer[] = [];
+  for (let at = 0; at < ROOM_SEATS_MAX; at++) {
+    const pupil = await createPerson(`Pupil ${at}`);
+    const offer = await enter(pupil, "standin");
+    offers.push(offer);
+    expect(await send(offer)).toEqual({ offers });
+    await server.signal(code, streamId(1), { type: "leave", session: pupil.session });
+    server.pass(STEP_MS);
+  }
 });
 
 test("a shared database gets the state with an offer, because a server of release 1.2.0 cannot replay the offer", async () => {
