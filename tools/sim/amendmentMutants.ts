@@ -49,6 +49,14 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
     "old request: outlasts an amendment that its validator has skipped",
     inMachine("requests/ending", "newer.length > 0 && table.isAmended === true", "false"),
   ),
+  bug(
+    "request: ended by an amendment on another subject",
+    inMachine("requests/ending", "sharesSubject(seen.amendment, motion.amendment)", "true"),
+  ),
+  bug(
+    "request: ended by the amendment that it corrects",
+    inMachine("requests/requests", "corrects, open:", "corrects: [], open:"),
+  ),
   bug("amendment: one liar's level is a veto", inMachine("requests/motions", " && !ignoresOlder")),
   bug(
     "request: signed before a quorum has asked",

@@ -1,12 +1,13 @@
 /**
  * S31: a correct validator signs an amendment or a removal only if its own operator and enough others have asked for it (P41).
- * It keeps a stored request across restarts, and never announces or signs one that was withdrawn, or that a later request or a
- * final amendment on the same subject has ended.
+ * It keeps a request until P41 ends it, also across restarts, and never announces or signs one that was withdrawn, or that a later
+ * request or a later amendment on the same subject has ended.
  */
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
-import type { TableChange } from "@/lib/protocol/chain/seatChange";
+import type { Height } from "@/lib/protocol/chain/ids";
+import { changeIdOf, type TableChange } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf, type Standing } from "@/lib/protocol/chain/standing";
 import { requestFault } from "@/lib/validator/machine/requests/requests";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
@@ -32,8 +33,14 @@ export function noteRequest(world: World, host: Host, input: NodeInput): void {
     const { ignoreOlder: ignoresOlder = false, ...motion } = input.wish;
     const set = setOf(world, host);
     withdraw(world, host, (held) => isRival(held, motion));
-    const request = { motion, from: set.from, isWithdrawn: false, ignoresOlder, isStored: false };
-    if (!isDone(set, motion)) askedAt(world, host).set(motionIdOf(motion), request);
+    const tip = host.node.core.tip.height;
+    const corrects = (world.oracle.requests.signed.get(host.index) ?? [])
+      .filter(({ from, until }) => from === set.from && until > tip)
+      .flatMap(({ id, amendment }) =>
+        motion.type === "amend" && isSameSubject(amendment, motion.amendment) ? [id] : [],
+      );
+    const request = { motion, from: set.from, isWithdrawn: false, ignoresOlder, corrects, isStored: false };
+    if (!isDone(set, motion) || corrects.length > 0) askedAt(world, host).set(motionIdOf(motion), request);
   } else if (input.type === "vouch" && typeof input.seat === "number") {
     const owner = setOf(world, host).keys[input.seat];
     withdraw(world, host, (held) => held.type === "remove" && keyIndexOf(held.key) === owner);
@@ -59,7 +66,8 @@ function whyEnded(world: World, host: Host, id: string): string | null {
   if (asked?.isWithdrawn !== false) return "its operator does not ask for it";
   const { motion, from: askedFrom } = asked;
   const later = [...world.oracle.requests.amendments].find(
-    ([from, amendment]) =>
+    ([from, { id: changeId, amendment }]) =>
+      !asked.corrects.includes(changeId) &&
       from > askedFrom &&
       from <= setOf(world, host).from &&
       motion.type === "amend" &&
@@ -75,19 +83,34 @@ export function noteRequestsStored(world: World, host: Host): void {
     asked.isStored ||= asked.isWithdrawn || host.node?.seating.requests.motions.has(id) === true;
 }
 
+/** The host passes the sets that begin above `after` and up to `last`, by an anchor or by a restart. */
+export function noteUnseenSets({ oracle }: World, host: Host, after: Height, last: Height): void {
+  for (const { from, isAmended } of oracle.sets)
+    if (isAmended && from > after && from <= last) oracle.requests.unseen.add(`${host.index}/${from}`);
+}
+
+function mayHaveEnded(world: World, host: Host, { motion, from }: AskedMotion): boolean {
+  const { sets, requests } = world.oracle;
+  const since = sets.filter((set) => set.from > from && set.from <= setOf(world, host).from);
+  const mayBeOvertaken = (set: SetBook) => motion.type === "amend" && requests.unseen.has(`${host.index}/${set.from}`);
+  return (
+    whyEnded(world, host, motionIdOf(motion)) !== null ||
+    since.some((set) => isDone(set, motion) || !set.keys.includes(host.key ?? -1) || mayBeOvertaken(set))
+  );
+}
+
 /** The host has restarted. */
 export function judgeKeptRequests(world: World, host: Host): void {
   const own = setOf(world, host);
+  world.oracle.requests.signed.delete(host.index);
+  noteUnseenSets(world, host, host.disk.requests?.setFrom ?? own.from, own.from);
   for (const [id, asked] of askedAt(world, host)) {
     const isHeld = host.node?.seating.requests.motions.has(id) === true;
-    const since = world.oracle.sets.filter(({ from }) => from >= asked.from && from <= own.from);
-    // A validator that has not seen the block of a change may end all its amendments.
-    const mayBeOvertaken = (set: SetBook) => set.from > asked.from && set.isAmended && asked.motion.type === "amend";
-    const hasEnded = since.some(
-      (set) => isDone(set, asked.motion) || !set.keys.includes(host.key ?? -1) || mayBeOvertaken(set),
-    );
+    if (asked.from >= own.from) asked.corrects = [];
+    // A restart ends a correction that asks for the present values.
+    if (isDone(own, asked.motion)) asked.isStored = false;
     if (!asked.isStored) askedAt(world, host).set(id, { ...asked, isWithdrawn: !isHeld });
-    else if (asked.isWithdrawn ? isHeld : !isHeld && !hasEnded)
+    else if (asked.isWithdrawn ? isHeld : !isHeld && !mayHaveEnded(world, host, asked))
       fail("S31", `host ${host.index} restarts ${isHeld ? "with the withdrawn" : "without the stored"} request ${id}`);
     else if (isHeld) mark(world, "a request survived a restart");
   }
@@ -101,7 +124,11 @@ export const isDone = ({ keys, params }: SetBook, motion: Motion): boolean =>
   motion.type === "remove" ? !keys.includes(keyIndexOf(motion.key)) : isFulfilled(params, motion.amendment);
 
 export function judgeStanding(world: World, host: Host, { motions }: Standing): void {
-  for (const id of motions.map(motionIdOf)) {
+  const ids = motions.map(motionIdOf);
+  for (const [id, asked] of askedAt(world, host))
+    if (!ids.includes(id) && !mayHaveEnded(world, host, asked))
+      fail("S31", `host ${host.index} has ended the request ${id} without a cause`);
+  for (const id of ids) {
     const cause = whyEnded(world, host, id);
     if (cause !== null) fail("S31", `host ${host.index} announces the motion ${id}, although ${cause}`);
   }
@@ -127,6 +154,14 @@ export function judgeMotion(world: World, host: Host, change: TableChange): void
   });
   if (movers.length < quorumOf(set.keys.length)) refuse(`only the operators of keys ${movers} ask for it`);
   if (motion.type === "remove") return;
+  const { signed } = oracle.requests;
+  const entry = {
+    id: changeIdOf(world.table.networkId, change),
+    amendment: motion.amendment,
+    from: set.from,
+    until: change.until,
+  };
+  signed.set(host.index, [...(signed.get(host.index) ?? []), entry]);
   if (paramsAfter(set.params, set.keys.length, motion.amendment) === null) refuse("the amendment is invalid");
   if (askedAt(world, host).get(id)?.ignoresOlder) return;
   for (const [peer, { network, seat }] of host.node?.peers ?? [])

@@ -3,6 +3,7 @@
  * changes the validator set, votes only with the whole window, and stores little more than `keep` if it prunes.
  * S20: a host reports a transaction as expired only after it has fallen behind by more than a window.
  */
+
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
@@ -10,6 +11,7 @@ import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import type { Retention } from "@/lib/validator/machine/state/joinState";
 import { hasSeenAnswers, judgeAnchor } from "./answers";
 import { ANSWER_HEIGHTS, hasEnvelopeTag } from "./envelopes";
+import { noteUnseenSets } from "./motions";
 import { idOfHeader } from "./ownCodec";
 import { releasePromise } from "./pool";
 import type { Demand } from "./progress";
@@ -49,6 +51,7 @@ export function judgeWrite(world: World, host: Host, { batch, vote }: Extract<No
   const position = logSizeAt(world, height - 1);
   log.anchored.set(host.index, { position, behind: log.ids.length - logSizeAt(world, tip) });
   judgeAnchor(world, host, height);
+  noteUnseenSets(world, host, tip + 1, height + 1);
   mark(world, "a host joined by an anchor");
   if (sets.some(({ from }) => from > tip + 1 && from <= height + 1))
     mark(world, "a host joined by an anchor across a set change");

@@ -9,7 +9,11 @@ export interface RequestBook {
   /** "host<key" → the IDs of the motions in the last standing that the host has received from that key. */
   readonly told: Map<string, readonly string[]>;
   /** The amendments that have taken effect, by their first height. */
-  readonly amendments: Map<Height, Amendment>;
+  readonly amendments: Map<Height, AmendingChange>;
+  /** By host: the amendments that it has signed since it started, with the first height of their set and their last height. */
+  readonly signed: Map<number, readonly (AmendingChange & { readonly from: Height; readonly until: Height })[]>;
+  /** "host/first height" of the amended sets that a host has reached without checking its requests against the change. */
+  readonly unseen: Set<string>;
   /** What clients have submitted to the answers' namespace before sealing was on. */
   readonly reserved: Set<TxId>;
   /** "key/tip/absent keys" of every revival that an operator has asked for. */
@@ -24,6 +28,11 @@ export interface RequestBook {
   readonly opened: Set<string>;
 }
 
+interface AmendingChange {
+  readonly id: string;
+  readonly amendment: Amendment;
+}
+
 export interface AskedMotion {
   readonly motion: Motion;
   /** The first height of the set that the host had when its operator asked. */
@@ -31,6 +40,8 @@ export interface AskedMotion {
   /** By the operator, or by a later request on the same subject. */
   readonly isWithdrawn: boolean;
   readonly ignoresOlder: boolean;
+  /** The IDs of the changes on its subject that the host had signed before. A restart forgets them, unless they are final. */
+  corrects: readonly string[];
   /** Whether the validator has reported the request, or its withdrawal, as stored. */
   isStored: boolean;
 }
@@ -45,6 +56,8 @@ export const createRequestBook = (): RequestBook => ({
   motions: new Map(),
   told: new Map(),
   amendments: new Map(),
+  signed: new Map(),
+  unseen: new Set(),
   reserved: new Set(),
   revivals: new Set(),
   forgotten: new Set(),

@@ -102,7 +102,8 @@ function enter(world: World, set: SetBook, next: SetBook, change: OwnChange): vo
     fail("S14", `${liars} of ${n} seats are faulty from height ${next.from} on`);
   judgeOutcome(world, set, next, change);
   oracle.sets.push(next);
-  if (change.amendment !== null) oracle.requests.amendments.set(next.from, change.amendment);
+  if (change.amendment !== null)
+    oracle.requests.amendments.set(next.from, { id: change.id, amendment: change.amendment });
   endRevivals(oracle.requests, next.from);
   count(world, "changes of the set");
   if (oracle.sets.length === 2) count(world, "runs with a change");

@@ -3,7 +3,7 @@ import { type Amendment, amendedParams, NO_CHANGE } from "@/lib/protocol/chain/a
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
-import { changeIn, type TableChange } from "@/lib/protocol/chain/seatChange";
+import { changeIdOf, changeIn, type TableChange } from "@/lib/protocol/chain/seatChange";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { type Decision, replaces, sharesSubject } from "@/lib/protocol/chain/subjects";
 import { noteRequests, requestIdOf, requestsOf } from "@/lib/validator/machine/state/requestState";
@@ -55,6 +55,8 @@ export function endOvertaken(node: NodeState, since: Height): void {
     if (motion.type === "remove") return newer.some((set) => !isIn(set, motion.key));
     // The parameters do not show all that an unseen amendment has decided, such as the revocation of a key that was not listed yet.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
+    const held = seating.requests.motions.get(requestIdOf(request));
+    if (held?.corrects.includes(changeIdOf(table.networkId, seen))) return false;
     return seen.type === "amend" && sharesSubject(seen.amendment, motion.amendment);
   }
   for (const request of requestsOf(seating)) if (hasLeft || isOver(request)) retract(node, requestIdOf(request));

@@ -2,7 +2,7 @@
 
 import { amendedParams } from "@/lib/protocol/chain/amendment";
 import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genesis";
-import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { ChangeId, Height, Seat } from "@/lib/protocol/chain/ids";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import {
   type Approval,
@@ -13,6 +13,7 @@ import {
   type TableChange,
 } from "@/lib/protocol/chain/seatChange";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { sharesSubject } from "@/lib/protocol/chain/subjects";
 import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { isChangePending } from "@/lib/validator/machine/mempool/admission";
@@ -34,11 +35,21 @@ export function pumpMotions(context: Context): void {
     const isDue = mode.type === "active" && requestersOf(node, motionId).length >= node.table.q;
     if (isDue && !open.isSigning && obstacleOf(context, held.motion) === undefined) {
       open.isSigning = true;
+      node.seating.requests.signed = [...signedAndValid(node), open];
       signApproval(context, open, { seat, vouched: true });
     }
     submitInTurn(context, open);
   }
 }
+
+/** The amendments on the motion's subject that this validator has signed, and that can still become final. */
+export const correctedBy = (node: NodeState, motion: Motion): ChangeId[] =>
+  signedAndValid(node).flatMap(({ id, change }) =>
+    change.type === "amend" && motion.type === "amend" && sharesSubject(change.amendment, motion.amendment) ? [id] : [],
+  );
+
+const signedAndValid = ({ seating, table, core }: NodeState) =>
+  seating.requests.signed.filter(({ change }) => change.before === table.setHash && change.until > core.tip.height);
 
 /** The seats whose operators have this motion, as far as this node knows. */
 export function requestersOf({ core, seating, peers }: NodeState, motionId: string): Seat[] {

@@ -21,7 +21,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request, StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
-import { motionFault, pumpMotions } from "./motions";
+import { correctedBy, motionFault, pumpMotions } from "./motions";
 import { boundOf, extendReach, heldSeat, lostUntilOf, pumpRevival, requestRevival, revivalFault } from "./reviving";
 import { reviewAsks, tellStandIns } from "./seating";
 
@@ -31,10 +31,12 @@ export function requestFault(node: NodeState, request: OperatorRequest): string 
   if (request.type === "revive") return revivalFault(node, request.tipId, request.without);
   const motion = motionOf(request);
   const replaced = replacedBy(node, { type: "motion", motion });
+  const isPresent = isFulfilled(node, motion);
+  const isReversal = isPresent && correctedBy(node, motion).length > 0;
   // An operator who asks for the present values still takes back the requests that would change them.
-  if (replaced.length > 0 && isFulfilled(node, motion)) return undefined;
+  if (isPresent && !isReversal && replaced.length > 0) return undefined;
   const { motions } = node.seating.requests;
-  const fault = motionFault(node, motion, request.ignoreOlder === true);
+  const fault = isReversal ? undefined : motionFault(node, motion, request.ignoreOlder === true);
   const kept = motions.size - replaced.filter(({ type }) => type === "motion").length;
   if (fault !== undefined || kept < MOTIONS_MAX || motions.has(motionIdOf(motion))) return fault;
   return `got more than ${MOTIONS_MAX} amendments and removals at a time, want one withdrawn first`;
@@ -54,9 +56,10 @@ function addMotion(node: NodeState, motion: Motion, ignoresOlder: boolean): void
   const { motions } = node.seating.requests;
   const request = { type: "motion", motion } as const;
   endReplaced(node, request);
-  if (isFulfilled(node, motion)) return;
+  const corrects = correctedBy(node, motion);
+  if (isFulfilled(node, motion) && corrects.length === 0) return;
   const id = motionIdOf(motion);
-  motions.set(id, { motion, ignoresOlder, open: motions.get(id)?.open ?? null });
+  motions.set(id, { motion, ignoresOlder, corrects, open: motions.get(id)?.open ?? null });
   noteRequests(node.seating, request);
 }
 
@@ -129,7 +132,7 @@ export function restoreRequests(node: NodeState, { setFrom, items, ignoringOlder
       extendReach(node);
     } else if (request.type === "motion") {
       const ignoresOlder = ignoringOlder?.includes(id) === true;
-      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, open: null });
+      seating.requests.motions.set(id, { motion: request.motion, ignoresOlder, corrects: [], open: null });
     } else {
       const scope = scopeAfter(request.scope, before, table);
       if (scope !== null) seating.vouches.set(request.key, scope);

@@ -11,6 +11,8 @@ export interface Requests {
   readonly release: string;
   /** By the motion's ID. */
   readonly motions: Map<string, HeldMotion>;
+  /** The changes that this validator has signed for motions since it started. They can become final even after a withdrawal. */
+  signed: readonly Pick<OpenChange, "id" | "change">[];
   revival: RevivalStanding | null;
   /** True while the promise is being written. The peers must not learn of it yet. */
   isPromising: boolean;
@@ -43,6 +45,8 @@ export interface HeldMotion {
   readonly motion: Motion;
   /** The operator wants the amendment even if a linked validator announces a release that cannot apply it. */
   readonly ignoresOlder: boolean;
+  /** The amendments on the same subject that this validator had signed when its operator asked. They do not end this motion. */
+  readonly corrects: readonly ChangeId[];
   /** The change that carries out the motion at present; null while the motion is no valid change. */
   open: MotionChange | null;
 }
@@ -68,6 +72,7 @@ export const VOUCH_NEWS_RATE: TokenRate = { burst: 8, perSecond: 1 };
 export const createRequests = (release: string): Requests => ({
   release,
   motions: new Map(),
+  signed: [],
   revival: null,
   isPromising: false,
   reach: 0,

@@ -1,0 +1,81 @@
+/** P41: operators change their minds while an amendment is on its way. The oracle judges every step (S31). */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { dispatch } from "@/lib/lab/simulator/hosts/host";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { happen } from "@/lib/lab/simulator/world/events";
+import { take } from "@/lib/lab/simulator/world/heap";
+import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+
+const params = unboundedParams(PRESETS.live);
+const [MISTAKE, CORRECTION] = [900, 9_000];
+const END_MS = 30_000;
+
+const setting = (value: number, name = "maxBlockTxs"): Motion => ({
+  type: "amend",
+  amendment: { values: [{ name, value }], keys: [] },
+});
+
+function startTable() {
+  const world = createWorld(1, { ...calmDials(4, params), chaosMs: END_MS }, { judging: true });
+  const nodes = () => world.hosts.flatMap(({ node }) => node ?? []);
+  function runUntil(isDone: () => boolean): void {
+    while (!isDone() && world.nowMs < END_MS) {
+      const { atMs, event } = present(take(world.heap), "an event");
+      world.nowMs = atMs;
+      happen(world, event);
+    }
+    expect(isDone()).toBe(true);
+  }
+  function ask(wish: Motion, hosts = world.hosts): void {
+    for (const host of hosts) dispatch(world, host, { type: "wish", wish });
+  }
+  runUntil(() => world.oracle.chain.size >= 2);
+  return {
+    world,
+    ask,
+    proposed: () => runUntil(() => nodes().some(({ amendingAt }) => amendingAt > 0)),
+    reach: (value: number) => runUntil(() => nodes().every(({ table }) => table.params.maxBlockTxs === value)),
+    held: () => nodes().flatMap(({ seating }) => [...seating.requests.motions.values()].map(({ motion }) => motion)),
+  };
+}
+
+test.each([
+  ["another value", [CORRECTION], false],
+  ["the value from before", [params.maxBlockTxs], false],
+  ["one value and then another", [5_000, CORRECTION], false],
+  ["another value after a withdrawal", [CORRECTION], true],
+])("P41: a correction of a proposed amendment to %s takes effect", (_, values, withdraws) => {
+  const { world, ask, proposed, reach, held } = startTable();
+  ask(setting(MISTAKE));
+  proposed();
+  if (withdraws)
+    for (const host of world.hosts) dispatch(world, host, { type: "retract", id: motionIdOf(setting(MISTAKE)) });
+  for (const value of values) ask(setting(value));
+  reach(MISTAKE);
+  reach(present(values.at(-1), "a value"));
+  expect(held()).toEqual([]);
+});
+
+test("P41: a later decision ends a correction, but no request on another subject", () => {
+  const { world, ask, proposed, reach, held } = startTable();
+  const unrelated = setting(50_000, "maxDriftMs");
+  ask(setting(MISTAKE));
+  proposed();
+  for (const motion of [setting(CORRECTION), unrelated]) ask(motion, world.hosts.slice(0, 1));
+  reach(MISTAKE);
+  expect(held()).toEqual([setting(CORRECTION), unrelated]);
+  ask(setting(5_000), world.hosts.slice(1));
+  reach(5_000);
+  expect(held()).toEqual([unrelated]);
+});
+
+test("P41: a request ends if a quorum later decides for the one that it has replaced", () => {
+  const { world, ask, reach, held } = startTable();
+  for (const value of [MISTAKE, CORRECTION]) ask(setting(value), world.hosts.slice(0, 1));
+  ask(setting(MISTAKE), world.hosts.slice(1));
+  reach(MISTAKE);
+  expect(held()).toEqual([]);
+});
