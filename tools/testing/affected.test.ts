@@ -27,3 +27,13 @@ test.each([
 ])("a change to %s, which nothing imports, selects the tests that may read it", (changed, selected) => {
   expect(affectedBy([changed], TESTS, SOURCES)).toEqual(selected);
 });
+
+test.each([
+  ["lib/a/low.ts", ["lib/a/low.slow.test.ts"]],
+  ["lib/a/high.ts", ["lib/a/high.model.slow.test.ts"]],
+  ["lib/a/low.slow.test.ts", ["lib/a/low.slow.test.ts"]],
+  ["package.json", []],
+])("of the slower tests, a change to %s selects %j", (changed, selected) => {
+  const slower = ["lib/a/low.slow.test.ts", "lib/a/low.system.test.ts", "lib/a/high.model.slow.test.ts"];
+  expect(affectedBy([changed], slower, SOURCES)).toEqual(selected);
+});

@@ -1,6 +1,6 @@
 /**
- * Finds the fast tests that a change can affect. Vitest's own `--changed` first transforms every module, which takes longer than
- * most of these tests, so this file reads the imports from the text.
+ * Finds the fast tests that a change can affect, and the changed files' own slow tests. Vitest's `--changed` first transforms every
+ * module, which takes longer than most of these tests, so this file reads the imports from the text.
  */
 import { execFileSync } from "node:child_process";
 import { posix } from "node:path";
@@ -22,18 +22,21 @@ export function changedFiles(): readonly string[] {
   return uncommitted.length > 0 ? uncommitted : git("show", "--name-only", "--format=", "HEAD");
 }
 
-export const affectedTests = (): readonly string[] =>
-  affectedBy(
-    changedFiles(),
-    sourcePaths(ROOT).filter((path) => tierOf(path) === "fast"),
-    readSources(),
-  );
+export const affectedTests = (): readonly string[] => affectedBy(changedFiles(), sourcePaths(ROOT), readSources());
 
-export function affectedBy(changed: readonly string[], tests: readonly string[], sources: Sources): readonly string[] {
-  if (changed.some((path) => EVERYTHING.test(path) || FIXTURE.test(path))) return tests;
+export function affectedBy(changed: readonly string[], paths: readonly string[], sources: Sources): readonly string[] {
+  const affectsAll = changed.some((path) => EVERYTHING.test(path) || FIXTURE.test(path));
   const reached = reachedBy(changed, sources);
-  return tests.filter((path) => reached.has(path) || READERS.test(path));
+  const subjects = new Set(changed.map(subjectOf));
+  return paths.filter((path) =>
+    tierOf(path) === "slow"
+      ? subjects.has(subjectOf(path))
+      : tierOf(path) === "fast" && (affectsAll || reached.has(path) || READERS.test(path)),
+  );
 }
+
+/** `a/room.ts` and `a/room.model.slow.test.ts` both give `a/room`. */
+const subjectOf = (path: string): string => path.replace(/\.[^/]*$/, "");
 
 /** Returns the changed files, and all sources that name one of them in an import or a URL, directly or through other sources. */
 export function reachedBy(changed: readonly string[], sources: Sources): ReadonlySet<string> {
