@@ -104,6 +104,14 @@ describe("a server that lies is found out", () => {
     ],
     ["without a certificate", (client) => client.getBlocks(), (response) => ({ ...response, certificate: null })],
     [
+      "with signatures that the seats did not make",
+      (client) => client.getBlocks(),
+      (response) => {
+        response.certificate.signatures.reverse();
+        return response;
+      },
+    ],
+    [
       "with a payload that it changed",
       (client) => client.getBlocks(),
       (response) => {

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
+import { PROMISES } from "@/tools/testing/promises";
 import { MUTANTS } from "./mutantList";
 
 /** Raised when bugs are added, so that none is removed by mistake. */
@@ -13,7 +14,7 @@ test("every planned bug is in the list, once", () => {
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
 });
 
-test.each(MUTANTS)("$name: what it changes stands exactly once in the sources", ({ edits }) => {
+test.each([...MUTANTS, ...PROMISES])("$name: what it changes stands exactly once in the sources", ({ edits }) => {
   const texts = new Map<string, string>();
   for (const { file, find, replace } of edits) {
     const before = texts.get(file) ?? readFileSync(resolve(ROOT, file), "utf8");

@@ -12,15 +12,19 @@ export interface Overlay {
   remove(): void;
 }
 
-export function plant({ name, edits }: Mutant): Overlay {
+export function plant(mutant: Mutant): Overlay {
   const root = mkdtempSync(join(tmpdir(), "roundtable-mutant-"));
   for (const path of NEEDED) cpSync(resolve(ROOT, path), join(root, path), { recursive: true });
   symlinkSync(resolve(ROOT, "node_modules"), join(root, "node_modules"));
+  applyEdits(root, mutant);
+  return { root, remove: () => rmSync(root, { recursive: true, force: true }) };
+}
+
+export function applyEdits(root: string, { name, edits }: Mutant): void {
   for (const { file, find, replace } of edits) {
     const path = join(root, file);
     const parts = readFileSync(path, "utf8").split(find);
     if (parts.length !== 2) throw new Error(`"${name}": got ${parts.length - 1} places in ${file} for: ${find}`);
     writeFileSync(path, parts.join(replace));
   }
-  return { root, remove: () => rmSync(root, { recursive: true, force: true }) };
 }

@@ -1,4 +1,4 @@
-import { describe, expect, test, vi } from "vitest";
+import { assert, describe, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import { ANSWERS_NAMESPACE, ENVELOPE_TAG, isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -8,7 +8,7 @@ import { aeadEncrypt } from "@/lib/protocol/crypto/chacha";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { Point } from "@/lib/protocol/crypto/point";
 import { shareAt } from "@/lib/protocol/crypto/shamir";
-import { checkEnvelope, checkEnvelopes, seal, sealedPayloadMax } from "./envelope";
+import { checkEnvelope, checkEnvelopes, fits, open, seal, sealedPayloadMax } from "./envelope";
 import { envelopeIn, envelopeOverheadBytes, envelopePayload, pad } from "./format";
 import { loadPrimitives, NOBLE_PRIMITIVES } from "./primitives";
 import { flipped, named, openingAfter, SEALING, sealedTable, senderOf } from "./testing/sealedTable";
@@ -35,6 +35,17 @@ describe("P37: sealing", () => {
     expect(tx.payload).toHaveLength(envelopeOverheadBytes(n) + 256);
     expect(outcomeOf(tx, last, table)).toEqual(PLAIN.payload);
     expect(outcomeOf(tx, last.slice(1), table)).toBeUndefined();
+  });
+
+  test.each([1, 2, 5])("f = %i seats that combine their shares themselves do not get the payload", (f) => {
+    const table = sealedTable(p, 3 * f + 1);
+    const { tx, seed, keys } = senderOf(table, PLAIN, SECRET);
+    const checked = checkEnvelope(p, table.table, tx);
+    assert(typeof checked === "object");
+    const shares = Array.from({ length: f + 1 }, (_, seat) => shareAt(seed, keys.coefficients(f), seat + 1));
+    expect(shares.every((share, seat) => fits(checked, seat, share))).toBe(true);
+    expect(open(p, checked, new Map(shares.entries()))).toEqual(PLAIN.payload);
+    expect(open(p, checked, new Map(shares.slice(0, f).entries()))).toBeNull();
   });
 
   test.each([

@@ -1,5 +1,6 @@
 /** A whole worker alone at its table: deciding its exported recording again gives the same, whatever happened to it. */
-import { afterEach, expect, test } from "vitest";
+import { afterEach, assert, expect, test } from "vitest";
+import { toHex } from "@/lib/base/bytes";
 import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
 import { CHANGING_SET_VERSION, type Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -56,6 +57,20 @@ test("P14: a request and an injected fault leave idle mode", async () => {
   expect(await roused()).toBe(2);
 });
 
+test("neither the events nor the recording contain a private key", async () => {
+  const seats = seatsInMemory();
+  const { ask, reach } = await openSeat(seats);
+  await reach(2);
+  const [name = ""] = await seats.list(ROOM);
+  const { signingKey, vrfSecret } = (await (await seats.open(name)).boot()).identity;
+  assert(signingKey.type === "raw");
+  const exported = JSON.stringify(
+    [await ask({ type: "recording" }), await ask({ type: "trace", fromSeq: 1 })],
+    (_, value) => (value instanceof Uint8Array ? toHex(value) : value),
+  );
+  for (const secret of [signingKey.secretKey, vrfSecret]) expect(exported).not.toContain(toHex(secret));
+});
+
 /** What a page exports now: up to the recording's last event, or as far as a page that lags has come. */
 async function expectAlike({ ask }: Seated): Promise<void> {
   const { lines, until } = await ask({ type: "recording" });
@@ -69,7 +84,7 @@ async function expectAlike({ ask }: Seated): Promise<void> {
   expect(checkTrace({ events: known, recording: lines })).toMatchObject({ until });
 }
 
-async function openSeat(): Promise<Seated> {
+async function openSeat(seats = seatsInMemory()): Promise<Seated> {
   const heard: FromNode[] = [];
   const waiting = new Set<() => void>();
   const host = await createHost(
@@ -81,7 +96,7 @@ async function openSeat(): Promise<Seated> {
       mesh: new MessageChannel().port1,
     },
     {
-      seats: seatsInMemory(),
+      seats,
       subtle: undefined,
       nowMs: Date.now,
       clock: realClock,

@@ -1,0 +1,206 @@
+/**
+ * The promises of README.md and SECURITY.md. Each has a file of `npm test` that guards it, and a bug that must make that file
+ * fail. The promises that need the build have the stories in e2e instead: four tabs finalize, and the Playwright fixture works.
+ */
+import { present } from "@/lib/base/assert";
+import { edit, type Mutant } from "@/tools/sim/mutant";
+import { MUTANTS } from "@/tools/sim/mutantList";
+
+interface Guarded extends Mutant {
+  readonly test: string;
+}
+
+/** @param bug an edit, or the name of one of the simulator's planted bugs */
+function promise(name: string, test: string, bug: string | ReturnType<typeof edit>): Guarded {
+  const known = MUTANTS.find((mutant) => mutant.name === bug);
+  return { name, test: `${test}.test.ts`, edits: typeof bug === "string" ? present(known, bug).edits : [bug] };
+}
+
+const README: readonly Guarded[] = [
+  promise(
+    "a paused validator resumes",
+    "lib/validator/runtime/pause",
+    edit("validator/runtime/pause", "for (const input of paused.waiting) dispatch(runtime, input);", ""),
+  ),
+  promise(
+    "the edge cases make a round fail",
+    "lib/lab/sandbox/edgeCases",
+    edit("validator/faults/tamper", "if (isWithheld(tampering, effect))", "if (false)"),
+  ),
+  promise(
+    "the lab makes validators fail",
+    "lib/validator/faults/faultInjector",
+    edit("validator/faults/faultInjector", "pause(true);", ";"),
+  ),
+  promise(
+    "the SDK verifies every block",
+    "lib/sdk/client",
+    edit("sdk/prover", "await checkSignatures(certificate, set, verifier)", "form"),
+  ),
+  promise(
+    "a devnet's keys are funded, for viem and ethers",
+    "lib/cli/devnet/evm.story",
+    edit("cli/devnet/ethereum", "String(BALANCE_ETHER * 10n ** 18n)", '"1"'),
+  ),
+  promise("a quorum signs the Ethereum state", "lib/evm/executor/executor", "state: a certificate needs a vote less"),
+  promise("a quorum certifies an output", "lib/bridge/chain/committee", "bridge: an output needs a vote less"),
+  promise(
+    "a quorum reports a forced transaction",
+    "lib/bridge/chain/deposits",
+    "bridge: a deposit needs a report less",
+  ),
+  promise(
+    "users escape from a stalled bridge",
+    "tools/checks/escape.story",
+    edit("bridge/user/actions", "[roots, accountProof]", "[roots, []]"),
+  ),
+  promise(
+    "an envelope stays sealed until it is final",
+    "lib/validator/machine/sealing/answering",
+    "envelope: shares are released with the finality vote",
+  ),
+  promise(
+    "an amendment changes the parameters",
+    "lib/protocol/chain/amendment",
+    edit("protocol/chain/seatChange", "params: amended.value", "params"),
+  ),
+  promise(
+    "a revival keeps final blocks",
+    "lib/validator/machine/requests/reviving",
+    "revival: forgets a block that one survivor voted to finalize",
+  ),
+  promise(
+    "slides can embed the sandbox",
+    "lib/network/http/policy",
+    edit("network/http/policy", "path === FRAMED_PATH ? []", "false ? []"),
+  ),
+  promise(
+    "duplicates are recognized",
+    "lib/validator/machine/mempool/window",
+    "window: a block may repeat the oldest entry",
+  ),
+];
+
+const SECURITY: readonly Guarded[] = [
+  promise("no final block is reverted", "lib/protocol/consensus/resolve", "nullify after finality vote"),
+  promise("no invalid block is final", "lib/protocol/chain/validity", "parent unchecked"),
+  promise(
+    "no vote can be forged",
+    "lib/validator/runtime/messageVerifier",
+    edit("validator/runtime/messageVerifier", "if (!(await verifyAll(signatures))) return null;", ""),
+  ),
+  promise("no snapshot can be forged", "lib/evm/executor/executor", "state: a piece is not checked"),
+  promise(
+    "only a quorum changes seats or parameters",
+    "lib/protocol/chain/seatChange",
+    edit("protocol/chain/seatChange", "if (approvals.length !== q) return false;", ""),
+  ),
+  promise(
+    "f validators cannot open an envelope",
+    "lib/protocol/envelope/envelope",
+    edit("protocol/envelope/envelope", "{ length: f }", "{ length: f - 1 }"),
+  ),
+  promise(
+    "maxDriftMs bounds a timestamp",
+    "lib/protocol/consensus/timestamps",
+    edit("protocol/consensus/objections", "now.wallMs + table.params.maxDriftMs", "Infinity"),
+  ),
+  promise(
+    "peers store evidence",
+    "lib/protocol/consensus/evidence",
+    edit("protocol/consensus/tally", 'emit(context, { type: "evidence", evidence });', ""),
+  ),
+  promise(
+    "a validator halts at a fork",
+    "lib/protocol/consensus/evidence",
+    edit("protocol/consensus/fork", "held.blockId === certificate.blockId", "true"),
+  ),
+  promise(
+    "a checkpoint defeats former validators",
+    "lib/validator/machine/state/checkpoint",
+    "checkpoint: a header need not lead to it",
+  ),
+  promise(
+    "an observer's CPU time is limited",
+    "lib/validator/runtime/allowance",
+    edit("validator/runtime/allowance", "allowance.owedMs <= 0", "true"),
+  ),
+  promise("a peer's use of memory is limited", "lib/protocol/consensus/bounds", "unbounded future map"),
+  promise(
+    "only listed readers join",
+    "lib/network/links/readers",
+    edit("network/links/peerSet", "set.readers === null ||", "true ||"),
+  ),
+  promise(
+    "a relay cannot modify traffic",
+    "lib/network/links/encryptedLink",
+    edit("protocol/crypto/encryptedChannel", "cipher.final();", ""),
+  ),
+  promise(
+    "the SDK refuses a forged receipt",
+    "lib/sdk/client",
+    edit("sdk/receipt", "tell))) throw notProven(found);", "tell)));"),
+  ),
+  promise(
+    "the SDK refuses an incomplete namespace",
+    "lib/sdk/client",
+    edit("sdk/chain", "namespaceProofFault(header, namespace, txIds, proof)", "undefined"),
+  ),
+  promise(
+    "the verifying transport checks reads",
+    "lib/sdk/verifying/verifying",
+    edit("sdk/verifying/proofs", "keccak256(header) !== hash", "false"),
+  ),
+  promise(
+    "the server cannot intercept a connection",
+    "lib/network/signaling/dialMessage",
+    edit("network/signaling/dialMessage", "if (await verifier", "if (true || await verifier"),
+  ),
+  promise(
+    "founders sign only their file's genesis",
+    "lib/validator/worker/founding",
+    edit("validator/worker/founding", "networkId !== wanted", "false"),
+  ),
+  promise(
+    "the server cannot read a shared replay",
+    "lib/page/state/history/moment",
+    edit("page/state/history/momentLink", "await encryptOnce(platform.subtle, key, packed)", "packed"),
+  ),
+  promise(
+    "API_WRITE=keys guards a gateway",
+    "lib/gateway/server/requests.story",
+    edit("gateway/settings", 'writesNeedKey: write === "keys"', "writesNeedKey: false"),
+  ),
+  promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
+  promise(
+    "invitations guard the lobby",
+    "lib/network/server/rooms/invitation",
+    edit("network/server/rooms/signal", "timingSafeEqual(Buffer.from(starter), Buffer.from(secret))", "true"),
+  ),
+  promise(
+    "a passphrase encrypts a key file",
+    "lib/validator/headless/keys/files",
+    edit("validator/headless/keys/keyFile", "if (passphrase === null) return ok({", "return ok({"),
+  ),
+  promise(
+    "a restored key does not vote twice",
+    "lib/protocol/consensus/lostMemory",
+    edit("protocol/consensus/memory", "FORGOTTEN_HEIGHTS = 3", "FORGOTTEN_HEIGHTS = 0"),
+  ),
+  promise(
+    "the web UI contacts no other site",
+    "lib/network/http/policy",
+    edit("network/http/policy", `"connect-src 'self'"`, '"connect-src *"'),
+  ),
+  promise(
+    "a trace has no private key",
+    "lib/validator/worker/recorded",
+    edit(
+      "validator/worker/responses",
+      "lines, until:",
+      'lines, key: Buffer.from((await store.boot()).identity.vrfSecret).toString("hex"), until:',
+    ),
+  ),
+];
+
+export const PROMISES = [...README, ...SECURITY];
