@@ -10,7 +10,7 @@ import { type Actor, createNetwork, expectFinal, expectRole, test } from "./acto
 import { NGINX, startNginx } from "./nginx";
 import { must, openShell } from "./package/people";
 
-// biome-ignore lint/suspicious/noSkippedTests: nginx is not a dependency; .ci/run installs it.
+// biome-ignore lint/suspicious/noSkippedTests: nginx is not a dependency; .ci/install installs it.
 test.skip(NGINX === undefined, "nginx is not installed");
 test.use({ ignoreHTTPSErrors: true });
 

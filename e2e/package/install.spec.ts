@@ -30,7 +30,9 @@ test.describe.configure({ mode: "default", timeout: 600_000 });
 test.beforeAll(makePackage);
 test.afterAll(removePackage);
 
-test("a program with nothing but the two packages loses nothing while the gateway is killed", async ({ context }) => {
+test("a program with nothing but the two packages loses nothing while the gateway is killed", { tag: "@long" }, async ({
+  context,
+}) => {
   await submitThroughKills({ packages: packageHome(), context, seats: 1, transactions: 400 });
 });
 
@@ -57,7 +59,7 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
   tag: "@long",
 }, async ({ context, baseURL }) => {
   const prefix = join(packageHome(), "global");
-  const shell = openShell(join(packageHome(), "anywhere"), [newestNode(), join(prefix, "bin")]);
+  const shell = openShell(join(packageHome(), "anywhere"), [await newestNode(), join(prefix, "bin")]);
   expect(await must(shell, "node --version")).toMatch(new RegExp(`^v${NEWEST_NODE}\\.`));
   await must(shell, `${installCommand(`${baseURL}/packages/roundtable.tgz`)} --global --prefix "${prefix}"`);
   expect(await must(shell, "roundtable --version")).toBe(`${VERSION}\n`);
@@ -70,7 +72,7 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
 
 /** The commands' own tests, on the newest Node too. */
 test("the commands do the same on the newest Node", { tag: "@long" }, async () => {
-  const shell = openShell(ROOT, [newestNode()]);
+  const shell = openShell(ROOT, [await newestNode()]);
   // Whole names, because Vitest takes the beginning of a name for every file below a folder of that name too.
   const tests =
     `address arguments command.system lines commands/start.system commands/verify.system commands/gateway.system

@@ -16,16 +16,15 @@ let home = "";
 /** The folder with the package in it. */
 export const packageHome = (): string => home;
 
-/** Folder of the newest Node's command. */
-export const newestNode = (): string => join(NODE_FOLDER, "node_modules", "node", "bin");
+/** Installs the newest Node once, and resolves to the folder of its command. */
+export async function newestNode(): Promise<string> {
+  await fillOnce(NODE_FOLDER, (draft) => must(openShell(draft), `npm install --prefix . node@${NODE_VERSION}`));
+  return join(NODE_FOLDER, "node_modules", "node", "bin");
+}
 
 export async function makePackage(): Promise<void> {
   home = mkdtempSync(join(tmpdir(), "roundtable-package-"));
-  // The one computes while the other is fetched.
-  await Promise.all([
-    must(openShell(ROOT), `npm pack --pack-destination "${home}"`),
-    fillOnce(NODE_FOLDER, (draft) => must(openShell(draft), `npm install --prefix . node@${NODE_VERSION}`)),
-  ]);
+  await must(openShell(ROOT), `npm pack --pack-destination "${home}"`);
 }
 
 /** Nothing is there if making it failed early. */

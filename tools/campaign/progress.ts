@@ -33,9 +33,9 @@ const SOURCES = ["app", "components", "e2e", "lib", "public", "tools"];
  * SHA-256 of the names and contents of a checkout's code, committed or not. Unlike the fingerprint of a build, it covers the
  * tools and the browser tests.
  */
-export function codeFingerprint(root: string): string {
+export function codeFingerprint(root: string, ignored: readonly string[] = IGNORED): string {
   const list = (...args: readonly string[]): readonly string[] =>
-    execFileSync("git", ["ls-files", "-z", ...args, ...IGNORED], { cwd: root, encoding: "utf8" }).split("\0");
+    execFileSync("git", ["ls-files", "-z", ...args, ...ignored], { cwd: root, encoding: "utf8" }).split("\0");
   const names = [...list("--"), ...list("--others", "--exclude-standard", "--", ...SOURCES)];
   const hash = createHash("sha256");
   for (const name of names.filter((each) => each !== "" && existsSync(join(root, each))).sort()) {

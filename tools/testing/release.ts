@@ -1,0 +1,44 @@
+/** The test files that run only before a release, by the part that runs them. `.ci/run` runs every file that is not listed. */
+
+const inFolder = (folder: string, names: string, suffix = ".system.test.ts"): readonly string[] =>
+  names.split(/\s+/).map((name) => `${folder}/${name}${suffix}`);
+const specs = (names: string): readonly string[] => inFolder("e2e", names, ".spec.ts");
+
+export const RELEASE_FILES = {
+  /** Outside Ethereum tools. */
+  tools: [
+    ...inFolder("lib/cli/devnet", "foundry metamask"),
+    ...inFolder("tools/checks", "geth/geth geth/vectors stockTools/stockTools"),
+  ],
+  /** The bridge on anvil, on geth and in tabs. */
+  bridge: [
+    ...inFolder("lib/cli", "devnet/bridge devnet/bridgeExample validator/bridge"),
+    ...inFolder("lib/cli/relay", "exits handovers provider relay"),
+    ...specs("bridge"),
+  ],
+  /** The Ethereum chain's snapshots, pruning, sealing and explorer, with real processes and tabs. */
+  ethereum: [
+    ...inFolder("lib/cli", "commands/snapshot devnet/sealedEvm devnet/sharedExecutor gateway/snapshots"),
+    ...inFolder("lib/cli", "snapshot/carry validator/alloc validator/execution"),
+    ...inFolder("tools/checks", "verifyingTransport"),
+    ...specs("ethereumContracts ethereumExplorer ethereumNodes ethereumSealed signedState package/signedState"),
+  ],
+  /** The deployment files with their programs, and the less common ways to run a table. */
+  operating: [
+    ...inFolder("lib/cli", "devnet/shell gateway/amended readers relay/alerts submitters supervise"),
+    ...inFolder("lib/cli", "validator/alerts withoutServerSeats withoutWebRtc"),
+    ...inFolder("tools", "checks/compose checks/systemd servers/rounds"),
+    ...specs("proxy"),
+  ],
+  /** Large workloads, and the tools that measure them. */
+  load: [
+    ...inFolder("lib/gateway", "evm/fullBlock"),
+    ...inFolder("tools", "chaos/leaks"),
+    ...inFolder("tools", "bench/chain/longPast bench/long/work checks/hall", ".slow.test.ts"),
+  ],
+  /** The web UI's layout, accessibility and secondary views. */
+  pages: specs(`accessible bar checkpoint events find incident invitation loading lobby looks misbehave moment notices
+    obstacles preferences presenter returning signaling strip views`),
+  firefox: specs("firefox"),
+  promises: inFolder("tools/testing", "promises"),
+} as const satisfies Record<string, readonly string[]>;
