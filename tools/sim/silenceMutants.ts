@@ -2,6 +2,7 @@
 import { edit, type Mutant } from "./mutant";
 
 const SILENT = "protocol/consensus/silent";
+const ORACLE = "lab/simulator/oracle/silence";
 
 export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
@@ -9,8 +10,20 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
     edits: [edit(SILENT, "  draftState(context).silent = silent.filter((each) => each !== mark);\n", "")],
   },
   {
-    name: "young silent mark cleared by a Status",
-    edits: [edit(SILENT, " && mark.atMs <= sinceMs)", ")")],
+    name: "silent mark cleared by a validator that may not vote",
+    edits: [edit("protocol/consensus/answerStatus", "if (!isRecovering(status)) noteLag", "noteLag")],
+  },
+  // The next two are flaws in the rule, so they are also planted in the oracle's marks. Only L20 can find them.
+  {
+    name: "distant validator stays silent",
+    edits: [
+      edit(SILENT, "if (peer.seat === null) return;", "return;"),
+      edit(ORACLE, "if (seat === null || voteFloor > height) return;", "return;"),
+    ],
+  },
+  {
+    name: "slow validator is marked as silent again",
+    edits: [edit(SILENT, "max: 120", "max: 0"), edit(ORACLE, "WAITED_ROUNDS_MAX = 120", "WAITED_ROUNDS_MAX = 0")],
   },
   {
     name: "leader skipped without a silent mark",

@@ -25,6 +25,7 @@ import { probeEnvelopes } from "./envelopeProbe";
 import { probeForgery } from "./forgeryProbe";
 import { probeHistory } from "./historyProbe";
 import { probe } from "./probe";
+import { probeStraggler } from "./stragglerProbe";
 
 /** The invariant or assertion that failed in a run. */
 export interface Broken {
@@ -112,6 +113,8 @@ const lineOf = ({ invariant, detail }: Broken, atMs: number): TraceLine => ({
  */
 export function play(world: World): void {
   const { dials } = world;
+  if (dials.straggler !== undefined)
+    for (const untilMs of probeStraggler(world, dials.straggler)) advance(world, untilMs, () => false);
   // A scripted network is done when all hosts have left the scripted heights.
   const { script } = dials;
   advance(world, dials.chaosMs, () => script !== null && isDone(world, script.heights));

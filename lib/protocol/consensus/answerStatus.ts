@@ -9,11 +9,11 @@ import { bitmapHas, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { heightsUntilIdle } from "./clock";
 import { haltIfForked } from "./fork";
-import { noteFinalHeight } from "./memory";
+import { isRecovering, noteFinalHeight } from "./memory";
 import { bundleOf } from "./proposal";
 import { carriable } from "./revival";
 import { postponeIdle } from "./rounds";
-import { clearOldMark } from "./silent";
+import { noteLag } from "./silent";
 import { type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "./state";
 import { draftState, emit, roundOf, type StepContext } from "./stepContext";
 import { takeCertificate, votesOf } from "./tally";
@@ -28,7 +28,7 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   learnIdleFrom(context, status);
   const peer = context.state.peers.get(from);
   if (peer === undefined) return;
-  if (peer.seat !== null) clearOldMark(context, peer.seat);
+  if (!isRecovering(status)) noteLag(context, from, peer, status.height);
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status);

@@ -1,7 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { Effect } from "./effect";
-import { attestation, block, commitment, nullified, nullifyVote, proposal, status } from "./testing/testMessages";
+import {
+  attestation,
+  block,
+  commitment,
+  nullified,
+  nullifyVote,
+  peerOf,
+  proposal,
+  status,
+} from "./testing/testMessages";
 import { createTestSeat, type TestSeat, type TestSeatOptions, votesAsked } from "./testing/testSeat";
 
 const N = 7;
@@ -79,15 +88,63 @@ describe("P44: a mark", () => {
     seat.hear(SILENT, message(seat));
     expect(marked(seat)).toEqual([]);
   });
+});
 
-  test("outlasts a Status for thirty round lengths, because a validator also sends one while it catches up", () => {
-    const seat = afterFailure();
-    const marks = [29, 1].map((rounds) => {
-      seat.wait(rounds * seat.table.params.roundMs);
-      seat.hear(SILENT, status());
-      return marked(seat);
+describe("P44: a Status", () => {
+  /** Seat 0 commits in round 0 of this height too. */
+  const HEIGHT = 1 + 100 * N;
+
+  /** Seat 1 at that height. It has heard Status messages of seat 0 that were so many heights behind. */
+  function afterLags(...lags: number[]): TestSeat {
+    const seat = createTestSeat({ seat: 1, n: N });
+    seat.dispatch({ type: "decided", tip: { ...seat.state.tip, height: HEIGHT - 1 }, certificate: null });
+    for (const lag of lags) report(seat, lag);
+    return seat;
+  }
+  const report = (seat: TestSeat, lag: number, voteFloor = 1) =>
+    seat.hear(SILENT, status({ height: HEIGHT - lag, voteFloor }));
+  function failRound(seat: TestSeat): number[] {
+    seat.hear(2, nullified(OTHERS, { height: HEIGHT, round: 0 }));
+    return marked(seat);
+  }
+
+  test.each([
+    ["clears the mark of a validator that follows the chain", [], 16, 1, []],
+    ["clears the mark of a validator that falls behind", [100], 117, 1, []],
+    ["leaves the mark of a validator that returns far behind", [], 17, 1, [SILENT]],
+    ["leaves the mark of a validator that catches up", [300, 100], 116, 1, [SILENT]],
+    ["leaves the mark of a validator that may not vote", [], 0, HEIGHT + 1, [SILENT]],
+  ])("%s", (_, before, lag, voteFloor, expected) => {
+    const seat = afterLags(...before);
+    expect(failRound(seat)).toEqual([SILENT]);
+    report(seat, lag, voteFloor);
+    expect(marked(seat)).toEqual(expected);
+  });
+
+  test.each([
+    [20, 10],
+    [600, 120],
+  ])("that has lost %i heights prevents a mark for %i round lengths, even if it is repeated", (lag, rounds) => {
+    const marks = [rounds - 1, rounds].map((waited) => {
+      const seat = afterLags(0, lag);
+      seat.wait(waited * seat.table.params.roundMs);
+      report(seat, lag);
+      return failRound(seat);
     });
-    expect(marks).toEqual([[SILENT], []]);
+    expect(marks).toEqual([[], [SILENT]]);
+  });
+
+  test("prevents no mark once its sender has caught up, or its link has closed", () => {
+    const gone = afterLags(0, 100);
+    gone.dispatch({ type: "peerDown", peer: peerOf(SILENT) });
+    expect([afterLags(0, 100, 1), gone].map(failRound)).toEqual([[SILENT], [SILENT]]);
+  });
+
+  test("protects no other seat, and lengthens no deadline", () => {
+    const seat = afterLags();
+    for (const lag of [0, 600]) seat.hear(3, status({ height: HEIGHT - lag }));
+    expect(failRound(seat)).toEqual([SILENT]);
+    expect(seat.pending("deadline")?.delayMs).toBe(seat.table.params.roundMs);
   });
 });
 

@@ -1,13 +1,14 @@
 /**
- * P44: a leader that has let a round time out is marked as silent until it votes again. Its rounds are nullified at once,
+ * P44: a leader that has let a round time out is marked as silent until it is heard again. Its rounds are nullified at once,
  * so a validator that is down costs one deadline, and then one message delay for each of its turns. Marks are local, and
  * no draw or validity check depends on them.
  */
+import type { PeerId } from "@/lib/base/peer";
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
-import { emptyRound, type SilentMark, type State } from "./state";
+import { emptyRound, type PeerState, type SilentMark, type State } from "./state";
 import { currentRound, draftState, note, type StepContext } from "./stepContext";
 
 /** The committer of the current round, and then its proposer; null once the round has a block. */
@@ -41,8 +42,10 @@ export function markSilent(context: StepContext): void {
   if (nullifications[seat] !== null || state.silent.some((mark) => mark.seat === seat)) return;
   // An observer is not linked with every committer, and may only have missed the commitment.
   if (state.seat === null && commitment === null && nullified.reasons.includes(2)) return;
+  for (const peer of state.peers.values())
+    if (peer.seat === seat && peer.straggling && now.monotonicMs < peer.straggling.untilMs) return;
   const { height, round } = state.current;
-  const mark = { seat, height, round, atMs: now.monotonicMs, isTraced: skips(table, state) };
+  const mark = { seat, height, round, isTraced: skips(table, state) };
   draftState(context).silent = [...state.silent, mark];
   if (mark.isTraced) note(context, { type: "silent", height, round, seat });
 }
@@ -73,15 +76,29 @@ export function clearSilent(context: StepContext, seat: Seat): void {
   if (mark.isTraced) note(context, { type: "heardAgain", seat });
 }
 
+/** A validator that is at most this many heights behind follows the chain. */
+const LAG_MAX = 16;
 /**
- * A distant validator falls behind a near quorum that no longer waits for it, and its votes then always come too late to
- * count. Its Status therefore clears a mark of this age. A validator that is catching up costs a deadline this rarely.
+ * An overloaded validator sends hardly any Status until it has read its backlog. One Status therefore protects it for this many
+ * times `roundMs` for each height that it has lost.
  */
-const STATUS_CLEARS_AFTER_ROUNDS = 30;
+const WAITED_ROUNDS = { perHeight: 0.5, max: 120 };
 
-/** Call for a Status of this seat. */
-export function clearOldMark(context: StepContext, seat: Seat): void {
+/**
+ * Call for the Status of a peer that may vote. A quorum that skips a distant or slow validator outruns it, so that its votes
+ * never count. The table therefore waits again for a validator that follows the chain, and for one that falls behind. It
+ * does not wait for one that catches up after a restart, and waits only once for one that is stuck at a height.
+ */
+export function noteLag(context: StepContext, id: PeerId, peer: PeerState, height: Height): void {
+  if (peer.seat === null) return;
   const { state, table, now } = context;
-  const sinceMs = now.monotonicMs - STATUS_CLEARS_AFTER_ROUNDS * table.params.roundMs;
-  if (state.silent.some((mark) => mark.seat === seat && mark.atMs <= sinceMs)) clearSilent(context, seat);
+  const lag = Math.max(0, state.current.height - height);
+  const leastLag = Math.min(lag, peer.leastLag ?? lag);
+  const fallsBehind = lag > leastLag + LAG_MAX;
+  if (fallsBehind && height <= (peer.straggling?.height ?? 0)) return;
+  const rounds = Math.min(WAITED_ROUNDS.max, WAITED_ROUNDS.perHeight * (lag - leastLag));
+  const straggling = fallsBehind ? { height, untilMs: now.monotonicMs + rounds * table.params.roundMs } : undefined;
+  if (leastLag !== peer.leastLag || straggling !== peer.straggling)
+    draftState(context).peers = new Map(state.peers).set(id, { ...peer, leastLag, straggling });
+  if (fallsBehind || lag <= LAG_MAX) clearSilent(context, peer.seat);
 }

@@ -51,10 +51,9 @@ test("a distant validator that was cut off once proposes again, although the nea
   load(WARM_MS);
   for (const seat of [0, 1, 2]) world.cut.add(`${seat}>3`).add(`3>${seat}`);
   load(2_500);
+  expect(marked()).toEqual([3]);
   world.cut.clear();
   load(5_000);
-  expect(marked()).toEqual([3]);
-  load(30_000);
   expect(marked()).toEqual([]);
   expect(near.disk.blocks.slice(-30).map(({ header }) => header.proposer)).toContain(3);
 });

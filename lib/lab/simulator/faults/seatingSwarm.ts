@@ -13,6 +13,7 @@ import { envelopeDials } from "./envelopeSwarm";
 import { historyDials } from "./historySwarm";
 import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
+import { stragglerOf } from "./stragglerSwarm";
 import { dialsOf } from "./swarm";
 import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
 
@@ -25,6 +26,8 @@ const HISTORY_EVERY = 12;
 const LATE_ROUNDS_EVERY = 24;
 /** One seed in this many is a run in which a height has more than sixteen rounds. */
 const LONG_HEIGHT_EVERY = 48;
+/** One seed in this many is a run with a slow or distant validator, which makes hundreds of blocks. */
+const STRAGGLER_EVERY = 96;
 /** One seed in this many is a run with envelopes. */
 const ENVELOPES_EVERY = 24;
 /** In one run about changes in this many, the keys are in key files. */
@@ -43,6 +46,7 @@ const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
+  if (seed % STRAGGLER_EVERY === 24 && seats === undefined) return stragglerOf(seed);
   return sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats)));
 }
 

@@ -94,7 +94,7 @@ const isReliedOn = (world: World, host: Host, height: Height): boolean =>
 /** A correct host has a nullification certificate for this round. Fails if the round should have decided. */
 export function judgeNullified(world: World, height: Height, round: Round): void {
   if (!world.healed || !isGood(world, height, round)) return;
-  // P44: a validator that returns may lose a turn.
+  // P44: a validator that returns may lose a turn. L19 checks each mark, and L20 how many turns are lost.
   if (heightBook(world.oracle, height).skipped.has(round)) return mark(world, "a correct leader was skipped");
   if (!mayLackAnswers(world, height, round))
     fail(

@@ -31,7 +31,7 @@ import { judgeRevival, noteRevivalRequest } from "./revivals";
 import { judgeApproval, noteDecision, noteSharedVouches, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
-import { judgeSilence, noteSilence } from "./silence";
+import { judgeSilence, noteSilence, noteStatus } from "./silence";
 import { fail, freshHostBook, hostBook } from "./state";
 import {
   judgeForgetful,
@@ -83,6 +83,7 @@ export const observe = {
     if (input.type === "message") noteHeard(world, host, input.message);
     if (input.type === "envelopesAnswered") markAnswered(world, input.height);
     noteVoice(world, host, input);
+    noteStatus(world, host, input);
     noteDecision(world, host, input);
     noteRequest(world, host, input);
     noteRevivalRequest(world, host, input);

@@ -44,6 +44,8 @@ export interface Dials {
   readonly repeats?: { readonly everyMs: number; readonly hasObserver: boolean };
   /** P44: bit i is set if host i skips silent leaders also where the table has a clearing phase. */
   readonly skipping?: number;
+  /** The only fault: this host stalls at the start, and needs `cpuMs` for each input (stragglerProbe.ts). */
+  readonly straggler?: { readonly host: number; readonly stallMs: number; readonly cpuMs: number };
   /** Which hosts are connected in each round of the first heights; null if that is random. */
   readonly script: Script | null;
 }

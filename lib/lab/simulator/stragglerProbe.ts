@@ -1,0 +1,26 @@
+/** Stalls one correct validator, lets it recover, and then has the oracle check every seat's lag and share (L20). */
+import { present } from "@/lib/base/assert";
+import { judgeLags, judgeShares } from "@/lib/lab/simulator/oracle/turns";
+import type { Dials } from "@/lib/lab/simulator/world/dials";
+import { put } from "@/lib/lab/simulator/world/heap";
+import type { World } from "@/lib/lab/simulator/world/world";
+
+/** In multiples of `roundMs`. A slow validator must first read its backlog. */
+const RECOVERY_ROUNDS = { distant: 5, slow: 25 };
+
+/** Yields the times until which the world must advance. */
+export function* probeStraggler(world: World, straggler: NonNullable<Dials["straggler"]>): Generator<number> {
+  const { stallMs, cpuMs } = straggler;
+  const { roundMs } = world.dials.params;
+  const host = present(world.hosts[straggler.host], "the straggler");
+  yield roundMs;
+  Object.assign(host, { cpuMs, paused: [], pausedAtMs: world.nowMs });
+  put(world.heap, world.nowMs + stallMs, { type: "resume", host: host.index });
+  yield world.nowMs + stallMs + RECOVERY_ROUNDS[cpuMs > 0 ? "slow" : "distant"] * roundMs;
+  const from = world.oracle.chain.size;
+  while (world.nowMs + roundMs <= world.dials.chaosMs) {
+    yield world.nowMs + roundMs;
+    judgeLags(world);
+  }
+  judgeShares(world, from);
+}
