@@ -1,4 +1,4 @@
-/** P41: operators change their minds while an amendment is on its way. The oracle judges every step (S31). */
+/** P41: an amendment on its way into the log, while operators may change their minds. The oracle judges every step (S31). */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
@@ -35,6 +35,7 @@ function startTable() {
   runUntil(() => world.oracle.chain.size >= 2);
   return {
     world,
+    runUntil,
     ask,
     proposed: () => runUntil(() => nodes().some(({ amendingAt }) => amendingAt > 0)),
     reach: (value: number) => runUntil(() => nodes().every(({ table }) => table.params.maxBlockTxs === value)),
@@ -78,4 +79,14 @@ test("P41: a request ends if a quorum later decides for the one that it has repl
   ask(setting(MISTAKE), world.hosts.slice(1));
   reach(MISTAKE);
   expect(held()).toEqual([]);
+});
+
+// In virtual time, because the next validator rightly submits a copy if a write takes longer than a height.
+test("P41: the validators that have approved an amendment take turns, so the log has it once", () => {
+  const { world, ask, reach, runUntil } = startTable();
+  ask(setting(CORRECTION));
+  reach(CORRECTION);
+  const later = world.oracle.chain.size + 4;
+  runUntil(() => world.oracle.chain.size >= later);
+  expect(world.hosts.map(({ node }) => node?.core.tip.logSize)).toEqual([1, 1, 1, 1]);
 });

@@ -57,14 +57,6 @@ test("P40, P41: an amendment needs q standing requests, which survive a restart 
   expect(hosts.flatMap(({ blamed, stops }) => [...blamed, ...stops])).toEqual([]);
 });
 
-test("P41: the validators that have approved an amendment take turns, so the log has it once", async () => {
-  const hosts = await start(4);
-  for (const { runner } of hosts) runner.request(SMALLER);
-  await network.until(() => hosts.every(({ runner }) => runner.node.sets.length === 2));
-  await advance(hosts);
-  expect(host(0).runner.node.core.tip.logSize).toBe(1);
-});
-
 test("P41: a final amendment ends the requests on its subject, also at a validator that was down, and keeps the others", async () => {
   const hosts = await start(4);
   const setting = (name: string, value: number): Motion => ({
