@@ -77,7 +77,9 @@ export function createCertified(deps: CertifiedDeps, onOld?: () => void): Certif
   async function wait(least: number, wanted = least): Promise<ProvenBlock> {
     const startMs = Date.now();
     for (let number = wanted; ; ) {
-      const shortfall = await follower.refresh();
+      const refusal = await follower.refresh();
+      // If a table halts just after a change of the set, only the former set's certificate exists. That is a missing proof.
+      const shortfall = onOld === undefined ? refusal : null;
       const found = shortfall ?? covering(number);
       if (!(found instanceof Error)) return found;
       const waitedMs = Date.now() - startMs;

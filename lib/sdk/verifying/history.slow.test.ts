@@ -379,3 +379,16 @@ test.each([
   expect(warn).toHaveBeenCalledOnce();
   expect(failure).toMatch(refusal);
 });
+
+test("a plain `unverified` gets the history of a table that halted before its new validators certified a state", async () => {
+  const { table, gateway, plain, naming, warn, paid } = await withBothClients();
+  await table.replace(0);
+  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
+  gateway.asked.length = 0;
+  expect(await plain.getBlock()).toMatchObject({ number: 2n });
+  expect(gateway.asked).toEqual(["eth_blockNumber", "roundtable_getCertificate"]);
+  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
+  for (const failure of await Promise.all([naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])].map(failureOf)))
+    expect(failure).toMatch(/^not-proven.* 2 valid votes/);
+});
