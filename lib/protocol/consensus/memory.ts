@@ -40,6 +40,7 @@ function ownIn(context: StepContext, vote: SlotMessage): SlotMessage | undefined
 export function standDown(context: StepContext): void {
   if (context.state.seat === null) return;
   observe(context);
+  draftState(context).hasSecondSigner = true;
   emit(context, { type: "standDown", reason: "another-signer" });
 }
 

@@ -5,6 +5,7 @@ import {
   attestation,
   block,
   commitment,
+  finalityVote,
   nullified,
   nullifyVote,
   peerOf,
@@ -138,6 +139,16 @@ describe("P44: a Status", () => {
     const gone = afterLags(0, 100);
     gone.dispatch({ type: "peerDown", peer: peerOf(SILENT) });
     expect([afterLags(0, 100, 1), gone].map(failRound)).toEqual([[SILENT], [SILENT]]);
+  });
+
+  test("leaves the mark of a validator that has found a second signer, and only observes (P16)", () => {
+    const [seat, observing] = [afterFailure(), createTestSeat({ seat: SILENT, n: N })];
+    observing.fire("deadline");
+    observing.storeInstead(finalityVote(SILENT, block(seat.table, 2, { round: 0 }).blockId, { round: 0 }));
+    const sent = observing.dispatch({ type: "woke" }).flatMap((it) => (it.type === "broadcast" ? [it.message] : []));
+    expect(sent).toMatchObject([{ type: "status" }]);
+    for (const message of sent) if (message.type === "status") seat.hear(SILENT, message.status);
+    expect(marked(seat)).toEqual([SILENT]);
   });
 
   test("protects no other seat, and lengthens no deadline", () => {

@@ -49,6 +49,8 @@ export interface State {
   readonly revival?: Revival | undefined;
   /** P17: `seat` is null only because this validator has lost memory at a table that is too small to recover. */
   readonly hasLostSeat?: boolean | undefined;
+  /** P16: another process has signed for this seat. Status then tells the others not to wait for it (P44). */
+  readonly hasSecondSigner?: boolean | undefined;
 }
 
 /**

@@ -19,7 +19,8 @@ export const sendStatus = (context: StepContext, to: PeerId): void =>
   emit(context, { type: "send", to, message: { type: "status", status: statusOf(context) } });
 
 function statusOf(context: StepContext): Status {
-  const { tip, tipCertificate, current, voteFloor, restFrom } = context.state;
+  const { tip, tipCertificate, current, voteFloor, restFrom, mode, seat, hasSecondSigner } = context.state;
+  const cannotVote = mode.type === "amnesiac" || (seat === null && hasSecondSigner === true);
   return {
     height: current.height,
     tipId: tip.id,
@@ -27,7 +28,7 @@ function statusOf(context: StepContext): Status {
     round: current.round,
     attestation: carriable(context.state),
     nullified: roundsToBitmap([...current.rounds].filter(([, at]) => at.nullified !== null).map(([round]) => round)),
-    voteFloor: context.state.mode.type === "amnesiac" ? Number.MAX_SAFE_INTEGER : voteFloor,
+    voteFloor: cannotVote ? Number.MAX_SAFE_INTEGER : voteFloor,
     restFrom,
     seen: seenOf(currentRound(context)),
   };

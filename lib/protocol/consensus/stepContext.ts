@@ -133,6 +133,7 @@ const copyOfState = (state: State): Draft<State> => ({
   accusedAt: state.accusedAt,
   revival: state.revival,
   hasLostSeat: state.hasLostSeat,
+  hasSecondSigner: state.hasSecondSigner,
 });
 
 const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
