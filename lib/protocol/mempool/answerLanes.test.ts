@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { addToPool, createPool, type LaneId, removeFromPool, takeFromPool } from "./pool";
+import { addToPool, createPool, type LaneId, removeFromPool } from "./pool";
+import { takeFromPool } from "./selection";
 
 const TX = { version: 1, namespace: 0, salt: new Uint8Array(0), payload: new Uint8Array(1) };
 const answersOf = (name: string): LaneId => `answers ${hashOf<PublicKey>(name)}`;

@@ -15,9 +15,9 @@ import {
   predecessorToSend,
   removeFromPool,
   submitToPool,
-  takeFromPool,
   withdraw,
 } from "./pool";
+import { takeFromPool } from "./selection";
 
 const txOf = (bytes = 1): Transaction => ({
   version: 1,

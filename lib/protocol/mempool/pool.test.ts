@@ -19,9 +19,9 @@ import {
   poolSize,
   removeFromPool,
   submitToPool,
-  takeFromPool,
   withdraw,
 } from "./pool";
+import { takeFromPool } from "./selection";
 import { type Naive, naiveAdd, naiveTake } from "./testing/naivePool";
 
 const idOf = (name: string): TxId => hashOf<TxId>(name);
@@ -216,7 +216,10 @@ test("P19: the pool does what a plain list does", () => {
           naive.entries.filter((entry) => entry.lane === "own").map((entry) => idOf(entry.name)),
         );
         const bytes = [...pool.lanes.values()].reduce((sum, { bytes }) => sum + bytes, 0);
-        expect(bytes).toBe(naive.entries.reduce((sum, entry) => sum + entry.bytes, 0));
+        const charged = naive.entries.filter(
+          (entry) => entry.lane === "own" || entry === naive.entries.find(({ name }) => name === entry.name),
+        );
+        expect(bytes).toBe(charged.reduce((sum, entry) => sum + entry.bytes, 0));
       }
     }),
     { numRuns: 300 },

@@ -42,8 +42,8 @@ export function freeGuestLane(others: Iterable<Bringer>): GuestLane {
   return "guest 0";
 }
 
-const isGuest = (lane: LaneId): lane is GuestLane => lane.startsWith("guest ");
-const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith("answers ");
+export const isGuest = (lane: LaneId): lane is GuestLane => lane.startsWith("guest ");
+export const isOfAnswers = (lane: LaneId): lane is AnswerLane => lane.startsWith("answers ");
 
 /** How a transaction has entered a lane. */
 export interface Source {
@@ -64,6 +64,8 @@ export interface Pooled extends Source {
   next: TxId | null;
   /** True if this node has sent or named it to a peer in the order of this lane. */
   isSent: boolean;
+  /** True if another lane holds the bytes until the transaction leaves the pool. */
+  readonly isCopy: boolean;
 }
 
 export interface Pool {
@@ -84,7 +86,10 @@ export interface Pool {
 /** A Map keeps insertion order, so it is a queue with removal from the middle. */
 interface Lane {
   readonly queue: Map<TxId, Pooled>;
+  /** Without the copies. */
   bytes: number;
+  /** Copies have a limit of their own, so that a backlog which the sender forwards leaves room for its own clients. */
+  copies: number;
   /** The newest of the ordered transactions in the queue. */
   last: TxId | null;
   /** The latest final transactions with their links, because a sender names one until it learns of the block. */
@@ -113,10 +118,11 @@ export type Added = "added" | "duplicate" | Rejection;
 
 /** How many more transactions of average size fit into the lane of a peer, so that no others need to be fetched. */
 export function roomIn({ lanes }: Pool, lane: Exclude<LaneId, "own">): number {
-  const { queue, bytes } = lanes.get(lane) ?? { queue: new Map(), bytes: 0 };
+  const { queue, bytes, copies } = lanes.get(lane) ?? createLane();
+  const count = queue.size - copies;
   const { txs, bytes: bytesMax } = LANE_LIMITS.other;
-  const byBytes = queue.size === 0 ? txs : Math.floor(((bytesMax - bytes) * queue.size) / bytes);
-  return Math.min(txs - queue.size, byBytes);
+  const byBytes = count === 0 ? txs : Math.floor(((bytesMax - bytes) * count) / bytes);
+  return Math.min(txs - count, byBytes);
 }
 
 /** Appends a transaction to a lane, unless it is in that lane already. `duplicate`: the pool had the transaction before. */
@@ -131,22 +137,37 @@ export function addToPool(pool: Pool, lane: LaneId, id: TxId, tx: Transaction, {
   if (placed !== undefined || (first !== undefined && lane !== "own" && !isOrdered(lane, tx))) return "duplicate";
   const bytes = encodedTxBytes(tx);
   const limit = lane === "own" ? LANE_LIMITS.own : LANE_LIMITS.other;
-  if (into.queue.size >= limit.txs || into.bytes + bytes > limit.bytes)
+  const isCopy = first !== undefined && lane !== "own" && !pool.unwritten.has(id);
+  const isFull = isCopy
+    ? into.copies >= limit.txs
+    : into.queue.size - into.copies >= limit.txs || into.bytes + bytes > limit.bytes;
+  if (isFull)
     return reject(
       "pool-full",
       `got a transaction for a full lane (${lane}), want fewer than ${limit.txs} and ${limit.bytes} bytes waiting`,
     );
-  const entry = { id, tx: pooledTx(pool, id) ?? tx, bytes, from, chain, previous: null, next: null, isSent: false };
+  const entry = {
+    id,
+    tx: pooledTx(pool, id) ?? tx,
+    bytes,
+    from,
+    chain,
+    previous: null,
+    next: null,
+    isSent: false,
+    isCopy,
+  };
   into.queue.set(id, entry);
   if (isOrdered(lane, tx)) link(into, entry);
-  into.bytes += bytes;
+  if (isCopy) into.copies++;
+  else into.bytes += bytes;
   if (first === undefined || lane === "own") pool.laneOf.set(id, lane);
   if (first === undefined) pool.bytes += bytes;
   else pool.copies.set(id, lane === "own" ? [first, ...copiesOf(pool, id)] : [...copiesOf(pool, id), lane]);
   return first === undefined ? "added" : "duplicate";
 }
 
-const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
+export const copiesOf = ({ copies }: Pool, id: TxId): readonly LaneId[] => copies.get(id) ?? [];
 
 /** Answers have no order (P38), and a change of the validator set goes first in its block (P29). */
 const isOrdered = (lane: LaneId, tx: Transaction): boolean => !isOfAnswers(lane) && tx.namespace !== CHANGES_NAMESPACE;
@@ -268,115 +289,10 @@ export function guestIds(pool: Pool): TxId[] {
 export const answerQueues = ({ lanes }: Pool): ReadonlyMap<TxId, Pooled>[] =>
   [...lanes].flatMap(([lane, { queue }]) => (isOfAnswers(lane) && queue.size > 0 ? [queue] : []));
 
-interface Limits {
-  readonly txs: number;
-  readonly bytes: number;
-  /** A further limit for one kind of transaction. */
-  readonly capped?: { readonly max: number; readonly has: (tx: Transaction) => boolean } | undefined;
-}
-
-/** If answers alone would fill the blocks, the other lanes go first in one of this many blocks. */
-const ANSWERS_LAST_EVERY = 4;
-
-/**
- * Selects the transactions of a new block: round-robin over the turns, first in first out within each lane, until a limit
- * is reached. They stay in the pool, since the round may fail. A transaction that does not fit ends its lane, so that the
- * order within a lane is kept. A lane passes over the transactions that the block has from other lanes.
- * `rotation` selects who is first; it should change from block to block for fairness. The answer lanes have the
- * first turns, but only one turn each like any lane, so a faulty validator's lane crowds out no other.
- */
-export function takeFromPool(pool: Pool, limits: Limits, rotation: number): Pooled[] {
-  const rare = Math.floor(rotation / ANSWERS_LAST_EVERY);
-  const answerTurns = (): Turn[] => rotated(answerQueues(pool), rotation - rare).map((queue) => [queue.values()]);
-  const first = answerTurns();
-  const mayStarve = first.length > 0 && rotation % ANSWERS_LAST_EVERY === 0;
-  const taken = takeInTurns(pool, limits, [...first, ...turnsOf(pool, rotation)]);
-  if (!mayStarve || !taken.every(({ id }) => isOfAnswers(pool.laneOf.get(id) ?? "own"))) return taken;
-  return takeInTurns(pool, limits, [...turnsOf(pool, rare), ...answerTurns()]);
-}
-
-function takeInTurns(pool: Pool, limits: Limits, turns: Turn[]): Pooled[] {
-  const { capped } = limits;
-  const taken = new Map<TxId, Pooled>();
-  const own = pool.lanes.get("own")?.queue;
-  const isSkipped = (next: Pooled): boolean =>
-    taken.has(next.id) || (pool.unwritten.has(next.id) && own?.get(next.id) === next);
-  let room = limits.bytes;
-  let cappedRoom = capped?.max ?? 0;
-  const fits = (next: Pooled): boolean => next.bytes <= room && (cappedRoom > 0 || !capped?.has(next.tx));
-  let open = turns;
-  for (let before = -1; taken.size > before; open = open.filter((turn) => turn.length > 0)) {
-    before = taken.size;
-    for (const turn of open) {
-      const next = taken.size < limits.txs ? takeTurn(turn, fits, isSkipped) : undefined;
-      if (next === undefined) continue;
-      taken.set(next.id, next);
-      room -= next.bytes;
-      if (capped?.has(next.tx)) cappedRoom--;
-    }
-  }
-  return [...taken.values()];
-}
-
-/** Lanes that take turns with each other, the next one first. */
-type Turn = Iterator<Pooled, undefined>[];
-
-/** One turn for each lane, but a common one for all observers: many of them shall not outweigh the seats. */
-function turnsOf(pool: Pool, rotation: number): Turn[] {
-  const turns = new Map<LaneId | "guests", Turn>();
-  for (const [lane, { queue }] of pool.lanes) {
-    if (queue.size === 0 || isOfAnswers(lane)) continue;
-    const key = isGuest(lane) ? "guests" : lane;
-    const turn = turns.get(key) ?? [];
-    turns.set(key, turn);
-    turn.push(lane === "own" || isGuest(lane) ? queue.values() : withoutForwarded(pool, queue.values()));
-  }
-  return rotated([...turns.values()], rotation).map((turn) => rotated(turn, rotation));
-}
-
-/**
- * A seat's lane, without the transactions that an observer's lane has too, unless another transaction follows them.
- * Otherwise the backlog that a validator forwards would use up the turns of that validator's own clients.
- */
-function* withoutForwarded(pool: Pool, entries: Iterable<Pooled>): Generator<Pooled, undefined> {
-  const omitted = new Map<TxId, Pooled[]>();
-  for (const entry of entries) {
-    const { id, chain } = entry;
-    if (chain !== null && (isGuest(pool.laneOf.get(id) ?? "own") || copiesOf(pool, id).some(isGuest))) {
-      const list = omitted.get(chain) ?? [];
-      omitted.set(chain, list);
-      list.push(entry);
-      continue;
-    }
-    for (const each of chain === null ? omitted.keys() : [chain]) {
-      yield* omitted.get(each) ?? [];
-      omitted.delete(each);
-    }
-    yield entry;
-  }
-}
-
-const rotated = <T>(list: readonly T[], by: number): T[] =>
-  list.length === 0 ? [] : [...list.slice(by % list.length), ...list.slice(0, by % list.length)];
-
-/** The next transaction of a turn that fits. Lanes without one drop out. */
-function takeTurn(
-  turn: Turn,
-  fits: (next: Pooled) => boolean,
-  isSkipped: (next: Pooled) => boolean,
-): Pooled | undefined {
-  for (let lane = turn.shift(); lane !== undefined; lane = turn.shift()) {
-    let next = lane.next().value;
-    while (next !== undefined && isSkipped(next)) next = lane.next().value;
-    if (next === undefined || !fits(next)) continue;
-    turn.push(lane);
-    return next;
-  }
-  return undefined;
-}
+const createLane = (): Lane => ({ queue: new Map(), bytes: 0, copies: 0, last: null, passed: new Map() });
 
 function laneIn(pool: Pool, id: LaneId): Lane {
-  const lane = pool.lanes.get(id) ?? { queue: new Map(), bytes: 0, last: null, passed: new Map() };
+  const lane = pool.lanes.get(id) ?? createLane();
   pool.lanes.set(id, lane);
   return lane;
 }
@@ -393,12 +309,13 @@ function drop(pool: Pool, id: TxId): void {
 
 function leave(pool: Pool, laneId: LaneId, id: TxId): void {
   const lane = laneIn(pool, laneId);
-  const { bytes, from, chain, previous, next } = queued(lane, id);
+  const { bytes, from, chain, previous, next, isCopy } = queued(lane, id);
   // A transaction that two origins share can leave from the middle. Its successor then follows its predecessor.
   if (previous !== null) queued(lane, previous).next = next;
   if (next !== null) queued(lane, next).previous = previous;
   if (lane.last === id) lane.last = previous;
-  lane.bytes -= bytes;
+  if (isCopy) lane.copies--;
+  else lane.bytes -= bytes;
   lane.queue.delete(id);
   if (from !== null) pass(pool, laneId, id, { from, chain });
 }

@@ -22,7 +22,8 @@ import type { CheckBlock } from "@/lib/protocol/consensus/effect";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
 import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { heldTx } from "@/lib/protocol/mempool/early";
-import { type Pooled, pooledTx, takeFromPool } from "@/lib/protocol/mempool/pool";
+import { type Pooled, pooledTx } from "@/lib/protocol/mempool/pool";
+import { takeFromPool } from "@/lib/protocol/mempool/selection";
 import {
   awaitsAnswers,
   defersChange,

@@ -5,7 +5,8 @@
 
 import { expect, test } from "vitest";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
-import { ownIds, takeFromPool } from "@/lib/protocol/mempool/pool";
+import { ownIds } from "@/lib/protocol/mempool/pool";
+import { takeFromPool } from "@/lib/protocol/mempool/selection";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { FEATURES } from "@/lib/validator/machine/features";

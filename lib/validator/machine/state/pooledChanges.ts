@@ -2,7 +2,8 @@
 import { equalBytes } from "@/lib/base/bytes";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE, changeIdOf, changeIn, isQuorum, pendingChange } from "@/lib/protocol/chain/seatChange";
-import { type Pooled, takeFromPool } from "@/lib/protocol/mempool/pool";
+import type { Pooled } from "@/lib/protocol/mempool/pool";
+import { takeFromPool } from "@/lib/protocol/mempool/selection";
 import { motionChangeOf, motionChangesOf } from "./requestState";
 import type { NodeState } from "./state";
 

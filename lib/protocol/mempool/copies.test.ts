@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import type { TxId } from "@/lib/protocol/chain/ids";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { addToPool, createPool, LANE_LIMITS, removeFromPool, roomIn } from "./pool";
+
+const txOf = (bytes: number): Transaction => ({
+  version: 1,
+  namespace: 0,
+  salt: new Uint8Array(),
+  payload: new Uint8Array(bytes),
+});
+
+/** An observer has filled its lane, and seat 1 has forwarded all of it. */
+function forwardedBacklog(tx: Transaction) {
+  const pool = createPool();
+  for (let at = 0; addToPool(pool, "guest 0", `${at}` as TxId, tx) === "added"; at++)
+    addToPool(pool, "seat 1", `${at}` as TxId, tx);
+  return pool;
+}
+
+test.each([32, 480_000])("P19: forwarded transactions of %i bytes leave room for a validator's own", (bytes) => {
+  const pool = forwardedBacklog(txOf(bytes));
+  expect(roomIn(pool, "seat 1")).toBe(LANE_LIMITS.other.txs);
+  expect(addToPool(pool, "seat 1", "own" as TxId, txOf(bytes))).toBe("added");
+});
+
+test("P23: a lane holds a limited number of copies", () => {
+  const [tx, id] = [txOf(32), "another" as TxId];
+  const pool = forwardedBacklog(tx);
+  addToPool(pool, "guest 1", id, tx);
+  expect(addToPool(pool, "seat 1", id, tx)).toMatchObject({ code: "pool-full" });
+  removeFromPool(pool, ["0" as TxId]);
+  expect(addToPool(pool, "seat 1", id, tx)).toBe("duplicate");
+});
