@@ -3,13 +3,13 @@
 import { useId } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { EDGE_CASES, edgeObstacle } from "@/lib/page/state/lab/edgeCases";
-import { resumeAll, usePausable } from "@/lib/page/state/neighbours/pauses";
+import { EDGE_CASES, edgeObstacle, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
+import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function EdgeCases() {
   const tab = useTab();
-  const { lab, player, isSandbox } = tab;
+  const { lab, isSandbox } = tab;
   const title = useId();
   const obstacle = useTabState((state) => edgeObstacle(state, isSandbox));
   const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
@@ -22,12 +22,6 @@ export function EdgeCases() {
   const missing = EDGE_CASES.map(
     ({ label, scenario }) => obstacle ?? lab.unmet(scenario)?.replace(/^It /, `“${label}” `) ?? null,
   );
-  function run(id: string): void {
-    if (!isSandbox) player.live();
-    // Otherwise the rounds of a paused validator would replace the edge case's explanation.
-    if (hasPaused) resumeAll(tab);
-    lab.run(id);
-  }
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
     <div role="group" aria-labelledby={title}>
@@ -42,7 +36,7 @@ export function EdgeCases() {
             type="button"
             disabled={missing[at] !== null}
             data-selected={id === running}
-            onClick={() => run(id)}
+            onClick={() => runEdgeCase(tab, id)}
             className={cn(
               "flex min-w-0 flex-col items-center gap-1 rounded-md border px-1 py-2 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
               id === running ? "border-ink bg-chosen" : "border-line bg-raised enabled:hover:border-edge",

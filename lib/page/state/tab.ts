@@ -20,6 +20,7 @@ import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import type { Player } from "@/lib/page/state/history/player";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
+import type { Walk } from "@/lib/page/state/history/walk";
 import { admitOwn } from "@/lib/page/state/joining/admitOwn";
 import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
 import { watchOffers } from "@/lib/page/state/joining/offers";
@@ -67,6 +68,8 @@ export interface Tab {
   readonly history: History;
   /** Controls which moment is displayed. */
   readonly player: Player;
+  /** Steps through one round. */
+  readonly walk: Walk;
   readonly submissions: Submissions;
   readonly practice: Practice;
   /** The validators that this browser runs at the table. Absent in a sandbox and in a replay. */
@@ -142,6 +145,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     displayed,
     log: timeTravel.log,
     history: timeTravel.history,
+    walk: timeTravel.walk,
     player: timeTravel.player,
     submissions,
     practice,

@@ -25,6 +25,7 @@ import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { userErrorOf } from "@/lib/validator/session/userError";
 import { createPlayer } from "./player";
+import { createWalk } from "./walk";
 
 export const createProof = (): StoreApi<Proof> => createStore<Proof>(() => ({ type: "checking" }));
 
@@ -64,6 +65,7 @@ export async function openReplay(
     log,
     history,
     player,
+    walk: createWalk(history, player),
     submissions: createSubmissions(),
     practice: NO_PRACTICE,
     faults: NO_FAULTS,

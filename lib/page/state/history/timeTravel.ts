@@ -14,10 +14,12 @@ import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { createTraceLog, type TraceLog } from "@/lib/trace/traceLog";
 import type { Session } from "@/lib/validator/session/session";
 import { createPlayer, type Player } from "./player";
+import { createWalk, type Walk } from "./walk";
 
 export interface TimeTravel {
   readonly history: History;
   readonly player: Player;
+  readonly walk: Walk;
   readonly log: TraceLog;
   readonly meter: PoolMeter;
   close(): void;
@@ -68,6 +70,7 @@ export function createTimeTravel(
   return {
     history,
     player,
+    walk: createWalk(history, player),
     log,
     meter,
     close() {

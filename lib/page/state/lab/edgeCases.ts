@@ -4,6 +4,8 @@ import type { Play } from "@/lib/lab/scenarios/play";
 import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
 import { shortOfQuorum } from "@/lib/lab/scenarios/shortOfQuorum";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import { resumeAll } from "@/lib/page/state/neighbours/pauses";
+import type { Tab } from "@/lib/page/state/tab";
 import type { TabState } from "@/lib/validator/session/state";
 
 export const EDGE_CASES = [
@@ -23,4 +25,17 @@ export function edgeObstacle(state: TabState, isSandbox = false): string | null 
     return `A table needs 4 seats to survive a fault.${isSandbox ? "" : " Open its link in more tabs, and add their seats."}`;
   if (view.mode.type === "paused") return "Resume your validator to watch a round fail.";
   return quorumOf(state) === "missing" ? "The table needs a quorum to recover from a failed round." : null;
+}
+
+/**
+ * Plays an edge case in the live view, with this browser's validators resumed.
+ * @param id the ID of its scenario
+ * @returns why it cannot play, as a sentence; null if it has started
+ */
+export function runEdgeCase(tab: Tab, id: string): string | null {
+  const obstacle = edgeObstacle(tab.session.store.getState(), tab.isSandbox);
+  if (obstacle !== null) return obstacle;
+  tab.walk.live();
+  resumeAll(tab);
+  return tab.lab.run(id);
 }

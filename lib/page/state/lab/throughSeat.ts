@@ -34,6 +34,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
     submissions,
     log: timeTravel.log,
     history: timeTravel.history,
+    walk: timeTravel.walk,
     player: timeTravel.player,
     meter: timeTravel.meter,
     submit: (text) =>

@@ -67,6 +67,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     displayed,
     log: timeTravel.log,
     history: timeTravel.history,
+    walk: timeTravel.walk,
     player: createSandboxPlayer(sandbox, timeTravel.player),
     submissions,
     practice: NO_PRACTICE,

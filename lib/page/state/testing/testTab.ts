@@ -4,6 +4,7 @@ import { createStore } from "zustand/vanilla";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
+import { createWalk } from "@/lib/page/state/history/walk";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { createLoad, type Load } from "@/lib/page/state/lab/load";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
@@ -49,13 +50,15 @@ export function tabAt({ view, now = view, submissions = [], events = [], load = 
     ...createDisplayedView(session.store, CLOCK),
     store: createStore(() => ({ view, held: now !== view, behind })),
   };
+  const player = createPlayer(history, displayed, CLOCK, true);
   return {
     roomCode: "7QK4MZ2X",
     session,
     displayed,
     log: createTraceLog(nothing),
     history,
-    player: createPlayer(history, displayed, CLOCK, true),
+    player,
+    walk: createWalk(history, player),
     submissions: { ...createSubmissions(), store: createStore(() => submissions) },
     practice: NO_PRACTICE,
     faults: {
