@@ -52,6 +52,7 @@ export const emptyView = (table: TableView | null, seat: Seat | null, tip: { hei
   height: tip.height + 1,
   rounds: [],
   failed: [],
+  decided: [],
   blocks: [],
   tip,
   final: 0,

@@ -4,7 +4,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { BLOCK, blockAt, certified, counted, drawn, entered, final, proposed, viewOf } from "./testing/fixtures";
 import type { TraceFact } from "./trace";
-import { FAILED_ROUNDS_MAX, POOL_SHOWN_MAX } from "./view";
+import { DECIDED_ROUNDS_MAX, FAILED_ROUNDS_MAX, POOL_SHOWN_MAX } from "./view";
 
 describe("what outlives its height", () => {
   test("keeps the rounds that did not decide, with their reasons, and not the one that did", () => {
@@ -27,6 +27,15 @@ describe("what outlives its height", () => {
       entered(0, "decided", 2 * i + 2),
     ]);
     expect(viewOf(rounds.flat()).failed).toHaveLength(FAILED_ROUNDS_MAX);
+  });
+
+  test("keeps the deciding rounds of the last heights, with their votes", () => {
+    const heights = Array.from({ length: DECIDED_ROUNDS_MAX + 2 }, (_, i) => i + 1);
+    const facts = heights.flatMap((it) => [counted("attest", 0, it % 4), final(it), entered(0, "decided", it + 1)]);
+    const { decided } = viewOf([entered(0), ...facts]);
+    expect(decided.map(({ height, attested }) => [height, attested.map(({ seat }) => seat)])).toEqual(
+      heights.slice(2).map((it) => [it, [it % 4]]),
+    );
   });
 
   test("knows of each seat the highest height it voted in, and how its clock differs", () => {

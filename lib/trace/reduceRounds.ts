@@ -4,7 +4,7 @@ import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { NullifyReason } from "@/lib/protocol/chain/votes";
 import { currentRound } from "./phase";
 import type { RoundFact, TraceEvent } from "./trace";
-import { FAILED_ROUNDS_MAX, type RoundView, type View, type VoteView } from "./view";
+import { DECIDED_ROUNDS_MAX, FAILED_ROUNDS_MAX, type RoundView, type View, type VoteView } from "./view";
 
 type RoundEvent = Extract<TraceEvent, { type: RoundFact["type"] }>;
 
@@ -57,9 +57,9 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
   }
 }
 
-/** The height is decided: its failed rounds are kept, so that the page can explain them. */
-export function closeHeight(view: View): Pick<View, "failed"> {
-  const { rounds, failed, height, blocks } = view;
+/** The height is decided: its rounds are kept, so that the page can explain them. */
+export function closeHeight(view: View): Pick<View, "failed" | "decided"> {
+  const { rounds, failed, decided, height, blocks } = view;
   const decidedIn = blocks.findLast((block) => block.height === height)?.finalRound;
   const until = decidedIn ?? currentRound(view)?.round ?? 0;
   const over = rounds.filter(({ round, enteredAt }) => enteredAt > 0 && round < until);
@@ -67,7 +67,11 @@ export function closeHeight(view: View): Pick<View, "failed"> {
   const kept = all.slice(-FAILED_ROUNDS_MAX);
   // Skipped rounds must not displace the failure that explains them.
   const cause = all.findLast(({ skipped }) => skipped === undefined);
-  return { failed: cause === undefined || kept.includes(cause) ? kept : [cause, ...kept.slice(1)] };
+  const deciding = rounds.find(({ round }) => round === decidedIn);
+  return {
+    failed: cause === undefined || kept.includes(cause) ? kept : [cause, ...kept.slice(1)],
+    decided: deciding === undefined ? decided : [...decided, { ...deciding, height }].slice(-DECIDED_ROUNDS_MAX),
+  };
 }
 
 function withVote(

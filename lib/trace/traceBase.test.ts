@@ -17,6 +17,7 @@ describe("the view that a trace file begins with", () => {
 
   test.each([
     "failed",
+    "decided",
     "final",
     "pool",
     "seats",

@@ -134,6 +134,7 @@ const VIEW = record<View>({
   height: whole,
   rounds: list(record<RoundView>(ROUND)),
   failed: list(record<FailedRoundView>({ ...ROUND, height: whole })),
+  decided: list(record<FailedRoundView>({ ...ROUND, height: whole })),
   blocks: list(block),
   tip: record<View["tip"]>({ height: whole, id: tipId }),
   final: whole,

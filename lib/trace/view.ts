@@ -34,6 +34,8 @@ export interface View {
   readonly rounds: readonly RoundView[];
   /** Rounds of earlier heights that did not decide, oldest first, at most {@link FAILED_ROUNDS_MAX}. */
   readonly failed: readonly FailedRoundView[];
+  /** The deciding rounds of earlier heights, as far as this node saw them: oldest first, at most {@link DECIDED_ROUNDS_MAX}. */
+  readonly decided: readonly FailedRoundView[];
   /** The latest final blocks, newest last. */
   readonly blocks: readonly BlockSummary[];
   readonly tip: { readonly height: Height; readonly id: BlockId };
@@ -111,6 +113,7 @@ export interface VoteView {
   readonly at: number;
 }
 
+/** A round of an earlier height. */
 export interface FailedRoundView extends RoundView {
   readonly height: Height;
 }
@@ -217,6 +220,8 @@ export const DELAY_SAMPLES_MAX = 20;
 export const NEWEST_SHOWN_MAX = 24;
 /** Failed rounds kept, so that the page can explain them. */
 export const FAILED_ROUNDS_MAX = 64;
+/** Deciding rounds kept, so that the page can show who signed. */
+export const DECIDED_ROUNDS_MAX = 16;
 /** Waiting transactions drawn one by one; above this only their number is displayed. */
 export const POOL_SHOWN_MAX = 256;
 /** Own transactions that are followed. */
