@@ -11,6 +11,7 @@ import { LivingPart } from "@/components/landing/livingPart";
 import { Programs } from "@/components/landing/programs";
 import { RecentTables } from "@/components/landing/recentTables";
 import { StartForm } from "@/components/landing/startForm";
+import { TableFormProvider } from "@/components/landing/starting";
 import { StillRing } from "@/components/landing/stillRing";
 import { WithoutTable } from "@/components/landing/withoutTable";
 import { OriginsProvider } from "@/components/shell/origins";
@@ -31,42 +32,44 @@ export default async function LandingPage() {
         <ThemeToggle />
       </header>
       <main tabIndex={-1} className="flex flex-1 flex-col gap-16 pb-16 outline-none">
-        <div className="grid grid-cols-[minmax(0,1fr)] items-center gap-x-16 gap-y-8 pt-4 lg:min-h-[calc(100dvh-5rem)] lg:grid-cols-[minmax(0,1fr)_28rem] 2xl:grid-cols-[minmax(0,1fr)_34rem] lg:grid-rows-[1fr_auto_auto_1fr] lg:pt-0">
-          <div className="flex flex-col gap-5 lg:row-start-2">
-            {/* Its longest word fits a phone whatever the size of letters. */}
-            <h1 className="text-balance font-semibold text-[min(2.5rem,12vw)] leading-[1.1] tracking-tight lg:text-5xl lg:leading-[var(--text-5xl--line-height)]">
-              <span className="sr-only">Roundtable: </span>Browser tabs that agree on one order of transactions
-            </h1>
-            <p className="max-w-prose text-pretty text-lg text-muted">
-              See how a Layer-2 sequencer works without a central server. Open a few tabs, and each is a validator.
-              Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your app against a
-              sequencer that fails.
-            </p>
+        <TableFormProvider>
+          <div className="grid grid-cols-[minmax(0,1fr)] items-center gap-x-16 gap-y-8 pt-4 lg:min-h-[calc(100dvh-5rem)] lg:grid-cols-[minmax(0,1fr)_28rem] 2xl:grid-cols-[minmax(0,1fr)_34rem] lg:grid-rows-[1fr_auto_auto_1fr] lg:pt-0">
+            <div className="flex flex-col gap-5 lg:row-start-2">
+              {/* Its longest word fits a phone whatever the size of letters. */}
+              <h1 className="text-balance font-semibold text-[min(2.5rem,12vw)] leading-[1.1] tracking-tight lg:text-5xl lg:leading-[var(--text-5xl--line-height)]">
+                <span className="sr-only">Roundtable: </span>Browser tabs that agree on one order of transactions
+              </h1>
+              <p className="max-w-prose text-pretty text-lg text-muted">
+                See how a Layer-2 sequencer works without a central server. Open a few tabs, and each is a validator.
+                Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your app against
+                a sequencer that fails.
+              </p>
+            </div>
+            <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">
+              <OriginsProvider value={origins}>
+                <LivingPart still={<StillRing />} />
+              </OriginsProvider>
+            </div>
+            <div className="lg:row-start-3">
+              <Actions />
+            </div>
           </div>
-          <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">
-            <OriginsProvider value={origins}>
-              <LivingPart still={<StillRing />} />
-            </OriginsProvider>
+          <div className="grid grid-cols-[minmax(0,1fr)] items-start gap-x-16 gap-y-12 lg:grid-cols-[minmax(0,1fr)_26rem]">
+            <section
+              id="start"
+              tabIndex={-1}
+              aria-label="Options for a new table"
+              className="scroll-mt-6 rounded-lg border border-line bg-panel p-5 outline-none sm:p-6 lg:col-start-2 lg:row-start-1"
+            >
+              <StartForm />
+            </section>
+            <div className="flex flex-col gap-12">
+              <RecentTables />
+              <HowItWorks />
+              <WithoutTable />
+            </div>
           </div>
-          <div className="lg:row-start-3">
-            <Actions />
-          </div>
-        </div>
-        <div className="grid grid-cols-[minmax(0,1fr)] items-start gap-x-16 gap-y-12 lg:grid-cols-[minmax(0,1fr)_26rem]">
-          <section
-            id="start"
-            tabIndex={-1}
-            aria-label="Start a table"
-            className="scroll-mt-6 rounded-lg border border-line bg-panel p-5 outline-none sm:p-6 lg:col-start-2 lg:row-start-1"
-          >
-            <StartForm />
-          </section>
-          <div className="flex flex-col gap-12">
-            <RecentTables />
-            <HowItWorks />
-            <WithoutTable />
-          </div>
-        </div>
+        </TableFormProvider>
         <Programs
           origin={await ownOrigin()}
           originForOthers={origins?.[0]}

@@ -27,7 +27,7 @@ test("on a phone the landing page fits with letters of twice the size too", asyn
 
 test("what needs no table is one click away", async ({ page }) => {
   await page.goto("/");
-  await page.getByRole("link", { name: "Sandbox" }).click();
+  await page.getByRole("link", { name: "Try the sandbox" }).click();
   await expect(page.getByRole("button", { name: "Freeze", exact: true })).toBeVisible();
   await page.goBack();
   await page.getByRole("link", { name: "Replay" }).click();

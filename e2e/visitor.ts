@@ -24,12 +24,12 @@ export const lastFailure = (page: Page): Locator => page.getByRole("region", { n
 /** Runs after each step, with the page in which the visitor acted or arrived. */
 export type AfterStep = (actor: Actor) => Promise<void>;
 
-/** Two presses for the table, and one for each further tab. The first tab stays in sight. */
+/** One press for the table, and one for each further tab. The first tab stays in sight. */
 export async function openTabs(network: Network, seats: number, after?: AfterStep): Promise<Actor[]> {
   const page = await network.context.newPage();
   await page.setViewportSize(LAPTOP);
   await page.goto(network.origin);
-  await page.getByRole("link", { name: "Start a table" }).click();
+  await expect(button(page, "Start a table")).toBeEnabled({ timeout: JOIN_MS });
   if (seats !== 4) await page.getByLabel("Number of seats").fill(String(seats));
   await press(page, "Start a table");
   const actors = [network.adopt(page)];

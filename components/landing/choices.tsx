@@ -1,16 +1,20 @@
 /** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
 import type { ReactNode } from "react";
-import { PRESET_TEXTS, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
+import type { Preset } from "@/lib/protocol/chain/params";
 
 interface PresetFieldProps {
   /** Undefined if the timing is that of no preset. */
-  readonly preset: TableForm["preset"] | undefined;
-  readonly onChange: (preset: TableForm["preset"]) => void;
+  readonly preset: Preset | undefined;
+  readonly onChange: (preset: Preset) => void;
+  /** A further choice, above the presets. */
+  readonly children?: ReactNode;
 }
 
 /** The choice of a preset, which sets the duration of rounds. */
-export const PresetField = ({ preset, onChange }: PresetFieldProps) => (
+export const PresetField = ({ preset, onChange, children }: PresetFieldProps) => (
   <ChoiceGroup legend="Pace">
+    {children && <div className="col-span-2">{children}</div>}
     {PRESET_TEXTS.map(({ preset: value, title, text }) => (
       <Choice
         key={value}

@@ -1,58 +1,30 @@
 "use client";
 /** The form to start a table. The defaults are enough to start one. */
-import { useRouter } from "next/navigation";
 import { type FormEvent, type ReactNode, useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Field, Input } from "@/components/ui/field";
-import { err } from "@/lib/base/result";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
-import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
-import { rememberStarter } from "@/lib/validator/session/seatMemory";
+import { faultsOf, paceOf, type TableForm } from "@/lib/page/state/joining/tableForm";
 import type { UserError } from "@/lib/validator/session/state";
 import { Choice, ChoiceGroup, PresetField } from "./choices";
 import { ParamsFields } from "./paramsFields";
 import { SeatsField } from "./seatsField";
-
-/** Apart from the page's first scripts, because it includes the parser of the response. */
-const loadCreateTable = () => import("@/lib/page/state/joining/createTable");
-/** It is loaded this long after the page, while the server still has it: after an upgrade it may have others. */
-const SETTLED_MS = 5_000;
+import { loadCreateTable, Refused, unasked, useStart, useTableForm } from "./starting";
 
 export function StartForm() {
-  const router = useRouter();
-  const [form, setForm] = useState<TableForm>(emptyForm);
-  const [error, setError] = useState<UserError | null>(null);
-  const [isAsking, setAsking] = useState(false);
+  const { form, change } = useTableForm();
+  const { start, error, button } = useStart("Start this table");
   const faults = faultsOf(form);
-  const change = (changes: Partial<TableForm>): void => setForm({ ...form, ...changes });
-  useEffect(() => {
-    const timer = setTimeout(() => void loadCreateTable().catch(() => undefined), SETTLED_MS);
-    return () => clearTimeout(timer);
-  }, []);
-
-  async function start(): Promise<void> {
-    setAsking(true);
-    setError(null);
-    const created = await loadCreateTable()
-      .then(({ createTable }) => createTable(fetch, form))
-      .catch((cause: unknown) => err(unasked(cause)));
-    if (created.ok) {
-      rememberStarter(sessionMemory(), created.value.code, created.value.starter);
-      return router.push(`/r/${created.value.code}`);
-    }
-    setError(created.error);
-    setAsking(false);
-  }
+  const pace = paceOf(form);
 
   function submit(event: FormEvent): void {
     event.preventDefault();
-    if (isFine(faults) && !isAsking) void start();
+    start();
   }
 
   return (
     <form onSubmit={submit} noValidate className="flex flex-col gap-4">
-      <h2 className="font-semibold text-xl tracking-tight">Start a table</h2>
+      <h2 className="font-semibold text-xl tracking-tight">Options for a new table</h2>
       <Field label="Name" hint="Visible to everyone at the table." fault={faults.name}>
         {(aria) => (
           <Input
@@ -65,7 +37,18 @@ export function StartForm() {
         )}
       </Field>
       <SeatsField seats={form.seats} fault={faults.seats} onChange={(seats) => change({ seats })} />
-      <PresetField preset={form.preset} onChange={(preset) => change({ preset, overrides: {} })} />
+      <PresetField
+        preset={pace === "steady" ? undefined : pace}
+        onChange={(preset) => change({ preset, overrides: {} })}
+      >
+        <Choice
+          name="pace"
+          title="Steady"
+          text="A block about every 3 s: slow enough to follow each round."
+          checked={pace === "steady"}
+          onChoose={() => change({ preset: "steady", overrides: {} })}
+        />
+      </PresetField>
       <DelegationField delegation={form.delegation} onChange={(delegation) => change({ delegation })} />
       <Switch title="By invitation" checked={form.byInvitation} onChange={(byInvitation) => change({ byInvitation })}>
         You admit each joiner to a seat.
@@ -98,9 +81,7 @@ export function StartForm() {
         </p>
       )}
       {error !== null && <Refused error={error} />}
-      <Button type="submit" variant="primary" size="lg" disabled={!isFine(faults) || isAsking}>
-        {isAsking ? "Starting…" : error === null ? "Start a table" : "Try again"}
-      </Button>
+      <Button type="submit" {...button} />
     </form>
   );
 }
@@ -127,24 +108,6 @@ function SettleSwitch(props: Pick<SwitchProps, "checked" | "onChange">) {
     </Switch>
   );
 }
-
-const unasked = (cause: unknown): UserError => ({
-  code: "unreachable",
-  detail: String(cause),
-  title: "The server cannot be reached",
-  text: "Part of this page failed to load, so no table was created. Try again in a moment, or reload the page.",
-  action: "retry",
-});
-
-const Refused = ({ error }: { readonly error: UserError }) => (
-  <div role="alert" className="rounded-md border border-fail/40 bg-fail/8 p-3 text-sm">
-    <p className="font-medium">{error.title}</p>
-    <p className="text-muted">{error.text}</p>
-    <p className="mt-1 break-words font-mono text-faint text-xs">
-      {error.code}: {error.detail}
-    </p>
-  </div>
-);
 
 interface DelegationFieldProps {
   readonly delegation: TableForm["delegation"];

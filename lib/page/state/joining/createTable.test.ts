@@ -6,16 +6,24 @@ const answering = (status: number, body: unknown) =>
   (() => Promise.resolve(Response.json(body, { status }))) as typeof fetch;
 
 describe("asking for a table", () => {
+  test("the default pace is for people, unless the table is for programs", () => {
+    const steady = { roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000 };
+    expect(requestOf(emptyForm)).toMatchObject({ preset: "live", params: steady });
+    expect(requestOf({ ...emptyForm, api: true }).params).toEqual({ sealedMax: 256 });
+    expect(requestOf({ ...emptyForm, api: true, preset: "steady" }).params).toMatchObject(steady);
+  });
+
   test("says what differs from the preset and nothing else", () => {
-    expect(requestOf(emptyForm)).toEqual({
+    const live = { ...emptyForm, preset: "live" } as const;
+    expect(requestOf(live)).toEqual({
       version: 3,
       seats: 4,
       preset: "live",
       delegation: "fair",
       params: { sealedMax: 256 },
     });
-    expect(requestOf({ ...emptyForm, seats: 3 })).toEqual({ version: 3, seats: 3, preset: "live", delegation: "fair" });
-    expect(requestOf({ ...emptyForm, name: "Tea", overrides: { roundMs: "4000", idleMs: "1000" } })).toEqual({
+    expect(requestOf({ ...live, seats: 3 })).toEqual({ version: 3, seats: 3, preset: "live", delegation: "fair" });
+    expect(requestOf({ ...live, name: "Tea", overrides: { roundMs: "4000", idleMs: "1000" } })).toEqual({
       name: "Tea",
       version: 3,
       seats: 4,
@@ -25,7 +33,7 @@ describe("asking for a table", () => {
     });
     expect(requestOf({ ...emptyForm, api: true })).toMatchObject({ api: true });
     expect(requestOf({ ...emptyForm, byInvitation: true })).toMatchObject({ byInvitation: true });
-    expect(requestOf({ ...emptyForm, overrides: { dedupWindow: "2048" } }).params).toEqual({
+    expect(requestOf({ ...live, overrides: { dedupWindow: "2048" } }).params).toEqual({
       dedupWindow: 2_048,
       sealedMax: 256,
     });

@@ -8,7 +8,7 @@ import { tidyName } from "@/lib/protocol/chain/names";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { UserError } from "@/lib/validator/session/state";
 import { userErrorOf, userErrorOfProblem } from "@/lib/validator/session/userError";
-import { paramsOf, type TableForm } from "./tableForm";
+import { paceOf, paramsOf, type TableForm } from "./tableForm";
 
 const REQUEST_MS = 10_000;
 /** The server answers this method only if it runs a practice L1, and lets a tab send transactions to it. */
@@ -78,7 +78,9 @@ const post = (fetch: typeof globalThis.fetch, path: string, body: unknown): Prom
 
 /** Sends only what differs from the preset; the server fills in the rest. */
 export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
-  const { seats, preset, delegation } = form;
+  const { seats, delegation } = form;
+  const pace = paceOf(form);
+  const preset = pace === "steady" ? "live" : pace;
   const name = tidyName(form.name);
   const usual = new Map(Object.entries(unboundedParams(PRESETS[preset])));
   // The server's default differs with an Ethereum chain.

@@ -57,7 +57,7 @@ describe("starting a table", () => {
     [{ overrides: { dedupWindow: "1000" } }, /1024 to 67108864 transactions/],
     [{ overrides: { sealedMax: "many" } }, /0 to 4096 transactions/],
     [{ seats: 3, overrides: { sealedMax: "8" } }, /at least 4/],
-    [{ overrides: { idleMs: "1900" } }, /clearingMs \+ idleMs/],
+    [{ overrides: { idleMs: "5900" } }, /clearingMs \+ idleMs/],
     [{ seats: 1, delegation: "whitepaper" }, /at least 2 seats/],
     [{ overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],
   ])("says what is wrong with %o", (changes, words) => {

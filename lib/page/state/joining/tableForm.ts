@@ -25,11 +25,22 @@ import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SEALED_MAX_RANGE };
 export type ParamName = Exclude<keyof typeof RANGES, "maxLogSize">;
 
+/** A preset, or the start page's own timing, which a person can follow. */
+export type Pace = Preset | "steady";
+const PACES: Readonly<Record<Pace, Params>> = {
+  ...PRESETS,
+  steady: { ...PRESETS.live, roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000 },
+};
+
+/** Programs and wallets wait for blocks, so their tables are faster by default. */
+export const paceOf = ({ preset, api, ethereum }: TableForm): Pace => preset ?? (api || ethereum ? "live" : "steady");
+
 export interface TableForm {
   /** As it was typed. If it is empty, the server names the table after its code. */
   readonly name: string;
   readonly seats: number;
-  readonly preset: Preset;
+  /** Null until the visitor chooses: see {@link paceOf}. */
+  readonly preset: Pace | null;
   readonly delegation: Delegation;
   /** Typed values that replace those of the preset. */
   readonly overrides: Readonly<Partial<Record<ParamName, string>>>;
@@ -68,7 +79,7 @@ export const stepOfSeats = (seats: number): number =>
 export const emptyForm: TableForm = {
   name: "",
   seats: 4,
-  preset: "live",
+  preset: null,
   delegation: "fair",
   overrides: {},
   api: false,
@@ -130,16 +141,18 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 ];
 
 /** The parameters of the table. A value that is not an integer becomes NaN. */
-export function paramsOf({ seats, preset, delegation, overrides, ethereum, settles }: TableForm): Params {
+export function paramsOf(form: TableForm): Params {
+  const { seats, delegation, overrides, ethereum, settles } = form;
+  const pace = PACES[paceOf(form)];
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
-  const roundMs = readInteger(overrides.roundMs ?? "") || PRESETS[preset].roundMs;
+  const roundMs = readInteger(overrides.roundMs ?? "") || pace.roundMs;
   const deadlineSeconds = Math.max(DEADLINE_SECONDS, Math.ceil((DEADLINE_ROUNDS * roundMs) / 1_000));
   const bridge = settles && {
     faucet: false,
     l1: { chainId: PRACTICE_L1.chainId, deadlineSeconds, portal: PORTAL_VERSION } as const,
   };
   const chain = ethereum ? { evm: { ...defaultEvm(), ...bridge }, maxTxBytes: EVM_MAX_TX_BYTES } : {};
-  const params = { ...unboundedParams({ ...PRESETS[preset], ...chain }), ...Object.fromEntries(typed), delegation };
+  const params = { ...unboundedParams({ ...pace, ...chain }), ...Object.fromEntries(typed), delegation };
   return withSealing(params, seats);
 }
 

@@ -1,0 +1,78 @@
+"use client";
+/** The options of a new table and the request that starts it, shared by the first screen's button and the form. */
+import { useRouter } from "next/navigation";
+import { createContext, type ReactNode, useContext, useEffect, useState } from "react";
+import type { ButtonProps } from "@/components/ui/button";
+import { err } from "@/lib/base/result";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
+import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
+import { rememberStarter } from "@/lib/validator/session/seatMemory";
+import type { UserError } from "@/lib/validator/session/state";
+
+/** Apart from the page's first scripts, because it includes the parser of the response. */
+export const loadCreateTable = () => import("@/lib/page/state/joining/createTable");
+/** It is loaded this long after the page, while the server still has it: after an upgrade it may have others. */
+const SETTLED_MS = 5_000;
+
+const Context = createContext({ form: emptyForm, change: (_changes: Partial<TableForm>): void => undefined });
+
+export function TableFormProvider({ children }: { readonly children: ReactNode }) {
+  const [form, setForm] = useState(emptyForm);
+  useEffect(() => {
+    const timer = setTimeout(() => void loadCreateTable().catch(() => undefined), SETTLED_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  return <Context value={{ form, change: (changes) => setForm({ ...form, ...changes }) }}>{children}</Context>;
+}
+
+export const useTableForm = () => useContext(Context);
+
+/** The state of one button that starts the table. */
+export function useStart(label: string) {
+  const router = useRouter();
+  const { form } = useTableForm();
+  const [error, setError] = useState<UserError | null>(null);
+  // A press before hydration would be lost, so the button is disabled until then.
+  const [phase, setPhase] = useState<"loading" | "ready" | "asking">("loading");
+  useEffect(() => setPhase("ready"), []);
+
+  async function start(): Promise<void> {
+    setPhase("asking");
+    setError(null);
+    const created = await loadCreateTable()
+      .then(({ createTable }) => createTable(fetch, form))
+      .catch((cause: unknown) => err(unasked(cause)));
+    if (created.ok) {
+      rememberStarter(sessionMemory(), created.value.code, created.value.starter);
+      return router.push(`/r/${created.value.code}`);
+    }
+    setError(created.error);
+    setPhase("ready");
+  }
+
+  const button: ButtonProps = {
+    variant: "primary",
+    size: "lg",
+    disabled: phase !== "ready" || !isFine(faultsOf(form)),
+    children: phase === "asking" ? "Starting…" : error === null ? label : "Try again",
+  };
+  return { start: () => void start(), error, button };
+}
+
+export const unasked = (cause: unknown): UserError => ({
+  code: "unreachable",
+  detail: String(cause),
+  title: "The server cannot be reached",
+  text: "Part of this page failed to load, so no table was created. Try again in a moment, or reload the page.",
+  action: "retry",
+});
+
+export const Refused = ({ error }: { readonly error: UserError }) => (
+  <div role="alert" className="rounded-md border border-fail/40 bg-fail/8 p-3 text-sm">
+    <p className="font-medium">{error.title}</p>
+    <p className="text-muted">{error.text}</p>
+    <p className="mt-1 break-words font-mono text-faint text-xs">
+      {error.code}: {error.detail}
+    </p>
+  </div>
+);
