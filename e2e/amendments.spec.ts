@@ -61,7 +61,7 @@ test("a page with practice validators turns sealing on, and removes a member", a
   await openAmendments(page);
   await proposeRemoval(page);
   await press(page, "Approve as 4 practice validators");
-  await expect(page.getByRole("heading", { name: /^4 online of 4/ })).toBeVisible({ timeout: JOIN_MS });
+  await expect(page.getByRole("heading", { name: /^4 of 4 voting/ })).toBeVisible({ timeout: JOIN_MS });
   await expectFinal(ada, (await ada.submit("among four")).id);
   await proposeRemoval(page);
   await expect(dialog).toContainText("Warning: f falls from 1 to 0.");

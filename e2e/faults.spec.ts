@@ -16,7 +16,7 @@ test("the validators tell what may still be lost, and a failed round whose fault
   const [ada, , , dee] = actors as Four;
   const { page } = ada;
   await openView(page, "Validators");
-  await expect(page.getByText("4 online of 4 · need 3 · can lose 1 more")).toBeVisible({ timeout: JOIN_MS });
+  await expect(page.getByText("4 of 4 voting, 3 needed · can lose 1 more")).toBeVisible({ timeout: JOIN_MS });
   await expect(
     page.getByText("4 of 4 seats are in this browser: the table stops if this browser closes"),
   ).toBeVisible();

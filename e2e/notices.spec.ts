@@ -118,12 +118,12 @@ test("who cannot be reached is told from who is not there", { tag: "@long" }, as
     "Show the links",
   );
   await notices(ada.page).getByRole("button", { name: "Show the links" }).click();
-  await expect(ada.page.getByText("2 online of 4 · need 3")).toBeVisible({ timeout: JOIN_MS });
+  await expect(ada.page.getByRole("heading", { name: "2 of 4 voting, 3 needed ·" })).toBeVisible({ timeout: JOIN_MS });
   await ben.page.close();
   await cai.page.close();
   await expectNotice(
     ada.page,
-    "2 online, 3 needed: rounds will fail",
+    "2 of 4 voting, 3 needed: rounds will fail",
     "Nothing is lost",
     "Start over",
     "Share the link",

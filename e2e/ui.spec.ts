@@ -91,7 +91,7 @@ test.describe("at a table of four", () => {
     // Its links stay, and its name among the validators says that nothing comes over them.
     const { seat } = await dee.status();
     const seen = (how: string) => ada.page.getByRole("button", { name: new RegExp(`^Seat ${seat}, .*, ${how}`) });
-    await expect(seen("silent")).toBeVisible();
+    await expect(seen("not voting")).toBeVisible();
     await page.bringToFront();
     await page.getByRole("banner").getByRole("button", { name: "Resume" }).click();
     await expectRole(dee, "validating");
@@ -104,7 +104,7 @@ test.describe("at a table of four", () => {
     await page.getByRole("button", { name: "Leave the network" }).click();
     await page.getByRole("dialog").getByRole("button", { name: "Leave" }).click();
     await expect(page.getByText("You have left the table")).toBeVisible();
-    await expect(page.getByText(/^peers/)).toHaveCount(0);
+    await expect(page.getByRole("banner").getByText(/ voting, /)).toHaveCount(0);
     await expect(page.getByText("This was the state when this tab left the table.")).toBeVisible();
     await page.getByRole("button", { name: "Rejoin" }).first().click();
     await expectRole(dee, "validating");

@@ -4,6 +4,7 @@ import { Centre } from "@/components/live/centre";
 import { SeatTable } from "@/components/live/seatTable";
 import { TallyCaption } from "@/components/live/tallyCaption";
 import { HealthLine } from "@/components/validators/healthLine";
+import { votingOf } from "@/lib/page/selectors/quorum";
 import { healthOf, rosterOf } from "@/lib/page/selectors/roster";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
@@ -21,7 +22,12 @@ describe("one moment", () => {
     [{ type: "halted" }, false],
   ])("has a quorum in the bar if it has one among the validators: with a seat that is %j", (mode, isQuorum) => {
     const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "mode", mode }]);
-    const health = healthOf(view, rosterOf(view, { members: [], online: true }, null), null);
+    const health = healthOf(
+      view,
+      votingOf({ view, members: [], online: true }),
+      rosterOf(view, { members: [], online: true }, null),
+      null,
+    );
     expect(!wordsOf(<PeersChip />, { view }).includes("no quorum")).toBe(isQuorum);
     expect(!wordsOf(<HealthLine health={health} hasServer />, { view }).includes("rounds will fail")).toBe(isQuorum);
   });

@@ -1,73 +1,31 @@
 "use client";
-/** Indicators in the top bar: linked peers, quorum, and the signaling server. */
+/** Indicators in the top bar: who is voting, and the signaling server. */
 import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
-import { countOf } from "@/lib/base/words";
-import { quorumOf } from "@/lib/page/selectors/quorum";
-import { onlineOf } from "@/lib/page/selectors/seatSummary";
-import { useSeatSummaries, useTabState, useView } from "@/lib/page/state/useTab";
+import { votingWords } from "@/lib/page/selectors/quorum";
+import { useVoting } from "@/lib/page/state/display/useVoting";
+import { useTabState } from "@/lib/page/state/useTab";
 
 export function PeersChip() {
-  const linked = useView(({ peers }) => new Set(peers.flatMap(({ seat }) => (seat === null ? [] : [seat]))).size);
-  const all = useView(({ table, seat }) => (table === null ? 0 : table.n - (seat === null ? 0 : 1)));
-  const q = useView(({ table }) => table?.q ?? 0);
-  const mode = useView((view) => view.mode);
-  const links = useSeatSummaries(({ link }) => link);
-  const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
-  const quorum = useView((view) => quorumOf({ ...presence, view }));
+  const voting = useVoting();
+  const { need, quorum } = voting;
   const hasLeft = useTabState(({ left }) => left);
-  if (q === 0 || hasLeft) return null;
-  // An observer links to a few seats; for the others it depends on the server.
-  const online = onlineOf(links, { mode });
-  const isEnough = quorum === "present";
-  const isUnknown = quorum === "unknown";
+  if (need === 0 || hasLeft) return null;
   return (
-    <Tooltip
-      label={
-        isEnough
-          ? `${countOf(online, "validator")} online, ${countOf(q, "makes", "make")} a quorum.`
-          : isUnknown
-            ? `${countOf(linked, "validator is", "validators are")} connected to this tab. Whether the others are online is unknown.`
-            : `${countOf(online, "validator")} online, ${countOf(q, "is", "are")} needed: rounds will fail.`
-      }
+    <span
+      className={cn(
+        "hidden items-center gap-2 whitespace-nowrap text-sm @min-[64rem]:flex",
+        quorum === "missing" ? "text-warn" : "text-muted",
+      )}
     >
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: What a tooltip says must be reachable by keyboard. */}
-      <span tabIndex={0} className="hidden items-center gap-3 whitespace-nowrap text-muted text-sm @min-[64rem]:flex">
-        <span>
-          peers <b className="font-medium text-ink">{`${linked}/${all}`}</b>
-        </span>
-        {!isUnknown && (
-          <span className={cn("flex items-center gap-1.5", !isEnough && "text-warn")}>
-            {q <= DOTS_MAX && <QuorumDots online={online} q={q} />}
-            {isEnough ? "quorum" : "no quorum"}
-          </span>
-        )}
-      </span>
-    </Tooltip>
+      {quorum === "missing" && <b className="font-medium">no quorum</b>}
+      {quorum === "present" && <span className="sr-only">quorum</span>}
+      {quorum === "present" && <span aria-hidden className="size-1.5 rounded-full bg-final" />}
+      <span>{votingWords(voting)}</span>
+    </span>
   );
 }
-
-/** More dots would not fit. */
-const DOTS_MAX = 16;
-
-/** One dot per seat of a quorum, filled for those that are online. */
-const QuorumDots = ({ online, q }: { readonly online: number; readonly q: number }) => (
-  <svg aria-hidden viewBox={`0 0 ${q * 7 - 2} 6`} className="h-1.5" style={{ width: `${(q * 7 - 2) / 16}rem` }}>
-    {Array.from({ length: q }, (_, at) => (
-      <circle
-        // biome-ignore lint/suspicious/noArrayIndexKey: Dots are their place.
-        key={at}
-        cx={2.5 + at * 7}
-        cy={3}
-        r={2}
-        fill={at < online ? "currentColor" : "none"}
-        stroke="currentColor"
-        className={at < online && online >= q ? "text-final" : ""}
-      />
-    ))}
-  </svg>
-);
 
 /** Displayed only if the server is unreachable. */
 export function ServerChip() {

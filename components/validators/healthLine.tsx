@@ -1,5 +1,6 @@
 /** The health of the table in one sentence, and how much of it depends on this browser. */
 import { cn } from "@/components/ui/cn";
+import { votingWords } from "@/lib/page/selectors/quorum";
 import { browserWords, type Health, spareWords } from "@/lib/page/selectors/roster";
 
 export interface HealthLineProps {
@@ -8,16 +9,16 @@ export interface HealthLineProps {
 }
 
 export function HealthLine({ health, hasServer }: HealthLineProps) {
-  const { online, n, need, spare, isKnown } = health;
+  const { n, spare, bound } = health;
   const browser = browserWords(health);
   return (
     <div className="px-4 pt-4 pb-2">
-      <h2 className="text-xl">
-        {`${online} online of ${n} · need ${need} · `}
+      <h2 className="text-xl first-letter:uppercase">
+        {`${votingWords(health)} · `}
         <b
           className={cn(
             "font-semibold",
-            isKnown && spare < 0 ? "text-fail" : isKnown && spare === 0 && n > 1 ? "text-warn" : "",
+            bound !== "at least" && spare < 0 ? "text-fail" : bound === null && spare === 0 && n > 1 ? "text-warn" : "",
           )}
         >
           {spareWords(health)}

@@ -9,6 +9,7 @@ import { DataTable } from "@/components/table/dataTable";
 import { Tabs } from "@/components/ui/tabs";
 import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useSessionsHere } from "@/lib/page/state/joining/useSessionsHere";
 import { useLiveView, useTabState } from "@/lib/page/state/useTab";
 import { Fairness } from "./fairness";
@@ -23,6 +24,7 @@ const seatId = ({ seat }: SeatRow): string => `${seat}`;
 export function ValidatorsView() {
   const view = useThrottledView();
   const serverPresence = useTabState(({ members, online }) => ({ members, online }));
+  const voting = useVoting();
   const local = useSessionsHere();
   const [selection] = useSelection();
   const [tab, setTab] = useValidatorsTab();
@@ -30,7 +32,7 @@ export function ValidatorsView() {
   const rows = useMemo(() => rosterOf(view, serverPresence, local), [view, serverPresence, local]);
   return (
     <section aria-label="Validators" className="flex min-h-0 flex-1 flex-col overflow-y-auto">
-      <HealthLine health={healthOf(view, rows, local)} hasServer={serverPresence.online !== false} />
+      <HealthLine health={healthOf(view, voting, rows, local)} hasServer={serverPresence.online !== false} />
       <Tabs
         label="Validators"
         value={tab}

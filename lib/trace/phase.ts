@@ -17,6 +17,10 @@ export type Phase =
 export const currentRound = (view: View): RoundView | undefined =>
   view.rounds.findLast(({ enteredAt }) => enteredAt > 0);
 
+/** Whether the validator receives nothing, so that its view stays as it was. */
+export const isStandingStill = ({ mode }: Pick<View, "mode">): boolean =>
+  mode.type === "paused" || mode.type === "halted" || mode.type === "stopped";
+
 /** A shorter lag is over before it could be read. */
 export const BEHIND_MIN = 3;
 

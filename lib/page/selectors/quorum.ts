@@ -1,5 +1,5 @@
-/** Whether the table has a quorum, as far as this tab can tell. */
-import { currentRound, hasTimedOut, presentUnknown } from "@/lib/trace/phase";
+/** Who is voting, and whether the table has a quorum, as far as this tab can tell. */
+import { currentRound, hasTimedOut, isStandingStill, presentUnknown } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { isShort, linkOf, onlineOf, type SeatLink, type ServerPresence, takesPart } from "./seatSummary";
 
@@ -12,6 +12,36 @@ export interface Attendance extends ServerPresence {
 export const linksOf = (known: Attendance): readonly SeatLink[] =>
   (known.view.table?.validators ?? []).map((_, seat) => linkOf(known.view, seat, known));
 
+export interface Voting {
+  /** The seats that vote, as far as this tab can tell. */
+  readonly seats: readonly number[];
+  readonly n: number;
+  readonly need: number;
+  /** Null if the number is exact. A tab may lack links, and one that receives nothing cannot tell who else has stopped. */
+  readonly bound: "at least" | "at most" | null;
+  readonly quorum: ReturnType<typeof quorumOf>;
+}
+
+export function votingOf(known: Attendance): Voting {
+  const { view, controlled = [] } = known;
+  const links = linksOf(known);
+  const seats = links.flatMap((link, seat) => (takesPart(link, view) ? [seat] : []));
+  const mayBeMore = links.some((link) => link === "linking" || (link === "unknown" && view.seat === null));
+  const mayBeFewer = isStandingStill(view) && seats.some((seat) => !controlled.some((it) => it.seat === seat));
+  const quorum = quorumOf(known);
+  return {
+    seats,
+    n: links.length,
+    need: view.table?.q ?? 0,
+    bound: mayBeMore ? "at least" : mayBeFewer ? "at most" : null,
+    quorum: mayBeFewer && quorum === "present" ? "unknown" : quorum,
+  };
+}
+
+/** "2 of 4 voting, 3 needed". */
+export const votingWords = ({ seats, n, need, bound }: Voting): string =>
+  `${bound === null ? "" : `${bound} `}${seats.length} of ${n} voting, ${need} needed`;
+
 /** `unknown` while the tab is loading, and while validators only seem silent. */
 export function quorumOf(known: Attendance): "present" | "unknown" | "missing" {
   const { view, returning = 0 } = known;
@@ -22,7 +52,8 @@ export function quorumOf(known: Attendance): "present" | "unknown" | "missing" {
   const needed = links.includes("self") && !takesPart("self", view) ? q + 1 : q;
   if (view.table === null || returning > 0 || !isShort(links, needed)) return "unknown";
   // A busy tab reads its peers' messages late. Their silence counts only when it has cost a round.
-  const ifHeard = links.map((link) => (link === "suspect" ? "linked" : link));
+  const isPaused = (seat: number) => known.controlled?.some((it) => it.seat === seat && it.isPaused) === true;
+  const ifHeard = links.map((link, seat) => (link === "suspect" && !isPaused(seat) ? "linked" : link));
   if (isShort(ifHeard, needed)) return "missing";
   const round = currentRound(view);
   return round !== undefined && presentUnknown(view) === null && hasTimedOut(view, round) ? "missing" : "unknown";

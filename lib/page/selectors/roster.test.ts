@@ -3,6 +3,7 @@ import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
+import { votingOf } from "./quorum";
 import { browserWords, healthOf, rosterOf, spareWords } from "./roster";
 
 const HEARSAY = { members: [0, 1, 2, 3].map(memberOf), online: true };
@@ -36,8 +37,8 @@ describe("the roster", () => {
   test("who is linked but silent is neither online nor out of this browser", () => {
     const view = viewOf([...linkedTo(1, 2, 3), entered(), { type: "pass", ms: 7_000 }, heard(2)]);
     const rows = rosterOf(view, HEARSAY, new Set([1, 3].map(sessionOf)));
-    expect(rows.map(({ status }) => status)).toEqual(["validating", "silent", "connected", "silent"]);
-    const health = healthOf(view, rows, new Set([1, 3].map(sessionOf)));
+    expect(rows.map(({ status }) => status)).toEqual(["validating", "not voting", "connected", "not voting"]);
+    const health = healthOf(view, votingOf({ view, ...HEARSAY }), rows, new Set([1, 3].map(sessionOf)));
     expect(health).toMatchObject({ online: 2, spare: -1, here: { all: 3, online: 1 } });
   });
 
@@ -56,7 +57,7 @@ describe("how much may still be lost", () => {
   const healthWith = (seats: readonly number[], local: readonly number[] | null) => {
     const view = viewOf(linkedTo(...seats));
     const sessions = local === null ? null : new Set(local.map(sessionOf));
-    return healthOf(view, rosterOf(view, HEARSAY, sessions), sessions);
+    return healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, sessions), sessions);
   };
 
   test.each([
@@ -77,14 +78,22 @@ describe("how much may still be lost", () => {
 
   test("who only watches counts those that the server sees, and without it says that the rest is unknown", () => {
     const view = viewOf([peerUp(1), peerUp(2)], { seat: null });
-    const health = healthOf(view, rosterOf(view, HEARSAY, null), null);
-    expect([health.online, spareWords(health)]).toEqual([4, "can lose 1 more"]);
-    const alone = healthOf(view, rosterOf(view, { members: [], online: false }, null), null);
-    expect([alone.online, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
+    const health = healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null);
+    expect([health.seats.length, spareWords(health)]).toEqual([4, "can lose 1 more"]);
+    const alone = healthOf(
+      view,
+      votingOf({ view, members: [], online: false }),
+      rosterOf(view, { members: [], online: false }, null),
+      null,
+    );
+    expect([alone.seats.length, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
   });
 
   test("a validator that is paused is not online", () => {
     const view = viewOf([...linkedTo(1, 2, 3), { type: "mode", mode: { type: "paused" } }]);
-    expect(healthOf(view, rosterOf(view, HEARSAY, null), null)).toMatchObject({ online: 3, spare: 0 });
+    expect(healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null)).toMatchObject({
+      seats: [1, 2, 3],
+      spare: 0,
+    });
   });
 });

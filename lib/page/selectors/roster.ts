@@ -1,11 +1,12 @@
 /**
- * The rows of the table of validators, and the health of the whole table: who is online, how many more may fail, and
+ * The rows of the table of validators, and the health of the whole table: who is voting, how many more may fail, and
  * how many of them run in this browser.
  */
 import { countOf } from "@/lib/base/words";
 import { currentRound } from "@/lib/trace/phase";
 import type { SeatView, View } from "@/lib/trace/view";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "./seatSummary";
+import type { Voting } from "./quorum";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries } from "./seatSummary";
 
 export interface SeatRow {
   readonly seat: number;
@@ -97,36 +98,32 @@ function roleOf(view: View, summary: SeatSummary): string {
   return currentRound(view)?.proposal === null ? "waits" : "–";
 }
 
-export interface Health {
-  readonly online: number;
-  readonly n: number;
-  readonly need: number;
+export interface Health extends Voting {
   /** Seats that may still fail; negative: seats that are missing. */
   readonly spare: number;
   /** Seats in this browser, with this tab's, and how many of them are online; null if unknown. */
   readonly here: { readonly all: number; readonly online: number } | null;
-  /** False if more seats may be online than this tab can see: it observes without the server, or makes its first links. */
-  readonly isKnown: boolean;
 }
 
-export function healthOf(view: View, rows: readonly SeatRow[], local: ReadonlySet<string> | null): Health {
-  const online = rows.filter(({ summary: { link } }) => takesPart(link, view));
+export function healthOf(
+  view: View,
+  voting: Voting,
+  rows: readonly SeatRow[],
+  local: ReadonlySet<string> | null,
+): Health {
+  const online = rows.filter(({ seat }) => voting.seats.includes(seat));
   const sessions = new Map(view.peers.map(({ seat, session }) => [seat, session]));
   const isLocal = ({ seat, where }: SeatRow) => where === "you" || local?.has(sessions.get(seat) ?? "") === true;
-  const need = view.table?.q ?? 0;
   return {
-    online: online.length,
-    n: rows.length,
-    need,
-    spare: online.length - need,
+    ...voting,
+    spare: online.length - voting.need,
     here: local === null ? null : { all: rows.filter(isLocal).length, online: online.filter(isLocal).length },
-    isKnown: !rows.some(({ summary: { link } }) => link === "linking" || (link === "unknown" && view.seat === null)),
   };
 }
 
 /** "can lose 1 more", "1 more is needed: rounds will fail". */
-export function spareWords({ spare, isKnown }: Health): string {
-  if (!isKnown) return "other validators' status unknown";
+export function spareWords({ spare, bound }: Health): string {
+  if (bound === "at least" || (bound === "at most" && spare >= 0)) return "other validators' status unknown";
   if (spare < 0) return `${countOf(-spare, "more is", "more are")} needed: rounds will fail`;
   return spare === 0 ? "can lose none" : `can lose ${spare} more`;
 }

@@ -8,10 +8,10 @@ import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { View } from "@/lib/trace/view";
 import { nameParts } from "./names";
-import { linksOf, quorumOf } from "./quorum";
+import { linksOf, quorumOf, votingOf, votingWords } from "./quorum";
 import { accessSeekers, isListedReader } from "./readers";
 import { listWords, seatName } from "./rounds";
-import { isHere, linkOf, onlineOf, type ServerPresence } from "./seatSummary";
+import { onlineOf, type ServerPresence } from "./seatSummary";
 
 export interface SeatNews {
   /** Tells one piece of news from the next, so that it can be dismissed. */
@@ -225,11 +225,12 @@ function changeNews({ table, past, seatedFrom, tip }: View): readonly SeatNews[]
 
 /** Somebody is missing, and nobody else may leave. */
 function spareNews(view: View, presence: ServerPresence): readonly SeatNews[] {
-  const { n, q } = view.table ?? { n: 0, q: 0 };
-  const links = Array.from({ length: n }, (_, seat) => linkOf(view, seat, presence));
-  const here = links.filter(isHere).length;
-  if (here !== q || n === q || view.away.length > 0 || links.includes("linking")) return [];
-  const title = `${here} online, ${q} needed`;
+  const voting = votingOf({ ...presence, view });
+  const { seats, n, need, bound } = voting;
+  // The notice of its mode speaks for this tab's own seat.
+  if (view.seat !== null && !seats.includes(view.seat)) return [];
+  if (seats.length !== need || n === need || view.away.length > 0 || bound !== null) return [];
+  const title = votingWords(voting);
   return [
     {
       id: `spare ${view.seatedFrom}`,

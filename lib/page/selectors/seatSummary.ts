@@ -8,6 +8,7 @@ import type { BlockId } from "@/lib/protocol/chain/ids";
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { PeerView, View } from "@/lib/trace/view";
+import { hasLapsed } from "./lapsed";
 import { isSeatNumber, nameParts } from "./names";
 
 export interface SeatSummary {
@@ -38,7 +39,7 @@ export type SeatLink =
   | "linked"
   /** This tab or that seat's has just been loaded, and its first links are being made. */
   | "linking"
-  /** Linked, but its validator has sent nothing for a while: paused, asleep, or gone. */
+  /** Linked or present, but its validator does not vote: paused, asleep, or gone. */
   | "suspect"
   /** Present according to the server, but without a link to this tab. */
   | "reported"
@@ -53,7 +54,7 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
   self: "you",
   linked: "connected",
   linking: "connecting",
-  suspect: "silent",
+  suspect: "not voting",
   reported: "no link",
   present: "present",
   away: "offline",
@@ -62,14 +63,19 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
 
 export const SKIPPED_WORDS = "its turns are skipped";
 
-/** The part of a tab's state that comes from the server. */
+/** What a tab knows of the seats besides its view, mostly from the server. */
 export interface ServerPresence {
   readonly members: readonly Presence[];
   readonly online: boolean | null;
+  /** The seats that this page can pause. It knows their state before any round shows it. */
+  readonly controlled?: readonly { readonly seat: number; readonly isPaused: boolean }[];
 }
 
-export function seatSummaries(view: View, serverPresence: ServerPresence): readonly SeatSummary[] {
-  const round = currentRound(view);
+export function seatSummaries(
+  view: View,
+  serverPresence: ServerPresence,
+  round = currentRound(view),
+): readonly SeatSummary[] {
   return (view.table?.validators ?? []).map(({ name, signingKey }, seat) => {
     const peer = view.peers.find((it) => it.seat === seat);
     const { short, isPractice } = nameParts(name);
@@ -97,7 +103,14 @@ export function seatSummaries(view: View, serverPresence: ServerPresence): reado
 const hasVotedFor = ({ height, signers }: BlockSummary, { seats }: View, seat: number): boolean =>
   signers?.includes(seat) === true || (seats[seat]?.votedAt ?? 0) >= height;
 
-export function linkOf(view: View, seat: number, { members, online }: ServerPresence): SeatLink {
+export function linkOf(view: View, seat: number, known: ServerPresence): SeatLink {
+  const link = connectionOf(view, seat, known);
+  if (link !== "linked" && link !== "present") return link;
+  const isPaused = known.controlled?.some((it) => it.seat === seat && it.isPaused) === true;
+  return isPaused || hasLapsed(view, seat) ? "suspect" : link;
+}
+
+function connectionOf(view: View, seat: number, { members, online }: ServerPresence): SeatLink {
   if (view.seat === seat) return "self";
   const peer = view.peers.find((it) => it.seat === seat);
   if (peer !== undefined) return peer.state === "suspect" || isQuiet(view, peer) ? "suspect" : "linked";

@@ -114,7 +114,7 @@ describe("notices", () => {
       return noticesOf(stateOf({ view: { ...view, table }, members: [memberOf(1)] }))[0];
     };
     expect(called("Ada", "Ben", "Cai (practice)", "Dee (practice)")).toMatchObject({
-      title: "2 online, 3 needed: rounds will fail",
+      title: "2 of 4 voting, 3 needed: rounds will fail",
       text: expect.stringMatching(/Cai and Dee have left.*with the practice validators of its page/),
       action: "startOver",
     });
@@ -123,7 +123,11 @@ describe("notices", () => {
   test("the absent are told from the unreachable", () => {
     const view = viewOf([peerUp(1), entered()]);
     const [absent] = noticesOf(stateOf({ view, members: [memberOf(1)] }));
-    expect(absent).toMatchObject({ title: "2 online, 3 needed: rounds will fail", action: "startOver", also: "share" });
+    expect(absent).toMatchObject({
+      title: "2 of 4 voting, 3 needed: rounds will fail",
+      action: "startOver",
+      also: "share",
+    });
     expect(noticesOf(stateOf({ view, members: [memberOf(1)] }), true)[0]).toMatchObject({ action: "none" });
     const [split] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(split?.title).toBe("No connection to Cai and Dee: 2 of 4 connected, 3 needed");
@@ -165,7 +169,7 @@ describe("notices", () => {
   test("who is linked but silent is no help, and is named", () => {
     const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 9_000 }, heard(2)] as const;
     const [silent] = noticesOf(stateOf({ view: viewOf(steps), members: [memberOf(1), memberOf(2), memberOf(3)] }));
-    expect(silent?.title).toBe("2 online, 3 needed: rounds will fail");
+    expect(silent?.title).toBe("2 of 4 voting, 3 needed: rounds will fail");
     expect(silent?.text).toContain("Ben and Dee are connected but not responding");
   });
 

@@ -1,23 +1,23 @@
 /** The notice of a table without a quorum: which validators are missing, and how the others can go on. */
 import { atStart, nameParts } from "@/lib/page/selectors/names";
-import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
+import { linksOf, quorumOf, votingOf, votingWords } from "@/lib/page/selectors/quorum";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
-import { isHere, isShort, onlineOf, type SeatLink } from "@/lib/page/selectors/seatSummary";
+import { isHere, isShort, type SeatLink } from "@/lib/page/selectors/seatSummary";
+import { isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import type { Notice } from "./notice";
 
-const NOT_RECEIVING: readonly View["mode"]["type"][] = ["paused", "stopped", "halted"];
-
 /** For the parameters, see `noticesOf`. */
 export function quorumNotice(state: TabState, inSandbox: boolean, paused: readonly number[]): Notice | null {
   const { view, left, hasFreshLoss } = state;
-  const { table, mode } = view;
+  const { table } = view;
   const links = linksOf(state);
-  if (table === null || left || NOT_RECEIVING.includes(mode.type)) return null;
+  if (table === null || left || isStandingStill(view)) return null;
   // If only this tab's own vote is missing, the notice of its mode says why.
   if (quorumOf(state) !== "missing" || !isShort(links, table.q)) return null;
-  const title = `${onlineOf(links, view)} online, ${table.q} needed: rounds will fail`;
+  const controlled = paused.map((seat) => ({ seat, isPaused: true }));
+  const title = `${votingWords(votingOf({ ...state, controlled }))}: rounds will fail`;
   const resumed = links.map((link, seat) => (paused.includes(seat) ? "linked" : link));
   if (paused.length > 0 && !isShort(resumed, table.q)) {
     const names = `${listWords(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;

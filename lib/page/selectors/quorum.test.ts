@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { block, counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { type Attendance, votingOf, votingWords } from "./quorum";
+
+function said(view: View, controlled: Attendance["controlled"] = []) {
+  const voting = votingOf({ view, members: [], online: true, controlled });
+  return [votingWords(voting), voting.quorum];
+}
+
+const LINKED = [entered(), ...[1, 2, 3].map(peerUp)];
+const watching = (...steps: Parameters<typeof viewOf>[0]) => viewOf([peerUp(0), ...LINKED, ...steps], { seat: null });
+
+test("a watcher of a stopped table counts the votes, not the links", () => {
+  const votes = [counted("nullify", 2), counted("nullify", 3)];
+  expect(said(watching())).toEqual(["4 of 4 voting, 3 needed", "present"]);
+  expect(said(watching(...votes, { type: "pass", ms: 12_000 }))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
+});
+
+test("a watcher does not count a seat from its missed turn until it signs again", () => {
+  const decides = (height: number, finalRound: number, signers: number[]): TraceFact[] => [
+    { type: "final", block: block(height, { proposer: 1, finalRound, signers }), synced: false },
+    entered(0, "decided", height + 1),
+  ];
+  const missed = [counted("nullify", 1), entered(1, "nullified"), ...decides(1, 1, [1, 2, 3])];
+  expect(said(watching(...missed))[0]).toBe("3 of 4 voting, 3 needed");
+  expect(said(watching(...missed, ...decides(2, 0, [0, 1, 2])))[0]).toBe("4 of 4 voting, 3 needed");
+});
+
+test("a paused tab claims a quorum only of validators that its browser runs", () => {
+  const view = viewOf([...LINKED, { type: "mode", mode: { type: "paused" } }]);
+  const pausing = (count: number) => [0, 1, 2, 3].map((seat) => ({ seat, isPaused: seat < count }));
+  expect(said(view)).toEqual(["at most 3 of 4 voting, 3 needed", "unknown"]);
+  expect(said(view, pausing(1))).toEqual(["3 of 4 voting, 3 needed", "present"]);
+  expect(said(view, pausing(2))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
+});
