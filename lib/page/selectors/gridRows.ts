@@ -1,0 +1,37 @@
+/** The rows of the Rounds grid: each validator, and since when it has not voted. */
+import type { View } from "@/lib/trace/view";
+import { lastVoteOf, stoppedSince } from "./roundsGrid";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries } from "./seatSummary";
+
+interface Control {
+  readonly seat: number;
+  readonly isPaused: boolean;
+}
+
+export interface GridRow extends Pick<SeatSummary, "seat" | "name" | "signingKey" | "head"> {
+  /** "paused since #12", "you", or empty. */
+  readonly note: string;
+  readonly isSelf: boolean;
+  readonly isStopped: boolean;
+  /** The height from which its row has a gap, if that is known. */
+  readonly since: number | null;
+  readonly lastVote: number | null;
+  /** What its button acts on. The top bar has the button of this tab's own seat. */
+  readonly control: Control | null;
+}
+
+/** @param live the newest view, to which `pausable` refers: seats may have changed hands since `view` */
+export function gridRows(view: View, live: View, presence: ServerPresence, pausable: readonly Control[]): readonly GridRow[] {
+  return seatSummaries(view, presence).map(({ seat, name, signingKey, head, link, isPractice }) => {
+    const control = pausable.find((it) => live.table?.validators[it.seat]?.signingKey === signingKey) ?? null;
+    const isSelf = link === "self";
+    const isPaused = control?.isPaused === true || (isSelf && view.mode.type === "paused");
+    const isStopped = isPaused || link === "suspect" || link === "away";
+    const since = isStopped ? stoppedSince(control?.isPaused ? live : view, signingKey) : null;
+    const usual = isPractice ? "practice" : "";
+    const state = isPaused ? "paused" : link === "linked" || link === "present" ? usual : LINK_WORDS[link];
+    const note = since === null ? state : `${state} since #${since}`;
+    const lastVote = lastVoteOf(view, seat);
+    return { seat, name, signingKey, head, note, isSelf, isStopped, since, lastVote, control: isSelf ? null : control };
+  });
+}

@@ -1,0 +1,120 @@
+/** The Rounds grid: what this tab saw each validator do in each recent round. An empty cell means only that it saw nothing. */
+import { currentRound } from "@/lib/trace/phase";
+import type { BlockSummary } from "@/lib/trace/trace";
+import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import { asOf } from "./pastSeats";
+import { failedRounds, failureOf } from "./rounds";
+
+export type Mark = "commit" | "propose" | "attest" | "finality" | "skip" | "noCommit" | "noProposal";
+
+interface Place {
+  readonly height: number;
+  /** Null for a block that is final by descent (P22). */
+  readonly round: number | null;
+}
+
+export interface Column extends Place {
+  /** `skipped`: it ended early, because its leader had stopped voting (P44). */
+  readonly outcome: "final" | "failed" | "skipped" | "open";
+  readonly why: string | null;
+  /** False if this tab has only the block, as after a reload. Such a round cannot be held. */
+  readonly isRecorded: boolean;
+  /** By present seat. Null where that validator had no seat at this height. */
+  readonly cells: readonly (readonly Mark[] | null)[];
+}
+
+/** The newest `count` rounds, oldest first, or earlier ones if `held` would be out of sight. */
+export function gridColumns(view: View, count: number, held: Place | null = null): readonly Column[] {
+  const all = sourcesOf(view);
+  const newest = Math.max(0, all.length - count);
+  const at = all.findIndex((it) => isSamePlace(it, held));
+  const from = at < 0 ? newest : Math.min(at, newest);
+  return all.slice(from, from + count).map((source) => columnOf(view, source));
+}
+
+export const isSamePlace = (a: Place, b: Place | null): boolean => a.height === b?.height && a.round === b.round;
+
+/**
+ * The view that the grid draws while a round is held. It stands still once it shows how that height ended, so stepping
+ * moves no column.
+ */
+export function steadyView(held: Place, drawn: View, live: View, displayed: View): View {
+  const shows = (view: View) => sourcesOf(view).some((it) => isSamePlace(it, held));
+  if (drawn.tip.height >= held.height && shows(drawn)) return drawn;
+  return [live, drawn].find(shows) ?? displayed;
+}
+
+/** The highest height at which this tab has a vote of the seat's validator. */
+export function lastVoteOf(view: View, seat: number): number | null {
+  const signed = view.blocks.findLast(({ height, signers }) => signers?.includes(seatAt(view, seat, height)));
+  return Math.max(view.seats[seat]?.votedAt ?? 0, signed?.height ?? 0) || null;
+}
+
+/** The height at which a validator stopped. Certificates alone cannot tell, because they hold only the first quorum. */
+export function stoppedSince(view: View, signingKey: string): number | null {
+  const seat = seatOf(view, signingKey);
+  if (view.seats[seat]?.votedAt == null) return null;
+  return Math.min((lastVoteOf(view, seat) ?? 0) + 1, view.height);
+}
+
+interface Source extends Place {
+  readonly outcome: Column["outcome"];
+  readonly seen: RoundView | undefined;
+  readonly block?: BlockSummary;
+}
+
+function sourcesOf(view: View): readonly Source[] {
+  const { height, blocks, tip } = view;
+  const final = blocks.map((block): Source => {
+    const seen =
+      block.height === height
+        ? view.rounds.find(({ round }) => round === block.finalRound)
+        : view.decided.find((it) => it.height === block.height);
+    return { height: block.height, round: block.finalRound, outcome: "final", seen, block };
+  });
+  // A round that this tab has left may still decide its height.
+  const decidedIn = blocks.findLast((it) => it.height === height)?.finalRound ?? Number.POSITIVE_INFINITY;
+  const failedHere = failedRounds(view).flatMap((it) => (it.round < decidedIn ? [{ ...it, height }] : []));
+  const failed = [...view.failed, ...failedHere]
+    .filter((it) => it.height >= (blocks[0]?.height ?? 0))
+    .map((seen): Source => ({ height: seen.height, round: seen.round, outcome: seen.skipped ? "skipped" : "failed", seen }));
+  const seen = tip.height < height ? currentRound(view) : undefined;
+  const open: Source[] = seen === undefined ? [] : [{ height, round: seen.round, outcome: "open", seen }];
+  // The sort is stable, so a height's failed rounds stay before its last one.
+  return [...failed, ...final, ...open].sort((a, b) => a.height - b.height);
+}
+
+function columnOf(view: View, source: Source): Column {
+  const { height, round, outcome, seen } = source;
+  const hasFailed = outcome === "failed" || outcome === "skipped";
+  const failure = hasFailed && seen !== undefined ? failureOf(view, seen) : null;
+  const cells = view.seats.map((_, present) => {
+    const seat = seatAt(view, present, height);
+    return seat < 0 ? null : marksOf(source, seat, failure?.seat === seat ? failure.reason : null);
+  });
+  return { height, round, outcome, why: failure?.words ?? null, isRecorded: (seen?.enteredAt ?? 0) > 0, cells };
+}
+
+/** @param blamedFor P10's reason, if the votes to skip name this seat */
+function marksOf({ seen, block, round }: Source, seat: number, blamedFor: number | null): readonly Mark[] {
+  const isIn = (votes: readonly VoteView[] = []) => votes.some((vote) => vote.seat === seat);
+  // P11: a carried block names the proposer of an earlier round.
+  const isCarried = round !== null && block?.proposedRound !== round;
+  const proposer = seen?.proposal?.proposer ?? (isCarried ? undefined : block?.proposer);
+  const marks: readonly (Mark | false)[] = [
+    seen?.committer === seat && seen.drawn !== null && "commit",
+    blamedFor === 1 && seen?.drawn === null && "noCommit",
+    proposer === seat ? "propose" : blamedFor === 2 && "noProposal",
+    isIn(seen?.attested) && "attest",
+    (isIn(seen?.finality) || block?.signers?.includes(seat) === true) && "finality",
+    isIn(seen?.nullified) && "skip",
+  ];
+  return marks.filter((mark) => mark !== false);
+}
+
+/** P28: the seat that a present validator had at a height; -1 if it had none. */
+const seatAt = (view: View, seat: number, height: number): number =>
+  height >= view.seatedFrom ? seat : seatOf(asOf(view, height), view.table?.validators[seat]?.signingKey);
+
+const seatOf = ({ table }: View, signingKey: string | undefined): number =>
+  table?.validators.findIndex((it) => it.signingKey === signingKey) ?? -1;
