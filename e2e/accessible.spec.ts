@@ -188,7 +188,7 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
 test("a sentence that changes does not hold up who goes on by keyboard", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=learn");
   const learn = page.getByRole("main", { name: "Learn" });
-  await expect(learn.getByText(/^The random VRF commitment/)).toBeVisible();
+  await expect(learn.getByText(/^Block \d+: .+ proposer\.$/)).toBeVisible();
   await learn.focus();
   await page.keyboard.press("Tab");
   await expect(learn.getByRole("region", { name: "Learn" })).toBeFocused();

@@ -25,7 +25,7 @@ const table = oneTableBy((network) => openTabs(network, 4));
 test("the Live view names the parts of a round, with few controls", async () => {
   const [{ page }] = (await table.begin()).actors as Four;
   const live = page.getByRole("main", { name: "Live" });
-  await expect(live.getByText(/^The random VRF commitment of .+ drew seat \d, so .+ proposes\.$/)).toBeVisible();
+  await expect(live.getByText(/^Block \d+: .+ drew .+ as the proposer\.$/)).toBeVisible();
   for (const word of ["committer", "proposer", "VRF commitment"])
     await expect(live.getByText(word, { exact: true })).toBeVisible();
   await expect(live.getByText(/signatures · need 3/)).toHaveCount(2);

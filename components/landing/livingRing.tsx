@@ -11,11 +11,12 @@ import { cn } from "@/components/ui/cn";
 import { seatPoint } from "@/lib/page/ring/ringPlan";
 import type { SeatSummary } from "@/lib/page/selectors/seatSummary";
 import { PLAIN_PHASES } from "@/lib/page/selectors/silence";
-import { usePhase, useSeatSummaries, useView } from "@/lib/page/state/useTab";
+import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
+import { usePhase } from "@/lib/page/state/useTab";
 import { TableLinks } from "./stillRing";
 
 export function LivingRing({ silent }: { readonly silent: number | null }) {
-  const seats = useSeatSummaries();
+  const seats = useShownSeats();
   return (
     <RingFrame className="size-full">
       <svg aria-hidden viewBox="0 0 1000 1000" className="absolute inset-0 size-full" fill="none">
@@ -75,7 +76,8 @@ function Seat({ summary, n, isSilent }: SeatProps) {
 }
 
 function Middle() {
-  const height = useView((view) => view.height);
+  const height = useShown((round, view) => round?.height ?? view.height);
+  const outcome = useShown((round) => round?.outcome);
   const phase = usePhase();
   return (
     <div
@@ -85,8 +87,8 @@ function Middle() {
       <span className="text-[clamp(0.6875rem,2.7cqw,0.8125rem)] text-muted">block</span>
       <span className="font-semibold text-[clamp(1.5rem,8cqw,2.5rem)] leading-none tracking-tight">{height}</span>
       <span className="mt-1.5 flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.7cqw,0.8125rem)]">
-        <Glyph kind={PHASE_SIGNS[phase]} className="size-[1em]" />
-        {PLAIN_PHASES[phase]}
+        <Glyph kind={outcome ?? PHASE_SIGNS[phase]} className="size-[1em]" />
+        {outcome ?? PLAIN_PHASES[phase]}
       </span>
     </div>
   );

@@ -29,9 +29,11 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, motion: 
   const tell = (message: ToPainter) => port.postMessage(message);
 
   function tellScene(): void {
-    const { view } = displayed.store.getState();
+    const { view, lingers } = displayed.store.getState();
     const time = { displayedMs: displayed.nowMs(), wallMs: Date.now(), pace: displayed.pace() };
-    tell({ type: "scene", scene: { ...sceneOf(view, time, handMotion(motion), displayed.isBusy()), isCostly } });
+    const scene = sceneOf(view, time, handMotion(motion), displayed.isBusy());
+    // The clock of a finished round has no hand.
+    tell({ type: "scene", scene: { ...scene, round: lingers ? null : scene.round, isCostly } });
   }
 
   // The observer reports the size after layout; reading it earlier would force a layout.

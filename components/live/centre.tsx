@@ -1,20 +1,23 @@
 "use client";
 /** The middle of the ring: height, round, phase, and the draw of the proposer. */
 import { Glyph, SIGNS } from "@/components/glyphs/glyph";
-import { usePhaseSign } from "@/components/shell/phasePill";
+import { useShownSign } from "@/components/shell/phasePill";
 import { cn } from "@/components/ui/cn";
-import { failedRounds, isFailure, skippedAt } from "@/lib/page/selectors/rounds";
+import { isFailure } from "@/lib/page/selectors/rounds";
+import { roundsBefore } from "@/lib/page/selectors/shownRound";
+import { useShown } from "@/lib/page/state/display/useShown";
 import { useView } from "@/lib/page/state/useTab";
-import { currentRound, presentUnknown } from "@/lib/trace/phase";
+import { presentUnknown } from "@/lib/trace/phase";
 import { Draw } from "./draw";
 
 export function Centre() {
-  const { sign, words } = usePhaseSign();
+  const { sign, words } = useShownSign();
   const isUnknown = useView(presentUnknown) !== null;
-  const height = useView((view) => view.height);
-  const round = useView((view) => currentRound(view)?.round ?? 0);
-  const failed = useView((view) => failedRounds(view).filter(isFailure).length);
-  const skipped = useView((view) => skippedAt(view, view.height));
+  const { height, round, failed, skipped } = useShown((it, view) => {
+    const before = it === undefined ? [] : roundsBefore(view, it);
+    const failed = before.filter(isFailure).length;
+    return { height: it?.height ?? view.height, round: it?.round ?? 0, failed, skipped: before.length - failed };
+  });
   return (
     <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center">
       {!isUnknown && (

@@ -6,6 +6,7 @@ import type { ReactNode } from "react";
 import { type GlyphKind, SIGNS } from "@/components/glyphs/glyph";
 import { type ArcKind, arcsOf, fractionOf, type Pin, pinsOf } from "@/lib/page/ring/clockFace";
 import { arcPath, CLOCK_BAND, CLOCK_RADIUS, onCircle } from "@/lib/page/ring/ringPlan";
+import type { ShownRound } from "@/lib/page/selectors/shownRound";
 import type { RoundView } from "@/lib/trace/view";
 
 const PIN_RADIUS = 229;
@@ -30,7 +31,10 @@ const PIN_SIGNS: Readonly<Record<Pin["kind"], GlyphKind>> = {
   failed: "failed",
 };
 
-export function ClockSvg({ round, failed }: { readonly round: RoundView; readonly failed: readonly RoundView[] }) {
+export function ClockSvg({ round, failed }: { readonly round: ShownRound; readonly failed: readonly RoundView[] }) {
+  const pins = pinsOf(round);
+  // A finished round has no hand, so its last phase ends at its last message.
+  const endedAt = Math.max(0, ...pins.map(({ at }) => at));
   const idleAt = fractionOf(round, round.enteredAt + round.idleMs);
   return (
     <g>
@@ -41,10 +45,10 @@ export function ClockSvg({ round, failed }: { readonly round: RoundView; readonl
       </defs>
       <circle cx="500" cy="500" r={CLOCK_RADIUS} fill="none" stroke="var(--line)" strokeWidth={CLOCK_BAND} />
       {arcsOf(round).map(({ kind, from, to }) =>
-        to === null ? null : (
+        to === null && round.outcome === null ? null : (
           <path
             key={kind}
-            d={arcPath(CLOCK_RADIUS, from, to)}
+            d={arcPath(CLOCK_RADIUS, from, to ?? endedAt)}
             className={COLORS[kind]}
             fill="none"
             stroke={kind === "clearing" ? "url(#hatched)" : "currentColor"}
@@ -55,7 +59,7 @@ export function ClockSvg({ round, failed }: { readonly round: RoundView; readonl
       )}
       <Tick at={idleAt} />
       <Tick at={0} isStrong />
-      {pinsOf(round).map((pin) => (
+      {pins.map((pin) => (
         <Placed key={`${pin.kind} ${pin.seat}`} at={pin.at} radius={PIN_RADIUS} size={15}>
           <g className={SIGNS[PIN_SIGNS[pin.kind]].color}>{SIGNS[PIN_SIGNS[pin.kind]].drawing}</g>
         </Placed>

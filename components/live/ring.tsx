@@ -8,13 +8,15 @@ import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/shell/address";
 import { isShort } from "@/lib/page/selectors/seatSummary";
+import { useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useLiveView, useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
 import { AnimationCanvas } from "./animationCanvas";
 import { Centre } from "./centre";
+import { CrowdLabels } from "./crowdLabels";
 import { IslandsSvg, LinksSvg } from "./linksSvg";
 import { Needle } from "./needle";
-import { RingFrame } from "./ringFrame";
+import { isCrowd, RingFrame } from "./ringFrame";
 import { Clock, Gauges } from "./roundLayers";
 import { SeatNode } from "./seatNode";
 
@@ -93,7 +95,7 @@ interface SeatsProps {
 
 /** The seats have one tab stop; arrow keys move between them. */
 function Seats({ selected, onSelect, onMenu }: SeatsProps) {
-  const seats = useSeatSummaries();
+  const seats = useShownSeats();
   const focus = useLab(({ play }) => (play?.state === "running" ? play.focus : null));
   const paused = usePausedSeats();
   const group = useRef<HTMLDivElement>(null);
@@ -119,6 +121,7 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
       }}
       onKeyDown={(event) => move(event.key) && event.preventDefault()}
     >
+      {isCrowd(seats.length) && <CrowdLabels seats={seats} />}
       {seats.map((summary) => (
         <SeatNode
           key={summary.seat}

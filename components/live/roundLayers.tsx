@@ -1,19 +1,19 @@
 "use client";
-/** The layers of the ring that show the current round: its clock, and the tallies of its votes. */
-import { failedRounds, isFailure, tallyOf } from "@/lib/page/selectors/rounds";
-import { useView } from "@/lib/page/state/useTab";
-import { currentRound } from "@/lib/trace/phase";
+/** The layers of the ring that show a round: its clock, and the tallies of its votes. */
+import { isFailure, tallyOf } from "@/lib/page/selectors/rounds";
+import { roundsBefore } from "@/lib/page/selectors/shownRound";
+import { useShown } from "@/lib/page/state/display/useShown";
 import { ClockSvg } from "./clockSvg";
 import { GaugesSvg } from "./gaugesSvg";
 
 export function Clock() {
-  const round = useView(currentRound);
-  const failed = useView((view) => failedRounds(view).filter(isFailure));
+  const round = useShown((it) => it);
+  const failed = useShown((it, view) => (it === undefined ? [] : roundsBefore(view, it).filter(isFailure)));
   return round === undefined ? null : <ClockSvg round={round} failed={failed} />;
 }
 
 export function Gauges() {
-  const attested = useView((view) => tallyOf(view, currentRound(view)?.attested ?? []));
-  const finality = useView((view) => tallyOf(view, currentRound(view)?.finality ?? []));
+  const attested = useShown((round, view) => tallyOf(view, round?.attested ?? []));
+  const finality = useShown((round, view) => tallyOf(view, round?.finality ?? []));
   return attested.of === 0 ? null : <GaugesSvg attested={attested} finality={finality} />;
 }

@@ -45,7 +45,7 @@ const LINKS: Readonly<Record<SeatLink, string>> = {
 export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
   const { summary, n, isSelected, tabIndex, isFocus, isPaused = false, onSelect, onMenu } = props;
   const { seat, link, isCommitter, isProposer, nullified } = summary;
-  const isHere = link === "self" || link === "linked" || link === "suspect" || link === "present" || link === "linking";
+  const isHere = link === "self" || link === "linked" || link === "present" || link === "linking";
   return (
     <div
       className="group absolute flex w-0 flex-col items-center focus-within:z-20 hover:z-20"
@@ -98,7 +98,8 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         isPractice={summary.isPractice}
         isPaused={isPaused}
         isSkipped={summary.isSkipped}
-        duty={isProposer ? "proposer" : isCommitter ? "committer" : null}
+        isCommitter={isCommitter}
+        isProposer={isProposer}
         isChosen={isSelected || isFocus}
         n={n}
       />
@@ -116,7 +117,7 @@ interface SignProps {
   readonly isDue?: boolean;
 }
 
-/** A symbol at the edge of a seat. It is toggled by visibility, so that nothing moves. */
+/** A symbol at the edge of a seat. It lands like a stamp, and is toggled by visibility, so that nothing else moves. */
 const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
   <span
     aria-hidden
@@ -124,7 +125,7 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
       "absolute flex size-[34%] max-h-6 max-w-6 items-center justify-center rounded-full bg-page",
       isCrowd(n) ? "min-h-2 min-w-2 p-px" : "min-h-4 min-w-4 p-[3px]",
       place,
-      !isOn && "invisible",
+      isOn ? "transition-[scale] duration-300 ease-out" : "invisible scale-200",
     )}
   >
     <Glyph kind={kind} className={cn("size-full", isDue && "opacity-45")} />
@@ -134,17 +135,18 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
 /** The topmost seat has the clock below it, so its label stands beside it, unless the table is crowded. */
 const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
 
-type SeatLabelProps = Pick<SeatSummary, "seat" | "name" | "link" | "rttMs" | "isPractice" | "isSkipped"> & {
+type SeatLabelProps = Pick<
+  SeatSummary,
+  "seat" | "name" | "link" | "rttMs" | "isPractice" | "isSkipped" | "isCommitter" | "isProposer"
+> & {
   /** Its name is displayed at a crowded table too. */
   readonly isChosen: boolean;
   readonly isPaused: boolean;
-  /** It takes the place of a normal state. */
-  readonly duty: "committer" | "proposer" | null;
   readonly n: number;
 };
 
 const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
-  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, isSkipped, duty, n } = props;
+  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, isSkipped, isCommitter, isProposer, n } = props;
   const isNormal = !isPaused && (link === "linked" || link === "self");
   const state = isPaused
     ? "paused"
@@ -175,12 +177,11 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         <span className="truncate font-medium">{name}</span>
       </span>
       {isSkipped && (
-        <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : "silent"}: ${SKIPPED_WORDS}`}</span>
+        <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
       )}
-      {!isSkipped && duty !== null && (
-        <span className={cn("font-medium", duty === "proposer" ? "text-propose" : "text-commit")}>{duty}</span>
-      )}
-      {!isSkipped && (duty === null || !isNormal) && (
+      {isCommitter && <span className="font-medium text-commit">committer</span>}
+      {isProposer && <span className="font-medium text-propose">proposer</span>}
+      {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
         <span
           // A small ring leaves out the normal states.
           className={cn(

@@ -5,13 +5,12 @@ import { useSelection } from "@/components/shell/address";
 import { type DataColumn, DataTable } from "@/components/table/dataTable";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
 import { LINK_WORDS, type SeatSummary } from "@/lib/page/selectors/seatSummary";
-import { useSeatSummaries, useView } from "@/lib/page/state/useTab";
-import { currentRound } from "@/lib/trace/phase";
+import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
 
 export function SeatTable() {
-  const summaries = useSeatSummaries();
-  const height = useView((view) => view.height);
-  const round = useView((view) => currentRound(view)?.round ?? 0);
+  const summaries = useShownSeats();
+  const height = useShown((it, view) => it?.height ?? view.height);
+  const round = useShown((it) => it?.round ?? 0);
   return (
     <DataTable
       name="seats"

@@ -1,10 +1,11 @@
 "use client";
-/** The sentences that explain the current round: why the proposer proposes, and what the round waits for. */
+/** The sentences that explain the shown round: who drew whom, and what the round waits for or how it ended. */
 import { Fragment } from "react";
 import { Countdown } from "@/components/motion/passing";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { explain, explainDraw, type Part } from "@/lib/page/selectors/explain";
+import { explain, explainOutcome, headline, type Part } from "@/lib/page/selectors/explain";
+import { useShown } from "@/lib/page/state/display/useShown";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
@@ -20,8 +21,10 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
   const phase = usePhase(); // The sentence may change by time alone.
   const hasLeft = useTabState(({ left }) => left);
   const isHeld = useDisplayed(({ held }) => held);
-  const explained = useView((view) => explain(view, displayed.nowMs()));
-  const draw = useView(explainDraw);
+  const explained = useShown((round, view) =>
+    round?.outcome ? explainOutcome(round, view) : explain(view, displayed.nowMs()),
+  );
+  const draw = useShown(headline);
   const isOver = hasLeft && !isHeld;
   // The button of idle mode needs the room.
   const hasDraw = !isOver && draw.length > 0 && !(isSmall && phase === "rest");
@@ -29,12 +32,12 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
     <div
       className={cn(
         "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance",
-        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-26 sm:min-h-18 md:h-18",
+        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-22 sm:min-h-18 md:h-18",
         className,
       )}
     >
       {hasDraw && (
-        <p className="text-lg">
+        <p className="text-base sm:text-xl">
           <Parts parts={draw} />
         </p>
       )}

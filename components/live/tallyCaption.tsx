@@ -1,10 +1,11 @@
 "use client";
-/** The tally of a vote in words: the count, the quorum, and whose vote is missing. */
+/** The tally of a vote in words: the count, the quorum, and who signed. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { missingVoteWords, tallyOf } from "@/lib/page/selectors/rounds";
-import { usePhase, useView } from "@/lib/page/state/useTab";
-import { currentRound, type Phase, presentUnknown } from "@/lib/trace/phase";
+import { useShown } from "@/lib/page/state/display/useShown";
+import { usePhase } from "@/lib/page/state/useTab";
+import { type Phase, presentUnknown } from "@/lib/trace/phase";
 
 export interface TallyCaptionProps {
   readonly kind: "attest" | "finality";
@@ -15,8 +16,7 @@ const OVER: ReadonlySet<Phase> = new Set(["overdue", "givenUp"]);
 
 export function TallyCaption({ kind, className }: TallyCaptionProps) {
   const phase = usePhase();
-  const tally = useView((view) => {
-    const round = currentRound(view);
+  const tally = useShown((round, view) => {
     if (round === undefined) return null;
     const { count, of, need, isReached } = tallyOf(view, kind === "attest" ? round.attested : round.finality);
     return {
@@ -24,7 +24,10 @@ export function TallyCaption({ kind, className }: TallyCaptionProps) {
       of,
       need,
       isReached,
-      rest: presentUnknown(view) !== null ? "" : missingVoteWords(view, round, kind, OVER.has(phase)),
+      rest:
+        presentUnknown(view) !== null
+          ? ""
+          : missingVoteWords(view, round, kind, round.outcome !== null || OVER.has(phase)),
     };
   });
   if (tally === null) return null;

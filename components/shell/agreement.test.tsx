@@ -2,12 +2,13 @@
 import { describe, expect, test } from "vitest";
 import { Centre } from "@/components/live/centre";
 import { SeatTable } from "@/components/live/seatTable";
+import { Sentence } from "@/components/live/sentence";
 import { TallyCaption } from "@/components/live/tallyCaption";
 import { HealthLine } from "@/components/validators/healthLine";
 import { votingOf } from "@/lib/page/selectors/quorum";
 import { healthOf, rosterOf } from "@/lib/page/selectors/roster";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
-import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
+import { block, counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { PeersChip } from "./chips";
 import { PhasePill } from "./phasePill";
@@ -37,6 +38,22 @@ describe("one moment", () => {
     expect(wordsOf(<PhasePill />, { view })).toBe("");
     expect(wordsOf(<Centre />, { view })).toMatch(/^connecting/);
     expect(wordsOf(<TallyCaption kind="attest" />, { view })).not.toContain("none expected");
+  });
+
+  test("shows the finished round everywhere during the next clearing phase", () => {
+    const view = viewOf([
+      entered(),
+      drawn(2),
+      { type: "final", block: block(1), synced: false },
+      entered(0, "decided", 2),
+    ]);
+    expect(wordsOf(<PhasePill />, { view })).toBe("#1 round 0 final");
+    expect(wordsOf(<Centre />, { view })).toBe(
+      "round 0 #1 final VRF commitment 0x9f…c2 verified by this tab mod 4 = seat 2",
+    );
+    expect(wordsOf(<Sentence />, { view })).toMatch(/^Block 1: .+ the empty block is final\.$/);
+    expect(wordsOf(<TallyCaption kind="finality" />, { view })).toMatch(/3\/4 .+ signed by Ada, Ben and Cai$/);
+    expect(wordsOf(<SeatTable />, { view })).toContain("round 0 of block 1");
   });
 
   test("has one current round, also if votes of a later one are here", () => {

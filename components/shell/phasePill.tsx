@@ -3,8 +3,9 @@
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { PHASE_WORDS } from "@/lib/page/selectors/rounds";
+import { useShown } from "@/lib/page/state/display/useShown";
 import { usePhase, useView } from "@/lib/page/state/useTab";
-import { currentRound, type Phase, presentUnknown } from "@/lib/trace/phase";
+import { type Phase, presentUnknown } from "@/lib/trace/phase";
 
 export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
   lobby: "wait",
@@ -28,13 +29,20 @@ export function usePhaseSign(): { readonly sign: GlyphKind; readonly words: stri
   return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_WORDS[phase] };
 }
 
+/** The same for the round that the ring shows, which may be finished. */
+export function useShownSign(): ReturnType<typeof usePhaseSign> {
+  const current = usePhaseSign();
+  const outcome = useShown((round) => round?.outcome ?? null);
+  return outcome === null ? current : { sign: outcome, words: outcome };
+}
+
 export function PhasePill({ className }: { readonly className?: string }) {
-  const phase = usePhase();
-  const height = useView((view) => view.height);
-  const round = useView((view) => currentRound(view)?.round ?? 0);
-  const { sign, words } = usePhaseSign();
-  const isUnknown = useView(presentUnknown) !== null;
-  if (phase === "lobby" || isUnknown) return null;
+  const shown = useShown((it, view) =>
+    it === undefined || presentUnknown(view) !== null ? null : { height: it.height, round: it.round },
+  );
+  const { sign, words } = useShownSign();
+  if (shown === null) return null;
+  const { height, round } = shown;
   return (
     <div className={cn("flex h-7 items-center gap-2 rounded-full border border-line bg-panel px-3 text-sm", className)}>
       <Glyph kind={sign} className="size-3.5" />

@@ -45,7 +45,7 @@ describe("the sentence", () => {
     ["Only votes are accepted for 0.9 s, so that late votes are counted first.", [entered()], 100],
     ["Ada is the committer. Without its commitment the round is skipped in 6 s.", [entered()], 1_100],
     ["Cai has no transactions to propose. An empty block follows in 2.9 s.", [peerUp(2), entered(), drawn(2)], 1_100],
-    ["Cai is silent. Without a block the round is skipped in 6 s.", [entered(), drawn(2)], 1_100],
+    ["Cai is not voting. Without a block the round is skipped in 6 s.", [entered(), drawn(2)], 1_100],
     ["Ada must propose a block. Without one the round is skipped in 3.9 s.", [entered(), drawn(0)], 4_100],
     [
       "Cai must propose a block. Without one the round is skipped in 6 s.",
@@ -58,7 +58,7 @@ describe("the sentence", () => {
       30_000,
     ],
     [
-      "There is nothing to order, and the table is idle. It is the turn of Cai, who is silent.",
+      "There is nothing to order, and the table is idle. It is the turn of Cai, who is not voting.",
       [IDLE, drawn(2)],
       30_000,
     ],

@@ -4,12 +4,13 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
+import { currentRound, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
-import { atStart, isSeatNumber } from "./names";
+import { atStart } from "./names";
 import { failureOf, isFailure, seatName, skippedAt, skipWords, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
+import type { ShownRound } from "./shownRound";
 
 export type Part =
   | string
@@ -58,21 +59,27 @@ export function explain(view: View, nowMs: number): readonly Part[] {
   }
 }
 
-/** Why the proposer proposes, in one sentence whose wording stays the same from round to round. Empty without a draw to come. */
-export function explainDraw(view: View): readonly Part[] {
-  const round = currentRound(view);
+/** Who drew whom. It stays the same from the draw until the next round is shown. Empty if the view is out of date. */
+export function headline(round: ShownRound | undefined, view: View): readonly Part[] {
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
-  const { committer, drawn } = round;
-  const head = ["The random VRF commitment of ", named(view, committer)];
-  if (drawn === null) return hasTimedOut(view, round) ? [] : [...head, " will draw the proposer."];
-  const proposer = isSeatNumber(seatName(view, drawn.proposer), drawn.proposer)
-    ? "that seat"
-    : named(view, drawn.proposer);
+  const { height, committer, drawn } = round;
+  const head = [`Block ${height}: `, named(view, committer)];
+  if (drawn === null) return [...head, " has the turn to draw a proposer."];
   return [
     ...head,
-    ` drew seat ${drawn.proposer}, so `,
-    proposer,
-    drawn.proposer === committer ? " also proposes." : " proposes.",
+    " drew ",
+    drawn.proposer === committer ? "itself" : named(view, drawn.proposer),
+    " as the proposer.",
+  ];
+}
+
+/** How a finished round has ended. */
+export function explainOutcome(round: ShownRound, view: View): readonly Part[] {
+  if (round.outcome === "failed")
+    return [`Round ${round.round} failed${why(view, round)}. The next round is starting.`];
+  const txCount = view.blocks.at(-1)?.txCount ?? 0;
+  return [
+    `A quorum signed, so the ${txCount === 0 ? "empty block" : `block of ${countOf(txCount, "transaction")}`} is final.`,
   ];
 }
 
@@ -96,7 +103,7 @@ function idling(view: View, { drawn }: RoundView): readonly Part[] {
   if (drawn === null) return [];
   const who = named(view, drawn.proposer);
   if (isSilent(view, drawn.proposer))
-    return ["There is nothing to order, and the table is idle. It is the turn of ", who, ", who is silent."];
+    return ["There is nothing to order, and the table is idle. It is the turn of ", who, ", who is not voting."];
   return [
     "There is nothing to order, and the table is idle: ",
     who,
@@ -109,7 +116,7 @@ function proposing(view: View, round: RoundView, nowMs: number): readonly Part[]
   if (drawn === null) return [];
   const head: Part[] = [begun(view, drawn.proposer), " "];
   if (isSilent(view, drawn.proposer))
-    return [...head, "is silent. Without a block the round is skipped in ", deadlineOf(round), "."];
+    return [...head, "is not voting. Without a block the round is skipped in ", deadlineOf(round), "."];
   // P7: with an empty pool the proposer waits. This tab's pool stands for the proposer's.
   const emptyAt = enteredAt + idleMs;
   if (view.pool.waiting === 0 && nowMs < emptyAt)

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { attestedByQuorum, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
-import { explainDraw, plain } from "./explain";
 import { failureStory } from "./failureStory";
 
 const skipped = (reason: 1 | 2 | 5) => [
@@ -50,13 +49,4 @@ test("without a quorum, the round that has timed out is the failed one", () => {
     cause: "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused.",
     outcome: "The round cannot end until 3 validators vote.",
   });
-});
-
-test("one sentence says who draws the proposer", () => {
-  const said = (...facts: Parameters<typeof viewOf>[0]) => plain(explainDraw(viewOf([entered(), ...facts])), 0);
-  expect(said()).toBe("The random VRF commitment of Ada will draw the proposer.");
-  expect(said(drawn(2))).toBe("The random VRF commitment of Ada drew seat 2, so Cai proposes.");
-  expect(said(drawn(0))).toBe("The random VRF commitment of Ada drew seat 0, so Ada also proposes.");
-  expect(said(...TIMED_OUT)).toBe("");
-  expect(said({ type: "mode", mode: { type: "paused" } })).toBe("");
 });

@@ -39,7 +39,7 @@ describe("the roster", () => {
     const rows = rosterOf(view, HEARSAY, new Set([1, 3].map(sessionOf)));
     expect(rows.map(({ status }) => status)).toEqual(["validating", "not voting", "connected", "not voting"]);
     const health = healthOf(view, votingOf({ view, ...HEARSAY }), rows, new Set([1, 3].map(sessionOf)));
-    expect(health).toMatchObject({ online: 2, spare: -1, here: { all: 3, online: 1 } });
+    expect(health).toMatchObject({ seats: [0, 2], spare: -1, here: { all: 3, online: 1 } });
   });
 
   test("says what each does in the round", () => {

@@ -97,12 +97,13 @@ describe("rounds in words", () => {
     expect(said([], true)).toEqual(["none expected", "none expected"]);
     const begun = [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)];
     expect(said(begun)[0]).toBe("waiting for Ben and Dee");
-    expect(said(begun, true)[0]).toBe("missing Ben and Dee");
+    expect(said(begun, true)[0]).toBe("none seen from Ben and Dee");
     expect(said([...attested, attestedByQuorum])).toEqual([
-      "quorum reached without Dee",
+      "signed by Ada, Ben and Cai",
       "waiting for Ada, Ben, Cai and Dee",
     ]);
-    expect(said([...attested, counted("attest", 3)])[0]).toBe("all have voted");
+    expect(said([...attested, counted("attest", 3)])[0]).toBe("all have signed");
+    expect(said([...begun, attestedByQuorum], true)[0]).toBe("a quorum signed; this tab saw fewer votes");
   });
 
   test("P11: votes for finality that came after the round are not said to have been too few", () => {

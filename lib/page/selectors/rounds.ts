@@ -41,16 +41,31 @@ export function tallyOf({ table }: View, votes: readonly VoteView[]): Tally {
   return { count: voted.size, need: q, of: n, isReached: q > 0 && voted.size >= q, missing };
 }
 
-/** Words about the seats whose vote is missing. Nobody is missing before a vote is due, nor after a quorum. */
+/** Who signed, or whose vote is awaited. A vote that this tab has not seen may have reached the others. */
 export function missingVoteWords(view: View, round: RoundView, kind: "attest" | "finality", isOver: boolean): string {
-  const { missing, isReached } = tallyOf(view, kind === "attest" ? round.attested : round.finality);
-  const names = listWords(missing.map((seat) => seatName(view, seat)));
-  if (missing.length === 0) return "all have voted";
-  if (isReached) return `quorum reached without ${names}`;
+  const votes = kind === "attest" ? round.attested : round.finality;
+  const { missing, isReached } = tallyOf(view, votes);
+  if (missing.length === 0) return "all have signed";
+  if (isReached)
+    return `signed by ${someNames(
+      view,
+      [...new Set(votes.map(({ seat }) => seat))].sort((a, b) => a - b),
+    )}`;
+  // Only an attested block gets finality votes.
+  if (round.certificates[kind] || tallyOf(view, round.finality).isReached)
+    return "a quorum signed; this tab saw fewer votes";
   const isDue = kind === "attest" ? round.proposal !== null : round.certificates.attest;
-  if (isDue) return `${isOver ? "missing" : "waiting for"} ${names}`;
+  if (isDue) return `${isOver ? "none seen from" : "waiting for"} ${someNames(view, missing)}`;
   const event = kind === "attest" ? "a block is proposed" : "a quorum has attested";
   return isOver ? "none expected" : `expected once ${event}`;
+}
+
+/** More names do not fit a caption. */
+const NAMES_MAX = 4;
+
+function someNames(view: View, seats: readonly number[]): string {
+  const names = seats.map((seat) => seatName(view, seat));
+  return listWords(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
 }
 
 /** P10's reasons, the most informative first. Reason 6, following others, is left out. */

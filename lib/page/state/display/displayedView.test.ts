@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { UPDATE_INTERVAL_MS, untilUpdateMs } from "@/lib/page/selectors/renderInterval";
+import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
@@ -23,6 +25,7 @@ function stage(gather?: (nowMs: number) => number) {
     displayed: createDisplayedView(tab, clock, visibility, gather),
     see: visibility.see,
     timers,
+    tab,
     report: (seq: number, waiting = seq) =>
       tab.setState({
         view: { ...tab.getState().view, seq, at: now, pool: { waiting, own: 0, shown: [] } } satisfies View,
@@ -55,6 +58,22 @@ function visibilityOfTest() {
 }
 
 describe("what the page draws", () => {
+  test("keeps a finished round until the clearing phase ends or another moment is held", () => {
+    const { displayed, tab, pass } = stage();
+    const lingers = () => displayed.store.getState().lingers;
+    const steps = [entered(), entered(1, "nullified")];
+    pass(STARTED_MS - 1_000);
+    tab.setState({ view: viewOf([...steps, entered(2, "nullified")]) });
+    displayed.hold();
+    expect(lingers()).toBe(true);
+    displayed.hold(viewOf(steps));
+    expect(lingers()).toBe(false);
+    displayed.release();
+    expect(lingers()).toBe(true);
+    pass(1_500);
+    expect(lingers()).toBe(false);
+  });
+
   test("is nothing new while nobody looks, and the newest as soon as somebody does", () => {
     const { displayed, report, pass, see, timers } = stage();
     report(1);

@@ -4,6 +4,7 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs } from "@/lib/page/selectors/renderInterval";
+import { lingerMs } from "@/lib/page/selectors/shownRound";
 import { ALWAYS_VISIBLE, type Visibility } from "@/lib/page/state/browser/visibility";
 import type { View } from "@/lib/trace/view";
 import type { TabStore } from "@/lib/validator/session/store";
@@ -14,6 +15,8 @@ export interface DisplayedState {
   /** True: this view is held, and `behind` events have happened since. */
   readonly held: boolean;
   readonly behind: number;
+  /** True: the finished round is shown in place of the current one (lib/page/selectors/shownRound.ts). */
+  readonly lingers: boolean;
 }
 
 /** A render that starts more than this after its due time means that the page is overloaded. */
@@ -69,7 +72,13 @@ export function createDisplayedView(
   visibility: Visibility = ALWAYS_VISIBLE,
   untilDrawnMs: (nowMs: number) => number = () => 0,
 ): DisplayedView {
-  const store = createStore<DisplayedState>(() => ({ view: tab.getState().view, held: false, behind: 0 }));
+  const store = createStore<DisplayedState>(() => ({
+    view: tab.getState().view,
+    held: false,
+    behind: 0,
+    lingers: false,
+  }));
+  let cancelLinger: (() => void) | undefined;
   let cancel: (() => void) | null = null;
   let drawnMs = Number.NEGATIVE_INFINITY;
   let heldAtMs = 0;
@@ -85,11 +94,23 @@ export function createDisplayedView(
     const { view, held } = store.getState();
     if (held) return store.setState({ behind: Math.max(0, newest.seq - view.seq) });
     const next = withUpdates(view, newest);
-    if (next !== view) store.setState({ view: next });
+    const lingers = linger(next);
+    if (next !== view || lingers !== store.getState().lingers) store.setState({ view: next, lingers });
   }
 
-  const stop = tab.subscribe((state, before) => {
-    if (state.view === before.view || cancel !== null || !visibility.isVisible()) return;
+  /** Whether the finished round lingers. No event marks the end of that, so a timer asks for the render. */
+  function linger(view: View): boolean {
+    cancelLinger?.();
+    const leftMs = lingerMs(view, clock.dateMs());
+    cancelLinger =
+      leftMs === 0 ? undefined : clock.after(Math.max(UPDATE_INTERVAL_MS, leftMs / (clock.pace?.() || 1)), schedule);
+    return leftMs > 0;
+  }
+
+  const stop = tab.subscribe((state, before) => state.view !== before.view && schedule());
+
+  function schedule(): void {
+    if (cancel !== null || !visibility.isVisible()) return;
     // In a sandbox time can go backwards, so the last render may appear to be far in the future.
     const nowMs = clock.dateMs();
     const restMs = untilDrawnMs(nowMs);
@@ -97,7 +118,7 @@ export function createDisplayedView(
     const waitMs = isBusy() ? restMs + untilSharedMs(nowMs + restMs, drawnMs) : Math.max(restMs, dueMs);
     if (waitMs <= 0) draw();
     else cancel = clock.after(waitMs, () => drawDue(nowMs + waitMs));
-  });
+  }
 
   function drawDue(dueMs: number): void {
     // The clock of a sandbox may run faster than its timers.
@@ -120,15 +141,22 @@ export function createDisplayedView(
     hold(view, atMs) {
       const held = view ?? tab.getState().view;
       heldAtMs = atMs ?? held.at;
-      store.setState({ view: held, held: true, behind: Math.max(0, tab.getState().view.seq - held.seq) });
+      const before = store.getState();
+      // Freezing keeps the picture, and playback looks as it did live. Any other moment shows its own round.
+      const lingers = atMs === undefined ? before.lingers && before.view.seq === held.seq : lingerMs(held, atMs) > 0;
+      store.setState({ view: held, lingers, held: true, behind: Math.max(0, tab.getState().view.seq - held.seq) });
     },
-    release: () => store.setState({ view: tab.getState().view, held: false, behind: 0 }),
+    release() {
+      const { view } = tab.getState();
+      store.setState({ view, held: false, behind: 0, lingers: linger(view) });
+    },
     nowMs: () => (store.getState().held ? heldAtMs : clock.dateMs()),
     pace: () => (store.getState().held ? 0 : (clock.pace?.() ?? 1)),
     isBusy,
     close() {
       stop();
       stopVisibility();
+      cancelLinger?.();
       cancel?.();
     },
   };
@@ -141,7 +169,9 @@ const TIME_SHOWN_MS = 4_000;
  * Returns the newest view. If it differs only in the last event's number and slightly in its time, returns the
  * displayed view instead, which avoids a render.
  */
-function withUpdates(drawn: View, newest: View): View {
+function withUpdates(displayed: View, newest: View): View {
+  // Deciding rounds never change, so comparing them would be wasted.
+  const drawn = displayed.decided === newest.decided ? displayed : { ...displayed, decided: newest.decided };
   const { seq, at } = drawn;
   if (newest.at - at >= TIME_SHOWN_MS) return shared(drawn, newest);
   const next = shared(drawn, { ...newest, seq, at });

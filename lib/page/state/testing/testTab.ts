@@ -2,6 +2,7 @@
 
 import { createStore } from "zustand/vanilla";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
+import { lingerMs } from "@/lib/page/selectors/shownRound";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createPlayer } from "@/lib/page/state/history/player";
 import { createWalk } from "@/lib/page/state/history/walk";
@@ -48,7 +49,12 @@ export function tabAt({ view, now = view, submissions = [], events = [], load = 
   const behind = Math.max(0, now.seq - view.seq);
   const displayed = {
     ...createDisplayedView(session.store, CLOCK),
-    store: createStore(() => ({ view, held: now !== view, behind })),
+    store: createStore(() => ({
+      view,
+      held: now !== view,
+      behind,
+      lingers: now === view && lingerMs(view, view.at) > 0,
+    })),
   };
   const player = createPlayer(history, displayed, CLOCK, true);
   return {

@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import { headline, plain } from "./explain";
+import { lingerMs, shownRound } from "./shownRound";
+
+function shownAt(ms: number, steps: readonly TraceFact[]) {
+  const view = viewOf(steps);
+  const round = shownRound(view, lingerMs(view, STARTED_MS + ms) > 0);
+  return { ...round, headline: plain(headline(round, view), 0) };
+}
+
+const SIGNED = [entered(), drawn(2), proposed(2), counted("finality", 1)];
+const NEXT: TraceFact[] = [...SIGNED, { type: "final", block: block(1), synced: false }, entered(0, "decided", 2)];
+const SKIPPED: TraceFact[] = [{ type: "skipped", height: 2, round: 0, seat: 1 }, entered(1, "nullified", 2)];
+
+test.each<[string, number, TraceFact[], unknown[]]>([
+  ["in the clearing phase", 900, NEXT, [1, 0, "final"]],
+  ["with an early commitment", 900, [...NEXT, drawn(3)], [1, 0, "final"]],
+  ["after a skipped turn", 900, [...NEXT, ...SKIPPED], [1, 0, "final"]],
+  ["while the commitment travels", 1_100, NEXT, [1, 0, "final"]],
+  ["after the clearing phase", 1_100, [...NEXT, drawn(3)], [2, 0, null]],
+  ["when the commitment is late", 1_500, NEXT, [2, 0, null]],
+  ["once a block is proposed", 900, [...NEXT, proposed(3)], [2, 0, null]],
+  ["in a paused tab", 900, [...NEXT, { type: "mode", mode: { type: "paused" } }], [2, 0, null]],
+  ["after a failure", 900, [...NEXT, entered(1, "nullified", 2)], [2, 0, "failed"]],
+])("the shown round %s", (_, ms, steps, wanted) => {
+  const { height, round, outcome } = shownAt(ms, steps);
+  expect([height, round, outcome]).toEqual(wanted);
+});
+
+test("a final round has each signer of its certificate once", () => {
+  expect(shownAt(900, NEXT).finality?.map(({ seat }) => seat)).toEqual([1, 0, 2]);
+});
+
+test("the headline says who drew whom, and stays until the next round is shown", () => {
+  expect(shownAt(0, [entered()]).headline).toBe("Block 1: Ada has the turn to draw a proposer.");
+  expect(shownAt(0, [entered(), { type: "mode", mode: { type: "paused" } }]).headline).toBe("");
+  expect(shownAt(0, [entered(), drawn(0)]).headline).toBe("Block 1: Ada drew itself as the proposer.");
+  for (let count = 2; count <= NEXT.length; count++)
+    expect(shownAt(900, NEXT.slice(0, count)).headline).toBe("Block 1: Ada drew Cai as the proposer.");
+});

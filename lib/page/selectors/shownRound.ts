@@ -1,0 +1,61 @@
+/**
+ * The round that the ring, its sentences and the top bar show. Votes take milliseconds, so a finished round lingers
+ * during the next clearing phase, in which nothing else happens.
+ */
+import { currentRound, isStandingStill, presentUnknown } from "@/lib/trace/phase";
+import type { BlockSummary } from "@/lib/trace/trace";
+import type { FailedRoundView, RoundView, View } from "@/lib/trace/view";
+import { failedRounds, isFailure } from "./rounds";
+
+export interface ShownRound extends FailedRoundView {
+  /** Null while it is in progress. */
+  readonly outcome: "final" | "failed" | null;
+}
+
+export function shownRound(view: View, lingers: boolean): ShownRound | undefined {
+  const finished = lingers ? lastFinished(view) : undefined;
+  const round = finished ?? currentRound(view);
+  if (round === undefined) return undefined;
+  const height = finished?.height ?? view.height;
+  const block = view.blocks.at(-1);
+  if (block?.height === height && block.finalRound === round.round)
+    return { ...round, height, finality: withSigners(round, block), outcome: "final" };
+  return { ...round, height, outcome: finished === undefined ? null : "failed" };
+}
+
+/** A certificate may bring votes that did not arrive one by one. */
+const withSigners = ({ finality }: RoundView, { signers, finalAtMs }: BlockSummary): RoundView["finality"] => [
+  ...finality,
+  ...(signers ?? [])
+    .filter((seat) => !finality.some((it) => it.seat === seat))
+    .map((seat) => ({ seat, at: finalAtMs })),
+];
+
+/** Passes over skipped turns (P44), which take no time, and over a round of other validators (P28). */
+function lastFinished(view: View): FailedRoundView | undefined {
+  const { height, tip, decided, seatedFrom } = view;
+  if (tip.height >= height) return undefined;
+  const failed = failedRounds(view).findLast(isFailure);
+  if (failed !== undefined) return { ...failed, height };
+  const last = decided.at(-1);
+  return last?.height === tip.height && last.height >= seatedFrom ? last : undefined;
+}
+
+/** A commitment that is sent when the clearing phase ends has this long to arrive, so that the headline changes once. */
+const COMMITMENT_MS = 400;
+
+/** Milliseconds for which the finished round still lingers; 0 if none does. */
+export function lingerMs(view: View, nowMs: number): number {
+  const [finished, current] = [lastFinished(view), currentRound(view)];
+  if (finished === undefined || current === undefined || current.proposal !== null) return 0;
+  if (isStandingStill(view) || presentUnknown(view) !== null) return 0;
+  const after = finished.height === view.height ? finished.round : -1;
+  const next = view.rounds.find(({ round, enteredAt }) => round > after && enteredAt > 0) ?? current;
+  return Math.max(0, next.enteredAt + next.clearingMs + (current.drawn === null ? COMMITMENT_MS : 0) - nowMs);
+}
+
+/** The rounds of its height that ended before it. */
+export const roundsBefore = (view: View, { height, round }: ShownRound): readonly RoundView[] =>
+  (height === view.height ? failedRounds(view) : view.failed.filter((it) => it.height === height)).filter(
+    (it) => it.round < round,
+  );

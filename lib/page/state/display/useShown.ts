@@ -1,0 +1,15 @@
+"use client";
+/** Hooks for the round that the ring shows. All read one state, so that no two parts of a frame show different rounds. */
+import { type SeatSummary, seatSummaries } from "@/lib/page/selectors/seatSummary";
+import { type ShownRound, shownRound } from "@/lib/page/selectors/shownRound";
+import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
+import type { View } from "@/lib/trace/view";
+
+export const useShown = <T>(selector: (round: ShownRound | undefined, view: View) => T): T =>
+  useDisplayed(({ view, lingers }) => selector(shownRound(view, lingers), view));
+
+/** The seats with their parts in that round. */
+export function useShownSeats(): readonly SeatSummary[] {
+  const presence = useTabState(({ members, online }) => ({ members, online }));
+  return useShown((round, view) => seatSummaries(view, presence, round));
+}
