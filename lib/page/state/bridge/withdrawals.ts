@@ -27,7 +27,7 @@ export function trackWithdrawals(
   const isPaid = ({ withdrawalHash }: Withdrawal) => found.get(withdrawalHash)?.isPaid === true;
   function keep(): void {
     // Another tab with this account may have stored a withdrawal from a block that this tab has never had.
-    add(keyring.stored()?.withdrawals ?? []);
+    add(keyring.stored().withdrawals ?? []);
     keyring.keep({ withdrawals: [...found.values()].flatMap((it) => (it.isPaid ? [] : it.log)) });
   }
   function add(logs: readonly Log[]): void {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Motion, type MotionLevel, motionLevel, readPreferences } from "./preferences";
+import { type Motion, type MotionLevel, motionLevel, readPreferences, setPreferences } from "./preferences";
 
 const holding = (text: string | null) => ({ getItem: () => text });
 
@@ -19,6 +19,12 @@ describe("preferences", () => {
       keys: {},
       projector: false,
     });
+  });
+
+  test("a change keeps what another tab has stored", () => {
+    const written: string[] = [];
+    setPreferences({ motion: "off" }, { ...holding('{"prune":true}'), setItem: (_, text) => void written.push(text) });
+    expect(written.map((text) => readPreferences(holding(text)))).toMatchObject([{ motion: "off", prune: true }]);
   });
 
   test("own keys are read as far as they are keys", () => {

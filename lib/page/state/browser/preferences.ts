@@ -85,10 +85,14 @@ function columnsIn(kept: unknown): Preferences["columns"] {
 const wordsIn = (kept: unknown): readonly string[] =>
   Array.isArray(kept) ? kept.filter((word) => typeof word === "string") : [];
 
-export function setPreferences(change: Partial<Preferences>, memory: Pick<Storage, "setItem"> | null): void {
+export function setPreferences(
+  change: Partial<Preferences>,
+  memory: Pick<Storage, "getItem" | "setItem"> | null,
+): void {
   store.setState(change);
   try {
-    const { projector: _, ...kept } = store.getState();
+    // Another tab may have stored other preferences since this page loaded.
+    const { projector: _, ...kept } = { ...readPreferences(memory), ...change };
     memory?.setItem(KEY, JSON.stringify(kept));
   } catch {
     // Without storage, the preferences last until the page closes.

@@ -47,8 +47,8 @@ export interface Keyring {
   others(): readonly KeptAccount[];
   /** The addresses that other tabs are using, which can include the own one. Empty on plain http. */
   usedElsewhere(): Promise<readonly string[]>;
-  /** The own account as it is stored now. Another tab that uses the account may have changed it. */
-  stored(): Kept | null;
+  /** The own account as it is now. Another tab may have changed it, so derive each new list from this one. */
+  stored(): Kept;
   keep(changes: Partial<Omit<Kept, "privateKey">>): void;
   /** Lets another tab take the key. */
   close(): void;
@@ -110,9 +110,14 @@ export async function openKeyring(
   const own = { ...(await choose()), name };
   const { address: ownAddress, ...item } = own;
   const itemName = prefix + ownAddress;
+  /** False while the storage lacks this tab's last change. */
+  let isWritten = true;
+  const stored = (): Kept => ({ ...item, ...(isWritten && keptIn(local, itemName)) });
   /** Reads the item first, because another tab may use the same account. */
-  const keep = (changes: Partial<Kept>) =>
-    write(local, itemName, JSON.stringify(Object.assign(item, keptIn(local, itemName), changes)));
+  function keep(changes: Partial<Kept>): boolean {
+    isWritten = write(local, itemName, JSON.stringify(Object.assign(item, stored(), changes)));
+    return isWritten;
+  }
   write(session, prefix, own.address);
   return {
     own,
@@ -124,7 +129,7 @@ export async function openKeyring(
       // One of the requests for the own account is this tab's.
       return names.filter((_, at) => at !== names.indexOf(itemName)).map((it) => it.slice(prefix.length));
     },
-    stored: () => keptIn(local, itemName),
+    stored,
     keep,
     close: () => closing.abort(),
   };

@@ -30,21 +30,22 @@ async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {},
     },
     openingOf: async (id) => present(envelopes[Number(id)]?.opening, "a resolved envelope"),
   };
-  const keyring = await openKeyring({ local: null, session: null, locks: undefined }, "table", "Ada");
-  let { sent } = keyring.own;
-  /** Opens the wallet with what the previous one has stored. */
-  function open() {
+  const items = new Map<string, string>();
+  const local = {
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: (key: string, value: string) => void items.set(key, value),
+    key: (at: number) => [...items.keys()][at] ?? null,
+    length: 1,
+  };
+  const platform = { local, session: null, locks: undefined };
+  const { address } = (await openKeyring(platform, "table", "Ada")).own;
+  /** Opens the account in another page. */
+  async function open() {
     const wallet = createWallet({
       firstBlock: () => 0,
       provider: server.provider,
       head: () => server.chain.head().number,
-      keyring: {
-        ...keyring,
-        own: { ...keyring.own, sent },
-        keep(changes) {
-          sent = changes.sent ?? sent;
-        },
-      },
+      keyring: await openKeyring(platform, "table", "Ada", address),
       sealer: real ?? sealer,
       name: () => "Ada",
       after(delayMs, run) {
@@ -63,7 +64,7 @@ async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {},
     envelope.height = server.chain.tableHeight();
     envelope.opening = isVoid ? { state: "void", reason: "former-set" } : { state: "opened", payload, answers: [] };
   }
-  const first = open();
+  const first = await open();
   server.table.automatic = true;
   await first.wallet.requestFunds();
   server.table.automatic = false;
@@ -91,7 +92,7 @@ test("sealed and unsealed payments take turns, and the pool gets only the unseal
 test("after a reload, the next payment waits for the envelope, and takes its nonce if the envelope is void", async () => {
   const { wallet, server, open, resolve } = await fundedWallet();
   await wallet.send("Pay", PAYMENT, true);
-  const reloaded = open();
+  const reloaded = await open();
   const sending = reloaded.wallet.send("Pay more", { ...PAYMENT, value: 2n });
   await expect.poll(reloaded.stages).toEqual(["sealed"]);
   expect(server.table.mempool).toEqual([]);
@@ -122,7 +123,7 @@ test("a payment whose envelope a change of the set makes void is sealed again, a
   await expect.poll(() => state.submitted.length).toBe(1);
   const envelope = idOf(present(state.submitted[0], "the second envelope"));
   await expect.poll(() => wallet.store.getState().sent).toMatchObject([{ hash, envelope }]);
-  expect(open().wallet.store.getState().sent).toMatchObject([{ hash, envelope }]);
+  expect((await open()).wallet.store.getState().sent).toMatchObject([{ hash, envelope }]);
 
   const block = add(state.submitted);
   add([answer(block, 4), answer(block, 1)]);
@@ -149,4 +150,18 @@ test("an opened payment that waits in the chain's queue is not taken for a skipp
   await expect.poll(stages).toEqual(["opening"]);
   server.order([]);
   await expect.poll(stages).toEqual(["executed"]);
+});
+
+test("two tabs with one account list each other's payments, and wait for each other's envelopes", async () => {
+  const { wallet, server, open, stages, resolve } = await fundedWallet();
+  const other = await open();
+  await wallet.send("First", PAYMENT, true);
+  const sending = other.wallet.send("Second", { ...PAYMENT, value: 2n });
+  await expect.poll(other.stages).toEqual(["sealed"]);
+  server.table.automatic = true;
+  resolve();
+  expect(await server.call("eth_getTransactionByHash", await sending)).toMatchObject({ nonce: "0x1" });
+  await wallet.send("Third", PAYMENT);
+  await expect.poll(stages).toEqual(["executed", "executed", "executed"]);
+  expect((await open()).wallet.store.getState().sent.map(({ title }) => title)).toEqual(["Third", "Second", "First"]);
 });

@@ -1,12 +1,14 @@
 /** What the page shows of its account: balances and the progress of its transactions, read again after each block. */
+
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
 import * as z from "zod/mini";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { type Account, createAccount, type TransactionRequest } from "@/lib/page/state/ethereum/account";
-import type { KeptAccount, Keyring } from "./keyring";
+import type { Keyring } from "./keyring";
 import { ask, quantityField, type Requester } from "./responses";
+import { createSentList, type SentList } from "./sentList";
 import { type Sealer, type Sent, stageOf } from "./stages";
 import { readToken, type Token, tokensReceived } from "./token";
 import { awaitTurn } from "./turn";
@@ -63,7 +65,6 @@ export interface WalletDeps {
   readonly after: (delayMs: number, run: () => void) => () => void;
 }
 
-const SENT_MAX = 8;
 const TOKENS_MAX = 4;
 /** Of one `eth_getLogs`, which has a time limit. */
 const SEARCH_BLOCKS_MAX = 500;
@@ -75,7 +76,7 @@ const POLL_MS = 2_000;
 export function createWallet(deps: WalletDeps): Wallet {
   const { provider, head, firstBlock, keyring, sealer, name, after } = deps;
   const readStage = (sent: Sent) => stageOf(provider, sealer, sent, firstBlock);
-  const lastSealed = () => store.getState().sent.find((it) => it.envelope !== undefined);
+  const lastSealed = () => list.read().find((it) => it.envelope !== undefined);
   const account: Account = createAccount(provider, keyring.own, async (isSealed) => {
     // The node refuses only when the table has reported the freeze, and it never sees a sealed transaction.
     if (deps.hasEnded?.()) throw new Error("the portal is frozen, so this chain has ended; escape on the Layer 1");
@@ -90,21 +91,14 @@ export function createWallet(deps: WalletDeps): Wallet {
       .map(({ address, name: theirs }) => ({ address, name: theirs, balance: null, isUsed: false })),
     isShared: false,
   }));
-  const readTokens = tokenReader(provider, keyring.own, firstBlock, (found) => keyring.keep({ tokens: found }));
-  const keep = (sent: readonly Sent[]) => keyring.keep({ name: name(), sent: sent.map(({ stage, ...kept }) => kept) });
-  const listWith = (added: Sent) =>
-    [added, ...store.getState().sent.filter(({ hash }) => hash !== added.hash)].slice(0, SENT_MAX);
-  function list(added: Sent): Hex {
-    store.setState({ sent: listWith(added) });
-    keep(store.getState().sent);
-    return added.hash;
-  }
+  const list: SentList = createSentList(keyring, name, store);
+  const readTokens = tokenReader(provider, keyring, firstBlock);
   const readBalance = async () =>
     store.setState({ balance: await ask(provider, quantityField, "eth_getBalance", account.address, "latest") });
 
   async function refresh(): Promise<void> {
     store.setState(await readOthers(provider, keyring));
-    const open = store.getState().sent.filter(({ stage }) => !("blockNumber" in stage));
+    const open = list.read().filter(({ stage }) => !("blockNumber" in stage));
     const stages = new Map(
       await Promise.all(open.map(async (it) => [it.envelope ?? it.hash, await readStage(it)] as const)),
     );
@@ -121,10 +115,15 @@ export function createWallet(deps: WalletDeps): Wallet {
     const sentIn = (envelope: string): Sent => ({ ...sent, envelope, stage: { type: "sealed" } });
     const sending = present(sealer ?? undefined, "a sealer").send(raw, {
       // Before the submission, so that a page which is reloaded meanwhile does not use the nonce again.
-      onSealed: (id) => keep(listWith(sentIn(id))),
-      onResealed: (id) => list(sentIn(id)),
+      onSealed: (id) => list.reserve(sentIn(id)),
+      onResealed: (id) => list.add(sentIn(id)),
     });
-    return list(sentIn(await sending.finally(() => keep(store.getState().sent))));
+    try {
+      return list.add(sentIn(await sending));
+    } catch (error) {
+      list.cancel(sent.hash);
+      throw error;
+    }
   }
 
   return {
@@ -134,7 +133,7 @@ export function createWallet(deps: WalletDeps): Wallet {
     watch: () => repeatOnBlocks(head, after, refresh),
     async send(title, request, isSealed = false) {
       if (isSealed) return account.send(request, (raw) => sendSealed(title, raw));
-      return list({ after: head(), hash: await account.send(request), title, stage: { type: "pending" } });
+      return list.add({ after: head(), hash: await account.send(request), title, stage: { type: "pending" } });
     },
     async requestFunds() {
       const grant = z.object({ amount: quantityField });
@@ -182,25 +181,21 @@ function repeatOnBlocks(
 }
 
 /** Each call searches only the blocks that are new since the previous call. */
-function tokenReader(
-  node: Requester,
-  { address: owner, tokens: kept = [] }: KeptAccount,
-  firstBlock: () => number,
-  keep: (addresses: Hex[]) => void,
-): () => Promise<readonly Token[]> {
+function tokenReader(node: Requester, keyring: Keyring, firstBlock: () => number): () => Promise<readonly Token[]> {
   let searched = 0;
-  let addresses = kept;
+  const owner = keyring.own.address;
+  const addresses = () => keyring.stored().tokens ?? [];
   return async () => {
     const head = Number(await ask(node, quantityField, "eth_blockNumber"));
     searched = Math.max(searched, firstBlock() - 1);
     while (searched < head) {
       const to = Math.min(head, searched + SEARCH_BLOCKS_MAX);
       const found = await tokensReceived(node, owner, searched + 1, to);
-      addresses = [...new Set([...found.toReversed(), ...addresses])].slice(0, TOKENS_MAX);
-      if (found.length > 0) keep(addresses);
+      if (found.length > 0)
+        keyring.keep({ tokens: [...new Set([...found.toReversed(), ...addresses()])].slice(0, TOKENS_MAX) });
       searched = to;
     }
-    const tokens = await Promise.all(addresses.map((address) => readToken(node, address, owner)));
+    const tokens = await Promise.all(addresses().map((address) => readToken(node, address, owner)));
     return tokens.filter((token) => token !== null);
   };
 }
