@@ -1,9 +1,10 @@
 "use client";
 /**
- * All final blocks, newest first. Only visible lines are rendered and requested. The list does not move while somebody
+ * All final blocks, newest first, with runs of empty blocks folded.
+ * Only visible lines are rendered and requested. The list does not move while somebody
  * reads it or points at it; a button shows how many blocks have arrived meanwhile.
  */
-import { ArrowUp } from "lucide-react";
+import { ArrowUp, ChevronsUpDown } from "lucide-react";
 import { useRef, useState } from "react";
 import { BlockLink } from "@/components/chain/blockLink";
 import { useBlockHref } from "@/components/chain/chainAddress";
@@ -19,12 +20,13 @@ import { Scroller } from "@/components/ui/scroller";
 import { Skeleton } from "@/components/ui/skeleton";
 import { countOf } from "@/lib/base/words";
 import type { BlockRow } from "@/lib/page/selectors/blockFacts";
+import type { BlockLine } from "@/lib/page/selectors/blockLines";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useView } from "@/lib/page/state/useTab";
 import { useBlockRow } from "./useBlock";
-import { useRowWindow } from "./useRowWindow";
+import { useBlockLines } from "./useBlockLines";
 
 export interface BlockListProps {
   readonly book: BlockBook;
@@ -44,9 +46,11 @@ export function BlockList({ book, tip: newest, selected, onOpen }: BlockListProp
   const tip = useStill(newest, isHeld || isScrolled);
   const hrefOf = useBlockHref();
   const rowPx = useRowPx(ROW_PX);
-  const pruned = useView(({ firstKept = 1 }) => firstKept - 1);
-  const { heightPx, first, until, topPx } = useRowWindow(scroller, Math.max(0, tip - pruned), rowPx);
-  const heights = Array.from({ length: until - first }, (_, i) => tip - first - i);
+  const { heightPx, topPx, lines, unfold } = useBlockLines(scroller, rowPx, tip, selected);
+  function showRun(run: BlockLine): void {
+    scroller.current?.focus({ preventScroll: true });
+    unfold(run);
+  }
   function showNewest(): void {
     // The button disappears, so the list takes its focus.
     scroller.current?.focus({ preventScroll: true });
@@ -64,19 +68,23 @@ export function BlockList({ book, tip: newest, selected, onOpen }: BlockListProp
       >
         <div className="relative w-full" style={{ height: heightPx }}>
           {/* Keys by height, so that a block keeps its element when newer ones are added. */}
-          {heights.map((height, i) => (
+          {lines.map((line, i) => (
             <div
-              key={height}
+              key={line.oldest}
               className="absolute inset-x-0 top-0"
               style={{ height: rowPx, transform: `translateY(${topPx + i * rowPx}px)` }}
             >
-              <Line
-                book={book}
-                height={height}
-                isSelected={height === selected}
-                href={hrefOf(height)}
-                onOpen={onOpen}
-              />
+              {line.oldest < line.newest ? (
+                <Run {...line} onUnfold={() => showRun(line)} />
+              ) : (
+                <Line
+                  book={book}
+                  height={line.newest}
+                  isSelected={line.newest === selected}
+                  href={hrefOf(line.newest)}
+                  onOpen={onOpen}
+                />
+              )}
             </div>
           ))}
         </div>
@@ -101,6 +109,21 @@ function useStill(newest: number, isStill: boolean): number {
   if (!isStill || kept.current === 0 || kept.current > newest) kept.current = newest;
   return kept.current;
 }
+
+const Run = ({ newest, oldest, onUnfold }: BlockLine & { readonly onUnfold: () => void }) => (
+  <button
+    type="button"
+    aria-expanded={false}
+    onClick={onUnfold}
+    className="flex h-full w-full items-center justify-between gap-2 border-line border-b px-4 text-left text-muted text-sm hover:bg-hover"
+  >
+    <span className="flex flex-col gap-0.5">
+      {countOf(newest - oldest + 1, "empty block")}
+      <span className="font-mono text-xs">{`#${oldest} to #${newest}`}</span>
+    </span>
+    <ChevronsUpDown aria-hidden className="size-4" />
+  </button>
+);
 
 interface LineProps extends Pick<BlockListProps, "book" | "onOpen"> {
   readonly height: number;

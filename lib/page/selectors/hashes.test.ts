@@ -6,10 +6,10 @@ const hash = fc.string({ unit: fc.constantFrom(..."0123456789abcdef"), minLength
 
 describe("hashes on screen", () => {
   test.each([
-    ["0000", 0],
-    ["8000", 180],
-    ["4000", 90],
-    ["ffff", 0],
+    ["0000", 80],
+    ["8000", 200],
+    ["4000", 140],
+    ["ffff", 320],
   ])("the hue of %s… is %i°", (digits, hue) => expect(hueOf(digits.padEnd(64, "0"))).toBe(hue));
 
   test("are named by their first digits, long numbers by both ends", () => {

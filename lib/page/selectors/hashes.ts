@@ -1,8 +1,7 @@
 /** How hashes are displayed: a hue and four digits, so that a fork is visible, and a pattern for each key. */
 
-/** Degrees from 0 to 360, from the first 16 bits of a hash in hexadecimal. */
-export const hueOf = (hash: string): number =>
-  Math.round((Number.parseInt(hash.slice(0, 4), 16) / 0x10000) * 360) % 360;
+/** Degrees from 80 to 320, from the first 16 bits of a hash in hexadecimal. The reds are left to failures. */
+export const hueOf = (hash: string): number => 80 + Math.round((Number.parseInt(hash.slice(0, 4), 16) / 0x10000) * 240);
 
 export const shortHash = (hash: string): string => hash.slice(0, 4);
 
