@@ -27,6 +27,9 @@ test("the validators tell what may still be lost, and a failed round whose fault
     "aria-sort",
     /ascending|descending/,
   );
+  await page.getByRole("button", { name: "Columns" }).click();
+  await page.getByRole("checkbox", { name: "Last 50 blocks" }).check();
+  await page.keyboard.press("Escape");
   const away = (await dee.status()).seat as number;
   await dee.pause();
   await expect(roster.getByRole("rowheader")).toHaveCount(4);

@@ -39,12 +39,12 @@ test("a key, a column and notifications are as somebody has set them, also after
   await page.keyboard.press("Escape");
   await openView(page, "Validators");
   await page.getByRole("button", { name: "Columns" }).click();
-  await page.getByRole("checkbox", { name: "Clock" }).uncheck();
+  await page.getByRole("checkbox", { name: "Release" }).uncheck();
 
   await ada.reload();
   const table = page.getByRole("table", { name: "Roster" });
   await expect(table.getByRole("columnheader", { name: "Status" })).toBeVisible({ timeout: JOIN_MS });
-  await expect(table.getByRole("columnheader", { name: "Clock" })).toHaveCount(0);
+  await expect(table.getByRole("columnheader", { name: "Release" })).toHaveCount(0);
   await page.keyboard.press("x");
   await expect(page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
   await page.keyboard.press("Escape");

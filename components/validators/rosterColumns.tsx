@@ -1,5 +1,6 @@
 "use client";
 /** The columns of the table of validators, with their sort keys and cells. */
+import { Pause, Play } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
@@ -10,16 +11,25 @@ import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
+import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
 import type { SeatLink } from "@/lib/page/selectors/seatSummary";
+import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import type { SeatView } from "@/lib/trace/view";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },
   { id: "name", name: "Name", isName: true, sort: ({ name }) => name, cell: (row) => <Name row={row} /> },
+  { id: "pause", name: "Pause", cell: (row) => <PauseSeat row={row} /> },
   { id: "where", name: "Where", sort: ({ where }) => where, cell: ({ where }) => <Where where={where} /> },
-  { id: "status", name: "Status", sort: ({ status }) => status, cell: (row) => <Status row={row} /> },
+  {
+    id: "status",
+    name: "Status",
+    className: "xl:whitespace-normal",
+    sort: ({ status }) => status,
+    cell: (row) => <Status row={row} />,
+  },
   {
     id: "release",
     name: "Release",
@@ -70,8 +80,29 @@ function Name({ row: { seat, name, summary } }: { readonly row: SeatRow }) {
       className="touchable flex items-center gap-2 font-medium hover:underline"
     >
       <Face signingKey={summary.signingKey} head={summary.head} className="size-5" />
-      {name}
+      <span title={name} className="max-w-28 truncate 2xl:max-w-56">
+        {name}
+      </span>
     </button>
+  );
+}
+
+function PauseSeat({ row: { seat, name } }: { readonly row: SeatRow }) {
+  const tab = useTab();
+  const isPaused = usePausable().find((it) => it.seat === seat)?.isPaused;
+  if (isPaused === undefined) return <span className="text-faint">–</span>;
+  const verb = isPaused ? "Resume" : "Pause";
+  const toggle = () => setPaused(tab, seat, !isPaused).catch(({ message }: Error) => errorToast(message));
+  return (
+    <Button
+      size="sm"
+      variant={isPaused ? "warn" : "secondary"}
+      className="min-w-22"
+      aria-label={`${verb} ${name}`}
+      onClick={toggle}
+    >
+      {isPaused ? <Play /> : <Pause />} {verb}
+    </Button>
   );
 }
 
@@ -168,3 +199,11 @@ function FaultsOf({ seat }: { readonly seat: number }) {
 }
 
 const Unknown = () => <Tick of="unknown" className="size-3.5" />;
+
+/** What the columns mean whose names do not say it. */
+export const ROSTER_NOTES = {
+  recent:
+    "Last blocks: ● vote is in the certificate, ○ not needed because the quorum was already complete, · not checked here.",
+  clock: "Clock: offset from this tab’s clock, estimated from the validator’s last block.",
+  withheld: "Withheld: turns in which the validator sent nothing.",
+};

@@ -8,6 +8,7 @@ import { useSelection, useValidatorsTab } from "@/components/shell/address";
 import { DataTable } from "@/components/table/dataTable";
 import { Tabs } from "@/components/ui/tabs";
 import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
+import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useSessionsHere } from "@/lib/page/state/joining/useSessionsHere";
@@ -16,7 +17,7 @@ import { Fairness } from "./fairness";
 import { HealthLine } from "./healthLine";
 import { LinkMatrix } from "./linkMatrix";
 import { ProposalDelays } from "./proposalDelays";
-import { ROSTER_COLUMNS } from "./rosterColumns";
+import { ROSTER_COLUMNS, ROSTER_NOTES } from "./rosterColumns";
 import { Waits } from "./waits";
 
 const seatId = ({ seat }: SeatRow): string => `${seat}`;
@@ -29,6 +30,8 @@ export function ValidatorsView() {
   const [selection] = useSelection();
   const [tab, setTab] = useValidatorsTab();
   const pending = useLiveView(({ agenda }) => agenda.motions.length);
+  const { hidden } = useColumnChoice("roster");
+  const notes = Object.entries(ROSTER_NOTES).flatMap(([id, note]) => (hidden.includes(id) ? [] : note));
   const rows = useMemo(() => rosterOf(view, serverPresence, local), [view, serverPresence, local]);
   return (
     <section aria-label="Validators" className="flex min-h-0 flex-1 flex-col overflow-y-auto">
@@ -52,11 +55,7 @@ export function ValidatorsView() {
                     idOf={seatId}
                     selected={selection?.type === "validator" ? `${selection.seat}` : null}
                   />
-                  <p className="mt-2 max-w-prose px-2 text-faint text-xs">
-                    Last blocks: ● vote is in the certificate, ○ not needed because the quorum was already complete, ·
-                    not checked here. Clock: offset from this tab’s clock, estimated from the validator’s last block.
-                    Withheld: turns in which the validator sent nothing.
-                  </p>
+                  <p className="mt-2 max-w-prose px-2 text-faint text-xs">{notes.join(" ")}</p>
                 </div>
                 <Waits />
                 <AccessRequests />

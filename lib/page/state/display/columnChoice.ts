@@ -14,11 +14,14 @@ export interface ColumnChoice {
 }
 
 const USUAL: ColumnChoice = { hidden: [], pinned: [] };
+/** With these columns the roster is too wide for a laptop. The Live view's grid shows the first two. */
+const ROSTER: ColumnChoice = { hidden: ["role", "recent", "clock"], pinned: [] };
 
 /** @param table the name under which the choice is stored */
 export const useColumnChoice = (table: string): ColumnChoice => usePreferences((kept) => choiceOf(kept, table));
 
-const choiceOf = ({ columns }: Pick<Preferences, "columns">, table: string): ColumnChoice => columns[table] ?? USUAL;
+const choiceOf = ({ columns }: Pick<Preferences, "columns">, table: string): ColumnChoice =>
+  columns[table] ?? (table === "roster" ? ROSTER : USUAL);
 
 /** Shows a hidden column, or hides it. */
 export const toggleColumn = (table: string, column: string): void => change(table, "hidden", column);
