@@ -54,7 +54,7 @@ test("the same link makes the same moment in another browser, and every moment c
 test("a link with mistakes says what was taken instead", async ({ page }) => {
   await page.goto("/sandbox?seats=99&preset=slow");
   await expect(clock(page).getByText(/using 64/)).toBeVisible({ timeout: OPENS_MS });
-  await expect(clock(page).getByText(/using live/)).toBeVisible();
+  await expect(clock(page).getByText(/using steady/)).toBeVisible();
 });
 
 test("a sandbox offers no table to share and no network to leave: there is none", async ({ page }) => {
@@ -77,6 +77,7 @@ test("a sandbox offers no table to share and no network to leave: there is none"
 
 test("a table with nothing to order says that it is idle, and leaves idle mode by a button", async ({ page }) => {
   await page.goto("/sandbox");
+  await page.getByRole("switch", { name: "Sample payments", checked: true }).click({ timeout: OPENS_MS });
   const speed = clock(page).getByRole("combobox", { name: "Speed" });
   await speed.selectOption("20×", { timeout: OPENS_MS });
   const sentence = page.getByText("There is nothing to order, and the table is idle");
@@ -94,7 +95,7 @@ test("another site can frame the sandbox, which then leads to no other page; tho
   page,
   baseURL,
 }) => {
-  const html = ["/sandbox?v=events&theme=dark", "/replay"].map(
+  const html = ["/sandbox?v=events&theme=dark", "/replay", "/sandbox?compact=1"].map(
     (path) => `<iframe src="${baseURL}${path}" width="1200" height="700"></iframe>`,
   );
   const slides = createServer((_, response) => response.setHeader("content-type", "text/html").end(html.join("")));
@@ -110,4 +111,14 @@ test("another site can frame the sandbox, which then leads to no other page; tho
   await frame.getByRole("button", { name: "Search" }).click();
   await expect(frame.getByRole("option", { name: /Export the trace/ })).toBeVisible();
   await expect(frame.getByRole("option", { name: /Replay a trace|Share this moment|Present with/ })).toHaveCount(0);
+  await page.keyboard.press("Escape");
+
+  // After a click into the compact form, the slides still get the clicker's keys.
+  await page.evaluate(() => addEventListener("keydown", ({ key }) => document.body.setAttribute("data-key", key)));
+  const compact = page.frameLocator("iframe").last();
+  await page.locator("iframe").last().scrollIntoViewIfNeeded();
+  await compact.getByRole("button", { name: "Freeze" }).click();
+  await expect(compact.getByRole("button", { name: "Run" })).toBeVisible();
+  await page.keyboard.press("PageDown");
+  await expect(page.locator("body")).toHaveAttribute("data-key", "PageDown");
 });

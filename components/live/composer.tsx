@@ -5,9 +5,11 @@
 import { ArrowUp } from "lucide-react";
 import { type FormEvent, type KeyboardEvent, useId, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
+import { Switch } from "@/components/ui/switch";
 import { toast } from "@/components/ui/toaster";
 import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { sendSealedText } from "@/lib/page/state/transactions/sealing";
+import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { SealHint, SealSwitch } from "./sealSwitch";
@@ -72,15 +74,22 @@ export function Composer({ id, onSubmitted, autoFocus = false }: ComposerProps) 
         enterKeyHint="send"
         className="min-h-10 pointer-coarse:min-h-11 min-w-0 flex-[1_1_13rem] resize-none rounded-md border border-edge/70 bg-page px-3 py-2 text-ink leading-normal transition-colors [scrollbar-width:none] placeholder:text-faint hover:border-edge disabled:border-line disabled:bg-transparent"
       />
-      <div className="ml-auto flex gap-2">
+      <div className="ml-auto flex flex-wrap justify-end gap-2">
         <SealSwitch {...seal} />
         <Button type="submit" variant="primary" disabled={isOff || isBlank} className="h-10">
           <ArrowUp /> Submit
         </Button>
+        <SamplePayments />
       </div>
       <SealHint {...seal} className="-mt-1 w-full text-right low:md:sr-only" />
     </form>
   );
+}
+
+function SamplePayments() {
+  const { isOn, canSet, set } = usePayments();
+  const title = "Submits a text such as “Ada pays Ben 5” for each block.";
+  return <Switch label="Sample payments" title={title} isOn={isOn} disabled={!canSet} onChange={set} />;
 }
 
 function onKeyDown(event: KeyboardEvent<HTMLTextAreaElement>): void {

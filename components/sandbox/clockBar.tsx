@@ -1,12 +1,14 @@
 "use client";
-/** The controls of a sandbox: run, freeze, step and rewind its clock, and copy a link to the moment. */
-import { GitFork, Pause, Play, SkipForward, StepForward } from "lucide-react";
-import { useId } from "react";
+/** The controls of a sandbox: its clock, a link to the moment, and the debugger behind Settings. */
+import { GitFork, Pause, Play, Settings2, SkipForward, StepForward } from "lucide-react";
+import { useId, useState } from "react";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Tooltip } from "@/components/ui/tooltip";
+import { seatName } from "@/lib/page/selectors/rounds";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
-import { useSandboxState } from "@/lib/page/state/useTab";
+import { useLiveView, useSandboxState } from "@/lib/page/state/useTab";
 import { SETTINGS, type Standing } from "@/lib/port/sandbox";
 import { formatInstant, whyNoLink } from "@/lib/port/sandboxLink";
 import { EmbedButton } from "./embedButton";
@@ -16,6 +18,8 @@ import { SettingsMenu } from "./settingsMenu";
 
 export interface ClockBarProps {
   readonly sandbox: Sandbox;
+  /** Whether the address names a moment after the table's beginning. */
+  readonly isMoment: boolean;
   readonly onFork: () => void;
   /** Called with the query of other settings. */
   readonly onOpen: (query: string) => void;
@@ -23,33 +27,61 @@ export interface ClockBarProps {
 
 const SPEEDS = [0.001, 0.01, 0.1, 0.25, 0.5, 1, 2, 5, 20, 100] as const;
 
-export function ClockBar({ sandbox, onFork, onOpen }: ClockBarProps) {
+export function ClockBar({ sandbox, ...rest }: ClockBarProps) {
   const failed = useSandboxState(sandbox, (state) => state.failed);
   const isOpen = useSandboxState(sandbox, ({ standing }) => standing !== null);
   return (
     <section aria-label="Sandbox clock" className="border-fault/40 border-b border-dashed bg-panel px-3 py-1.5 text-sm">
       <Problems sandbox={sandbox} />
       {isOpen ? (
-        <div className="flex flex-wrap items-center gap-2">
-          <b className="font-semibold text-fault">Sandbox</b>
-          <Drive sandbox={sandbox} />
-          <Rewind sandbox={sandbox} />
-          <SeatSelect sandbox={sandbox} />
-          <span className="flex flex-wrap items-center gap-1 md:ml-auto">
-            <Digest sandbox={sandbox} />
-            <NetworkMenu sandbox={sandbox} />
-            <Settings sandbox={sandbox} onOpen={onOpen} />
-            <Button size="sm" variant="ghost" onClick={onFork}>
-              <GitFork /> Fork
-            </Button>
-            <EmbedButton sandbox={sandbox} />
-            <LinkButton sandbox={sandbox} />
-          </span>
-        </div>
+        <Controls sandbox={sandbox} {...rest} />
       ) : (
         failed === null && <p className="text-muted">Replaying to the linked moment …</p>
       )}
     </section>
+  );
+}
+
+function Controls({ sandbox, isMoment, onFork, onOpen }: ClockBarProps) {
+  // A link to a moment opens the debugger, which says what moment it is.
+  const [isDebugging, setDebugging] = useState(isMoment);
+  return (
+    <>
+      <div className="flex flex-wrap items-center gap-2">
+        <b className="font-semibold text-fault">Sandbox</b>
+        <Drive sandbox={sandbox} />
+        <span className="ml-auto flex flex-wrap items-center gap-1">
+          <span className={cn("flex flex-wrap items-center gap-1", !isDebugging && "max-sm:hidden")}>
+            <EmbedButton sandbox={sandbox} />
+            <LinkButton sandbox={sandbox} />
+          </span>
+          <Button
+            size="sm"
+            variant={isDebugging ? "secondary" : "ghost"}
+            aria-expanded={isDebugging}
+            onClick={() => setDebugging(!isDebugging)}
+          >
+            <Settings2 /> <span className="max-sm:sr-only">Settings</span>
+          </Button>
+        </span>
+      </div>
+      {isDebugging && (
+        <div className="mt-1.5 flex flex-wrap items-center gap-2 border-line border-t pt-1.5">
+          <Steps sandbox={sandbox} />
+          <Rewind sandbox={sandbox} />
+          <Reached sandbox={sandbox} />
+          <SeatSelect sandbox={sandbox} />
+          <span className="flex flex-wrap items-center gap-1 md:ml-auto">
+            <Digest sandbox={sandbox} />
+            <NetworkMenu sandbox={sandbox} />
+            <Button size="sm" variant="ghost" onClick={onFork}>
+              <GitFork /> Fork
+            </Button>
+            <Settings sandbox={sandbox} onOpen={onOpen} />
+          </span>
+        </div>
+      )}
+    </>
   );
 }
 
@@ -83,16 +115,6 @@ export function Drive({ sandbox }: PartProps) {
   return (
     <span className="flex flex-wrap items-center gap-1">
       <RunButton sandbox={sandbox} />
-      <Tooltip label="One event">
-        <Button size="icon" variant="ghost" aria-label="Step one event" onClick={() => sandbox.step("event")}>
-          <StepForward />
-        </Button>
-      </Tooltip>
-      <Tooltip label="To the next round">
-        <Button size="icon" variant="ghost" aria-label="Step one round" onClick={() => sandbox.step("round")}>
-          <SkipForward />
-        </Button>
-      </Tooltip>
       <label className="flex items-center gap-1.5">
         <span className="sr-only">Speed</span>
         <select
@@ -107,33 +129,49 @@ export function Drive({ sandbox }: PartProps) {
             </option>
           ))}
         </select>
-        {isRunning && <Reached sandbox={sandbox} />}
       </label>
     </span>
   );
 }
 
+export const Steps = ({ sandbox }: PartProps) => (
+  <span className="flex gap-1">
+    <Tooltip label="One event">
+      <Button size="icon" variant="ghost" aria-label="Step one event" onClick={() => sandbox.step("event")}>
+        <StepForward />
+      </Button>
+    </Tooltip>
+    <Tooltip label="To the next round">
+      <Button size="icon" variant="ghost" aria-label="Step one round" onClick={() => sandbox.step("round")}>
+        <SkipForward />
+      </Button>
+    </Tooltip>
+  </span>
+);
+
 /** The speed that is reached. */
 function Reached({ sandbox }: PartProps) {
   const pace = useSandboxState(sandbox, ({ standing }) => standing?.pace ?? 0);
+  if (pace === 0) return null;
   return <span className="w-14 text-faint text-xs tabular-nums">{`${pace.toFixed(pace < 0.1 ? 3 : 1)}×`}</span>;
 }
 
 function SeatSelect({ sandbox }: PartProps) {
   const seat = useSandboxState(sandbox, ({ standing }) => standing?.seat ?? 0);
-  const seats = useSandboxState(sandbox, ({ standing }) => standing?.instant.settings.seats ?? 0);
+  const names = useLiveView((view) => view.table?.validators.map((_, each) => seatName(view, each)) ?? []);
   return (
     <label className="flex items-center gap-1.5 text-muted">
-      as seat
+      as
       <select
         className="touchable h-7 rounded-md border border-line bg-raised px-1 text-ink"
+        aria-label="as seat"
         value={seat}
         onChange={({ target }) => sandbox.observe(Number(target.value))}
       >
-        {Array.from({ length: seats }, (_, each) => (
+        {names.map((name, each) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: A seat is its number.
           <option key={each} value={each}>
-            {each}
+            {name}
           </option>
         ))}
       </select>

@@ -19,6 +19,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const isPlaying = useLab(({ play }) => play?.state === "running");
   const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
   useEffect(loadToasts, []);
+  useEffect(returnFocusAfterClicks, []);
   useEffect(() => {
     if (isPlaying) sandbox.run(1);
   }, [isPlaying, sandbox]);
@@ -80,4 +81,20 @@ function fullAddress(): string {
   const query = new URLSearchParams(window.location.search);
   query.delete("compact");
   return `?${query}`;
+}
+
+/**
+ * A click gives a frame the keyboard, and a presenter's clicker would no longer turn the slides around it. A user who enters
+ * the frame with Tab keeps the focus.
+ */
+function returnFocusAfterClicks(): () => void {
+  const onClick = ({ detail }: MouseEvent): void => {
+    if (detail > 0 && window.parent !== window) window.parent.focus();
+  };
+  window.addEventListener("mouseup", onClick);
+  window.addEventListener("click", onClick);
+  return () => {
+    window.removeEventListener("mouseup", onClick);
+    window.removeEventListener("click", onClick);
+  };
 }

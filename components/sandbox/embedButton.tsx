@@ -8,14 +8,15 @@ import { Tooltip } from "@/components/ui/tooltip";
 import { embedCode } from "@/lib/page/state/sandbox/embed";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { useTab } from "@/lib/page/state/useTab";
-import { SETTINGS } from "@/lib/port/sandbox";
+import { SETTINGS, type Settings } from "@/lib/port/sandbox";
 
 export function EmbedButton({ sandbox }: { readonly sandbox: Sandbox }) {
-  const { lab } = useTab();
+  const { lab, payments } = useTab();
   const { theme } = useThemeChoice();
   function code(): string {
     const { standing } = sandbox.store.getState();
-    const settings = { ...(standing?.instant.settings ?? SETTINGS), ...standing?.network };
+    const { payments: _, ...initial } = standing?.instant.settings ?? SETTINGS;
+    const settings: Settings = { ...initial, ...standing?.network, ...(payments?.isOn() && { payments: true }) };
     const scenario = lab.store.getState().play?.scenario.id ?? null;
     if (window.location.protocol !== "https:")
       toast("Other people may be unable to load this frame", {

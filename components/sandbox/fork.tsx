@@ -10,7 +10,7 @@ import { isFailure } from "@/lib/page/selectors/rounds";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { TabProvider, useSandboxState } from "@/lib/page/state/useTab";
 import type { Instant, Standing } from "@/lib/port/sandbox";
-import { Drive } from "./clockBar";
+import { Drive, Steps } from "./clockBar";
 import { useSandbox } from "./useSandbox";
 
 export interface ForkProps {
@@ -48,6 +48,7 @@ function Comparison({ original, fork, onClose }: Pick<ForkProps, "original" | "o
       <div className="flex flex-wrap items-center gap-2">
         <b className="font-semibold">The fork</b>
         <Drive sandbox={fork} />
+        <Steps sandbox={fork} />
         <Button size="icon" variant="ghost" className="ml-auto" aria-label="Close the fork" onClick={onClose}>
           <X />
         </Button>

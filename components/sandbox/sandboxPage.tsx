@@ -6,11 +6,10 @@ import { RoutesContext, useRoutes, withTheme } from "@/components/shell/routes";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
-import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { Instant } from "@/lib/port/sandbox";
 import { parseInstant } from "@/lib/port/sandboxLink";
-import { ClockBar } from "./clockBar";
+import { ClockBar, type ClockBarProps } from "./clockBar";
 import { Fork } from "./fork";
 import { useSandbox } from "./useSandbox";
 
@@ -45,7 +44,11 @@ export function SandboxPage() {
     <NuqsAdapter>
       <RoutesContext value={window.top === window ? routes : null}>
         <TabProvider value={tab}>
-          {isCompact ? <Compact sandbox={tab.sandbox} /> : <Full tab={tab} onOpen={reopen} />}
+          {isCompact ? (
+            <Compact sandbox={tab.sandbox} />
+          ) : (
+            <Full sandbox={tab.sandbox} isMoment={moment?.instant.events !== 0} onOpen={reopen} />
+          )}
         </TabProvider>
       </RoutesContext>
     </NuqsAdapter>
@@ -57,14 +60,14 @@ function isSameRun(a: string, b: string): boolean {
   return runOf(a) === runOf(b);
 }
 
-function Full({ tab: { sandbox }, onOpen }: { readonly tab: SandboxTab; readonly onOpen: (query: string) => void }) {
+function Full({ sandbox, ...rest }: Omit<ClockBarProps, "onFork">) {
   const [fork, setFork] = useState<Instant | null>(null);
   return (
     <div className="flex min-h-dvh flex-col md:h-dvh">
       <ClockBar
         sandbox={sandbox}
         onFork={() => setFork(sandbox.store.getState().standing?.instant ?? null)}
-        onOpen={onOpen}
+        {...rest}
       />
       {fork !== null && <Fork instant={fork} original={sandbox} onClose={() => setFork(null)} />}
       {/* With a fork open, the table keeps its minimum height, and the page scrolls if the window is low. */}

@@ -1,9 +1,10 @@
 "use client";
 /** The settings of a sandbox. Changing them starts another table. */
-import { Settings2 } from "lucide-react";
+import { Plus } from "lucide-react";
 import { useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Popover } from "@/components/ui/popover";
+import { PACE_NAMES } from "@/lib/port/paces";
 import { DELAY_KINDS, DELAY_MS_MAX, LOSS_PERCENT_MAX, SANDBOX_SEATS_MAX, type Settings } from "@/lib/port/sandbox";
 import { formatInstant, parseInstant } from "@/lib/port/sandboxLink";
 
@@ -20,7 +21,7 @@ const FIELDS = [
 ] as const;
 
 const CHOICES = [
-  { key: "preset", label: "Preset", all: ["fast", "live", "lecture", "whitepaper"] },
+  { key: "preset", label: "Preset", all: PACE_NAMES },
   { key: "delegation", label: "Draw", all: ["fair", "whitepaper"] },
   { key: "delayKind", label: "Delays", all: DELAY_KINDS },
 ] as const;
@@ -36,7 +37,7 @@ export function SettingsMenu({ settings, onOpen }: SettingsMenuProps) {
       onOpenChange={setOpen}
       trigger={
         <Button size="sm" variant="ghost">
-          <Settings2 /> Settings
+          <Plus /> New table
         </Button>
       }
     >
@@ -50,6 +51,8 @@ export function SettingsMenu({ settings, onOpen }: SettingsMenuProps) {
           setOpen(false);
         }}
       >
+        <input type="hidden" name="named" value={settings.named ? 1 : 0} />
+        <input type="hidden" name="payments" value={settings.payments ? 1 : 0} />
         {FIELDS.map(({ key, label, max }) => (
           <label key={key} className="flex items-center justify-between gap-2">
             {label}

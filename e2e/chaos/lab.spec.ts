@@ -95,5 +95,5 @@ test("what cannot be played says why, and offers the nearest that can", async ({
   await expect(clock.getByText(/got a link of version 9, want 2: the table starts from the beginning/)).toBeVisible({
     timeout: JOIN_MS,
   });
-  await expect(clock.getByRole("textbox", { name: "Event" })).toHaveValue("0");
+  await expect(clock.getByRole("button", { name: "Freeze" })).toBeVisible();
 });

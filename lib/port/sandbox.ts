@@ -2,13 +2,14 @@
  * The protocol between a page and a sandbox's worker, which simulates a table of validators on a virtual clock. The
  * events of the observed seat come in the same form as those of a live validator, and the same questions are answered.
  */
+
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
-import type { Preset } from "@/lib/protocol/chain/params";
 import type { Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EnvelopeStatus } from "./envelopes";
+import type { Pace } from "./paces";
 import type { PoolLog, PoolOrder } from "./pool";
 import type { NodeResponse, Question } from "./port";
 
@@ -16,7 +17,7 @@ import type { NodeResponse, Question } from "./port";
 export interface Settings {
   readonly seats: number;
   readonly seed: number;
-  readonly preset: Preset;
+  readonly preset: Pace;
   readonly delegation: "fair" | "whitepaper";
   /** Mean network delay of a message. */
   readonly delayMs: number;
@@ -29,6 +30,10 @@ export interface Settings {
   readonly sealing?: true;
   /** If the table allows sealed transactions, it also has an Ethereum chain with the pool of examples/dapp. */
   readonly ethereum?: true;
+  /** The seats have people's names. The names are in the genesis, so they change every draw. */
+  readonly named?: true;
+  /** The table starts with sample payments. */
+  readonly payments?: true;
 }
 
 export const DELAY_KINDS = ["uniform", "exponential", "log-normal", "pareto"] as const;
@@ -57,6 +62,7 @@ export type Command =
   | { readonly type: "handOver"; readonly seat: Seat }
   /** Leaves idle mode for a while (P14). */
   | { readonly type: "rouse" }
+  | { readonly type: "payments"; readonly isOn: boolean }
   /** Changes delay and loss of all links. */
   | ({ readonly type: "network" } & Network);
 
@@ -95,6 +101,13 @@ export interface Instant {
   readonly commands: readonly DatedCommand[];
   readonly events: number;
 }
+
+/** Whether sample payments are on after these commands. */
+export const isPaying = ({ settings, commands }: Pick<Instant, "settings" | "commands">): boolean =>
+  commands.reduce(
+    (isOn, { command }) => (command.type === "payments" ? command.isOn : isOn),
+    settings.payments === true,
+  );
 
 export type ToSandbox =
   | { readonly type: "open"; readonly instant: Instant; readonly seat: Seat }

@@ -20,14 +20,21 @@ test("a moment survives its link", () => {
 
 test("an empty link is the usual table at its beginning, with sealing", () => {
   expect(parseInstant(new URLSearchParams())).toEqual({
-    instant: { settings: { ...SETTINGS, sealing: true }, commands: [], events: 0 },
+    instant: {
+      settings: { ...SETTINGS, preset: "steady", sealing: true, named: true, payments: true },
+      commands: [],
+      events: 0,
+    },
     problems: [],
   });
 });
 
-test.each(["x=2", "events=40", "deeds=[]", "sealing=0"])("the link %s leads to a table without sealing", (query) => {
-  expect(parseInstant(new URLSearchParams(query)).instant.settings).toEqual(SETTINGS);
-});
+test.each(["x=2", "events=40", "deeds=[]", "sealing=0&seed=1", "sealing=0&delayMs=30"])(
+  "the link %s leads to a live table without sealing, names or payments",
+  (query) => {
+    expect(parseInstant(new URLSearchParams(query)).instant.settings).toEqual(SETTINGS);
+  },
+);
 
 test.each([
   ["x=2&rules=1&events=9", "another release"],
@@ -84,7 +91,7 @@ test.each<readonly [string | null, Partial<Instant>]>([
 const BAD: readonly (readonly [string, string, Partial<Instant["settings"]>])[] = [
   ["seats=65", "got seats 65, want 1 to 64: using 64", { seats: 64 }],
   ["seats=many", "got seats many, want 1 to 64: using 4", {}],
-  ["preset=slow", "got preset slow, want fast, live, lecture, whitepaper: using live", {}],
+  ["preset=slow", "got preset slow, want fast, live, steady, lecture, whitepaper: using live", {}],
   ["lossPercent=-3", "got lossPercent -3, want 0 to 90: using 0", {}],
   ["x=9&events=50", "got a link of version 9, want 2: the table starts from the beginning", {}],
   ["deeds=[", "got actions that are not a list of at most 100: none was applied", {}],
@@ -96,7 +103,7 @@ const BAD: readonly (readonly [string, string, Partial<Instant["settings"]>])[] 
 ];
 
 test.each(BAD)("%s: %s", (query, problem, settings) => {
-  expect(parseInstant(new URLSearchParams(`${query}&sealing=0`))).toEqual({
+  expect(parseInstant(new URLSearchParams(`${query}&events=0`))).toEqual({
     instant: { settings: { ...SETTINGS, ...settings }, commands: [], events: 0 },
     problems: [problem],
   });

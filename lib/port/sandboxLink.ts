@@ -3,9 +3,11 @@
  * written. A damaged link, or one of another version, is read as far as possible: each value that is invalid is
  * reported and replaced by a valid one.
  */
-import { type Preset, SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
+
+import { SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { faultProblem } from "@/lib/trace/fault";
 import { RULES_VERSION } from "@/lib/trace/rules";
+import { PACE_NAMES } from "./paces";
 import { ORDER_NUMBER_MAX } from "./pool";
 import {
   type Command,
@@ -31,7 +33,10 @@ const TEXT_IN_LINK_MAX = 1_000;
 /** Characters: many servers and proxies limit a URL to 8 KiB, origin included. */
 const QUERY_MAX = 8_000;
 
-const PRESETS: readonly Preset[] = ["fast", "live", "lecture", "whitepaper"];
+/** The settings that are on or off. */
+const FLAGS = ["sealing", "ethereum", "named", "payments"] as const;
+/** An address with one of these describes a particular run, which another pace, names or payments would change. */
+const RUN_KEYS = ["seed", "delayMs", "delayKind", "lossPercent"];
 
 /** Why no link can be written for this state, as the end of a sentence; null if one can. */
 export function whyNoLink(instant: Instant): string | null {
@@ -52,8 +57,7 @@ export const formatInstant = (instant: Instant): string | null =>
 function queryOf({ settings, commands, events }: Instant): string {
   const query = new URLSearchParams({ x: String(LINK_VERSION), rules: String(RULES_VERSION) });
   addSettings(query, settings);
-  if (settings.sealing) query.set("sealing", "1");
-  if (settings.ethereum) query.set("ethereum", "1");
+  for (const flag of FLAGS) if (settings[flag]) query.set(flag, "1");
   if (commands.length > 0)
     query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
   query.set("events", String(events));
@@ -64,8 +68,9 @@ function queryOf({ settings, commands, events }: Instant): string {
 export function formatSettings(settings: Settings): URLSearchParams {
   const query = new URLSearchParams();
   addSettings(query, settings);
-  if (!settings.sealing) query.set("sealing", "0");
-  if (settings.ethereum) query.set("ethereum", "1");
+  query.set("preset", settings.preset);
+  const usual = parseInstant(query).instant.settings;
+  for (const flag of FLAGS) if (settings[flag] !== usual[flag]) query.set(flag, settings[flag] ? "1" : "0");
   return query;
 }
 
@@ -102,10 +107,11 @@ export function parseInstant(query: URLSearchParams): Opened {
     problems.push(`got a link of version ${version}, want ${LINK_VERSION}: the table starts from the beginning`);
   // Sealing changes the genesis, and with it every draw. A link to a state therefore has sealing only if it says so.
   const isStored = ["x", "deeds", "events"].some((key) => query.has(key));
+  const isParticular = isStored || RUN_KEYS.some((key) => query.has(key));
   const settings: Settings = {
     seats: number("seats", 1, SANDBOX_SEATS_MAX, SETTINGS.seats),
     seed: number("seed", 0, 2 ** 31 - 1, SETTINGS.seed),
-    preset: oneOf("preset", PRESETS, SETTINGS.preset),
+    preset: oneOf("preset", PACE_NAMES, isParticular ? SETTINGS.preset : "steady"),
     delegation: oneOf("delegation", ["fair", "whitepaper"], SETTINGS.delegation),
     delayMs: number("delayMs", 0, DELAY_MS_MAX, SETTINGS.delayMs),
     delayKind: oneOf("delayKind", DELAY_KINDS, SETTINGS.delayKind),
@@ -113,6 +119,8 @@ export function parseInstant(query: URLSearchParams): Opened {
     newcomers: number("newcomers", 0, NEWCOMERS_MAX, SETTINGS.newcomers),
     ...(number("sealing", 0, 1, isStored ? 0 : 1) === 1 && { sealing: true }),
     ...(number("ethereum", 0, 1, 0) === 1 && { ethereum: true }),
+    ...(number("named", 0, 1, isParticular ? 0 : 1) === 1 && { named: true }),
+    ...(number("payments", 0, 1, isParticular ? 0 : 1) === 1 && { payments: true }),
   };
   const hasSealing =
     settings.sealing && settings.seats >= SEALED_SEATS_MIN && settings.seats <= SEALED_SEATS_DEFAULT_MAX;
@@ -173,6 +181,8 @@ function isCommand(value: unknown, seats: number): value is Command {
       return isSeat && (command.given === null || isUpTo(command.given, seats));
     case "rouse":
       return true;
+    case "payments":
+      return typeof command.isOn === "boolean";
     case "inject":
       return (
         isSeat && isFault(command.fault) && faultProblem(command.fault, command.seat as number, seats) === undefined

@@ -2,12 +2,14 @@
  * The story of the start page, on its own table: whenever somebody silences a validator, a round fails for it and the
  * next one decides, within thirty seconds. It stands here because only this layer may import page and sandbox.
  */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { advance, createSandbox, perform, type Sandbox } from "@/lib/lab/sandbox/table";
 import { copyOf } from "@/lib/lab/sandbox/timeline";
 import { hasFailed, nextToSilence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
-import { LIVING_SETTINGS, LIVING_SPEED, paymentOf, SILENT, SUBMIT_MS } from "@/lib/page/state/sandbox/livingTable";
+import { LIVING_SETTINGS, LIVING_SPEED, SILENT, SUBMIT_MS } from "@/lib/page/state/sandbox/livingTable";
+import { paymentOf } from "@/lib/port/samplePayments";
 
 const STORY_MS = 30_000 * LIVING_SPEED;
 /** More than one height, so that the silence begins in every phase and hits every seat. */

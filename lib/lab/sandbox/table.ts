@@ -2,6 +2,7 @@
  * A simulated table that a user controls: it advances by one event or many, and carries out commands, each recorded
  * with its time. The same settings and commands give the same table, event by event.
  */
+
 import { present } from "@/lib/base/assert";
 import { crashAndReturn, resume } from "@/lib/lab/simulator/faults/failures";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
@@ -12,7 +13,15 @@ import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, take } from "@/lib/lab/simulator/world/heap";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
 import type { PoolLog } from "@/lib/port/pool";
-import type { BuyCommand, Command, DatedCommand, Settings, SubmitCommand } from "@/lib/port/sandbox";
+import { paymentDelayMs, paymentOf } from "@/lib/port/samplePayments";
+import {
+  type BuyCommand,
+  type Command,
+  type DatedCommand,
+  isPaying,
+  type Settings,
+  type SubmitCommand,
+} from "@/lib/port/sandbox";
 import { genesisBlockId, type Seat, type TxId } from "@/lib/protocol/chain/ids";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { Fault } from "@/lib/trace/fault";
@@ -34,6 +43,8 @@ export interface Sandbox {
   readonly views: View[];
   /** Null unless the table has an Ethereum chain. */
   readonly dapp: Dapp | null;
+  /** The greatest final height, and the virtual time of the sample payment that follows it; infinite if none is due. */
+  payment: { readonly height: number; readonly atMs: number };
 }
 
 export interface Seen {
@@ -49,7 +60,8 @@ export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   const { table } = world;
   const views = world.hosts.map(() => emptyView(null, null, { height: 0, id: genesisBlockId(table.networkId) }));
   const dapp = table.params.evm === undefined ? null : present(loaded, "the dapp of a table with an Ethereum chain");
-  const sandbox: Sandbox = { settings, world, commands: [], views, dapp };
+  const sandbox: Sandbox = { settings, world, commands: [], views, dapp, payment: { height: 0, atMs: 0 } };
+  planPayment(sandbox, 0);
   watch(sandbox, 0);
   dapp?.install(world, hostOf(world, 0));
   collect(sandbox);
@@ -57,17 +69,40 @@ export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
 }
 
 /** The time of the next event, in virtual milliseconds. */
-export const nextMs = ({ world }: Sandbox): number => peekMs(world.heap);
+export const nextMs = ({ world, payment }: Sandbox): number => Math.min(peekMs(world.heap), payment.atMs);
 
 /** Processes one event. Returns the trace events it caused. */
 export function step(sandbox: Sandbox): Seen[] {
   const { world } = sandbox;
+  if (sandbox.payment.atMs < peekMs(world.heap)) return pay(sandbox);
   const next = take(world.heap);
   if (next === undefined) return [];
   world.nowMs = next.atMs;
   world.events++;
   happen(world, next.event);
   return collect(sandbox);
+}
+
+/** A sample payment is an event and not a command, so a link needs no room for it. The running seats take turns. */
+function pay(sandbox: Sandbox): Seen[] {
+  const { world } = sandbox;
+  const { height, atMs } = sandbox.payment;
+  world.nowMs = atMs;
+  world.events++;
+  sandbox.payment = { height, atMs: Number.POSITIVE_INFINITY };
+  const running = world.hosts.filter(({ seat }) => seat !== null && takes(sandbox, seat));
+  const host = running[height % running.length];
+  const txs = [textTransaction({ text: paymentOf(height) })];
+  if (host !== undefined) dispatch(world, host, { type: "submit", request: host.nextRequest++, txs });
+  return collect(sandbox);
+}
+
+function planPayment(sandbox: Sandbox, height: number): void {
+  const { nowMs, table } = sandbox.world;
+  sandbox.payment = {
+    height,
+    atMs: isPaying(sandbox) ? nowMs + paymentDelayMs(table.params) : Number.POSITIVE_INFINITY,
+  };
 }
 
 /** Processes events up to a time, at most `eventsMax`. */
@@ -133,6 +168,9 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
     case "rouse":
       exitIdle(world);
       break;
+    case "payments":
+      planPayment(sandbox, sandbox.payment.height);
+      break;
     case "network":
       world.dials = { ...world.dials, network: networkOf(world.dials.network, command) };
       break;
@@ -176,7 +214,7 @@ function transactionOf({ world, commands, dapp }: Sandbox, command: SubmitComman
   return world.table.params.sealedMax ? sealAt(world, host, plain, commands.length) : null;
 }
 
-const textTransaction = ({ text, namespace = 0 }: SubmitCommand): Transaction => ({
+const textTransaction = ({ text, namespace = 0 }: Pick<SubmitCommand, "text" | "namespace">): Transaction => ({
   version: 1,
   namespace,
   salt: new Uint8Array(0),
@@ -235,13 +273,16 @@ function heal(world: World, host: Host, id: number | null): void {
 }
 
 /** Takes the events recorded since the last call, and updates the views with them. */
-function collect({ world, views }: Sandbox): Seen[] {
+function collect(sandbox: Sandbox): Seen[] {
+  const { world, views } = sandbox;
   const { lines } = present(world.recording, "a recorded world");
   const seen: Seen[] = [];
   for (const line of lines.splice(0)) {
     if (line.type !== "host") continue;
     seen.push({ host: line.host, event: line.event });
-    views[line.host] = reduce(present(views[line.host], "a view"), line.event);
+    const view = reduce(present(views[line.host], "a view"), line.event);
+    views[line.host] = view;
+    if (view.tip.height > sandbox.payment.height) planPayment(sandbox, view.tip.height);
   }
   return seen;
 }

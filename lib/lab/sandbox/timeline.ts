@@ -104,9 +104,10 @@ function runTo(timeline: Timeline, commands: Instant["commands"], events: number
 }
 
 /** Views and commands are immutable, so only the world is copied in depth. */
-export const copyOf = ({ settings, world, commands, views, dapp }: Sandbox): Sandbox => ({
+export const copyOf = ({ settings, world, commands, views, dapp, payment }: Sandbox): Sandbox => ({
   settings,
   dapp,
+  payment,
   world: copyWorld(world),
   commands: [...commands],
   views: [...views],

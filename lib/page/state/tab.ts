@@ -38,6 +38,7 @@ import { keepStorage } from "@/lib/page/state/notices/keepStorage";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
+import { createPayments, type Payments } from "@/lib/page/state/transactions/payments";
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { History } from "@/lib/trace/history";
@@ -76,6 +77,8 @@ export interface Tab {
   readonly browser?: BrowserSeats;
   readonly faults: Faults;
   readonly load: Load;
+  /** Absent in a replay. */
+  readonly payments?: Payments;
   readonly meter: PoolMeter;
   readonly lab: Lab;
   /** True for a sandbox: virtual time, worthless keys. */
@@ -106,7 +109,8 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     (called, key) => openSession(page, roomCode, { name: called, watch: false, another: false, practice: true }, key),
     createPracticeMemory(localMemory(), page.navigator.locks, roomCode),
   );
-  const load = loadOf(page, session);
+  const load = createLoad({ submit: submitTo(session), ...loadClock(page) });
+  const payments = createPayments(session.store, submitTo(session), after);
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const starter = starterOf(sessionMemory(), roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
@@ -155,6 +159,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     isSandbox: false,
     ethereum: ethereum.store,
     load,
+    payments,
     meter: timeTravel.meter,
     submit: (text) =>
       sendDraft(
@@ -167,6 +172,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
       devnet?.close();
       practice.close();
       load.stop();
+      payments.set(false);
       for (const stop of stops) stop();
       timeTravel.close();
       displayed.close();
@@ -198,13 +204,10 @@ const watchBrowser = (
   keepStorage(page.navigator.storage, store),
 ];
 
-const loadOf = (page: Window & typeof globalThis, session: Session): Load =>
-  createLoad({
-    submit: async (payload) => {
-      await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
-    },
-    ...loadClock(page),
-  });
+/** Submits generated transactions, which the page does not track. */
+const submitTo = (session: Session) => async (payload: Uint8Array<ArrayBuffer>) => {
+  await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
+};
 
 /**
  * A page that the browser restores from its back-forward cache has lost its event stream and links, so it rejoins,

@@ -206,8 +206,8 @@ function comeLate(world: World, host: Host, atMs: number): void {
   put(world.heap, atMs, { type: "arrive", host: host.index });
 }
 
-export function tableOf({ seats, variant, params }: Dials): ChainConfig {
-  const validators = Array.from({ length: seats }, (_, seat) => identityOf(seat, `seat ${seat}`));
+export function tableOf({ seats, variant, params, names }: Dials): ChainConfig {
+  const validators = Array.from({ length: seats }, (_, seat) => identityOf(seat, names?.[seat] ?? `seat ${seat}`));
   const genesis: Genesis = {
     version: genesisVersionOf(params),
     roomCode: "S1MN0DES",

@@ -12,6 +12,8 @@ export interface Dials {
   readonly seats: number;
   /** Goes into the genesis, so that different runs draw different proposers. */
   readonly variant: number;
+  /** The founders' names. Default: "seat 0" and so on. */
+  readonly names?: readonly string[];
   /** The number of correct hosts without a seat. They follow the chain and submit transactions. */
   readonly observers: number;
   readonly params: Params;

@@ -3,6 +3,7 @@
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
+import { PACES, type Pace } from "@/lib/port/paces";
 import { defaultEvm, EVM_MAX_TX_BYTES, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
@@ -11,7 +12,6 @@ import {
   type Delegation,
   PARAM_RANGES,
   type Params,
-  PRESETS,
   type Preset,
   paramsFault,
   SEALED_MAX_RANGE,
@@ -24,13 +24,6 @@ import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 /** The form makes tables of genesis version 3, which have a deduplication window and no limit on the log. */
 const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SEALED_MAX_RANGE };
 export type ParamName = Exclude<keyof typeof RANGES, "maxLogSize">;
-
-/** A preset, or the start page's own timing, which a person can follow. */
-export type Pace = Preset | "steady";
-const PACES: Readonly<Record<Pace, Params>> = {
-  ...PRESETS,
-  steady: { ...PRESETS.live, roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000 },
-};
 
 /** Programs and wallets wait for blocks, so their tables are faster by default. */
 export const paceOf = ({ preset, api, ethereum }: TableForm): Pace => preset ?? (api || ethereum ? "live" : "steady");

@@ -2,9 +2,11 @@
  * The table on the start page: a sandbox of four validators that generates its own transactions. One validator at a
  * time can be silenced. It recovers as soon as it has caused a round to fail, so that the next round decides.
  */
+
 import { useStore } from "zustand";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { hasFailed, nextToSilence, type Silence, silenceOf, silenceStage } from "@/lib/page/selectors/silence";
+import { paymentOf } from "@/lib/port/samplePayments";
 import { SETTINGS, type Settings } from "@/lib/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
 import { openSandboxTab, type SandboxTab } from "./sandboxTab";
@@ -108,16 +110,4 @@ export async function openLivingTable(page: Window & typeof globalThis): Promise
       tab.close();
     },
   };
-}
-
-const PEOPLE = ["Ada", "Ben", "Cai", "Dee", "Eve"] as const;
-const AMOUNTS = 97;
-const PAIRS = PEOPLE.length * (PEOPLE.length - 1);
-
-/** Each count yields a different text, because equal texts are the same transaction in a sandbox. */
-export function paymentOf(count: number): string {
-  const from = count % PEOPLE.length;
-  const to = from + 1 + (Math.floor(count / PEOPLE.length) % (PEOPLE.length - 1));
-  const amount = 1 + ((count * 7) % AMOUNTS) + AMOUNTS * Math.floor(count / (AMOUNTS * PAIRS));
-  return `${PEOPLE[from]} pays ${PEOPLE[to % PEOPLE.length]} ${amount}`;
 }

@@ -11,6 +11,7 @@ import { performOnMarket } from "@/lib/page/state/lab/marketActs";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
 import type { Tab } from "@/lib/page/state/tab";
 import { createSubmissions, submitted } from "@/lib/page/state/transactions/submissions";
+import { isPaying } from "@/lib/port/sandbox";
 import type { Opened } from "@/lib/port/sandboxLink";
 import { createApi } from "@/lib/validator/session/api";
 import type { Faults } from "@/lib/validator/session/faults";
@@ -73,6 +74,11 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     practice: NO_PRACTICE,
     faults,
     load,
+    payments: {
+      isOn: () => isPaying(sandbox.store.getState().standing?.instant ?? instant),
+      set: (isOn) => void sandbox.perform({ type: "payments", isOn }),
+      subscribe: sandbox.store.subscribe,
+    },
     meter: timeTravel.meter,
     lab,
     isSandbox: true,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { paymentOf } from "./livingTable";
+import { paymentOf } from "./samplePayments";
 
 test("no payment of the start page is like another, or a sandbox would take them for one transaction", () => {
   const all = Array.from({ length: 5_000 }, (_, count) => paymentOf(count));
