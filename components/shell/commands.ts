@@ -12,28 +12,15 @@ import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import type { Tab } from "@/lib/page/state/tab";
 import { useLiveView, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { useSelection, useViewId } from "./address";
+import { type Command, GROUPS } from "./command";
 import { keepTyping } from "./earlyTyping";
 import { exportTrace } from "./exportTrace";
+import { useLiveCommands } from "./liveCommands";
 import { withOwnKeys } from "./ownKeys";
 import { useRoutes } from "./routes";
 import { COMPOSER_ID, type ShellState, useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { useViews } from "./views";
-
-const GROUPS = ["Go to", "Validator", "View", "Table", "Page"] as const;
-
-export interface Command {
-  readonly id: string;
-  readonly title: string;
-  readonly group: (typeof GROUPS)[number];
-  /** The keys in the syntax of tinykeys. */
-  readonly keys?: string;
-  /** The keys as they are displayed. */
-  readonly shows?: string;
-  /** True: repeats while its key is held down. */
-  readonly repeats?: boolean;
-  readonly run: () => void;
-}
 
 export function useCommands(): readonly Command[] {
   const tab = useTab();
@@ -52,7 +39,7 @@ export function useCommands(): readonly Command[] {
   }
   const own = usePreferences(({ keys }) => keys);
   const together = useTogether(shell);
-  const tableCommands = useTableCommands(shell);
+  const tableCommands = [...useLiveCommands(), ...useTableCommands(shell)];
   const views = useViews();
   const usual: readonly Command[] = [
     ...views.map(

@@ -6,7 +6,8 @@ import { Dialog } from "@/components/ui/dialog";
 import { Kbd } from "@/components/ui/kbd";
 import { setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
-import { type Command, groupsOf, useCommands } from "./commands";
+import type { Command } from "./command";
+import { groupsOf, useCommands } from "./commands";
 import { isChangeable, keyFault } from "./ownKeys";
 import { useShell } from "./shellState";
 

@@ -1,5 +1,5 @@
 /** Decides whether a key press runs a shortcut. */
-import type { Command } from "./commands";
+import type { Command } from "./command";
 
 /** The part of a KeyboardEvent that is needed. */
 export interface Press {

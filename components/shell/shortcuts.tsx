@@ -3,7 +3,8 @@
 import { useEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-import { type Command, useCommands } from "./commands";
+import type { Command } from "./command";
+import { useCommands } from "./commands";
 import { press } from "./press";
 import { signOf, spellings } from "./spellings";
 
