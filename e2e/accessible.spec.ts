@@ -140,7 +140,7 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   const live = page.getByRole("main", { name: "Live" });
   await expect(live).toBeFocused();
   await page.keyboard.press("Space");
-  await page.getByRole("button", { name: "Skip to live" }).press("Enter");
+  await page.getByRole("button", { name: "Go live" }).press("Enter");
   await expect(live).toBeFocused();
   await page.keyboard.press("o");
   await page.getByRole("button", { name: "Pause (o)" }).press("Enter");

@@ -86,7 +86,7 @@ test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves n
   await expect(chips).toBeHidden();
   await expectBlocks(tab, 2);
   await openView(page, "Lab");
-  await page.getByRole("button", { name: "Run: Committer silent" }).click();
+  await page.getByRole("button", { name: "Run: Fails to commit" }).click();
   await expect(page.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: JOIN_MS });
   expect(JSON.stringify([page.url(), requested, await page.evaluate(() => window.roundtable?.trace())])).not.toContain(
     secret,

@@ -14,7 +14,7 @@ import {
 import { expectEachOnce } from "./aftermath";
 import { FAILED_ROUND_MS, failedRound, roundsFailedBy } from "./failedRounds";
 import { oneTableBy } from "./oneTable";
-import { button, controlsIn, EDGE_CASES, lastFailure, nameOf, openTabs, playEdgeCase, press } from "./visitor";
+import { button, controlsIn, EDGE_CASES, lastFailure, nameOf, openTabs, press, readHeldRound } from "./visitor";
 import { expectOneVotePerSlot } from "./votes";
 
 type Four = [Actor, Actor, Actor, Actor];
@@ -36,7 +36,7 @@ test("the Live view names the parts of a round, with few controls", async () => 
   expect(controls.length, controls.join(" | ")).toBeLessThanOrEqual(35);
 });
 
-test("one press plays each edge case: the round fails for that reason, the next decides, nothing is lost (P10)", async () => {
+test("one press plays each edge case: its round is held and explained, the next decides, nothing is lost (P10)", async () => {
   const { actors } = await table.begin();
   const [ada] = actors as Four;
   const sent: string[] = [];
@@ -48,12 +48,22 @@ test("one press plays each edge case: the round fails for that reason, the next 
     await test.step(edgeCase.label, async () => {
       const { height } = await ada.status();
       await submitAll(`before ${edgeCase.label}`);
-      await playEdgeCase(ada.page, edgeCase);
+      await press(ada.page, edgeCase.label);
+      await readHeldRound(ada.page, edgeCase.says);
       await submitAll(`after ${edgeCase.label}`);
       const failed = await failedRound(ada, edgeCase.reason, height);
       // What a round costs is a figure of a quiet machine; lib/lab/sandbox asserts it in virtual time.
       test.info().annotations.push({ type: "failed round", description: JSON.stringify(failed) });
-      await expect(lastFailure(ada.page)).toContainText(/round \d finalized block/);
+      const card = lastFailure(ada.page);
+      await expect(card).toContainText(/The table runs on, and is at #\d+/);
+      await press(card, "Back");
+      await expect(card).toContainText("voted to skip");
+      await ada.page.keyboard.press("PageUp");
+      await expect(card).toContainText(edgeCase.says);
+      await ada.page.keyboard.press("ArrowRight");
+      await expect(card).toContainText("voted to skip");
+      await press(card, "Go live");
+      await expect(button(card, /^Last failed/)).toBeVisible();
     });
   await expectEachOnce(actors, sent);
   const height = await expectAllFinal(ada, sent);

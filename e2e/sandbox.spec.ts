@@ -13,7 +13,7 @@ const digest = (page: Page) => clock(page).locator("[data-digest]").getAttribute
 
 test("a play that is named in the link runs to PASS", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=lab&run=committer-silent");
-  const play = page.getByRole("region", { name: "Committer silent" });
+  const play = page.getByRole("region", { name: "Fails to commit" });
   await expect(play).toBeVisible({ timeout: OPENS_MS });
   await expect(play.getByText("PASS")).toBeVisible({ timeout: 60_000 });
   await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();

@@ -69,7 +69,7 @@ test.describe("at a table of four", () => {
       return (await painted(page)) === before;
     };
     await expect.poll(isStill, { timeout: 30_000 }).toBe(true);
-    await page.getByRole("button", { name: "Skip to live" }).click();
+    await page.getByRole("button", { name: "Go live" }).click();
   });
 
   test("pausing by the button shows a frame, others say why their round failed, and leaving is something else", async () => {
@@ -199,7 +199,7 @@ test.describe("at a table of one", () => {
     expect(await newestCube(page).getAttribute("aria-label")).toBe(drawn);
     expect((await ada.status()).role).toBe("validating");
     expect(await page.title()).not.toContain("⏸");
-    await page.getByRole("button", { name: "Skip to live" }).click();
+    await page.getByRole("button", { name: "Go live" }).click();
     await expect(newestCube(page)).not.toHaveAttribute("aria-label", drawn ?? "");
   });
 
@@ -263,7 +263,7 @@ test.describe("at a table of one", () => {
     await expect(dock.getByRole("slider", { name: "Moment" })).toBeHidden();
     await dock.getByRole("button", { name: "Freeze the view" }).click();
     await expect(dock.getByRole("slider", { name: "Moment" })).toBeInViewport();
-    await page.getByRole("button", { name: "Skip to live" }).click();
+    await page.getByRole("button", { name: "Go live" }).click();
     await tabs.getByText("More").click();
     await page.getByRole("dialog", { name: "More" }).getByRole("button", { name: "Timeline" }).click();
     await expect(tabs.filter({ hasText: "More" })).toHaveAttribute("aria-current", "page");

@@ -213,7 +213,7 @@ test("going back by the browser leads to the view before, not away from the tabl
   await page.goBack();
   await expect(view("Chain")).toBeFocused();
   await expect(page).toHaveURL(/v=chain&at=\d+/);
-  await page.getByRole("button", { name: "Skip to live" }).click();
+  await page.getByRole("button", { name: "Go live" }).click();
   await page.goForward();
   await expect(view("Lab")).toBeVisible();
   await expect(page).not.toHaveURL(/at=/);

@@ -52,9 +52,23 @@ export const nameOf = ({ page }: Actor): Promise<string> =>
     return (seat !== null && table?.validators[seat]?.name) || "";
   });
 
-export async function playEdgeCase(page: Page, { label, says }: (typeof EDGE_CASES)[number]): Promise<void> {
-  await press(page.getByRole("group", { name: "Edge cases" }), label);
-  await expect(lastFailure(page)).toContainText(says, { timeout: JOIN_MS });
+export async function playEdgeCase(page: Page, edgeCase: (typeof EDGE_CASES)[number]): Promise<void> {
+  await press(page.getByRole("group", { name: "Edge cases" }), edgeCase.label);
+  await readHeldRound(page, edgeCase.says);
+  await press(lastFailure(page), "Go live");
+}
+
+/** Steps from the start of the held round to the round that succeeded. @param says what did not arrive */
+export async function readHeldRound(page: Page, says: RegExp): Promise<void> {
+  const card = lastFailure(page);
+  const step = card.getByRole("status");
+  await expect(step).toContainText(/^Step 1 of \d: .+ turn of/, { timeout: JOIN_MS });
+  const draw = (await step.textContent())?.includes("of 5") ? [/drew .+ to propose/] : [];
+  for (const text of [...draw, says, /voted to skip/, /round \d+ finalized block/]) {
+    await press(card, "Next");
+    await expect(step).toContainText(text);
+    await expect(step).toBeInViewport({ ratio: 1 });
+  }
 }
 
 /** The controls that are in the window and not covered. */

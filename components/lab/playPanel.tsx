@@ -1,17 +1,17 @@
 "use client";
 /** A running scenario: its narration, its expectations, and the controls for its steps. */
 import { Check, ChevronLeft, ChevronRight, Circle, X } from "lucide-react";
-import { type RefObject, useState } from "react";
+import { type RefObject, useEffect, useState } from "react";
+import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
-import { useWhy, WhyText } from "@/components/timeline/why";
+import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import type { Play, Verdict } from "@/lib/lab/scenarios/play";
-import { failedRounds, isFailure } from "@/lib/page/selectors/rounds";
-import { useLab, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
-import type { View } from "@/lib/trace/view";
+import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useLab, useTab } from "@/lib/page/state/useTab";
 import { Exhibits } from "./exhibits";
 
 export interface PlayPanelProps {
@@ -22,6 +22,7 @@ export interface PlayPanelProps {
 
 export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
   const { lab } = useTab();
+  const isHeld = useWalk(({ held }) => held !== null);
   const part = useInheritedFocus<HTMLElement>(hadFocus);
   const { scenario, state, why } = play;
   return (
@@ -39,16 +40,23 @@ export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
           {state === "running" ? "Stop, and heal everything" : "All scenarios"}
         </Button>
       </header>
-      <div className="grid gap-4 lg:grid-cols-[minmax(0,1fr)_20rem]">
+      <div className="grid gap-4 lg:grid-cols-[minmax(0,1fr)_24rem]">
         <div className="flex min-w-0 flex-col gap-4">
-          <Narration play={play} />
+          {play.failed === null ? (
+            <div hidden={isHeld}>
+              <Narration play={play} holdsView />
+            </div>
+          ) : (
+            <p className="text-muted text-sm">{scenario.sees}</p>
+          )}
+          {(isHeld || play.failed !== null) && <FailureCard />}
           {why !== null && <p className="text-fail text-sm">{why}</p>}
           <Exhibits shown={play.shown} />
           <Expectations play={play} />
-          <FailedRound sinceMs={play.first.at} />
+          <RoundsGrid />
         </div>
         {/* Shows what the narration describes. */}
-        <Ring className="hidden h-80 lg:flex" />
+        <Ring className="h-64 max-lg:order-first lg:h-96" />
       </div>
     </section>
   );
@@ -67,23 +75,16 @@ export const Expectations = ({ play: { scenario, verdicts } }: { readonly play: 
   </ol>
 );
 
-/** The last round that failed since the play began, and why. */
-function FailedRound({ sinceMs }: { readonly sinceMs: number }) {
-  const failed = useView((view) => failedSince(view, sinceMs));
-  const events = useTraceLog();
-  const why = useWhy(events, failed?.height ?? -1, failed?.round ?? -1);
-  if (failed === null || why === null) return null;
-  return (
-    <section aria-label="Why a round failed" className="rounded-lg border border-fail/40 bg-fail/6 p-4 text-sm">
-      <WhyText why={why} height={failed.height} round={failed.round} />
-    </section>
-  );
-}
-
-function failedSince(view: View, sinceMs: number): { readonly height: number; readonly round: number } | null {
-  const here = failedRounds(view).findLast(isFailure);
-  const last = here === undefined ? view.failed.findLast(isFailure) : { ...here, height: view.height };
-  return last === undefined || last.enteredAt <= sinceMs ? null : { height: last.height, round: last.round };
+/** While a sentence stands still, the view is held at the moment that it describes. */
+function useHeldAt(seq: number | undefined): void {
+  const { player, walk } = useTab();
+  useEffect(() => {
+    if (seq === undefined || walk.store.getState().held !== null) return;
+    void player.seek(seq);
+    return () => {
+      if (walk.store.getState().held === null) player.live();
+    };
+  }, [player, walk, seq]);
 }
 
 const OUTCOMES = {
@@ -102,20 +103,21 @@ export function Outcome({ state }: Pick<Play, "state">) {
   );
 }
 
-/** The latest text, or an earlier one after "Back". */
-export function Narration({ play }: { readonly play: Play }) {
+/** The latest text, or an earlier one after "Back". @param holdsView true beside a picture of the table */
+export function Narration({ play, holdsView = false }: { readonly play: Play; readonly holdsView?: boolean }) {
   const { lab } = useTab();
   const { isAuto, isWaiting } = useLab((state) => ({ isAuto: state.isAuto, isWaiting: state.isWaiting }));
   const [back, setBack] = useState(0);
   const at = Math.max(0, play.said.length - 1 - back);
   const isLast = at >= play.said.length - 1;
+  useHeldAt(holdsView && (!isLast || isWaiting || play.state === "passed") ? play.moments[at] : undefined);
   return (
     <div className="flex flex-col gap-3 rounded-lg border border-line bg-raised p-4">
       <p aria-live="polite" className="min-h-12 text-lg">
         {play.said[at] ?? "Waiting for the right moment to start."}
       </p>
       <p className={cn("text-muted text-sm", !(play.state === "running" && isLast) && "invisible")}>
-        {isWaiting ? "Continue when you are ready." : "Still waiting for it to happen …"}
+        {isWaiting ? "Press Next when you are ready." : (play.wait ?? "Still waiting for it to happen …")}
       </p>
       <div className="mt-auto flex flex-wrap items-center gap-2">
         <Button size="sm" variant="ghost" disabled={at === 0} onClick={() => setBack(back + 1)}>
@@ -127,7 +129,7 @@ export function Narration({ play }: { readonly play: Play }) {
           disabled={isLast && !isWaiting}
           onClick={() => (isLast ? lab.next() : setBack(back - 1))}
         >
-          Continue <ChevronRight />
+          Next <ChevronRight />
         </Button>
         <label className="touchable ml-auto flex items-center gap-2 text-sm">
           <input type="checkbox" checked={isAuto} onChange={({ target }) => lab.setAuto(target.checked)} /> Auto

@@ -24,12 +24,14 @@ export function EdgeCases() {
   );
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
-    <div role="group" aria-labelledby={title}>
-      <h2 id={title} className="font-semibold">
-        Edge cases
-      </h2>
-      <p className="text-muted text-xs">{missing.find(Boolean) ?? hint}</p>
-      <div className="mt-2 grid grid-cols-3 gap-2">
+    <div role="group" aria-labelledby={title} className="@container">
+      <div className="flex flex-wrap items-baseline justify-between gap-x-3">
+        <h2 id={title} className="font-semibold">
+          Edge cases
+        </h2>
+        <p className="text-muted text-xs">{missing.find(Boolean) ?? hint}</p>
+      </div>
+      <div className="mt-1.5 grid grid-cols-3 gap-2">
         {EDGE_CASES.map(({ label, sign, scenario: { id } }, at) => (
           <button
             key={id}
@@ -38,12 +40,12 @@ export function EdgeCases() {
             data-selected={id === running}
             onClick={() => runEdgeCase(tab, id)}
             className={cn(
-              "flex min-w-0 flex-col items-center gap-1 rounded-md border px-1 py-2 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
+              "touchable flex min-w-0 items-center justify-center gap-1.5 rounded-md border px-1 py-1.5 font-medium text-sm leading-tight transition-colors disabled:opacity-45",
               id === running ? "border-ink bg-chosen" : "border-line bg-raised enabled:hover:border-edge",
             )}
           >
-            <Glyph kind={sign} className="size-4" />
-            <span className="max-w-[min(5.5em,100%)] [overflow-wrap:anywhere]">{label}</span>
+            <Glyph kind={sign} className="@max-xs:hidden size-4 shrink-0" />
+            <span className="@max-md:max-w-[min(5.5em,100%)] [overflow-wrap:anywhere]">{label}</span>
           </button>
         ))}
       </div>

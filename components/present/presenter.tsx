@@ -75,7 +75,7 @@ function PhoneLink({ id }: { readonly id: string }) {
 
 /** Connects the lab with the phone, while it is mounted. @returns whether a phone has opened its page */
 function useLesson(id: string): boolean {
-  const { lab } = useTab();
+  const { lab, walk } = useTab();
   const [, go] = useViewId();
   const [isPhoneHere, setPhoneHere] = useState(false);
   // biome-ignore lint/correctness/useExhaustiveDependencies: The view is chosen once; afterwards the presenter may change it.
@@ -99,14 +99,14 @@ function useLesson(id: string): boolean {
         if (tap === null) return;
         setPhoneHere(true);
         taps++;
-        if (tap === "on") moveOn(lab);
+        if (tap === "on") moveOn(lab, walk);
         tell();
       },
       () => undefined,
     );
     // The lab may still change while the page is being left, and that must not replace the last word.
     let hasEnded = false;
-    const tell = () => remote.say(hasEnded ? ENDED : { ...screenOf(lab), taps });
+    const tell = () => remote.say(hasEnded ? ENDED : { ...screenOf(lab, walk), taps });
     const end = () => {
       hasEnded = true;
       remote.sayAtOnce(ENDED);
@@ -116,11 +116,11 @@ function useLesson(id: string): boolean {
       tell();
     };
     tell();
-    const stop = lab.store.subscribe(tell);
+    const stops = [lab.store.subscribe(tell), walk.store.subscribe(tell)];
     const onKey = (event: KeyboardEvent) => {
       if (event.key !== "PageDown") return;
       event.preventDefault();
-      moveOn(lab);
+      moveOn(lab, walk);
     };
     window.addEventListener("keydown", onKey);
     window.addEventListener("pagehide", end);
@@ -130,10 +130,10 @@ function useLesson(id: string): boolean {
       window.removeEventListener("keydown", onKey);
       window.removeEventListener("pagehide", end);
       window.removeEventListener("pageshow", resume);
-      stop();
+      for (const stop of stops) stop();
       end();
       remote.close();
     };
-  }, [id, lab]);
+  }, [id, lab, walk]);
   return isPhoneHere;
 }

@@ -9,6 +9,7 @@ import { Sentence } from "@/components/live/sentence";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { loadToasts } from "@/components/ui/toaster";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import type { Sandbox } from "@/lib/page/state/sandbox/sandboxClient";
 import { useLab, useSandboxState, useTab, useView } from "@/lib/page/state/useTab";
@@ -60,9 +61,10 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
 /** An edge case has its card. Another scenario has its narration, until the user closes it. */
 function Story() {
   const { lab } = useTab();
+  const isHeld = useWalk(({ held }) => held !== null);
   const title = useLab(({ play }) => (isEdgeCase(play) ? undefined : lab.store.getState().play?.scenario.title));
   const text = useLab(({ play, refused }) => refused?.why ?? (title && (play?.why ?? play?.said.at(-1))));
-  if (text === undefined) return <FailureCard hasDetails={false} />;
+  if (text === undefined || isHeld) return <FailureCard hasDetails={false} />;
   return (
     <section
       aria-label="Scenario"

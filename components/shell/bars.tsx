@@ -5,6 +5,7 @@
 import { Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
+import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
 import { ReplayBar } from "@/components/replay/replayBar";
 import { SeatNewsBar } from "@/components/seats/seatNewsBar";
 import { OfferBar, StartOverButton } from "@/components/seats/startOver";
@@ -13,8 +14,9 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
+import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/offers";
-import { resumeAll, setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
+import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
@@ -43,7 +45,9 @@ const BESIDE_THE_POINT: readonly NoticeKind[] = ["no-quorum", "partitioned", "ob
 function TableBars() {
   const { isSandbox } = useTab();
   const { isArmed, dialog, open } = useShell();
-  const isHeld = useDisplayed(({ held }) => held);
+  const isStepping = useIsStepping();
+  const isHeld = useDisplayed(({ held }) => held) && !isStepping;
+  const request = usePauseRequest();
   const [dismissed, setDismissed] = useState<readonly NoticeKind[]>([]);
   const [declined, decline] = useState<string | null>(null);
   const paused = usePausable().flatMap(({ seat, isPaused }) => (isPaused ? [seat] : []));
@@ -60,9 +64,10 @@ function TableBars() {
     // At a large zoom the bars scroll, so that the view keeps most of the window.
     <section aria-label="Notices" className="max-h-[40dvh] shrink-0 overflow-y-auto flat:max-h-[25dvh]">
       {isArmed && <ArmedBar />}
+      {request !== null && <PauseRequestBar request={request} />}
       {isHeld && <HeldBar />}
       {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
-      {notice !== undefined && (
+      {notice !== undefined && (request === null || notice.kind !== "paused") && (
         <NoticeBar key={notice.kind} notice={notice} onDismiss={() => setDismissed([...dismissed, notice.kind])} />
       )}
       <SeatNewsBar />
@@ -136,7 +141,7 @@ export function HeldBar() {
       text={`${countOf(behind, "event")} behind.${goesOn ? " Your validator keeps running." : ""}`}
     >
       <Button size="sm" onClick={player.live}>
-        Skip to live
+        Go live
       </Button>
     </Bar>
   );

@@ -175,7 +175,7 @@ function viewCommands({ player }: Tab): Command[] {
   const step = (...of: Parameters<typeof move>): Command => ({ ...move(...of), repeats: true });
   return [
     move("freeze", "Freeze or resume the view", "Space", "Space", player.toggle),
-    move("live", "Skip to live", "l", "l", player.live),
+    move("live", "Go live", "l", "l", player.live),
     step("event-back", "One event back", "ArrowLeft", "←", () => player.stepEvent(-1)),
     step("event-on", "One event forward", "ArrowRight", "→", () => player.stepEvent(1)),
     step("round-back", "One round back", "Shift+ArrowLeft", "⇧ ←", () => player.stepRound(-1)),

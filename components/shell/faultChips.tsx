@@ -8,6 +8,7 @@ import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { faultWords } from "@/lib/page/selectors/faultWords";
+import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
@@ -22,7 +23,8 @@ export function FaultChips() {
   const [viewId] = useViewId();
   // The Live view narrates an edge case itself, and a bar would move the ring.
   const isNarrated = useLab(({ play }) => isEdgeCase(play) && play.state === "running") && viewId === "live";
-  if (active.length === 0 || isNarrated) return null;
+  const isStepping = useIsStepping();
+  if (active.length === 0 || isNarrated || isStepping) return null;
   return (
     <section
       ref={handFocusOn}

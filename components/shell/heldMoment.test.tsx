@@ -47,7 +47,7 @@ describe("a transaction that is final by now, at a moment at which it only waite
 
 test("a frozen picture says that the validator goes on, unless it is paused by now", () => {
   expect(wordsOf(<HeldBar />, { view: paused, now: running })).toContain("behind. Your validator keeps running.");
-  expect(wordsOf(<HeldBar />, { view: running, now: paused })).toMatch(/events? behind\. Skip to live$/);
+  expect(wordsOf(<HeldBar />, { view: running, now: paused })).toMatch(/events? behind\. Go live$/);
 });
 
 describe("what can be done while a moment of the past is drawn", () => {

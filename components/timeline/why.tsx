@@ -1,5 +1,5 @@
 "use client";
-/** The explanation of a failed round, step by step, with links to the events. Used by the Timeline and the Lab. */
+/** The explanation of a failed round, step by step, with links to the events. */
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";

@@ -7,13 +7,15 @@ import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { SPEEDS, type Speed } from "@/lib/page/state/history/player";
+import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 
 export function Transport({ className }: { readonly className?: string }) {
   const { player, replay } = useTab();
   const hasTable = useView(({ table }) => table !== null);
   const mode = usePlayer((state) => state.mode);
-  if (!hasTable || (mode === "live" && replay === undefined)) return null;
+  const isStepping = useIsStepping();
+  if (!hasTable || isStepping || (mode === "live" && replay === undefined)) return null;
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
     <div ref={handFocusOn} role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
@@ -96,7 +98,7 @@ function LiveButton() {
   const { player } = useTab();
   const mode = usePlayer((state) => state.mode);
   return (
-    <Tooltip label={mode === "live" ? "This is the newest moment" : "Skip to live (l)"}>
+    <Tooltip label={mode === "live" ? "This is the newest moment" : "Go live (l)"}>
       <Button
         variant="ghost"
         size="sm"

@@ -4,7 +4,8 @@ import { parseAsInteger, useQueryState } from "nuqs";
 import { useEffect, useRef } from "react";
 import { toast } from "@/components/ui/toaster";
 import { numberIn } from "@/lib/base/pasted";
-import { useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
+import { useWalk } from "@/lib/page/state/history/useWalk";
+import { useLab, useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 
 /** Duration of the toast, which is long because the page has just been opened. */
 const TOLD_MS = 15_000;
@@ -16,7 +17,10 @@ export function useMoment(): void {
   const [at, setAt] = useQueryState("at", parseAsInteger);
   const { player, replay, isSandbox } = useTab();
   const last = useLastSeq();
-  const held = usePlayer(({ mode, seq }) => (mode === "held" ? seq : null));
+  // A reload cannot return to the steps of a round or of a scenario.
+  const isWalking = useWalk((state) => state.held !== null);
+  const isNarrated = useLab(({ isWaiting }) => isWaiting) || isWalking;
+  const held = usePlayer(({ mode, seq }) => (mode === "held" && !isNarrated ? seq : null));
   const isLive = usePlayer(({ mode }) => mode === "live");
   /** The moment that the address requested when the page was opened, until it is displayed or known to be missing. */
   const wanted = useRef(inAddress());

@@ -29,13 +29,15 @@ test.describe("at a table with practice validators", () => {
   test("a play begun by its button is told, ticked off and passes; its fault is a chip, its failed round explained", async () => {
     const { page } = table();
     await openLab(page);
-    await page.getByRole("button", { name: "Run: Committer silent" }).click();
-    const play = page.getByRole("region", { name: "Committer silent" });
+    await page.getByRole("button", { name: "Run: Fails to commit" }).click();
+    const play = page.getByRole("region", { name: "Fails to commit" });
     await expect(play.getByText(/will withhold its next commitment/)).toBeVisible();
     await expect(play.getByRole("list", { name: "Expectations" }).getByRole("listitem")).toHaveCount(2);
     await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
     await expect(play.getByText("seen:")).toHaveCount(2);
-    await expect(play.getByRole("region", { name: "Why a round failed" })).toContainText(/No commitment \(seat \d\)/);
+    await expect(play.getByRole("region", { name: "Last failed round" })).toContainText(
+      /no commitment from .+Step 1 of 4/,
+    );
     await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();
     const { violations } = await new AxeBuilder({ page }).analyze();
     expect(
@@ -54,10 +56,10 @@ test.describe("at a table with practice validators", () => {
     await play.getByRole("checkbox", { name: "Auto" }).uncheck();
     const chips = page.getByRole("region", { name: "Active faults" });
     await expect(chips.getByText("paused")).toBeVisible();
-    await expect(play.getByText("Continue when you are ready.")).toBeVisible({ timeout: PLAY_MS });
+    await expect(play.getByText("Press Next when you are ready.")).toBeVisible({ timeout: PLAY_MS });
     // Nothing goes on by itself: the seat stays away until the spectator has read.
     await expect(chips.getByText("paused")).toBeVisible();
-    await play.getByRole("button", { name: "Continue" }).click();
+    await play.getByRole("button", { name: "Next" }).click();
     await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
     await play.getByRole("button", { name: "All scenarios" }).click();
 
@@ -82,7 +84,7 @@ test("what cannot be played says why, and offers the nearest that can", async ({
   await page.goto("/sandbox?preset=fast&v=lab&run=comitter-silent");
   const note = page.getByRole("alert").filter({ hasText: "There is no scenario called comitter-silent." });
   await expect(note).toBeVisible({ timeout: JOIN_MS });
-  await expect(note.getByRole("button", { name: "Run “Committer silent” instead" })).toBeVisible();
+  await expect(note.getByRole("button", { name: "Run “Fails to commit” instead" })).toBeVisible();
 
   await page.goto("/sandbox?preset=fast&seats=3&v=lab&run=partition");
   const other = page.getByRole("alert").filter({ hasText: "It needs a table of 4 to 64 seats; this one has 3." });

@@ -57,7 +57,7 @@ export async function expectEmbeddedSandbox(shell: Shell, context: BrowserContex
     for (const [name, words] of Object.entries(FAILURES)) {
       await frame.getByRole("button", { name }).click();
       await expect(frame.getByRole("region", { name: "Last failed round" })).toContainText(words, { timeout: 60_000 });
-      await expect(frame.getByText("The validators voted")).toBeInViewport();
+      await expect(frame.getByRole("button", { name: "Go live" })).toBeInViewport();
     }
     expect(await frame.locator("html").evaluate((html) => [html.scrollWidth, html.scrollHeight])).toEqual([640, 400]);
     expect(strays).toEqual([page.url()]);

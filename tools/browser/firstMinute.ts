@@ -27,16 +27,21 @@ export async function recordFirstMinute(browser: Browser, url: string, file: str
   await page.getByRole("button", { name: /^Block 2,/ }).waitFor();
   await until(/drew seat/, "main");
   await press(/^Pause ./);
-  await until(/is paused\..*finalized/);
+  await until(/is paused\./);
   await press(/^Resume ./);
   await pause(READ_MS);
   for (const [label, says] of [
-    ["Fails to commit", /commitment did not arrive.*finalized/],
-    ["Fails to propose", /no block arrived.*finalized/],
-    ["Too few signatures", /signatures that it needed.*finalized/],
+    ["Fails to commit", /commitment did not arrive/],
+    ["Fails to propose", /no block arrived/],
+    ["Too few signatures", /signatures that it needed/],
   ] as const) {
     await press(label);
-    await until(says);
+    await until(/Step 1/);
+    for (const step of [...(label === "Fails to commit" ? [] : [/drew/]), says, /voted to skip/, /finalized/]) {
+      await press("Next");
+      await until(step);
+    }
+    await press("Go live");
   }
   await shoot(FRAME_MS);
   await context.close();

@@ -26,6 +26,7 @@ function obey(text: string, sandbox: Sandbox): void {
 test.each([
   ["short-of-quorum", 4, [3], "Ask seat 0 to press Pause."],
   ["short-of-quorum", 7, [6], "Ask seat 0 and seat 1 to press Pause."],
+  ["short-of-quorum", 8, [7], "to press Pause."],
   ["carried", 4, [3], "Ask seat 0 to press Pause."],
   ["late-joiner", 4, [3], "to press Pause."],
   ["proposer-silent", 4, [], "Ask seat 0 to press Pause."],

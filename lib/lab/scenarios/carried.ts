@@ -15,6 +15,10 @@ export const carried: Scenario = {
       say: (scene) =>
         `${heightWords(scene)}, ${namesOf(scene, some(scene, blocking(scene)))} will attest, but not vote for finality.${askWords(scene, toBlock(scene), "Pause")}`,
       act: withholdFinality,
+      failed(scene) {
+        const block = carriedBlock(scene);
+        return block && { height: block.height, round: block.proposedRound };
+      },
       // Other people take their time to pause. A lasting fault would keep the later round from finalizing too.
       meanwhile: (scene) => (toBlock(scene).length > 0 && hasPassed(scene) ? withholdFinality(scene) : []),
       expect: {

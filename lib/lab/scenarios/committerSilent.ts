@@ -2,12 +2,13 @@
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import { withoutOne } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
+import { timeoutWords, withheldFrom } from "./waiting";
 
 const NO_COMMITMENT = 1;
 
 export const committerSilent: Scenario = {
   id: "committer-silent",
-  title: "Committer silent",
+  title: "Fails to commit",
   sees: "The committer sends nothing. After the timeout the others vote to skip the round, and the next seat commits.",
   needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
@@ -15,6 +16,7 @@ export const committerSilent: Scenario = {
     reason: NO_COMMITMENT,
     culprit: ({ committer }) => committer,
     next: nextCommitter,
+    waits: (scene) => timeoutWords(scene, nextTurn(scene)),
     within: 80,
   }),
 };
@@ -28,4 +30,10 @@ function nextCommitter({ view: { table, height }, cast }: Scene) {
     return { seat: table === null ? 0 : committerOf(table, from, 0), from };
   });
   return turns.find(({ seat }) => cast.includes(seat)) ?? { seat: turns[0]?.seat ?? 0, from: height };
+}
+
+/** A seat that got its fault too late for one turn withholds at its next. */
+function nextTurn(scene: Scene): number {
+  const [from, n] = [withheldFrom(scene), scene.view.table?.n ?? 1];
+  return from + n * Math.max(0, Math.ceil((scene.view.height - from) / n));
 }

@@ -25,6 +25,7 @@ export const forgedVrf: Scenario = {
       when: always,
       say: (scene) => `${name(scene, forger(scene))} will forge its random value when its turn comes.`,
       focus: forger,
+      failed: refused,
       act: (scene) => [
         ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, "forged") }) as const),
         ...scene.liars

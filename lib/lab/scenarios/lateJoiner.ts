@@ -40,7 +40,7 @@ export const lateJoiner: Scenario = {
       say: (scene) =>
         asks(scene).length > 0
           ? `A paused validator neither receives messages nor votes.${askWords(scene, asks(scene), "Pause")}`
-          : `${name(scene, away(scene))} is offline: it neither receives messages nor votes. The others continue without it.`,
+          : `${name(scene, away(scene))} is paused: it neither receives messages nor votes. The others continue without it.`,
       focus: away,
       act: (scene) => (asks(scene).length > 0 ? [] : [{ type: "inject", seat: away(scene), fault: { type: "pause" } }]),
       expect: {

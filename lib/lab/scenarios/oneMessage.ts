@@ -1,25 +1,37 @@
 /** One missing message in one round: the common part of the whitepaper's first two edge cases. */
 import type { Withheld } from "@/lib/trace/fault";
-import type { FailedRoundView } from "@/lib/trace/view";
+import { currentRound } from "@/lib/trace/phase";
+import type { RoundView } from "@/lib/trace/view";
 import { askWords } from "./people";
 import type { Act, Scenario, Scene, Step } from "./scenario";
 import { agree, allFinal, always, failedFor, failedRounds, finalSince, fresh, isSafe, name } from "./sight";
+import { timeoutWords, withheldFrom } from "./waiting";
 
 export interface Omission {
   readonly what: Extract<Withheld, "commitment" | "proposal">;
   /** P10. */
   readonly reason: number;
   /** Whose turn it was in that round. */
-  readonly culprit: (round: FailedRoundView) => number | null | undefined;
+  readonly culprit: (round: RoundView) => number | null | undefined;
   /** The seat that has a turn soon, if possible one of the cast, and the height from which it withholds the message. */
   readonly next: (scene: Scene) => { readonly seat: number; readonly from: number };
+  /** The wait for the turn of the seat, which is undefined until it is chosen. */
+  readonly waits: (scene: Scene, seat: number | undefined) => string;
   /** False while a better moment to choose the seat is near. */
   readonly when?: Step["when"];
   /** Rounds within which the seat must have had its turn, also if it has missed the expected one. */
   readonly within: number;
 }
 
-export const withoutOne = ({ what, reason, culprit, next, when = always, within }: Omission): Scenario["steps"] => {
+export const withoutOne = ({
+  what,
+  reason,
+  culprit,
+  next,
+  waits,
+  when = always,
+  within,
+}: Omission): Scenario["steps"] => {
   const told = (scene: Scene) => scene.told.find((act) => act.type === "inject")?.seat;
   const asks = (scene: Scene): readonly number[] => {
     const { seat } = next({ ...scene, view: scene.first });
@@ -27,7 +39,11 @@ export const withoutOne = ({ what, reason, culprit, next, when = always, within 
   };
   // On a busy machine other seats may be late too: only the round of the chosen seat counts.
   const omitted = (scene: Scene) =>
-    failedFor(scene, reason, (round) => told(scene) === undefined || culprit(round) === told(scene));
+    failedFor(
+      scene,
+      reason,
+      (round) => told(scene) === undefined || (culprit(round) === told(scene) && round.height >= withheldFrom(scene)),
+    );
   const silent = (scene: Scene) => {
     const failed = omitted(scene);
     return (failed && culprit(failed)) ?? null;
@@ -36,6 +52,13 @@ export const withoutOne = ({ what, reason, culprit, next, when = always, within 
     {
       when,
       asks,
+      failed: omitted,
+      waits(scene) {
+        const [seat, round, { height }] = [told(scene), currentRound(scene.view), scene.view];
+        const isNow =
+          seat !== undefined && round !== undefined && culprit(round) === seat && height >= withheldFrom(scene);
+        return isNow ? timeoutWords(scene, height) : waits(scene, seat);
+      },
       say: (scene) =>
         asks(scene).length > 0
           ? `No validator of this browser can withhold a ${what}.${askWords(scene, asks(scene), "Pause")}`

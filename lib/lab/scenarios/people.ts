@@ -11,8 +11,9 @@ export const blocking = ({ view: { table } }: Scene): number => (table === null 
 function toPause({ first, cast }: Scene, count: number): readonly number[] {
   const others = (first.table?.validators ?? []).map((_, seat) => seat).filter((seat) => !cast.includes(seat));
   // An observer links with a few validators only.
-  const isHeard = (seat: number) => first.seat === null || first.peers.some((peer) => peer.seat === seat);
-  const heard = others.filter(isHeard);
+  const isHeard = (seat: number) =>
+    first.seat === null || first.peers.some((peer) => peer.seat === seat && peer.state === "connected");
+  const heard = others.filter((seat) => isHeard(seat) && first.seats[seat]?.silence === undefined);
   return heard.slice(0, Math.max(0, count - (others.length - heard.length)));
 }
 
@@ -23,12 +24,8 @@ export const toBlock = (scene: Scene): readonly number[] => toPause(scene, block
 export function askWords(scene: Scene, seats: readonly number[], button: "Pause" | "Resume"): string {
   if (seats.length === 0) return "";
   const names = namesOf(scene, seats);
-  return button === "Pause" ? ` Ask ${names} to press Pause.` : ` ${names} ${RESUME_WORDS}`;
+  return button === "Pause" ? ` Ask ${names} to press Pause.` : ` ${names} can press Resume now.`;
 }
-
-const RESUME_WORDS = "can press Resume now.";
-
-export const asksToResume = (narration: string): boolean => narration.includes(RESUME_WORDS);
 
 /** The start of a sentence that announces `withholdQuorum`. */
 export const heightWords = (scene: Scene): string =>

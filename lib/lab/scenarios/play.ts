@@ -3,9 +3,11 @@
  * caller supplies the looks and carries out the acts: the lab, Playwright, or a sandbox.
  */
 import type { View } from "@/lib/trace/view";
+import { namesOf } from "./people";
 import { placesSeen } from "./places";
-import type { Act, Exhibit, Scenario, Scene, Sent } from "./scenario";
+import type { Act, Exhibit, Scenario, Scene, Sent, Step } from "./scenario";
 import type { Reading } from "./swaps";
+import { about } from "./waiting";
 
 export type Verdict = "open" | "pass" | "fail";
 
@@ -26,7 +28,15 @@ export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
   /** The verdict on each step, null where none is expected; and the narration so far. */
   readonly verdicts: readonly (Verdict | null)[];
   readonly said: readonly string[];
+  /** For each sentence, the observer's event that shows it. */
+  readonly moments: readonly number[];
   readonly shown: readonly Exhibit[];
+  /** What the present step waits for, and about how long. */
+  readonly wait: string | null;
+  /** The seats of the people whom the present step has asked to press a button. */
+  readonly asked: readonly number[];
+  /** The round that the scenario has made fail. */
+  readonly failed: { readonly height: number; readonly round: number } | null;
   /** The seat that the present step is about. */
   readonly focus: number | null;
   /** Why it failed or was aborted. */
@@ -57,7 +67,11 @@ export function beginPlay(scenario: Scenario, { view, nowMs, bridge }: Sight): P
     places: new Map(),
     verdicts: scenario.steps.map(({ expect }) => (expect === undefined ? null : "open")),
     said: [],
+    moments: [],
     shown: [],
+    wait: null,
+    asked: [],
+    failed: null,
     focus: null,
     why: null,
   };
@@ -74,32 +88,61 @@ export function advance(given: Play, sight: Sight): Advanced {
   const scene: Scene = { ...sight, before, first, told, sent, read, places, bridgeBefore, bridgeFirst };
   const step = play.scenario.steps[play.at];
   if (step === undefined) return { play: { ...play, state: "passed" }, acts: [] };
+  if (!play.begun && step.when(scene)) return beginStep(play, step, scene);
+  if (play.begun && (step.expect?.holds(scene) ?? true)) return { play: endStep(play, step, scene), acts: [] };
   const plusMs = (step.plusMs ?? 0) + (step.asks?.(scene).length ? PEOPLE_MS : 0);
-  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + plusMs;
-  if (!play.begun) {
-    if (step.when(scene)) {
-      // A sandbox calls its validators "seat 1", also where a sentence begins.
-      const said = [...play.said, step.say(scene).replace(/^seat /, "Seat ")];
-      // The expectation compares later views with the one before the act.
-      const acts = step.act?.(scene) ?? [];
-      const focus = step.focus?.(scene) ?? null;
-      const begun = { begun: true, before: sight.view, sinceMs: sight.nowMs, told: [...told, ...acts], said, focus };
-      const exhibit = step.show?.(scene) ?? null;
-      const shown = exhibit === null ? play.shown : [...play.shown, exhibit];
-      return { play: { ...play, ...begun, bridgeBefore: sight.bridge, shown }, acts };
-    }
-    return isLate ? failed(play, `step ${play.at + 1} did not happen`) : { play, acts: [] };
-  }
-  const holds = step.expect?.holds(scene) ?? true;
-  if (holds) {
-    const verdicts = play.verdicts.map((verdict, at) => (at === play.at && verdict !== null ? "pass" : verdict));
-    const isLast = play.at === play.scenario.steps.length - 1;
-    const state = isLast ? "passed" : "running";
-    return { play: { ...play, state, at: play.at + 1, begun: false, sinceMs: sight.nowMs, verdicts }, acts: [] };
-  }
-  if (isLate) return failed(play, `not seen in time: ${step.expect?.text}`);
-  const acts = step.meanwhile?.(scene) ?? [];
-  return { play: acts.length === 0 ? play : { ...play, told: [...told, ...acts] }, acts };
+  const leftMs = play.sinceMs + step.within * roundMs(sight.view) + plusMs - sight.nowMs;
+  if (leftMs < 0) return failed(play, lateWords(play, step, scene));
+  const acts = (play.begun && step.meanwhile?.(scene)) || [];
+  const wait =
+    askedToPause(play).length > 0
+      ? `Their pages show the request. Waiting for them, at most ${about(leftMs)}.`
+      : (step.waits?.(scene) ?? null);
+  return { play: acts.length === 0 && wait === play.wait ? play : { ...play, wait, told: [...told, ...acts] }, acts };
+}
+
+function beginStep(play: Play, step: Step, scene: Scene): Advanced {
+  const acts = step.act?.(scene) ?? [];
+  const exhibit = step.show?.(scene) ?? null;
+  const begun: Play = {
+    ...play,
+    begun: true,
+    // The expectation compares later views with the one before the act.
+    before: scene.view,
+    bridgeBefore: scene.bridge,
+    sinceMs: scene.nowMs,
+    told: [...play.told, ...acts],
+    // A validator without a name is called "seat 1", also where a sentence begins.
+    said: [...play.said, step.say(scene).replace(/^seat /, "Seat ")],
+    moments: [...play.moments, scene.view.seq],
+    asked: step.asks?.(scene) ?? [],
+    focus: step.focus?.(scene) ?? null,
+    shown: exhibit === null ? play.shown : [...play.shown, exhibit],
+  };
+  return { play: begun, acts };
+}
+
+const endStep = (play: Play, step: Step, scene: Scene): Play => ({
+  ...play,
+  state: play.at === play.scenario.steps.length - 1 ? "passed" : "running",
+  at: play.at + 1,
+  begun: false,
+  sinceMs: scene.nowMs,
+  verdicts: play.verdicts.map((verdict, at) => (at === play.at && verdict !== null ? "pass" : verdict)),
+  // The sentence of an act is shown by its outcome.
+  moments: step.act === undefined ? play.moments : play.moments.with(-1, scene.view.seq),
+  wait: null,
+  failed: play.failed ?? step.failed?.(scene) ?? null,
+});
+
+/** The people who should be paused now. A scenario asks for that in its first step, and lets them resume in the second. */
+export const askedToPause = ({ state, said, asked }: Play): readonly number[] =>
+  state === "running" && said.length === 1 ? asked : [];
+
+function lateWords(play: Play, step: Step, scene: Scene): string {
+  if (!play.begun) return `step ${play.at + 1} did not happen`;
+  const asked = askedToPause(play);
+  return asked.length > 0 ? `it needed ${namesOf(scene, asked)} to pause` : `not seen in time: ${step.expect?.text}`;
 }
 
 /** Adds the places of transactions that this look shows. */

@@ -3,12 +3,14 @@ import { drawModulus } from "@/lib/protocol/chain/delegation";
 import { currentRound } from "@/lib/trace/phase";
 import { withoutOne } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
+import { name } from "./sight";
+import { about } from "./waiting";
 
 const NO_PROPOSAL = 2;
 
 export const proposerSilent: Scenario = {
   id: "proposer-silent",
-  title: "Proposer silent",
+  title: "Fails to propose",
   sees: "The drawn proposer sends no block. The round is skipped, and the next round draws again.",
   needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
@@ -16,8 +18,9 @@ export const proposerSilent: Scenario = {
     reason: NO_PROPOSAL,
     culprit: ({ drawn }) => drawn?.proposer,
     next: nextProposer,
+    waits: drawWords,
     when: (scene) =>
-      waiting(scene) !== undefined || scene.cast.length === 0 || scene.view.height > scene.first.height + 2,
+      waiting(scene) !== undefined || scene.cast.length <= 1 || scene.view.height > scene.first.height + 2,
     // Chance draws it: with four seats it is spared a hundred times in a row once in 10¹².
     within: 100,
   }),
@@ -26,7 +29,10 @@ export const proposerSilent: Scenario = {
 /** The drawn seat, if it is in the cast and still waits for transactions (P7). */
 function waiting({ view, cast, nowMs }: Scene): number | undefined {
   const round = currentRound(view);
-  if (round === undefined || round.proposal !== null || nowMs > round.enteredAt + round.idleMs * 0.6) return undefined;
+  if (round === undefined || round.proposal !== null) return undefined;
+  // With transactions it proposes when the clearing phase ends, and the fault must arrive before that.
+  const isBusy = view.pool.waiting > 0 || view.blocks.slice(-2).some(({ txIds }) => txIds.length > 0);
+  if (nowMs > round.enteredAt + (isBusy ? round.clearingMs : round.idleMs) * 0.6) return undefined;
   return cast.find((seat) => seat === round.drawn?.proposer);
 }
 
@@ -36,4 +42,12 @@ function nextProposer(scene: Scene) {
   if (drawn !== undefined) return { seat: drawn, from: height };
   // At the present height, a seat that lags could use up its fault in a round that the others have left.
   return { seat: scene.cast.find((seat) => table !== null && seat < drawModulus(table)) ?? 0, from: height + 1 };
+}
+
+function drawWords(scene: Scene, seat: number | undefined): string {
+  const { n = 0, params } = scene.view.table ?? {};
+  const { idleMs = 0, roundMs = 0 } = params ?? {};
+  return seat === undefined
+    ? `Waiting for a draw and a timeout: ${about(idleMs + roundMs)}.`
+    : `Waiting for a draw to pick ${name(scene, seat)}: ${about(n * idleMs + roundMs)} on average.`;
 }

@@ -50,6 +50,10 @@ export interface Step {
   readonly act?: (scene: Scene) => readonly Act[];
   /** The seats of other people, who must press a button in their own tabs. The step then waits for minutes. */
   readonly asks?: (scene: Scene) => readonly number[];
+  /** What the step waits for and about how long, as a sentence. */
+  readonly waits?: (scene: Scene) => string;
+  /** The round that the step has made fail. The page holds its view there. */
+  readonly failed?: (scene: Scene) => { readonly height: number; readonly round: number } | undefined;
   /** A result that stays on the page until the play is closed. */
   readonly show?: (scene: Scene) => Exhibit | null;
   /** The acts of each look at which the expectation does not hold yet. */

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import { attestedByQuorum, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
-import { failureStory } from "./failureStory";
+import { present } from "@/lib/base/assert";
+import { counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
+import { causeOf, failureStory } from "./failureStory";
 
 const skipped = (reason: 1 | 2 | 5) => [
   ...[1, 2, 3].map((seat) => counted("nullify", seat, { reason })),
@@ -9,7 +10,7 @@ const skipped = (reason: 1 | 2 | 5) => [
 
 test.each([
   [[], 1, "Ada was the committer, but its VRF commitment did not arrive, so no proposer was drawn."],
-  [[drawn(2)], 2, "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused."],
+  [[drawn(2)], 2, "The VRF commitment of Ada drew Cai to propose, but no block arrived."],
   [
     [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)],
     5,
@@ -17,13 +18,13 @@ test.each([
   ],
 ] as const)("edge case %#: the cause names who was silent", (facts, reason, cause) => {
   expect(failureStory(viewOf([entered(), ...facts]))).toBeNull();
-  expect(failureStory(viewOf([entered(), ...facts, ...skipped(reason)]), [2])).toMatchObject({
-    cause,
-    outcome: "The validators voted to skip the round.",
-  });
+  expect(causeAfter(...facts, ...skipped(reason))).toBe(cause);
 });
 
-const causeAfter = (...facts: Parameters<typeof viewOf>[0]) => failureStory(viewOf([entered(), ...facts]))?.cause;
+function causeAfter(...facts: Parameters<typeof viewOf>[0]): string {
+  const view = viewOf([entered(), ...facts]);
+  return causeOf(view, present(view.rounds[0], "the failed round"));
+}
 
 test("the cause does not deny what this tab has seen, nor name what it has not", () => {
   expect(causeAfter(drawn(2), ...skipped(1))).toBe(
@@ -34,9 +35,9 @@ test("the cause does not deny what this tab has seen, nor name what it has not",
   expect(causeAfter(...skipped(5))).toMatch(/^A validator proposed a block/);
 });
 
-test("the outcome of an attested round claims no proposal of the next round", () => {
-  const view = viewOf([entered(), drawn(2), proposed(2), attestedByQuorum, entered(1)]);
-  expect(failureStory(view)?.outcome).toBe("The validators went on to the next round.");
+test("the last failure says who is paused", () => {
+  const view = viewOf([entered(), drawn(2), ...skipped(2)]);
+  expect(failureStory(view, [2])).toMatchObject({ text: "no proposal from Cai. Cai is paused.", isStuck: false });
 });
 
 const TIMED_OUT = [{ type: "pass", ms: 8_000 }, counted("nullify", 0, { reason: 2 })] as const;
@@ -46,7 +47,7 @@ test("without a quorum, the round that has timed out is the failed one", () => {
   expect(failureStory(view, [2])).toBeNull();
   expect(failureStory(viewOf([entered(), drawn(2)]), [2], true)).toBeNull();
   expect(failureStory(view, [2], true)).toMatchObject({
-    cause: "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused.",
-    outcome: "The round cannot end until 3 validators vote.",
+    isStuck: true,
+    text: "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused. The round cannot end until 3 validators vote.",
   });
 });

@@ -9,10 +9,10 @@ import { failureOf, lastFailed, listWords, seatName, tallyOf } from "./rounds";
 export interface FailureStory {
   readonly height: number;
   readonly round: number;
-  /** "no commitment from Ada" */
-  readonly words: string;
-  readonly cause: string;
-  readonly outcome: string;
+  /** "no commitment from Ada.", or whole sentences if the round is stuck. */
+  readonly text: string;
+  /** True if it is the current round, which cannot end without a quorum. */
+  readonly isStuck: boolean;
 }
 
 /**
@@ -26,14 +26,14 @@ export function failureStory(now: View, paused: readonly number[] = [], isStalle
   if (last === null) return null;
   const { height, round } = last;
   const view = asOf(now, height);
-  const { words, reason, seat } = failureOf(now, round);
-  const isPaused = seat !== null && paused.includes(seat);
-  const cause = `${atStart(causeOf(view, round, reason))}${isPaused ? ` ${atStart(seatName(view, seat))} is paused.` : ""}`;
-  const outcome =
+  const { words, seat } = failureOf(now, round);
+  const note = seat !== null && paused.includes(seat) ? ` ${atStart(seatName(view, seat))} is paused.` : "";
+  const needed = countOf(now.table?.q ?? 0, "validator votes", "validators vote");
+  const text =
     stalled === null
-      ? outcomeOf(now, height, round)
-      : `The round cannot end until ${countOf(now.table?.q ?? 0, "validator votes", "validators vote")}.`;
-  return { height, round: round.round, words, cause, outcome };
+      ? `${words}.${note}`
+      : `${atStart(causeOf(view, round))}${note} The round cannot end until ${needed}.`;
+  return { height, round: round.round, text, isStuck: stalled !== null };
 }
 
 function timedOutRound(view: View): ReturnType<typeof lastFailed> {
@@ -41,24 +41,14 @@ function timedOutRound(view: View): ReturnType<typeof lastFailed> {
   return round?.nullified.length && hasTimedOut(view, round) ? { height: view.height, round } : null;
 }
 
-function outcomeOf({ blocks }: View, height: number, { certificates }: RoundView): string {
-  const ended =
-    certificates.attest && !certificates.nullify
-      ? "The validators went on to the next round"
-      : "The validators voted to skip the round";
-  const finalRound = blocks.find((it) => it.height === height)?.finalRound ?? null;
-  return finalRound === null ? `${ended}.` : `${ended}, and round ${finalRound} finalized block #${height}.`;
-}
-
-/**
- * The reason is the one that most validators signed, so this tab may have seen more of the round, or less.
- * @param reason P10
- */
-function causeOf(view: View, round: RoundView, reason: number): string {
+/** The reason is the one that most validators signed (P10), so this tab may have seen more of the round, or less. */
+export function causeOf(view: View, round: RoundView): string {
+  if (round.skipped !== undefined)
+    return `Nobody waited for ${seatName(view, round.skipped.seat)}, which had not voted since #${round.skipped.height}.`;
   const committer = seatName(view, round.committer);
   const proposer = round.drawn && seatName(view, round.drawn.proposer);
   const drew = `The VRF commitment of ${committer} drew ${proposer === null ? "a proposer" : `${proposer} to propose`}`;
-  switch (reason) {
+  switch (failureOf(view, round).reason) {
     case 1:
       return proposer === null
         ? `${committer} was the committer, but its VRF commitment did not arrive, so no proposer was drawn.`
@@ -80,11 +70,13 @@ function signatureWords(view: View, { attested, finality, certificates }: RoundV
   const { count, need, missing } = tallyOf(view, certificates.attest ? finality : attested);
   const needed = `${countOf(need, "signature")}${certificates.attest ? " for finality" : ""}`;
   if (count >= need) return `its ${needed} came too late.`;
-  const names =
-    missing.length > NAMES_MAX
-      ? countOf(missing.length, "validator")
-      : listWords(missing.map((seat) => seatName(view, seat)));
-  return `it got only ${count} of the ${needed} that it needed. ${atStart(names)} did not sign.`;
+  return `it got only ${count} of the ${needed} that it needed. ${atStart(someNames(view, missing))} did not sign.`;
 }
 
 const NAMES_MAX = 4;
+
+/** The names of a few seats, or the number of many. */
+export const someNames = (view: View, seats: readonly number[]): string =>
+  seats.length > NAMES_MAX
+    ? countOf(seats.length, "validator")
+    : listWords(seats.toSorted((a, b) => a - b).map((seat) => seatName(view, seat)));

@@ -42,7 +42,7 @@ export function silencesOf(view: View): Silences {
   for (const round of seen) {
     const { seat } = failureOf(view, round);
     const then = round.height === undefined ? view : asOf(view, round.height);
-    const words = seat === null ? "too few votes" : seatName(then, seat);
+    const words = seat === null ? "too few signatures" : seatName(then, seat);
     counts.set(words, { seat, words, rounds: (counts.get(words)?.rounds ?? 0) + 1 });
   }
   const causes = [...counts.values()];

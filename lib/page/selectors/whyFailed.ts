@@ -66,7 +66,7 @@ export function whyFailed(
   return { reason, seat, short: seat === null ? words : `${words} (seat ${seat})`, steps };
 }
 
-function eventsOf(events: readonly TraceEvent[], height: number, round: number): RoundEvents {
+export function eventsOf(events: readonly TraceEvent[], height: number, round: number): RoundEvents {
   const here = events.filter((event) => "round" in event && event.height === height && event.round === round);
   const find = <T extends TraceEvent["type"]>(type: T) => here.find((event): event is Of<T> => event.type === type);
   const counted = here.filter((event): event is Of<"counted"> => event.type === "counted");
@@ -133,7 +133,7 @@ function seatOf(reason: number, { drawn, proposed }: RoundEvents, committer: num
 
 type Name = (seat: number) => string;
 
-function beginning({ entered, drawn }: RoundEvents, name: Name): WhyStep[] {
+export function beginning({ entered, drawn }: RoundEvents, name: Name): WhyStep[] {
   const steps: WhyStep[] = [];
   if (entered !== undefined)
     steps.push({

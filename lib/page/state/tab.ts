@@ -27,8 +27,10 @@ import { watchOffers } from "@/lib/page/state/joining/offers";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
 import { openControls } from "@/lib/page/state/lab/controls";
+import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import type { Lab } from "@/lib/page/state/lab/lab";
 import { createLoad, type Load, loadClock } from "@/lib/page/state/lab/load";
+import type { PauseRequests } from "@/lib/page/state/lab/pauseRequests";
 import { createPractice, type Practice } from "@/lib/page/state/lab/practice";
 import { createPracticeMemory, practiceKeys } from "@/lib/page/state/lab/practiceMemory";
 import type { BrowserSeats } from "@/lib/page/state/neighbours/neighbours";
@@ -81,6 +83,8 @@ export interface Tab {
   readonly payments?: Payments;
   readonly meter: PoolMeter;
   readonly lab: Lab;
+  /** Absent in a sandbox and in a replay. */
+  readonly pauseRequests?: PauseRequests;
   /** True for a sandbox: virtual time, worthless keys. */
   readonly isSandbox: boolean;
   /** Set if a recording is displayed instead of a table. */
@@ -115,16 +119,15 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const starter = starterOf(sessionMemory(), roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
   const {
-    browser,
-    faults,
     pageFaults,
-    lab,
     close: closeControls,
+    ...controls
   } = openControls(page, session, practice, devnet, ethereum.store);
   const exportTrace = () => traceTextOf({ session, roomCode, history: timeTravel.history });
   page.roundtable = { ...createApi(session, pageFaults, ethereum.provider), exportTrace };
   const stops = [
     ethereum.close,
+    holdFailures(controls.lab, timeTravel.walk),
     closeControls,
     after(SWEEP_MS, () => sweep(session)),
     watchOffers(page, session.store, after),
@@ -153,9 +156,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     player: timeTravel.player,
     submissions,
     practice,
-    browser,
-    faults,
-    lab,
+    ...controls,
     isSandbox: false,
     ethereum: ethereum.store,
     load,
@@ -168,7 +169,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
         text,
       ),
     close() {
-      lab.clear();
+      controls.lab.clear();
       devnet?.close();
       practice.close();
       load.stop();

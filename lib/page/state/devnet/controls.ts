@@ -37,7 +37,7 @@ const BRIDGED = "It needs a table without observers: at a devnet, this tab and t
 /** @param own must inject and heal through {@link faultsWithDevnet} */
 export function stageWithDevnet(own: Stage, devnet: Devnet): Stage {
   return {
-    rouse: own.rouse,
+    ...own,
     unfit: (scenario) => (scenario === partition && devnet.seats().length > 0 ? BRIDGED : null),
     sight() {
       const sight = own.sight();

@@ -20,8 +20,8 @@ export type Speed = (typeof SPEEDS)[number];
 
 export interface Player {
   readonly store: StoreApi<PlayerState>;
-  /** Holds the view after that event, or the nearest one. False if there is none. */
-  seek(seq: number): Promise<boolean>;
+  /** Holds the view after that event, or the nearest one. False if there is none. @param atMs the displayed time, if later */
+  seek(seq: number, atMs?: number): Promise<boolean>;
   live(): void;
   /** Freezes a live or playing view, or resumes playback from a held one. */
   toggle(): void;
@@ -71,10 +71,10 @@ export function createPlayer(
 
   return {
     store,
-    seek(seq) {
+    seek(seq, atMs) {
       reel.stop();
       const { first, last } = history.range();
-      return seq < first - 1 || seq > last ? Promise.resolve(false) : reel.show(seq, "held");
+      return seq < first - 1 || seq > last ? Promise.resolve(false) : reel.show(seq, "held", atMs);
     },
     live,
     toggle() {

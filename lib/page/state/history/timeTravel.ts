@@ -45,6 +45,7 @@ export function createTimeTravel(
   });
   const meter = createPoolMeter();
   const player = createPlayer(history, displayed, clock, true);
+  const walk = createWalk(history, player);
   // Between two sessions `session.node()` throws; `async` turns that into a rejection, which the backfill handles.
   const ask = async (fromSeq: number) => session.node().ask({ type: "trace", fromSeq });
   const backfill = createBackfill(history, BEFORE_ALL, ask, log.take);
@@ -65,12 +66,13 @@ export function createTimeTravel(
       if (state.view === before.view) return;
       backfill.reach(state.view.seq);
       history.offer(state.view);
+      walk.extend();
     }),
   ];
   return {
     history,
     player,
-    walk: createWalk(history, player),
+    walk,
     log,
     meter,
     close() {

@@ -12,6 +12,7 @@ import { createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats"
 import type { Session } from "@/lib/validator/session/session";
 import { createLab, type Lab } from "./lab";
 import { createLiveStage } from "./liveStage";
+import { type PauseRequests, receivePauseRequests, sendPauseRequests } from "./pauseRequests";
 import type { Practice } from "./practice";
 
 export interface Controls {
@@ -20,6 +21,7 @@ export interface Controls {
   /** For `window.roundtable`, whose scripts address each tab by itself. */
   readonly pageFaults: Faults;
   readonly lab: Lab;
+  readonly pauseRequests: PauseRequests;
   close(): void;
 }
 
@@ -51,9 +53,13 @@ export function openControls(
   lab.store.subscribe(({ play }) => browser.survey(play?.state === "running"));
   // The other tabs outlive this page. They would keep a scenario's faults for minutes, and send their whole views for good.
   page.addEventListener("pagehide", lab.clear);
+  const stopAsking = sendPauseRequests(session, lab, after);
+  const pauseRequests = receivePauseRequests(session, after);
   function close(): void {
+    stopAsking();
+    pauseRequests.close();
     page.removeEventListener("pagehide", lab.clear);
     browser.close();
   }
-  return { browser, faults, pageFaults, lab, close };
+  return { browser, faults, pageFaults, lab, pauseRequests, close };
 }

@@ -5,13 +5,14 @@ import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
 import { shortOfQuorum } from "@/lib/lab/scenarios/shortOfQuorum";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { resumeAll } from "@/lib/page/state/neighbours/pauses";
+import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import type { Tab } from "@/lib/page/state/tab";
 import type { TabState } from "@/lib/validator/session/state";
 
 export const EDGE_CASES = [
-  { label: "Fails to commit", sign: "commit", scenario: committerSilent },
-  { label: "Fails to propose", sign: "propose", scenario: proposerSilent },
-  { label: "Too few signatures", sign: "attest", scenario: shortOfQuorum },
+  { label: committerSilent.title, sign: "commit", scenario: committerSilent },
+  { label: proposerSilent.title, sign: "propose", scenario: proposerSilent },
+  { label: shortOfQuorum.title, sign: "attest", scenario: shortOfQuorum },
 ] as const;
 
 export const isEdgeCase = (play: Play | null): play is Play =>
@@ -36,6 +37,11 @@ export function runEdgeCase(tab: Tab, id: string): string | null {
   const obstacle = edgeObstacle(tab.session.store.getState(), tab.isSandbox);
   if (obstacle !== null) return obstacle;
   tab.walk.live();
+  if (isStopped(tab)) tab.player.toggle();
   resumeAll(tab);
   return tab.lab.run(id);
 }
+
+/** True for a sandbox whose clock stands still. */
+export const isStopped = (tab: Tab | SandboxTab): boolean =>
+  "sandbox" in tab && tab.sandbox.store.getState().standing?.speed === 0;

@@ -14,6 +14,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
   const sight = { nowMs: STARTED_MS, view, cast, liars: [], views: new Map(cast.map((seat) => [seat, view])) };
   const lab = createLab(
     {
+      hasTabs: true,
       sight: () => (isThere ? sight : null),
       rouse: () => void roused++,
       perform(act) {
@@ -33,6 +34,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
   return {
     lab,
     acts,
+    sight,
     roused: () => roused,
     isIdle: () => due === null,
     show(isTable: boolean) {
@@ -103,4 +105,25 @@ test("another play ends the one before it", async () => {
   await look();
   expect(acts.map(({ type }) => type)).toContain("heal");
   expect(lab.store.getState().play?.scenario.id).toBe("late-joiner");
+});
+
+test("P14: a play keeps the table out of idle mode while it waits", async () => {
+  const { lab, look, sight, roused } = staged();
+  lab.run("committer-silent");
+  for (let seconds = 0; seconds < 70; seconds++) {
+    sight.nowMs += 1_000;
+    await look();
+  }
+  expect(roused()).toBe(4);
+});
+
+test.each([
+  ["committer-silent", { state: "running", focus: 1 }],
+  ["partition", { state: "aborted", why: "another tab of this browser does not respond" }],
+])("%s does not wait for a tab that is stopped", async (id, outcome) => {
+  const { lab, look, sight } = staged();
+  sight.views.delete(0);
+  lab.run(id);
+  for (let looks = 0; looks < 25; looks++) await look();
+  expect(lab.store.getState().play).toMatchObject(outcome);
 });

@@ -11,6 +11,8 @@ import type { Reading } from "@/lib/lab/scenarios/swaps";
 import type { Refused } from "./labOffer";
 
 export interface Stage {
+  /** True if some of the cast may run in other tabs, which can be frozen or stopped in a debugger. */
+  readonly hasTabs?: boolean;
   /** Null if there is no table. */
   sight(): Sight | null;
   /**
@@ -52,6 +54,10 @@ export interface Lab {
 
 /** Interval at which the table's state is polled. */
 const LOOK_MS = 100;
+/** A scenario plays without the tabs that have sent no view after this many looks. */
+const LOOKS_FOR_TABS = 20;
+/** P14: idle mode begins after about a minute. */
+const ROUSE_MS = 20_000;
 
 const NOTHING = { play: null, isWaiting: false, refused: null } as const;
 
@@ -60,22 +66,24 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
   let cancel: () => void = () => undefined;
   /** Numbers the runs, so that a slow act cannot affect the next run. */
   let number = 0;
+  const keepAwake = createWaker(stage);
 
   const isOver = (of: number): boolean => of !== number || store.getState().play?.state !== "running";
 
-  async function look(of: number): Promise<void> {
+  async function look(of: number, looks = 0): Promise<void> {
     const { play, isAuto, isWaiting } = store.getState();
-    const sight = stage.sight();
+    const sight = looks < LOOKS_FOR_TABS ? stage.sight() : withoutStoppedTabs(stage);
     if (isOver(of) || play === null) return;
     if (sight === null) return stop(TABLE_GONE);
+    if (looks === LOOKS_FOR_TABS && lacksCast(play, sight)) return stop("another tab of this browser does not respond");
     if (!isWaiting && isWhole(sight)) {
+      keepAwake(play, sight);
       const { play: next, acts } = advance(play, sight);
-      const isStepDone = next.at > play.at && next.state === "running";
-      store.setState({ play: next, isWaiting: isStepDone && !isAuto });
+      store.setState({ play: next, isWaiting: !isAuto && isToRead(next, play) });
       await Promise.all(acts.map((act) => carryOut(act, of)));
       if (next.state !== "running") return end();
     }
-    if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of));
+    if (!isOver(of)) cancel = after(LOOK_MS, () => void look(of, looks + 1));
   }
 
   async function carryOut(act: Act, of: number): Promise<void> {
@@ -97,7 +105,7 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
   }
 
   // Healing fails if a seat has left meanwhile. That is harmless, because its faults went with it.
-  const end = (): void => void stage.perform({ type: "heal" }).catch(cancel);
+  const end = (): void => void stage.perform({ type: "heal" }).catch(() => undefined);
 
   return {
     store,
@@ -136,6 +144,30 @@ function goOn(stage: Stage, play: Play, { nowMs }: Sight): Play {
   stage.rouse();
   return { ...play, sinceMs: nowMs };
 }
+
+/** Whether a step has just ended. After a failed round the user reads its steps instead, and the table must recover. */
+const isToRead = (play: Play, before: Play): boolean =>
+  play.at > before.at && play.state === "running" && play.failed === null;
+
+function createWaker(stage: Stage): (play: Play, sight: Sight) => void {
+  let rousedMs = 0;
+  return ({ first }, { nowMs }) => {
+    // A sandbox may have been rewound.
+    if (Math.abs(nowMs - Math.max(rousedMs, first.at)) < ROUSE_MS) return;
+    rousedMs = nowMs;
+    stage.rouse();
+  };
+}
+
+function withoutStoppedTabs(stage: Stage): Sight | null {
+  const sight = stage.sight();
+  if (sight === null || !stage.hasTabs) return sight;
+  const responds = (seat: number): boolean => sight.views.has(seat);
+  return { ...sight, cast: sight.cast.filter(responds), liars: sight.liars.filter(responds) };
+}
+
+const lacksCast = ({ scenario, said }: Play, { view, cast, liars, pool }: Sight): boolean =>
+  said.length === 0 && unmet(scenario, view, cast, liars, pool) !== null;
 
 /** In a large sandbox the views of all seats are sent only during a run, so at first some are missing. */
 const isWhole = ({ cast, views }: Sight): boolean => cast.every((seat) => views.has(seat));

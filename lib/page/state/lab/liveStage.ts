@@ -32,6 +32,7 @@ export function createLiveStage(
   }
 
   return {
+    hasTabs: true,
     rouse: host.rouse,
     sight() {
       const { view, left } = host.store.getState();

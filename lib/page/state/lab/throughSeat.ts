@@ -11,6 +11,7 @@ import type { Tab } from "@/lib/page/state/tab";
 import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
 import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import type { Session } from "@/lib/validator/session/session";
+import { holdFailures } from "./holdFailures";
 
 /** The practice validator of this page on that seat. */
 export const practiceOn = ({ practice }: Tab, seat: number): Session | undefined =>
@@ -23,7 +24,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
   const displayed = createDisplayedView(session.store, clock, visibility);
   const timeTravel = createTimeTravel(session, displayed, clock, null, visibility);
   const submissions = createSubmissions();
-  const stop = session.onEvents(submissions.take);
+  const stops = [session.onEvents(submissions.take), holdFailures(own.lab, timeTravel.walk)];
   // Practice validators report rarely unless their view is displayed.
   const report = (visible: boolean) => session.node().post({ type: "visible", visible });
   report(true);
@@ -44,7 +45,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
         text,
       ),
     close() {
-      stop();
+      for (const stop of stops) stop();
       timeTravel.close();
       displayed.close();
       if (!session.store.getState().left) report(false);

@@ -1,6 +1,7 @@
 /** Pauses and resumes any validator that this page controls. In a sandbox and at a devnet, a pause is an injected fault. */
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
+import type { PauseRequest } from "@/lib/page/state/lab/pauseRequests";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { RunSeat } from "./neighbours";
@@ -53,3 +54,8 @@ export function usePausedSeats(): readonly number[] {
   const isHeld = useDisplayed(({ held }) => held);
   return usePausable().flatMap(({ seat, isPaused }) => (isPaused && !isHeld ? [seat] : []));
 }
+
+const NO_REQUEST = createStore<PauseRequest | null>(() => null);
+
+export const usePauseRequest = (): PauseRequest | null =>
+  useStore(useTab().pauseRequests?.store ?? NO_REQUEST, (request) => (request?.state === "declined" ? null : request));

@@ -2,9 +2,12 @@
 import { expect, test } from "vitest";
 import type { Sight } from "@/lib/lab/scenarios/play";
 import { createLab } from "@/lib/page/state/lab/lab";
+import { tabAt } from "@/lib/page/state/testing/testTab";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { moveOn, readScreen, screenOf, tapOf } from "./lesson";
+
+const { walk } = tabAt({ view: viewOf([]) });
 
 /** A table with one seat, which can run only the first scenario. Calling `look` advances time. */
 function createStage() {
@@ -27,32 +30,36 @@ function createStage() {
 
 test("one press begins the first scenario, and the phone says what happens", async () => {
   const { lab, look } = createStage();
-  expect(screenOf(lab)).toEqual({ title: null, said: "", state: "waiting", next: "Happy path" });
-  moveOn(lab);
+  expect(screenOf(lab, walk)).toEqual({ title: null, said: "", state: "waiting", next: "Happy path" });
+  moveOn(lab, walk);
   await look();
-  expect(screenOf(lab)).toMatchObject({ title: "Happy path", state: "running", said: expect.stringMatching(/./) });
+  expect(screenOf(lab, walk)).toMatchObject({
+    title: "Happy path",
+    state: "running",
+    said: expect.stringMatching(/./),
+  });
   expect(lab.store.getState().isAuto).toBe(false);
   // Pressing the button too early changes nothing.
   const before = lab.store.getState().play?.at;
-  moveOn(lab);
+  moveOn(lab, walk);
   expect(lab.store.getState().play?.at).toBe(before);
   lab.clear();
 });
 
 test("a step that waits is continued, and an ended scenario leads to the next", () => {
   const { lab } = createStage();
-  moveOn(lab);
+  moveOn(lab, walk);
   lab.store.setState({ isWaiting: true });
-  expect(screenOf(lab).state).toBe("reading");
-  moveOn(lab);
+  expect(screenOf(lab, walk).state).toBe("reading");
+  moveOn(lab, walk);
   expect(lab.store.getState().isWaiting).toBe(false);
   const { play } = lab.store.getState();
   if (play === null) return expect.fail("no scenario runs");
   lab.store.setState({ play: { ...play, state: "passed" } });
-  expect(screenOf(lab)).toMatchObject({ title: "Happy path", state: "over" });
-  const { next } = screenOf(lab);
-  moveOn(lab);
-  expect(screenOf(lab).title).toBe(next);
+  expect(screenOf(lab, walk)).toMatchObject({ title: "Happy path", state: "over" });
+  const { next } = screenOf(lab, walk);
+  moveOn(lab, walk);
+  expect(screenOf(lab, walk).title).toBe(next);
   lab.clear();
 });
 

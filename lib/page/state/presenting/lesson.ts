@@ -6,10 +6,16 @@ import { SCENARIOS } from "@/lib/lab/scenarios/all";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Screen, screenSchema, type Tap, tapSchema } from "@/lib/network/signaling/remote";
+import type { Walk } from "@/lib/page/state/history/walk";
 import type { Lab } from "@/lib/page/state/lab/lab";
 
-/** Continues after a text that waits for the reader, or begins the next scenario when none is running. */
-export function moveOn(lab: Lab): void {
+/** Steps through a held round, continues after a text that waits for the reader, or begins the next scenario when none is running. */
+export function moveOn(lab: Lab, walk: Walk): void {
+  const { held } = walk.store.getState();
+  if (held !== null) {
+    if (!walk.step(1) && !held.isOpen) walk.live();
+    return;
+  }
   const { play, isWaiting } = lab.store.getState();
   if (play?.state === "running") {
     if (isWaiting) lab.next();
@@ -22,9 +28,17 @@ export function moveOn(lab: Lab): void {
 }
 
 /** What the presenter's phone shows of the lesson. */
-export function screenOf(lab: Lab): Screen {
+export function screenOf(lab: Lab, walk: Walk): Screen {
   const { play, isWaiting } = lab.store.getState();
   const next = nextOf(lab)?.title ?? null;
+  const { held } = walk.store.getState();
+  if (held !== null)
+    return {
+      title: `#${held.height} round ${held.round}`,
+      said: held.steps[held.at]?.text ?? "",
+      state: "reading",
+      next,
+    };
   if (play === null) return { title: null, said: "", state: "waiting", next };
   const state = play.state !== "running" ? "over" : isWaiting ? "reading" : "running";
   return { title: play.scenario.title, said: play.said.at(-1) ?? play.scenario.sees, state, next };

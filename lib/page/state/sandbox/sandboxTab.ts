@@ -5,6 +5,7 @@ import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
+import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import { createLab, type Stage } from "@/lib/page/state/lab/lab";
 import { createLoad, loadClock } from "@/lib/page/state/lab/load";
 import { performOnMarket } from "@/lib/page/state/lab/marketActs";
@@ -60,6 +61,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     sandbox.store.subscribe(({ standing: now }, { standing: before }) => {
       if (now !== null && before !== null && now.wallMs < before.wallMs) submissions.goBack(now.view);
     }),
+    holdFailures(lab, timeTravel.walk),
     lab.store.subscribe(({ play }) => sandbox.survey(play?.state === "running")),
   ];
   return {

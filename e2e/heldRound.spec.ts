@@ -1,0 +1,42 @@
+/** An edge case on a slow phone that has one seat, and needs another person to pause. */
+import { expect } from "@playwright/test";
+import { expectRole, JOIN_MS, test } from "./actors";
+import { keepBehind } from "./behind";
+import { button, EDGE_CASES, lastFailure, notices, press, readHeldRound } from "./visitor";
+
+const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, reducedMotion: "reduce" } as const;
+
+test("throttled at 390 px: another phone is asked to pause and to resume, and the steps show with the ring", async ({
+  network,
+  browser,
+}) => {
+  const code = await network.room({ seats: 4, version: 3, preset: "live" });
+  const student = await network.tab(code);
+  await student.page.setViewportSize(PHONE.viewport);
+  await expect(button(student.page, /^Fill with 3/)).toBeVisible({ timeout: JOIN_MS });
+  const phone = await browser.newContext(PHONE);
+  const host = await network.tab(code, "", phone);
+  const { page } = host;
+  await press(student.page, /^Fill with 2/);
+  for (const actor of [student, host]) await expectRole(actor, "validating");
+  await expect.poll(() => page.evaluate(() => window.roundtable?.view().peers.length)).toBe(3);
+  await keepBehind(page, false);
+  await (await phone.newCDPSession(page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });
+
+  const [, , { label, says }] = EDGE_CASES;
+  await press(page, label);
+  await expect(notices(student.page)).toContainText("asks you to pause", { timeout: JOIN_MS });
+  expect((await student.status()).role).toBe("validating");
+  await press(notices(student.page), "Pause");
+  await expect(notices(student.page)).toContainText("You can resume now", { timeout: JOIN_MS });
+  await press(notices(student.page), "Resume");
+  await expectRole(student, "validating");
+  await expect(notices(student.page)).not.toContainText("resume");
+
+  await readHeldRound(page, says);
+  for (const role of ["committer", "proposer"])
+    await expect(page.getByRole("main").getByText(role, { exact: true }).first()).toBeInViewport();
+  await press(lastFailure(page), "Go live");
+  await expect(button(page, /^Last failed/)).toBeVisible();
+  await phone.close();
+});

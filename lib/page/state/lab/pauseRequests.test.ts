@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { createListeners } from "@/lib/base/listeners";
+import type { Received } from "@/lib/network/links/pageMessages";
+import type { SessionId } from "@/lib/network/signaling/fields";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { receivePauseRequests } from "./pauseRequests";
+
+function createPhone() {
+  const store = createTabStore(initialState("", "", null));
+  const listeners = createListeners<Received>(expect.unreachable.bind(null, "a listener threw"));
+  const looks = { on: listeners.add, send: () => undefined, close: () => undefined };
+  let expire = (): void => undefined;
+  const requests = receivePauseRequests({ store, looks: () => looks }, (_, run) => {
+    expire = run;
+    return () => undefined;
+  });
+  const setMode = (type: "paused" | "validating") =>
+    store.setState(({ view }) => ({ view: { ...view, mode: { type } } }));
+  setMode("validating");
+  return {
+    setMode,
+    decline: requests.decline,
+    expire: () => expire(),
+    hear: (query: string, from = "host") => listeners.tell({ from: from as SessionId, query }),
+    state: () => requests.store.getState()?.state,
+  };
+}
+
+test.each(["says so", "is gone"])("a person is told to resume when the page that asked %s", (how) => {
+  const { hear, setMode, expire, state } = createPhone();
+  hear("pause=wanted");
+  setMode("paused");
+  hear("pause=over", "another");
+  expect(state()).toBe("open");
+  if (how === "is gone") expire();
+  else hear("pause=over");
+  expect(state()).toBe("over");
+  setMode("validating");
+  expect(state()).toBeUndefined();
+});
+
+test("a declined request stays declined while it is repeated, and the next one asks again", () => {
+  const { hear, decline, state } = createPhone();
+  hear("pause=wanted");
+  decline();
+  hear("pause=wanted");
+  expect(state()).toBe("declined");
+  hear("pause=over");
+  expect(state()).toBeUndefined();
+  hear("pause=wanted");
+  expect(state()).toBe("open");
+});
