@@ -1,85 +1,37 @@
 "use client";
-/** What a user can try beside the ring, and what came of it: the edge cases, the last failed round, and pausing a validator. */
-import { Pause, Play } from "lucide-react";
-import { Face } from "@/components/glyphs/face";
-import { Button } from "@/components/ui/button";
+/** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
+import { useEffect } from "react";
+import { RoundsGrid } from "@/components/rounds/roundsGrid";
+import { useShell } from "@/components/shell/shellState";
 import { cn } from "@/components/ui/cn";
-import { errorToast } from "@/components/ui/toaster";
-import { countOf } from "@/lib/base/words";
-import { isSeatNumber } from "@/lib/page/selectors/names";
-import { LINK_WORDS } from "@/lib/page/selectors/seatSummary";
-import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
-import { useSeatSummaries, useTab, useView } from "@/lib/page/state/useTab";
+import { later } from "@/components/ui/later";
+import { Loading } from "@/components/ui/loading";
+import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
+import { useLab, useTab } from "@/lib/page/state/useTab";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
+import { useIsRoundHeld } from "./useIsRoundHeld";
+
+const Lesson = later(() => import("@/components/present/lesson").then((it) => it.Lesson), <Loading what="the lesson" />);
 
 export function LivePanel({ className }: { readonly className?: string }) {
   const { replay } = useTab();
+  const { isPresenting } = useShell();
+  const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
+  const isHeld = useIsRoundHeld();
+  // On a phone the held round's card stands above the ring, and the press that held it was far below.
+  useEffect(() => {
+    if (isHeld) window.scrollTo({ top: 0 });
+  }, [isHeld]);
   return (
-    <div className={cn("flex flex-col gap-4 *:shrink-0", className)}>
-      {replay === undefined && <EdgeCases />}
-      <FailureCard />
-      <Seats />
+    <div className={cn("flex upright:contents flex-col gap-3 upright:*:mx-4 upright:*:mb-3 md:[--behind:var(--panel)]", className)}>
+      {hasLesson ? <Lesson /> : replay === undefined && <EdgeCases />}
+      {(isHeld || !hasLesson) && (
+        <div className={cn(isHeld && "upright:order-first upright:mt-2 upright:mb-0!")}>
+          <FailureCard />
+        </div>
+      )}
+      <RoundsGrid className="md:min-h-48" />
     </div>
-  );
-}
-
-function Seats() {
-  // Without their part in the round, which changes several times a second.
-  const seats = useSeatSummaries(({ seat, name, signingKey, head, link, isPractice }) => {
-    return { seat, name, signingKey, head, link, isPractice };
-  });
-  const pausable = usePausable();
-  const table = useView(({ table }) => table && { n: table.n, q: table.q });
-  if (table === null) return null;
-  return (
-    <section>
-      <h2 className="mb-1 flex items-baseline justify-between gap-3 font-semibold">
-        {countOf(table.n, "validator")}
-        <span className="font-normal text-muted text-xs">{`${table.q} must sign each block`}</span>
-      </h2>
-      <ul className="flex flex-col text-sm">
-        {seats.map(({ seat, name, signingKey, head, link, isPractice }) => {
-          const control = pausable.find((it) => it.seat === seat);
-          const state = control?.isPaused ? "paused" : link === "linked" ? null : LINK_WORDS[link];
-          return (
-            <li key={seat} className="flex min-h-9 items-center gap-2.5">
-              {!isSeatNumber(name, seat) && <span className="w-4 text-right font-mono text-faint">{seat}</span>}
-              <Face signingKey={signingKey} head={head} className="size-5 shrink-0" />
-              <span className="min-w-0 truncate font-medium">{name}</span>
-              <span className={cn("mr-auto shrink-0 text-xs", control?.isPaused ? "text-warn" : "text-muted")}>
-                {state ?? (isPractice && "practice")}
-              </span>
-              {/* The top bar has the button of this tab's own seat. */}
-              {control !== undefined && link !== "self" && <PauseSeat name={name} {...control} />}
-            </li>
-          );
-        })}
-      </ul>
-    </section>
-  );
-}
-
-function PauseSeat({
-  seat,
-  name,
-  isPaused,
-}: {
-  readonly seat: number;
-  readonly name: string;
-  readonly isPaused: boolean;
-}) {
-  const tab = useTab();
-  const verb = isPaused ? "Resume" : "Pause";
-  return (
-    <Button
-      size="sm"
-      variant={isPaused ? "warn" : "secondary"}
-      className="min-w-22"
-      aria-label={`${verb} ${name}`}
-      onClick={() => setPaused(tab, seat, !isPaused).catch(({ message }: Error) => errorToast(message))}
-    >
-      {isPaused ? <Play /> : <Pause />} {verb}
-    </Button>
   );
 }

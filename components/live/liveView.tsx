@@ -5,6 +5,7 @@ import { Guarded } from "@/components/shell/errorBoundary";
 import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
 import { useWide } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
@@ -15,24 +16,26 @@ import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
 import { Tracker } from "./tracker";
+import { useIsRoundHeld } from "./useIsRoundHeld";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
 export function LiveView() {
-  const { isSeatTable } = useShell();
+  const { isSeatTable, isPresenting } = useShell();
+  const isHeld = useIsRoundHeld();
   const isWide = useWide();
   const takesAny = useTab().replay === undefined;
   return (
     <div className="flex min-h-0 flex-1 flex-col md:flex-row">
       {/* In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls. */}
       <div className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto">
-        <Sentence />
+        <div className={cn("contents", isHeld && "upright:hidden")}><Sentence /></div>
         {isSeatTable ? <AsTable /> : <AsRing />}
-        {takesAny && <OwnTransactions />}
+        {takesAny && !isPresenting && <OwnTransactions />}
       </div>
       {/* A wide page has it in the side panel. */}
       {!isWide && (
-        <LivePanel className="mx-auto w-full max-w-xl px-4 pb-4 md:w-72 md:shrink-0 md:overflow-y-auto md:border-line md:border-l md:bg-panel md:pt-4" />
+        <LivePanel className={cn("shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3", isPresenting ? "w-[56%]" : "w-[44%]")} />
       )}
     </div>
   );
@@ -40,7 +43,7 @@ export function LiveView() {
 
 const AsRing = () => (
   <div className="relative flex flex-1 flex-col md:min-h-80">
-    <Ring className="aspect-square max-h-[min(100vw-1rem,max(20rem,100dvh-8rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1" />
+    <Ring className="aspect-square max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1" />
     <div className="flex justify-between gap-4 pt-3 md:pointer-events-none md:absolute md:inset-x-0 md:bottom-0 md:pt-0">
       <TallyCaption kind="attest" className="max-w-44 md:max-w-[min(13rem,34%)]" />
       <TallyCaption kind="finality" className="max-w-44 items-end text-right md:max-w-[min(13rem,34%)]" />

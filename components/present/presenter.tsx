@@ -8,6 +8,7 @@ import { useEffect, useState } from "react";
 import { QrCode } from "@/components/lobby/qrCode";
 import { useViewId } from "@/components/shell/address";
 import { useOrigins } from "@/components/shell/origins";
+import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
@@ -18,36 +19,39 @@ import { ENDED, moveOn, screenOf, tapOf } from "@/lib/page/state/presenting/less
 import { openRemote } from "@/lib/page/state/presenting/remote";
 import { useTab } from "@/lib/page/state/useTab";
 
-export interface PresenterProps {
-  readonly onStop: () => void;
-}
+/** The type grows with the screen, so that every projector shows the same picture. */
+const FONT_SIZE = "max(112.5%, min(1.3vw, 2.3vh))";
 
-export function Presenter({ onStop }: PresenterProps) {
+export function Presenter() {
   const [id] = useState(() => toHex(crypto.getRandomValues(new Uint8Array(16))));
   const isPhoneHere = useLesson(id);
-  const [isAsked, setAsked] = useState(true);
+  const { dialog, open } = useShell();
+  const [view, go] = useViewId();
+  useEffect(() => {
+ if (isPhoneHere && dialog === "phone") open(null);
+ }, [isPhoneHere, dialog, open]);
   return (
     <>
       <section
         aria-label="Presenting"
-        className="flex shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-line border-b bg-panel px-4 py-1.5 text-sm"
+        className="flex shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-line border-b bg-panel px-4 py-0.5 text-sm"
       >
         <Smartphone className="size-4 text-muted" aria-hidden />
         <p role="status" className="min-w-0 flex-1">
           {isPhoneHere ? "Your phone advances the lesson." : "Presenting: PageDown advances the lesson."}
         </p>
         {!isPhoneHere && (
-          <Button size="sm" onClick={() => setAsked(true)}>
+          <Button size="sm" variant="ghost" onClick={() => open("phone")}>
             Connect a phone
           </Button>
         )}
-        <Button size="sm" variant="ghost" onClick={onStop}>
-          Stop presenting
+        <Button size="sm" variant="ghost" onClick={() => go(view === "live" ? "lab" : "live")}>
+          {view === "live" ? "Scenarios" : "Ring and grid"}
         </Button>
       </section>
       <Dialog
-        open={isAsked && !isPhoneHere}
-        onOpenChange={setAsked}
+        open={dialog === "phone"}
+        onOpenChange={() => open(null)}
         title="Present with your phone"
         description="Open this link on your phone. It shows speaker notes and a button that advances the lesson. PageDown does the same here."
         className="sm:max-w-md"
@@ -82,8 +86,10 @@ function useLesson(id: string): boolean {
   useEffect(() => {
     setPreferences({ projector: true }, null);
     lab.setAuto(false);
-    go("lab");
+    go("live");
+    document.documentElement.style.fontSize = FONT_SIZE;
     return () => {
+      document.documentElement.style.fontSize = "";
       setPreferences({ projector: false }, null);
       lab.setAuto(true);
     };

@@ -55,7 +55,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
       </thead>
       <tbody>
         {rows.map((row) => (
-          <tr key={row.signingKey} className={cn("*:border-line *:border-t", isDense ? "h-[25px]" : "h-11")}>
+          <tr key={row.signingKey} className={cn("*:border-line *:border-t", isDense ? "h-[max(25px,1.35rem)]" : "h-11")}>
             <Validator row={row} plan={plan} />
             {columns.map(({ height, round, outcome, isRecorded, cells }, at) => (
               <Cell

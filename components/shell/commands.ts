@@ -90,7 +90,10 @@ export function useCommands(): readonly Command[] {
       id: "present",
       title: shell.isPresenting ? "Stop presenting" : "Present with a phone",
       group: "Page",
-      run: () => shell.present(!shell.isPresenting),
+      run: () => {
+ shell.present(!shell.isPresenting);
+ if (!shell.isPresenting) shell.open("phone");
+},
     },
     { id: "sandbox", title: "Open a sandbox", group: "Page", run: () => openBeside("/sandbox") },
     { id: "replay", title: "Replay a trace", group: "Page", run: () => openBeside("/replay") },

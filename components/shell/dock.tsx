@@ -20,7 +20,7 @@ export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
       <div
         className={cn(
           "flex items-center flat:hidden",
-          isSandbox ? "compact:flex-1" : "compact:w-[calc(5*6.875rem+0.5rem)]",
+          isSandbox ? "compact:flex-1" : "compact:w-[calc(3*6.875rem+0.5rem)]",
         )}
       >
         {!isSandbox && (

@@ -7,6 +7,7 @@ import { prepareRingThread } from "@/components/live/ringThread";
 import { Steps } from "@/components/live/tracker";
 import { Lobby } from "@/components/lobby/lobby";
 import { StartOverDialog } from "@/components/seats/startOver";
+import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
@@ -77,7 +78,7 @@ function Presenting() {
   if (!isPresenting) return null;
   return (
     <Opened what="Presenter mode" onClose={stop}>
-      <Presenter onStop={stop} />
+      <Presenter />
     </Opened>
   );
 }
@@ -99,6 +100,8 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   const tab = useTab();
   const [id] = useViewId();
   const turn = useTurns(PANEL_TURN);
+  // The ring and the grid get the whole projector.
+  const isBare = useShell().isPresenting && id === "live";
   const view = VIEWS.find((it) => it.id === id);
   const View = view?.view;
   const main = useInheritedFocus<HTMLElement>(hadFocus);
@@ -119,7 +122,7 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   return (
     <>
       <div className="flex min-h-0 flex-1">
-        <Rail />
+        {!isBare && <Rail />}
         <main
           ref={main}
           tabIndex={-1}
@@ -145,9 +148,10 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
           <SidePanel isDrawn={turn >= PANEL_TURN} />
         </Guarded>
       </div>
-      <div className="sticky bottom-0 z-20 shrink-0 bg-page md:static">
+      {/* On a phone the Live view needs the height, so only the tabs stay in sight. */}
+<div className={cn("sticky bottom-0 z-20 shrink-0 bg-page md:static", id === "live" && "upright:contents", isBare && "md:hidden")}>
         <Guarded what="The chain">
-          <Dock isDrawn={turn >= DOCK_TURN} />
+          <Dock isDrawn={turn >= DOCK_TURN && !isBare} />
         </Guarded>
         <BottomTabs />
       </div>

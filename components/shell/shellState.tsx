@@ -11,6 +11,7 @@ export type DialogName =
   | "share"
   | "moment"
   | "display"
+  | "phone"
   | "more"
   | "submit"
   | "leave"

@@ -9,11 +9,13 @@ import { Details, titleOf } from "@/components/inspect/details";
 import { Overview } from "@/components/inspect/overview";
 import { LivePanel } from "@/components/live/livePanel";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { Scroller } from "@/components/ui/scroller";
 import { Sheet } from "@/components/ui/sheet";
 import { useEscape } from "@/components/ui/useEscape";
 import { useView } from "@/lib/page/state/useTab";
 import { useSelection, useViewId } from "./address";
+import { useShell } from "./shellState";
 import { useWide } from "./useWide";
 
 /** @param isDrawn false: only its space is reserved */
@@ -22,6 +24,8 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
   const title = useView((view) => (selection === null ? "" : titleOf(selection, view)));
   const isWide = useWide();
   const [view] = useViewId();
+  const { isPresenting } = useShell();
+  const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? "w-[56%]" : "w-[min(40%,46rem)]";
   const panel = useRef<HTMLElement>(null);
   // The button disappears with the details, so the panel takes the focus.
   const close = () => {
@@ -40,15 +44,13 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
       ref={panel}
       aria-label="Details"
       tabIndex={-1}
-      className="flex w-[22.5rem] shrink-0 flex-col border-line border-l bg-panel outline-offset-[-2px] contain-strict"
+      className={cn("flex shrink-0 flex-col border-line border-l bg-panel outline-offset-[-2px] contain-strict", width)}
     >
       {!isDrawn ? null : selection === null ? (
         <>
           <h2 className="sr-only">The table at a glance</h2>
           {view === "live" ? (
-            <Scroller label="Edge cases and validators" className="min-h-0 flex-1 overflow-y-auto p-4">
-              <LivePanel />
-            </Scroller>
+            <LivePanel className="min-h-0 flex-1 overflow-y-auto px-4 py-3" />
           ) : (
             <Overview />
           )}

@@ -1,6 +1,6 @@
 "use client";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
-import { Pause, Play, Search, Share2 } from "lucide-react";
+import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
 import { Mark } from "@/components/theme/mark";
 import { Transport } from "@/components/transport/transport";
 import { Button } from "@/components/ui/button";
@@ -39,6 +39,7 @@ export function TopBar() {
           {!isSandbox && <Transport className="hidden @min-[64rem]:flex" />}
           {isTable && <PauseButton />}
           {isTable && <SelfMenu />}
+{isTable && hasTable && <PresentButton />}
           {/* On a phone, the bar of a started table leaves these to the menu. */}
           <span className={cn("flex gap-0.5", hasTable && "@max-[32rem]:hidden")}>
             {/* A sandbox has its own link to the moment. */}
@@ -82,6 +83,17 @@ export function PauseButton() {
         {isPaused ? <Play /> : <Pause />} {isPaused ? "Resume" : "Pause"}
       </Button>
     </Tooltip>
+  );
+}
+
+function PresentButton() {
+  const { isPresenting, present } = useShell();
+  // An embedded page has no server for the presenter's phone.
+  if (useRoutes() === null) return null;
+  return (
+    <Button size="sm" variant="ghost" className={cn(!isPresenting && "@max-[60rem]:hidden")} onClick={() => present(!isPresenting)}>
+      <Presentation /> <span className="@max-[60rem]:sr-only">{isPresenting ? "Stop presenting" : "Present"}</span>
+    </Button>
   );
 }
 

@@ -1,0 +1,30 @@
+"use client";
+/** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
+import { Exhibits } from "@/components/lab/exhibits";
+import { Narration, Outcome } from "@/components/lab/playPanel";
+import { useIsRoundHeld } from "@/components/live/useIsRoundHeld";
+import { Button } from "@/components/ui/button";
+import { useLab, useTab } from "@/lib/page/state/useTab";
+
+export function Lesson() {
+  const { lab } = useTab();
+  const play = useLab((state) => state.play);
+  const isHeld = useIsRoundHeld();
+  if (play === null) return null;
+  return (
+    <section aria-label={play.scenario.title} className="flex flex-col gap-2">
+      <div className="flex items-center gap-3">
+        <h2 className="font-semibold">{play.scenario.title}</h2>
+        <Outcome state={play.state} />
+        <Button className="ml-auto" size="sm" variant="ghost" onClick={lab.clear}>
+          End the lesson
+        </Button>
+      </div>
+      <div hidden={isHeld}>
+        <Narration key={play.scenario.id} play={play} holdsView />
+      </div>
+      {play.why !== null && <p className="text-fail text-sm">{play.why}</p>}
+      <Exhibits shown={play.shown} />
+    </section>
+  );
+}
