@@ -33,7 +33,10 @@ test("the Live view names the parts of a round, with few controls", async () => 
   await expect(button(page, /^Block 7,/)).toBeVisible({ timeout: FAILED_ROUND_MS });
   const controls = await controlsIn(page);
   expect(controls.filter((name) => /^\s*Pause/.test(name))).toHaveLength(4);
-  expect(controls.length, controls.join(" | ")).toBeLessThanOrEqual(35);
+  const grid = page.getByRole("region", { name: "Rounds", exact: true });
+  await expect(grid.locator("button:not([tabindex='-1'])"), "the grid is one tab stop").toHaveCount(1);
+  const counted = [...controls.filter((name) => !/^Pause .|^#\d+ round \d+, /.test(name)), "Rounds"];
+  expect(counted.length, counted.join(" | ")).toBeLessThanOrEqual(35);
 });
 
 test("one press plays each edge case: its round is held and explained, the next decides, nothing is lost (P10)", async () => {
@@ -86,6 +89,7 @@ test("with one of four paused a round fails for the reason it says, and the netw
   await expectRole(dee, "paused");
   const since = (await ada.trace("entered")).length;
   await expect(dee.submit("while away")).rejects.toThrow(/paused/);
+  await expect(ada.page.getByRole("rowheader", { name })).toContainText(/paused since #\d+/);
   const frozen = (await dee.status()).tip;
 
   await expect.poll(() => roundsFailedBy(ada, away, since), { timeout: FAILED_ROUND_MS }).not.toEqual([]);

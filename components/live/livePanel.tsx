@@ -12,7 +12,10 @@ import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
 import { useIsRoundHeld } from "./useIsRoundHeld";
 
-const Lesson = later(() => import("@/components/present/lesson").then((it) => it.Lesson), <Loading what="the lesson" />);
+const Lesson = later(
+  () => import("@/components/present/lesson").then((it) => it.Lesson),
+  <Loading what="the lesson" />,
+);
 
 export function LivePanel({ className }: { readonly className?: string }) {
   const { replay } = useTab();
@@ -24,7 +27,12 @@ export function LivePanel({ className }: { readonly className?: string }) {
     if (isHeld) window.scrollTo({ top: 0 });
   }, [isHeld]);
   return (
-    <div className={cn("flex upright:contents flex-col gap-3 upright:*:mx-4 upright:*:mb-3 md:[--behind:var(--panel)]", className)}>
+    <div
+      className={cn(
+        "flex upright:contents flex-col gap-3 upright:*:mx-4 upright:*:mb-3 md:[--behind:var(--panel)]",
+        className,
+      )}
+    >
       {hasLesson ? <Lesson /> : replay === undefined && <EdgeCases />}
       {(isHeld || !hasLesson) && (
         <div className={cn(isHeld && "upright:order-first upright:mt-2 upright:mb-0!")}>

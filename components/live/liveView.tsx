@@ -29,13 +29,20 @@ export function LiveView() {
     <div className="flex min-h-0 flex-1 flex-col md:flex-row">
       {/* In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls. */}
       <div className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto">
-        <div className={cn("contents", isHeld && "upright:hidden")}><Sentence /></div>
+        <div className={cn("contents", isHeld && "upright:hidden")}>
+          <Sentence />
+        </div>
         {isSeatTable ? <AsTable /> : <AsRing />}
         {takesAny && !isPresenting && <OwnTransactions />}
       </div>
       {/* A wide page has it in the side panel. */}
       {!isWide && (
-        <LivePanel className={cn("shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3", isPresenting ? "w-[56%]" : "w-[44%]")} />
+        <LivePanel
+          className={cn(
+            "shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3",
+            isPresenting ? "w-[58.5%]" : "w-[44%]",
+          )}
+        />
       )}
     </div>
   );

@@ -28,8 +28,8 @@ export function Presenter() {
   const { dialog, open } = useShell();
   const [view, go] = useViewId();
   useEffect(() => {
- if (isPhoneHere && dialog === "phone") open(null);
- }, [isPhoneHere, dialog, open]);
+    if (isPhoneHere && dialog === "phone") open(null);
+  }, [isPhoneHere, dialog, open]);
   return (
     <>
       <section

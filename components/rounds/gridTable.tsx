@@ -28,7 +28,8 @@ const OUTCOMES = {
   skipped: { word: "text-fail", column: "bg-fail/6" },
 } as const;
 const HELD = "shadow-[inset_2px_0_var(--ink),inset_-2px_0_var(--ink)]";
-const GAP = "bg-[repeating-linear-gradient(135deg,color-mix(in_srgb,var(--warn)_30%,transparent)_0_1px,transparent_1px_7px)]";
+const GAP =
+  "bg-[repeating-linear-gradient(135deg,color-mix(in_srgb,var(--warn)_30%,transparent)_0_1px,transparent_1px_7px)]";
 
 export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTableProps) {
   const { isDense, nameRem, buttonRem, lastVoteRem } = plan;
@@ -37,9 +38,15 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
     <table className="w-full min-w-0 flex-1 table-fixed border-separate border-spacing-0">
       <thead className="sticky top-0 z-10 bg-[var(--behind,var(--page))]">
         <tr>
-          <th scope="col" style={{ width: `${nameRem + buttonRem}rem` }} className="pb-1 text-left align-bottom font-normal">
+          <th
+            scope="col"
+            style={{ width: `${nameRem + buttonRem}rem` }}
+            className="pb-1 text-left align-bottom font-normal"
+          >
             {isFirst && <h2 className="font-semibold">Rounds</h2>}
-            <span className="block text-muted text-xs">{isFirst ? "Press one to hold it." : `From seat ${rows[0]?.seat}`}</span>
+            <span className="block text-muted text-xs">
+              {isFirst ? "Press one to hold it." : `From seat ${rows[0]?.seat}`}
+            </span>
           </th>
           {columns.map((column, at) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: A focused button must outlive its round.
@@ -47,7 +54,11 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
           ))}
           {unused > 0 && <td colSpan={unused} />}
           {lastVoteRem > 0 && (
-            <th scope="col" style={{ width: `${lastVoteRem}rem` }} className="pb-1 text-right align-bottom font-normal text-2xs text-muted">
+            <th
+              scope="col"
+              style={{ width: `${lastVoteRem}rem` }}
+              className="pb-1 text-right align-bottom font-normal text-2xs text-muted"
+            >
               last <span className="block">vote</span>
             </th>
           )}
@@ -55,7 +66,10 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
       </thead>
       <tbody>
         {rows.map((row) => (
-          <tr key={row.signingKey} className={cn("*:border-line *:border-t", isDense ? "h-[max(25px,1.35rem)]" : "h-11")}>
+          <tr
+            key={row.signingKey}
+            className={cn("*:border-line *:border-t", isDense ? "h-[max(25px,1.35rem)]" : "h-11")}
+          >
             <Validator row={row} plan={plan} />
             {columns.map(({ height, round, outcome, isRecorded, cells }, at) => (
               <Cell
@@ -85,7 +99,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
 const Head = memo(function Head({ column, isHeld }: { readonly column: Column; readonly isHeld: boolean }) {
   const { walk } = useTab();
   const { height, round, outcome, why, isRecorded } = column;
-  const detail = isRecorded ? why : "this tab has only its block";
+  const detail = isRecorded ? why : "not recorded by this tab";
   const label = `#${height}${round === null ? "" : ` round ${round}`}, ${outcome}${detail === null ? "" : ` (${detail})`}`;
   return (
     <th scope="col" className={cn("rounded-t-md p-0 font-normal", OUTCOMES[outcome].column)}>
@@ -118,10 +132,14 @@ const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow
         <div className="min-w-0 flex-1">
           <div className={cn("flex items-center gap-1.5", plan.isDense ? "text-xs" : "text-sm")}>
             <Face signingKey={signingKey} head={head} className="size-3.5 shrink-0" />
-            <span title={name} className="truncate font-medium">{name}</span>
+            <span title={name} className="truncate font-medium">
+              {name}
+            </span>
             {isSelf && !hasNote && <span className="text-2xs text-muted">you</span>}
           </div>
-          {hasNote && <div className={cn("text-2xs", isStopped ? "font-medium text-warn" : "pl-5 text-muted")}>{note}</div>}
+          {hasNote && (
+            <div className={cn("text-2xs", isStopped ? "font-medium text-warn" : "pl-5 text-muted")}>{note}</div>
+          )}
         </div>
         {control !== null && <PauseSeat name={name} {...control} hasText={plan.hasButtonText} />}
       </div>
@@ -148,7 +166,11 @@ function PauseSeat({ seat, name, isPaused, hasText }: PauseSeatProps) {
       className={cn(
         "flex pointer-coarse:min-h-11 pointer-coarse:min-w-11 shrink-0 items-center justify-center rounded-md font-medium text-xs outline-offset-[-2px]",
         hasText ? "h-7 w-15 border" : "size-[24px]",
-        isPaused ? "border-warn/60 bg-warn/12 text-warn" : hasText ? "border-line bg-raised hover:border-edge" : "text-muted hover:bg-hover",
+        isPaused
+          ? "border-warn/60 bg-warn/12 text-warn"
+          : hasText
+            ? "border-line bg-raised hover:border-edge"
+            : "text-muted hover:bg-hover",
       )}
     >
       {hasText ? verb : <Icon className="size-3.5" />}
@@ -173,7 +195,7 @@ const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHe
   const all = marks ? (marks.split(",") as Mark[]) : [];
   const votes = all.filter((mark) => VOTES.has(mark));
   const duties = all.filter((mark) => !VOTES.has(mark));
-  const size = isDense && all.length > 3 ? "size-2" : isDense ? "size-2.5" : "size-3";
+  const size = !isDense ? "size-3" : all.length > 3 ? "size-2" : "size-2.5";
   const signs = (some: readonly Mark[]) => some.map((mark) => <Sign key={mark} mark={mark} className={size} />);
   const words = marks === null ? "had no seat" : all.map((mark) => MARK_WORDS[mark]).join(", ") || "nothing seen";
   return (
@@ -181,12 +203,25 @@ const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHe
     <td
       title={words}
       onClick={() => round !== null && walk.hold(height, round)}
-      className={cn("p-0", round !== null && "cursor-pointer", OUTCOMES[outcome].column, isHeld && HELD, isStopped && votes.length === 0 && GAP)}
+      className={cn(
+        "p-0",
+        round !== null && "cursor-pointer",
+        OUTCOMES[outcome].column,
+        isHeld && HELD,
+        isStopped && votes.length === 0 && GAP,
+      )}
     >
-      <div role="img" aria-label={words} className={cn("flex items-center justify-center gap-0.5 text-faint *:flex *:gap-0.5", !isDense && "flex-col")}>
+      <div
+        role="img"
+        aria-label={words}
+        className={cn(
+          "flex items-center justify-center gap-0.5 text-faint *:flex *:gap-0.5",
+          !isDense && "flex-col *:h-3",
+        )}
+      >
         {marks === null && "–"}
-        {duties.length > 0 && <span>{signs(duties)}</span>}
-        {votes.length > 0 && <span>{signs(votes)}</span>}
+        {marks && (duties.length > 0 || !isDense) && <span>{signs(duties)}</span>}
+        {marks && (votes.length > 0 || !isDense) && <span>{signs(votes)}</span>}
       </div>
     </td>
   );

@@ -25,7 +25,13 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
   const half = Math.ceil(rows.length / plan.parts);
   const common = { plan, columns, heldAt };
   return (
-    <section ref={section} aria-label="Rounds" aria-describedby={hint} className={cn("flex min-w-0 flex-col", className)} {...handlers}>
+    <section
+      ref={section}
+      aria-label="Rounds"
+      aria-describedby={hint}
+      className={cn("flex min-w-0 flex-col", className)}
+      {...handlers}
+    >
       <p id={hint} hidden>
         The up and down arrows move between the rounds and the validators' buttons. Enter holds a round.
       </p>

@@ -17,7 +17,10 @@ export function BottomTabs() {
   // A recording accepts no transactions.
   const takesAny = useTab().replay === undefined;
   return (
-    <nav aria-label="Views" className="sticky bottom-0 z-20 flex border-line border-t bg-page pb-[env(safe-area-inset-bottom)] md:hidden">
+    <nav
+      aria-label="Views"
+      className="sticky bottom-0 z-20 flex border-line border-t bg-page pb-[env(safe-area-inset-bottom)] md:hidden"
+    >
       {THUMB_VIEWS.slice(0, BEFORE_SUBMIT).map((view) => (
         <ViewTab key={view.id} view={view} />
       ))}

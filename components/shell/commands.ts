@@ -91,9 +91,9 @@ export function useCommands(): readonly Command[] {
       title: shell.isPresenting ? "Stop presenting" : "Present with a phone",
       group: "Page",
       run: () => {
- shell.present(!shell.isPresenting);
- if (!shell.isPresenting) shell.open("phone");
-},
+        shell.present(!shell.isPresenting);
+        if (!shell.isPresenting) shell.open("phone");
+      },
     },
     { id: "sandbox", title: "Open a sandbox", group: "Page", run: () => openBeside("/sandbox") },
     { id: "replay", title: "Replay a trace", group: "Page", run: () => openBeside("/replay") },

@@ -148,8 +148,14 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
           <SidePanel isDrawn={turn >= PANEL_TURN} />
         </Guarded>
       </div>
-      {/* On a phone the Live view needs the height, so only the tabs stay in sight. */}
-<div className={cn("sticky bottom-0 z-20 shrink-0 bg-page md:static", id === "live" && "upright:contents", isBare && "md:hidden")}>
+      {/* On a small phone the Live view needs the height, so only the tabs stay in sight. */}
+      <div
+        className={cn(
+          "sticky bottom-0 z-20 shrink-0 bg-page md:static",
+          id === "live" && "upright:low:contents",
+          isBare && "md:hidden",
+        )}
+      >
         <Guarded what="The chain">
           <Dock isDrawn={turn >= DOCK_TURN && !isBare} />
         </Guarded>

@@ -25,7 +25,7 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
   const isWide = useWide();
   const [view] = useViewId();
   const { isPresenting } = useShell();
-  const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? "w-[56%]" : "w-[min(40%,46rem)]";
+  const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? "w-[58.5%]" : "w-[min(40%,46rem)]";
   const panel = useRef<HTMLElement>(null);
   // The button disappears with the details, so the panel takes the focus.
   const close = () => {
@@ -49,11 +49,7 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
       {!isDrawn ? null : selection === null ? (
         <>
           <h2 className="sr-only">The table at a glance</h2>
-          {view === "live" ? (
-            <LivePanel className="min-h-0 flex-1 overflow-y-auto px-4 py-3" />
-          ) : (
-            <Overview />
-          )}
+          {view === "live" ? <LivePanel className="min-h-0 flex-1 overflow-y-auto px-4 py-3" /> : <Overview />}
         </>
       ) : (
         <>

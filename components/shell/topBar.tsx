@@ -39,7 +39,7 @@ export function TopBar() {
           {!isSandbox && <Transport className="hidden @min-[64rem]:flex" />}
           {isTable && <PauseButton />}
           {isTable && <SelfMenu />}
-{isTable && hasTable && <PresentButton />}
+          {isTable && hasTable && <PresentButton />}
           {/* On a phone, the bar of a started table leaves these to the menu. */}
           <span className={cn("flex gap-0.5", hasTable && "@max-[32rem]:hidden")}>
             {/* A sandbox has its own link to the moment. */}
@@ -91,7 +91,12 @@ function PresentButton() {
   // An embedded page has no server for the presenter's phone.
   if (useRoutes() === null) return null;
   return (
-    <Button size="sm" variant="ghost" className={cn(!isPresenting && "@max-[60rem]:hidden")} onClick={() => present(!isPresenting)}>
+    <Button
+      size="sm"
+      variant="ghost"
+      className={cn(!isPresenting && "@max-[60rem]:hidden")}
+      onClick={() => present(!isPresenting)}
+    >
       <Presentation /> <span className="@max-[60rem]:sr-only">{isPresenting ? "Stop presenting" : "Present"}</span>
     </Button>
   );

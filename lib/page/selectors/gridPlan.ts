@@ -23,7 +23,7 @@ interface Room {
 
 const DENSE_SEATS_MIN = 8;
 const SPLIT_SEATS_MIN = 13;
-const COLUMNS_MAX = 16;
+export const COLUMNS_MAX = 16;
 /** Smallest target for a finger. */
 const TOUCH_REM = 2.75;
 

@@ -21,7 +21,12 @@ export interface GridRow extends Pick<SeatSummary, "seat" | "name" | "signingKey
 }
 
 /** @param live the newest view, to which `pausable` refers: seats may have changed hands since `view` */
-export function gridRows(view: View, live: View, presence: ServerPresence, pausable: readonly Control[]): readonly GridRow[] {
+export function gridRows(
+  view: View,
+  live: View,
+  presence: ServerPresence,
+  pausable: readonly Control[],
+): readonly GridRow[] {
   return seatSummaries(view, presence).map(({ seat, name, signingKey, head, link, isPractice }) => {
     const control = pausable.find((it) => live.table?.validators[it.seat]?.signingKey === signingKey) ?? null;
     const isSelf = link === "self";

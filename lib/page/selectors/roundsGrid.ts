@@ -2,6 +2,7 @@
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import { COLUMNS_MAX } from "./gridPlan";
 import { asOf } from "./pastSeats";
 import { failedRounds, failureOf } from "./rounds";
 
@@ -77,11 +78,26 @@ function sourcesOf(view: View): readonly Source[] {
   const failedHere = failedRounds(view).flatMap((it) => (it.round < decidedIn ? [{ ...it, height }] : []));
   const failed = [...view.failed, ...failedHere]
     .filter((it) => it.height >= (blocks[0]?.height ?? 0))
-    .map((seen): Source => ({ height: seen.height, round: seen.round, outcome: seen.skipped ? "skipped" : "failed", seen }));
+    .map(
+      (seen): Source => ({
+        height: seen.height,
+        round: seen.round,
+        outcome: seen.skipped ? "skipped" : "failed",
+        seen,
+      }),
+    );
   const seen = tip.height < height ? currentRound(view) : undefined;
   const open: Source[] = seen === undefined ? [] : [{ height, round: seen.round, outcome: "open", seen }];
-  // The sort is stable, so a height's failed rounds stay before its last one.
-  return [...failed, ...final, ...open].sort((a, b) => a.height - b.height);
+  const unseen = blocks.flatMap(roundsBefore).filter((it) => !failed.some((known) => isSamePlace(it, known)));
+  const order = ({ round }: Source) => round ?? Number.MAX_SAFE_INTEGER;
+  return [...failed, ...unseen, ...final, ...open].sort((a, b) => a.height - b.height || order(a) - order(b));
+}
+
+/** A block of a later round shows that the rounds before it failed, even to a tab that did not see them. */
+function roundsBefore({ height, finalRound }: BlockSummary): readonly Source[] {
+  if (!finalRound) return [];
+  const rounds = Array.from({ length: Math.min(finalRound, COLUMNS_MAX) }, (_, back) => finalRound - 1 - back);
+  return rounds.map((round) => ({ height, round, outcome: "failed", seen: undefined }));
 }
 
 function columnOf(view: View, source: Source): Column {

@@ -1,0 +1,39 @@
+/** The Rounds grid, by keyboard, on a phone, and in a presentation. */
+import { expect, test } from "@playwright/test";
+import { JOIN_MS } from "./actors";
+import { expectAccessible } from "./axe";
+import { button, press } from "./visitor";
+
+test("the grid says who is paused and which round failed, and a press holds that round", async ({ page }) => {
+  await page.setViewportSize({ width: 1_366, height: 768 });
+  await page.goto("/sandbox");
+  const grid = page.getByRole("region", { name: "Rounds", exact: true });
+  await expect(button(grid, "#2 round 0, final")).toBeVisible({ timeout: JOIN_MS });
+  await button(grid, /^#/).last().press("End");
+  await page.keyboard.press("ArrowUp");
+  await page.keyboard.press("Enter");
+  await expect(button(grid, /^Resume ./)).toBeFocused();
+  await expect(grid.getByRole("rowheader").nth(2)).toContainText(/paused since #\d+/);
+
+  await button(grid, /, failed \(no /)
+    .first()
+    .click({ timeout: JOIN_MS });
+  const held = grid.getByRole("button", { pressed: true });
+  await expect(held).toContainText("failed");
+  await expect(grid.getByRole("img", { name: /did not arrive/ }).first()).toBeVisible();
+  await page.keyboard.press("ArrowRight");
+  await expect(page.getByText(/Step 2 of/)).toBeVisible();
+  await expectAccessible(page, "a held round");
+
+  await press(page, "Present");
+  await expect(page.getByRole("navigation", { name: "Views" })).toHaveCount(0);
+  await expect(held).toBeInViewport();
+  await press(page, "Stop presenting");
+
+  await page.setViewportSize({ width: 390, height: 664 });
+  await expect(button(page, "Go live")).toBeInViewport();
+  await expect(button(page, /^Seat 2,/)).toBeInViewport();
+  await expect(held).toBeVisible();
+  await press(page, "Go live");
+  await expect(held).toHaveCount(0);
+});
