@@ -16,10 +16,10 @@ test.describe("with motion", () => {
   }) => {
     await page.goto("/");
     await expect(table(page).getByRole("button", { name: "Stop the validators" })).toBeVisible({ timeout: OPENS_MS });
-    await table(page).getByRole("button", { name: "Silence a validator" }).press("Enter");
+    await table(page).getByRole("button", { name: "Pause a validator" }).press("Enter");
     const story = table(page).getByRole("status");
     await expect(story).toContainText(/The next round decided block \d+/, { timeout: ROUND_MS });
-    await expect(story).toContainText(/The previous round failed: seat \d was silent/);
+    await expect(story).toContainText(/The previous round failed: seat \d was paused/);
     // A program that waits for a table must not take this one for it.
     expect(await page.evaluate(() => window.roundtable)).toBeUndefined();
   });

@@ -81,7 +81,7 @@ function Silences({ view }: { readonly view: View }) {
                   className="touchable truncate text-left hover:underline"
                 >
                   {words}
-                  <span className="sr-only"> was silent</span>
+                  <span className="sr-only"> missed its turn</span>
                 </button>
               )
             }

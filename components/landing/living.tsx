@@ -137,13 +137,13 @@ function toldOf(stage: SilenceStage): Told {
     case "before":
       return {
         sign: "wait",
-        title: `${began(stage.who)} is silent`,
+        title: `${began(stage.who)} is paused`,
         text: "The other validators continue until its turn comes.",
       };
     case "awaited":
       return {
         sign: "wait",
-        title: `${began(stage.who)} is silent, and it is its turn`,
+        title: `${began(stage.who)} is paused, and it is its turn`,
         text: "The other validators wait for the round to time out.",
       };
     case "failed":

@@ -1,5 +1,5 @@
 /** The places of the table of the start page, which stay the same when its validators begin to run. */
-import { Pause, Play, VolumeX } from "lucide-react";
+import { CirclePause, Pause, Play } from "lucide-react";
 import type { ReactNode } from "react";
 import { Button } from "@/components/ui/button";
 
@@ -44,7 +44,7 @@ export interface LivingControlsProps {
 export const LivingControls = ({ isRunning, isSilent, onWish }: LivingControlsProps) => (
   <>
     <Button aria-disabled={isSilent} onClick={() => onWish("silence")}>
-      <VolumeX /> Silence a validator
+      <CirclePause /> Pause a validator
     </Button>
     <Button
       variant="ghost"

@@ -69,7 +69,7 @@ function Seat({ summary, n, isSilent }: SeatProps) {
           isSilent ? "font-medium text-fail" : "text-muted",
         )}
       >
-        {isSilent ? "silent" : name}
+        {isSilent ? "paused" : name}
       </span>
     </div>
   );

@@ -103,7 +103,7 @@ function ArmedBar() {
       tone="warn"
       icon={<Pause />}
       title="Pause this validator?"
-      text="It will stop processing messages and voting. Its links stay open, so its peers see it as silent."
+      text="It will stop processing messages and voting. Its links stay open, so its peers see it as not voting."
     >
       <Button
         ref={yes}

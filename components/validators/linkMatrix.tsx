@@ -58,7 +58,7 @@ export function LinkMatrix({ view, rows }: LinkMatrixProps) {
 const LINKS = {
   linked: ["●", "text-final", "linked"],
   linking: ["○", "text-muted", "connecting"],
-  suspect: ["◐", "text-warn", "silent"],
+  suspect: ["◐", "text-warn", "not responding"],
   reported: ["✕", "text-fail", "no link"],
   present: ["○", "text-muted", "present"],
   away: ["○", "text-faint", "offline"],

@@ -45,7 +45,7 @@ test.each(MOMENTS_MS)("after %i ms", (beganMs) => {
   for (const fault of SILENT) perform(sandbox, { type: "inject", seat, fault });
   const stage = () => silenceStage(view(), silence);
   run(story, beganMs + STORY_MS, () => hasFailed(stage()));
-  expect(stage()).toMatchObject({ type: "failed", why: `seat ${seat} was silent` });
+  expect(stage()).toMatchObject({ type: "failed", why: `seat ${seat} was paused` });
   perform(sandbox, { type: "heal", seat, fault: null });
   const { round } = present(view().rounds.at(-1), "a round");
   run(story, beganMs + STORY_MS, () => stage().type === "decided");

@@ -36,11 +36,11 @@ describe("rounds in words", () => {
     ["an invalid proposal from Cai", [drawn(2), proposed(2), counted("nullify", 1, { reason: 3 })]],
     ["the block's transactions were missing", [drawn(2), proposed(2), counted("nullify", 1, { reason: 4 })]],
     [
-      "only 2 of 3 attestations",
+      "only 2 of 3 signatures",
       [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2), counted("nullify", 1, { reason: 5 })],
     ],
     [
-      "the attestations came too late",
+      "the signatures came too late",
       [
         drawn(2),
         proposed(2),

@@ -106,7 +106,7 @@ export function failureOf(now: View, round: RoundView & { readonly height?: numb
     case 4:
       return { reason, words: "the block's transactions were missing", seat: proposer };
     default:
-      return { reason, words: tooFew(round.attested, view.table?.q ?? 0, "attestation"), seat: null };
+      return { reason, words: tooFew(round.attested, view.table?.q ?? 0, "signature"), seat: null };
   }
 }
 

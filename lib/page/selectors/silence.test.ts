@@ -34,11 +34,11 @@ describe("a silence", () => {
 
   test("makes a round fail, and the next one decides", () => {
     const failed = [...failing, entered(1, "nullified")];
-    expect(silenceStage(viewOf(failed), silence)).toEqual({ type: "failed", height: 1, why: "Ben was silent" });
+    expect(silenceStage(viewOf(failed), silence)).toEqual({ type: "failed", height: 1, why: "Ben was paused" });
     expect(silenceStage(viewOf([...failed, final(1, 1)]), silence)).toEqual({
       type: "decided",
       height: 1,
-      why: "Ben was silent",
+      why: "Ben was paused",
     });
   });
 

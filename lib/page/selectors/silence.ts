@@ -42,7 +42,7 @@ export function silenceStage(view: View, silence: Silence): SilenceStage {
   if (failure === undefined) return { type: isAwaited(currentRound(view), silence.seat) ? "awaited" : "before", who };
   const { height, round } = failure;
   const { seat, words } = failureOf(view, round);
-  const why = seat === silence.seat ? `${who} was silent` : words;
+  const why = seat === silence.seat ? `${who} was paused` : words;
   return { type: view.tip.height < height ? "failed" : "decided", height, why };
 }
 

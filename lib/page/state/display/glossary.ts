@@ -94,7 +94,7 @@ export const GLOSSARY: readonly Term[] = [
   },
   {
     word: "Withholding",
-    plain: "A seat can stay silent on its turn. This costs one round, and the page counts it.",
+    plain: "A seat can miss its turn. This costs one round, and the page counts it.",
     technical: "At most one bit of bias for each controlled seat and round, and it costs the round (P3).",
   },
   {

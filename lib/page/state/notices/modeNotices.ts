@@ -28,7 +28,7 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
           kind: "paused",
           tone: "warn",
           title: "Your validator is paused",
-          text: "It does not process messages or vote. Its links stay open, so its peers see it as silent.",
+          text: "It does not process messages or vote. Its links stay open, so its peers see it as not voting.",
           action: "resume",
         },
       ];
