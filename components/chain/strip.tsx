@@ -28,6 +28,8 @@ export function ChainStrip() {
   const { isHeld, handlers } = useHold();
   const newest = useView((view) =>
     newestBlocks(view)
+      // At the last step of a held round, its block is final and still the current height.
+      .filter(({ height }) => height !== view.height || height !== view.tip.height)
       .slice(-CUBES_MAX)
       .map((block) => ({
         block,

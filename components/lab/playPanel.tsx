@@ -40,23 +40,21 @@ export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
           {state === "running" ? "Stop, and heal everything" : "All scenarios"}
         </Button>
       </header>
-      <div className="grid gap-4 lg:grid-cols-[minmax(0,1fr)_24rem]">
+      <div className="grid grid-cols-1 gap-4 lg:grid-cols-[minmax(0,1fr)_24rem] lg:grid-rows-[auto_1fr]">
+        <div>
+          <div hidden={isHeld}>
+            <Narration play={play} holdsView />
+          </div>
+          {isHeld && <FailureCard />}
+        </div>
+        {/* Shows what the text describes. */}
+        <Ring className="mb-6 h-80 lg:row-span-2 lg:h-96" />
         <div className="flex min-w-0 flex-col gap-4">
-          {play.failed === null ? (
-            <div hidden={isHeld}>
-              <Narration play={play} holdsView />
-            </div>
-          ) : (
-            <p className="text-muted text-sm">{scenario.sees}</p>
-          )}
-          {(isHeld || play.failed !== null) && <FailureCard />}
           {why !== null && <p className="text-fail text-sm">{why}</p>}
           <Exhibits shown={play.shown} />
           <Expectations play={play} />
           <RoundsGrid />
         </div>
-        {/* Shows what the narration describes. */}
-        <Ring className="h-64 max-lg:order-first lg:h-96" />
       </div>
     </section>
   );
@@ -76,15 +74,16 @@ export const Expectations = ({ play: { scenario, verdicts } }: { readonly play: 
 );
 
 /** While a sentence stands still, the view is held at the moment that it describes. */
-function useHeldAt(seq: number | undefined): void {
-  const { player, walk } = useTab();
+function useHeldAt(moment: Play["moments"][number] | undefined): void {
+  const { player, walk, history } = useTab();
   useEffect(() => {
-    if (seq === undefined || walk.store.getState().held !== null) return;
-    void player.seek(seq);
+    if (moment === undefined || walk.store.getState().held !== null) return;
+    const next = history.marks().find(({ height }) => height - 1 === moment.block);
+    void player.seek(next === undefined ? moment.seq : next.seq - 1);
     return () => {
       if (walk.store.getState().held === null) player.live();
     };
-  }, [player, walk, seq]);
+  }, [player, walk, history, moment]);
 }
 
 const OUTCOMES = {
@@ -110,7 +109,11 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
   const [back, setBack] = useState(0);
   const at = Math.max(0, play.said.length - 1 - back);
   const isLast = at >= play.said.length - 1;
-  useHeldAt(holdsView && (!isLast || isWaiting || play.state === "passed") ? play.moments[at] : undefined);
+  const failed = holdsView ? play.failed : null;
+  useHeldAt(
+    holdsView && failed === null && (!isLast || isWaiting || play.state === "passed") ? play.moments[at] : undefined,
+  );
+  if (failed !== null) return <Replay sees={play.scenario.sees} failed={failed} />;
   return (
     <div className="flex flex-col gap-3 rounded-lg border border-line bg-raised p-4">
       <p aria-live="polite" className="min-h-12 text-lg">
@@ -135,6 +138,19 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
           <input type="checkbox" checked={isAuto} onChange={({ target }) => lab.setAuto(target.checked)} /> Auto
         </label>
       </div>
+    </div>
+  );
+}
+
+/** The steps of a scenario's failed round replace its narration. */
+function Replay({ sees, failed }: { readonly sees: string; readonly failed: NonNullable<Play["failed"]> }) {
+  const { walk } = useTab();
+  return (
+    <div className="flex flex-col items-start gap-3 rounded-lg border border-line bg-raised p-4">
+      <p>{sees}</p>
+      <Button size="sm" onClick={() => walk.hold(failed.height, failed.round)}>
+        Show the failed round again
+      </Button>
     </div>
   );
 }

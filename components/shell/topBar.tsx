@@ -72,7 +72,9 @@ export function PauseButton() {
   if (!canVote) return null;
   return (
     <Tooltip
-      label={isPaused ? "Let your validator vote again" : "Stop your validator, which the others then see as not voting"}
+      label={
+        isPaused ? "Let your validator vote again" : "Stop your validator, which the others then see as not voting"
+      }
     >
       <Button
         size="sm"

@@ -19,6 +19,7 @@ export const happy: Scenario = {
     {
       when: (scene) => allFinal(scene),
       say: (scene) => `It is final in block ${scene.sent[0] && finalAt(scene, scene.sent[0])}: a quorum has signed it.`,
+      block: (scene) => scene.sent[0] && finalAt(scene, scene.sent[0]),
       expect: {
         text: "Every validator that this page can query has the same block",
         holds: (scene) => agree(scene) && isSafe(scene),

@@ -28,8 +28,8 @@ export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
   /** The verdict on each step, null where none is expected; and the narration so far. */
   readonly verdicts: readonly (Verdict | null)[];
   readonly said: readonly string[];
-  /** For each sentence, the observer's event that shows it. */
-  readonly moments: readonly number[];
+  /** For each sentence, the observer's event that shows it, and the block that it names. */
+  readonly moments: readonly { readonly seq: number; readonly block?: number | null | undefined }[];
   readonly shown: readonly Exhibit[];
   /** What the present step waits for, and about how long. */
   readonly wait: string | null;
@@ -96,7 +96,7 @@ export function advance(given: Play, sight: Sight): Advanced {
   const acts = (play.begun && step.meanwhile?.(scene)) || [];
   const wait =
     askedToPause(play).length > 0
-      ? `Their pages show the request. Waiting for them, at most ${about(leftMs)}.`
+      ? `Their pages were asked too. Waiting for them: ${about(leftMs)} at most.`
       : (step.waits?.(scene) ?? null);
   return { play: acts.length === 0 && wait === play.wait ? play : { ...play, wait, told: [...told, ...acts] }, acts };
 }
@@ -114,7 +114,7 @@ function beginStep(play: Play, step: Step, scene: Scene): Advanced {
     told: [...play.told, ...acts],
     // A validator without a name is called "seat 1", also where a sentence begins.
     said: [...play.said, step.say(scene).replace(/^seat /, "Seat ")],
-    moments: [...play.moments, scene.view.seq],
+    moments: [...play.moments, { seq: scene.view.seq, block: step.block?.(scene) }],
     asked: step.asks?.(scene) ?? [],
     focus: step.focus?.(scene) ?? null,
     shown: exhibit === null ? play.shown : [...play.shown, exhibit],
@@ -130,7 +130,7 @@ const endStep = (play: Play, step: Step, scene: Scene): Play => ({
   sinceMs: scene.nowMs,
   verdicts: play.verdicts.map((verdict, at) => (at === play.at && verdict !== null ? "pass" : verdict)),
   // The sentence of an act is shown by its outcome.
-  moments: step.act === undefined ? play.moments : play.moments.with(-1, scene.view.seq),
+  moments: step.act === undefined ? play.moments : play.moments.with(-1, { seq: scene.view.seq }),
   wait: null,
   failed: play.failed ?? step.failed?.(scene) ?? null,
 });

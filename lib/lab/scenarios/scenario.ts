@@ -45,6 +45,8 @@ export interface Step {
   /** The step begins when this holds. */
   readonly when: (scene: Scene) => boolean;
   readonly say: (scene: Scene) => string;
+  /** The height of the block that the sentence names. */
+  readonly block?: (scene: Scene) => number | null | undefined;
   /** The seat to look at. */
   readonly focus?: (scene: Scene) => number | null;
   readonly act?: (scene: Scene) => readonly Act[];
