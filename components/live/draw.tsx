@@ -3,8 +3,8 @@
 import { Tick } from "@/components/glyphs/provenance";
 import { cn } from "@/components/ui/cn";
 import { ends } from "@/lib/page/selectors/hashes";
-import { useView } from "@/lib/page/state/useTab";
 import { useShown } from "@/lib/page/state/display/useShown";
+import { useView } from "@/lib/page/state/useTab";
 
 export function Draw() {
   const beta = useShown((round) => round?.drawn?.beta ?? null);

@@ -79,12 +79,12 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
             head={summary.head}
             className={cn("w-[46%]", (!isHere || isPaused) && "opacity-35")}
           />
-          <Sign n={n} place="-top-1 -left-1" kind="commit" isOn={isCommitter} isDue={!summary.hasCommitted} />
-          <Sign n={n} place="-top-1 -right-1" kind="propose" isOn={isProposer} isDue={!summary.hasProposed} />
-          <Sign n={n} place="-bottom-1 -left-1" kind="attest" isOn={summary.attested} />
+          <Sign n={n} place="-top-[12%] -left-[12%]" kind="commit" isOn={isCommitter} isDue={!summary.hasCommitted} />
+          <Sign n={n} place="-top-[12%] -right-[12%]" kind="propose" isOn={isProposer} isDue={!summary.hasProposed} />
+          <Sign n={n} place="-bottom-[12%] -left-[12%]" kind="attest" isOn={summary.attested} />
           <Sign
             n={n}
-            place="-right-1 -bottom-1"
+            place="-right-[12%] -bottom-[12%]"
             kind={nullified === null ? "finality" : "failed"}
             isOn={summary.votedFinal || nullified !== null}
           />
@@ -122,7 +122,7 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
   <span
     aria-hidden
     className={cn(
-      "absolute flex size-[34%] max-h-6 max-w-6 items-center justify-center rounded-full bg-page",
+      "absolute flex size-[42%] max-h-7 max-w-7 items-center justify-center rounded-full bg-page",
       isCrowd(n) ? "min-h-2 min-w-2 p-px" : "min-h-4 min-w-4 p-[3px]",
       place,
       isOn ? "transition-[scale] duration-300 ease-out" : "invisible scale-200",
@@ -176,23 +176,26 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
         <span className="truncate font-medium">{name}</span>
       </span>
-      {isSkipped && (
-        <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
-      )}
-      {isCommitter && <span className="font-medium text-commit">committer</span>}
-      {isProposer && <span className="font-medium text-propose">proposer</span>}
-      {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
-        <span
-          // A small ring leaves out the normal states.
-          className={cn(
-            "truncate",
-            isNormal && "@max-[25rem]:hidden",
-            isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
-          )}
-        >
-          {isPractice && isNormal ? `practice · ${state}` : state}
-        </span>
-      )}
+      {/* Below the lowest seat there is room for one more line only. */}
+      <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>
+        {isSkipped && (
+          <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
+        )}
+        {isCommitter && <span className="font-medium text-commit">committer</span>}
+        {isProposer && <span className="font-medium text-propose">proposer</span>}
+        {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
+          <span
+            // A small ring leaves out the normal states.
+            className={cn(
+              "truncate",
+              isNormal && "@max-[25rem]:hidden",
+              isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
+            )}
+          >
+            {isPractice && isNormal ? `practice · ${state}` : state}
+          </span>
+        )}
+      </span>
     </span>
   );
 });

@@ -32,7 +32,7 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
     <div
       className={cn(
         "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance",
-        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-22 sm:min-h-18 md:h-18",
+        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-17 sm:min-h-18 md:h-18",
         className,
       )}
     >

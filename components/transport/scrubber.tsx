@@ -2,8 +2,8 @@
 /** A slider over the whole history, with ticks at failed rounds. */
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { useLastSeq, usePlayer, useTab, useView } from "@/lib/page/state/useTab";
-import { currentRound } from "@/lib/trace/phase";
+import { useShown } from "@/lib/page/state/display/useShown";
+import { useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { RoundMark } from "@/lib/trace/roundMarks";
 import { FreezeButton } from "./transport";
 
@@ -80,8 +80,8 @@ interface MomentProps {
 }
 
 function Moment({ isLive, seq, last }: MomentProps) {
-  const height = useView((view) => view.height);
-  const round = useView((view) => currentRound(view)?.round ?? 0);
+  const height = useShown((it, view) => it?.height ?? view.height);
+  const round = useShown((it) => it?.round ?? 0);
   return (
     <span className={cn("w-28 shrink-0 truncate text-right font-mono text-xs", isLive ? "text-faint" : "text-frozen")}>
       {isLive ? countOf(last, "event") : `#${height}·${round}${seq < last ? ` −${last - seq}` : ""}`}

@@ -64,7 +64,7 @@ export function headline(round: ShownRound | undefined, view: View): readonly Pa
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
   const { height, committer, drawn } = round;
   const head = [`Block ${height}: `, named(view, committer)];
-  if (drawn === null) return [...head, " has the turn to draw a proposer."];
+  if (drawn === null) return [...head, " is due to draw the proposer."];
   return [
     ...head,
     " drew ",

@@ -1,24 +1,32 @@
 /** Which seats have stopped voting, judged by the rounds alone. Links cannot tell, because a paused validator keeps them. */
-import { currentRound, presentUnknown } from "@/lib/trace/phase";
+import { currentRound, isStandingStill, presentUnknown } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failureOf } from "./rounds";
+import { failedRounds, failureOf } from "./rounds";
 
 export function hasLapsed(view: View, seat: number): boolean {
   // P44: validators mark a silent leader themselves.
   if (view.seat !== null) return view.seats[seat]?.silence !== undefined;
-  const round = currentRound(view);
-  if (round === undefined || presentUnknown(view) !== null || view.mode.type === "paused") return false;
-  if (view.at < round.enteredAt + round.deadlineMs + RELAY_MS) return hasMissedTurn(view, seat);
-  return !round.nullified.some((vote) => vote.seat === seat) && !round.finality.some((vote) => vote.seat === seat);
+  const voters = stalledVoters(view);
+  return voters === null ? hasMissedTurn(view, seat) : !voters.includes(seat);
 }
 
-/** P13: after the deadline validators pass on each other's votes. An observer allows them this long. */
-const RELAY_MS = 3_000;
+/** P13: after the deadline, validators answer a Status with each other's votes. It is sent half a round later. */
+const RELAYED_AT = 1.5;
+const ANSWER_MS = 2_000;
+
+/** The seats that have voted to end a round that is long overdue; null if the round is not. */
+export function stalledVoters(view: View): readonly number[] | null {
+  const round = currentRound(view);
+  if (round === undefined || presentUnknown(view) !== null || isStandingStill(view)) return null;
+  if (view.at < round.enteredAt + RELAYED_AT * round.deadlineMs + ANSWER_MS) return null;
+  return [...round.nullified, ...round.finality].map(({ seat }) => seat);
+}
 
 /** Whether a recent round has failed for want of this seat, and nothing of the seat was seen since. */
 function hasMissedTurn(view: View, seat: number): boolean {
   const from = Math.max(view.seatedFrom, view.decided[0]?.height ?? view.height);
-  const missed = view.failed.findLast((it) => it.height >= from && failureOf(view, it).seat === seat);
+  const failed = [...view.failed, ...failedRounds(view).map((it) => ({ ...it, height: view.height }))];
+  const missed = failed.findLast((it) => it.height >= from && failureOf(view, it).seat === seat);
   if (missed === undefined || (view.seats[seat]?.votedAt ?? 0) >= missed.height) return false;
   const isSince = ({ height }: { readonly height: number }) => height >= missed.height;
   const hasCommitted = ({ committer, drawn }: RoundView) => committer === seat && drawn !== null;

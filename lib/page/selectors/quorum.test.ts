@@ -15,7 +15,7 @@ const watching = (...steps: Parameters<typeof viewOf>[0]) => viewOf([peerUp(0), 
 test("a watcher of a stopped table counts the votes, not the links", () => {
   const votes = [counted("nullify", 2), counted("nullify", 3)];
   expect(said(watching())).toEqual(["4 of 4 voting, 3 needed", "present"]);
-  expect(said(watching(...votes, { type: "pass", ms: 12_000 }))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
+  expect(said(watching(...votes, { type: "pass", ms: 15_000 }))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
 });
 
 test("a watcher does not count a seat from its missed turn until it signs again", () => {

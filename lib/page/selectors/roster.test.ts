@@ -89,6 +89,17 @@ describe("how much may still be lost", () => {
     expect([alone.seats.length, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
   });
 
+  test("a watcher whose links all lead to stopped validators claims nothing of the others", () => {
+    const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "pass", ms: 15_000 }], { seat: null });
+    expect(rosterOf(view, HEARSAY, null).map(({ status }) => status)).toEqual([
+      "unknown",
+      "not voting",
+      "not voting",
+      "unknown",
+    ]);
+    expect(votingOf({ view, ...HEARSAY }).quorum).toBe("unknown");
+  });
+
   test("a validator that is paused is not online", () => {
     const view = viewOf([...linkedTo(1, 2, 3), { type: "mode", mode: { type: "paused" } }]);
     expect(healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null)).toMatchObject({

@@ -8,7 +8,7 @@ import type { BlockId } from "@/lib/protocol/chain/ids";
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { PeerView, View } from "@/lib/trace/view";
-import { hasLapsed } from "./lapsed";
+import { hasLapsed, stalledVoters } from "./lapsed";
 import { isSeatNumber, nameParts } from "./names";
 
 export interface SeatSummary {
@@ -107,6 +107,8 @@ export function linkOf(view: View, seat: number, known: ServerPresence): SeatLin
   const link = connectionOf(view, seat, known);
   if (link !== "linked" && link !== "present") return link;
   const isPaused = known.controlled?.some((it) => it.seat === seat && it.isPaused) === true;
+  // If all of an observer's links lead to stopped validators, it hears nothing of the others.
+  if (!isPaused && link === "present" && stalledVoters(view)?.length === 0) return "unknown";
   return isPaused || hasLapsed(view, seat) ? "suspect" : link;
 }
 

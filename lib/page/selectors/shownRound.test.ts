@@ -35,7 +35,7 @@ test("a final round has each signer of its certificate once", () => {
 });
 
 test("the headline says who drew whom, and stays until the next round is shown", () => {
-  expect(shownAt(0, [entered()]).headline).toBe("Block 1: Ada has the turn to draw a proposer.");
+  expect(shownAt(0, [entered()]).headline).toBe("Block 1: Ada is due to draw the proposer.");
   expect(shownAt(0, [entered(), { type: "mode", mode: { type: "paused" } }]).headline).toBe("");
   expect(shownAt(0, [entered(), drawn(0)]).headline).toBe("Block 1: Ada drew itself as the proposer.");
   for (let count = 2; count <= NEXT.length; count++)

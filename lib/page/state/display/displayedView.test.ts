@@ -64,9 +64,9 @@ describe("what the page draws", () => {
     const steps = [entered(), entered(1, "nullified")];
     pass(STARTED_MS - 1_000);
     tab.setState({ view: viewOf([...steps, entered(2, "nullified")]) });
-    displayed.hold();
+    displayed.hold(viewOf(steps), STARTED_MS + 500, true);
     expect(lingers()).toBe(true);
-    displayed.hold(viewOf(steps));
+    displayed.hold(viewOf(steps), STARTED_MS + 500);
     expect(lingers()).toBe(false);
     displayed.release();
     expect(lingers()).toBe(true);

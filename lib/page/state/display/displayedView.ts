@@ -42,8 +42,9 @@ export interface DisplayedView {
   /**
    * Freezes the display on `view`, by default the newest one.
    * @param atMs the displayed time, if later than the view's time
+   * @param mayLinger true: a finished round lingers as it did live. Default: the view's own round is shown.
    */
-  hold(view?: View, atMs?: number): void;
+  hold(view?: View, atMs?: number, mayLinger?: boolean): void;
   /** Returns to the newest view. */
   release(): void;
   /** The displayed time, milliseconds since the Unix epoch: now, or that of the held view. */
@@ -102,8 +103,9 @@ export function createDisplayedView(
   function linger(view: View): boolean {
     cancelLinger?.();
     const leftMs = lingerMs(view, clock.dateMs());
+    const pace = clock.pace?.() ?? 1;
     cancelLinger =
-      leftMs === 0 ? undefined : clock.after(Math.max(UPDATE_INTERVAL_MS, leftMs / (clock.pace?.() || 1)), schedule);
+      leftMs > 0 && pace > 0 ? clock.after(Math.max(UPDATE_INTERVAL_MS, leftMs / pace), schedule) : undefined;
     return leftMs > 0;
   }
 
@@ -138,12 +140,10 @@ export function createDisplayedView(
       besides.add(run);
       return () => besides.delete(run);
     },
-    hold(view, atMs) {
+    hold(view, atMs, mayLinger = false) {
       const held = view ?? tab.getState().view;
       heldAtMs = atMs ?? held.at;
-      const before = store.getState();
-      // Freezing keeps the picture, and playback looks as it did live. Any other moment shows its own round.
-      const lingers = atMs === undefined ? before.lingers && before.view.seq === held.seq : lingerMs(held, atMs) > 0;
+      const lingers = mayLinger && lingerMs(held, heldAtMs) > 0;
       store.setState({ view: held, lingers, held: true, behind: Math.max(0, tab.getState().view.seq - held.seq) });
     },
     release() {

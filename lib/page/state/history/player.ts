@@ -78,8 +78,11 @@ export function createPlayer(
     },
     live,
     toggle() {
-      if (store.getState().mode === "held") reel.play();
-      else go(displayed.store.getState().view.seq);
+      if (store.getState().mode === "held") return reel.play();
+      const { view, lingers } = displayed.store.getState();
+      reel.stop();
+      // Freezing keeps a finished round on the ring.
+      void reel.show(view.seq, "held", view.at, lingers);
     },
     stepEvent,
     stepRound: (step) => go(nextMark(history.marks(), here(), step)?.seq),
@@ -96,7 +99,7 @@ export function createPlayer(
 
 interface Reel {
   /** Holds the view after that event, or the nearest one. @param atMs the displayed time, if later than the event */
-  show(seq: number, mode: "held" | "playing", atMs?: number): Promise<boolean>;
+  show(seq: number, mode: "held" | "playing", atMs?: number, mayLinger?: boolean): Promise<boolean>;
   play(): void;
   stop(): void;
 }
@@ -113,12 +116,17 @@ function createReel(
   /** Request counter, used to discard a late response from the archive. */
   let asked = 0;
 
-  async function show(seq: number, mode: "held" | "playing", atMs?: number): Promise<boolean> {
+  async function show(
+    seq: number,
+    mode: "held" | "playing",
+    atMs?: number,
+    mayLinger = mode === "playing",
+  ): Promise<boolean> {
     const wanted = Math.min(Math.max(seq, history.opening()), history.range().last);
     const ask = ++asked;
     const view = history.stateAt(wanted) ?? (await history.load(wanted));
     if (view === null || ask !== asked) return false;
-    displayed.hold(view, atMs);
+    displayed.hold(view, atMs, mayLinger);
     store.setState({ mode, seq: wanted });
     return true;
   }
