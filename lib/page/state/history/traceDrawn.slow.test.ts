@@ -7,6 +7,7 @@ import { announcement, explain, plain } from "@/lib/page/selectors/explain";
 import { blockWords } from "@/lib/page/selectors/finality";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { absenceSince, absenceWords } from "@/lib/page/selectors/returning";
+import { votingOf } from "@/lib/page/selectors/quorum";
 import { browserWords, healthOf, rosterOf, spareWords } from "@/lib/page/selectors/roster";
 import { failedRounds, failureOf, lastFailed, nextChangeMs } from "@/lib/page/selectors/rounds";
 import { seatSummaries, seatWords } from "@/lib/page/selectors/seatSummary";
@@ -82,7 +83,7 @@ function drawView(view: View, before: View): void {
     const state = { ...initialState("7QK4MZ2X", "Ada", null), view, online, left: false };
     noticesOf(state);
     const rows = rosterOf(view, state, new Set());
-    const health = healthOf(view, rows, new Set());
+    const health = healthOf(view, votingOf(state), rows, new Set());
     spareWords(health);
     browserWords(health);
     seatSummaries(view, state).map(seatWords);
