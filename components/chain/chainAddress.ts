@@ -6,6 +6,7 @@
 import { parseAsString, useQueryState, useQueryStates } from "nuqs";
 import { useCallback, useEffect, useMemo } from "react";
 import { selection, useSelection, useViewId, view } from "@/components/shell/address";
+import { useForOthers } from "@/components/shell/origins";
 import { useWide } from "@/components/shell/useWide";
 import { type ChainPage, formatChainPage, parseChainPage, sameChainPage } from "@/lib/page/state/chain/chainPage";
 import { formatExplorerPage, parseExplorerPage } from "@/lib/page/state/chain/explorerPage";
@@ -86,7 +87,8 @@ export function useSightUrl(): () => string {
   const { roomCode } = useTab();
   const identity = useIdentity();
   const [sight] = useSight();
-  return () => sightUrl(window.location.origin, roomCode, identity(), sight);
+  const forOthers = useForOthers();
+  return () => forOthers(sightUrl(window.location.origin, roomCode, identity(), sight));
 }
 
 /** Opens a block: in the Chain view its page, elsewhere its details. */

@@ -1,14 +1,16 @@
 "use client";
 /** Copies the address of a block or a transaction, for somebody else. */
 import { usePlaceUrl } from "@/components/chain/chainAddress";
+import { useForOthers } from "@/components/shell/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
 
 export function PlaceLink({ place }: { readonly place: Place }) {
   const url = usePlaceUrl()(place);
+  const forOthers = useForOthers();
   if (url === undefined) return null;
   return (
-    <CopyButton size="sm" text={url} label="Copy the link">
+    <CopyButton size="sm" text={forOthers(url)} label="Copy the link">
       Copy link
     </CopyButton>
   );

@@ -17,3 +17,9 @@ export const OriginsProvider = ({ value, children }: OriginsProviderProps) =>
   createElement(Context, { value }, children);
 
 export const useOrigins = (): Origins => useContext(Context);
+
+/** Rewrites a link of this page so that other devices can open it. */
+export function useForOthers(): (url: string) => string {
+  const origin = useOrigins()?.[0];
+  return (url) => (origin === undefined ? url : url.replace(window.location.origin, origin));
+}

@@ -3,6 +3,7 @@
 import { useMemo, useState } from "react";
 import { useChainPage, useSightUrl } from "@/components/chain/chainAddress";
 import { titleOf } from "@/components/inspect/details";
+import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
 import { later } from "@/components/ui/later";
@@ -24,12 +25,17 @@ const QrCode = later(
 
 export function ShareDialog() {
   const { dialog, open } = useShell();
+  const isOpen = useTabState(({ view, room }) => view.table === null && room?.byInvitation !== true);
   return (
     <Dialog
       open={dialog === "share"}
-      onOpenChange={(isOpen) => open(isOpen ? "share" : null)}
+      onOpenChange={(isShown) => open(isShown ? "share" : null)}
       title="Share this table"
-      description="Anyone with the link can take a free seat or watch."
+      description={
+        isOpen
+          ? "Anyone with the link can take a free seat or watch."
+          : "The link opens this table. A new visitor gets no seat without approval."
+      }
       className="sm:max-w-md"
     >
       <Invitation />
@@ -38,29 +44,30 @@ export function ShareDialog() {
   );
 }
 
-export function Invitation() {
+/** @param isLarge for a projector, where the back row scans the code */
+export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) {
   const { roomCode, session } = useTab();
   const networkId = useTabState((state) => state.networkId);
   // The link stays as it is while it is displayed, though blocks come.
   const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
   const origins = useOrigins();
   const [chosen, choose] = useState(origins?.[0] ?? window.location.origin);
-  // Copied links use this page's address; the QR code may need another one for other devices.
-  const here = window.location.origin;
   return (
     <div className="flex flex-col gap-4">
-      <div className="mx-auto aspect-square w-full max-w-[clamp(12rem,32dvh,20rem)]">
+      <div className={cn("mx-auto aspect-square w-full max-w-[clamp(12rem,42dvh,24rem)]", isLarge && "lg:max-w-none")}>
         <Guarded what="QR code for a phone">
           <QrCode text={inviteUrl(chosen, roomCode, identity)} />
         </Guarded>
       </div>
-      <p className="text-center font-mono font-semibold text-2xl tracking-widest">{halves(roomCode)}</p>
+      <p className={cn("text-center font-mono font-semibold text-2xl tracking-widest", isLarge && "lg:text-5xl")}>
+        {halves(roomCode)}
+      </p>
       {origins !== null && <Reach origins={origins} chosen={chosen} onChoose={choose} />}
       <div className="grid grid-cols-2 gap-2">
-        <CopyButton text={inviteUrl(here, roomCode, identity)} label="Copy the link">
+        <CopyButton text={inviteUrl(chosen, roomCode, identity)} label="Copy the link">
           Copy link
         </CopyButton>
-        <CopyButton text={inviteUrl(here, roomCode, identity, "watch")} label="Copy a link to watch">
+        <CopyButton text={inviteUrl(chosen, roomCode, identity, "watch")} label="Copy a link to watch">
           Link to watch
         </CopyButton>
       </div>
@@ -108,11 +115,11 @@ const Reach = ({ origins, chosen, onChoose }: ReachProps) =>
     </p>
   ) : origins.length === 1 ? (
     <p className="text-center text-muted text-sm">
-      The QR code points to <span className="font-mono text-ink">{chosen}</span>
+      Other devices open <span className="font-mono text-ink">{chosen}</span>
     </p>
   ) : (
     <label className="flex flex-wrap items-center justify-center gap-2 text-muted text-sm">
-      The QR code points to
+      Other devices open
       <select
         value={chosen}
         onChange={({ target }) => onChoose(target.value)}

@@ -26,18 +26,14 @@ const network = (address: string, internal: boolean): NetworkInterfaceInfo => ({
   cidr: null,
 });
 
-test.each(["0.0.0.0", "::", "::0", "0:0:0:0:0:0:0:0"])(
-  "on %s it names the LAN address with what plain http lacks there",
-  (every) => {
-    const lines = addressLines(every, 3000, { lo: [network("127.0.0.1", true)], eth: [network("10.0.0.7", false)] });
-    expect(lines.map((line) => line.trim())).toEqual([
-      "http://localhost:3000",
-      "http://10.0.0.7:3000",
-      expect.stringContaining("disable WebCrypto"),
-      expect.stringContaining("TRUST_PROXY=1"),
-    ]);
-  },
-);
+test.each(["0.0.0.0", "::", "::0", "0:0:0:0:0:0:0:0"])("on %s it names the LAN address for phones", (every) => {
+  const lines = addressLines(every, 3000, { lo: [network("127.0.0.1", true)], eth: [network("10.0.0.7", false)] });
+  expect(lines.map((line) => line.trim())).toEqual([
+    "http://localhost:3000",
+    "http://10.0.0.7:3000  (for phones and other devices on this network)",
+    expect.stringContaining("TRUST_PROXY=1"),
+  ]);
+});
 
 test.each([
   ["127.0.0.1", "http://127.0.0.1:3000"],

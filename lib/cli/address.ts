@@ -18,15 +18,12 @@ export function parsePort(text: string | undefined): Result<number, string> {
 export function addressLines(hostname: string, port: number, interfaces: Interfaces): readonly string[] {
   const line = (address: string): string => `  ${originOfAddress(address, port)}`;
   if (!isEveryInterface(hostname)) return [line(hostname)];
-  const lan = lanAddresses(interfaces).map(line);
+  const [first, ...others] = lanAddresses(interfaces).map(line);
+  if (first === undefined) return [line("localhost")];
   return [
     line("localhost"),
-    ...(lan.length > 0
-      ? [
-          ...lan,
-          "  (other devices need HTTPS, because browsers disable WebCrypto and Web Locks over plain HTTP: put a TLS proxy",
-          "  in front of this server, and start it with TRUST_PROXY=1)",
-        ]
-      : []),
+    `${first}  (for phones and other devices on this network)`,
+    ...others,
+    "  On a network that you do not trust, put a TLS proxy in front of this server, and set TRUST_PROXY=1.",
   ];
 }

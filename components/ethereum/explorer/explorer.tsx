@@ -4,6 +4,7 @@ import { ArrowLeft, Search } from "lucide-react";
 import { useEffect, useRef } from "react";
 import { usePathUrl } from "@/components/chain/chainAddress";
 import { useExplorerPage } from "@/components/chain/useExplorerPage";
+import { useForOthers } from "@/components/shell/origins";
 import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -21,6 +22,7 @@ const HOME = formatExplorerPage(NEWEST_BLOCKS);
 export function EthereumExplorer() {
   const [page] = useExplorerPage();
   const urlOf = usePathUrl();
+  const forOthers = useForOthers();
   const { open } = useShell();
   const path = formatExplorerPage(page);
   const section = useRef<HTMLElement>(null);
@@ -50,7 +52,7 @@ export function EthereumExplorer() {
             </PageLink>
           </Button>
         )}
-        <CopyButton size="sm" className="ml-auto" text={urlOf(`/${path}`)} label="Copy link">
+        <CopyButton size="sm" className="ml-auto" text={forOthers(urlOf(`/${path}`))} label="Copy link">
           <span className="hidden @sm:inline">Copy link</span>
         </CopyButton>
         <Button size="sm" onClick={() => open("palette")}>

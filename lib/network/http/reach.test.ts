@@ -72,3 +72,14 @@ describe("a page opened as", () => {
     expect(originsForOthers(asked, "fe80::5%eth0", INTERFACES)).toEqual([]);
   });
 });
+
+test.each([
+  ["vEthernet (WSL)", "172.20.0.1", "Ethernet"],
+  ["VirtualBox Host-Only Network", "192.168.56.1", "Ethernet"],
+  ["VMware Network Adapter VMnet8", "192.168.80.1", "Ethernet"],
+  ["Ethernet 2", "192.168.56.1", "Wi-Fi"],
+  ["utun4", "10.8.0.2", "en0"],
+  ["en5", "169.254.7.7", "en0"],
+])("%s at %s comes after %s", (name, address, shared) => {
+  expect(lanAddresses({ [name]: [ipv4(address)], [shared]: [ipv4("192.168.1.5")] })).toEqual(["192.168.1.5", address]);
+});

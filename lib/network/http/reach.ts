@@ -23,15 +23,21 @@ export type Interfaces = Readonly<Record<string, readonly NetworkInterfaceInfo[]
 export const listenAddress = (text: string | undefined, machineName: string, absent = EVERY_INTERFACE): string =>
   text === undefined || text === "" || text === machineName ? absent : text;
 
-/** Virtual interfaces, whose networks other devices cannot reach. */
-const INNER = /^(docker|br-|veth|virbr|vmnet|vboxnet|cni|flannel)/;
+/** Virtual interfaces and VPNs, as Linux, macOS and Windows name them. Devices in the same room cannot reach them. */
+const INNER =
+  /^(docker|podman|br-|bridge|veth|virbr|lx[cd]br|vmnet|vmware|vboxnet|virtualbox|cni|flannel|u?tun|tap|wg|zt|zerotier|tailscale)|vpn/i;
+const WIRELESS = /^(wl|wi-?fi)/i;
+
+/** Phones are on the wireless network. An adapter without a network gives itself a link-local address (RFC 3927). */
+const rankOf = (name: string, address: string): number =>
+  INNER.test(name) || address.startsWith("169.254.") ? 2 : WIRELESS.test(name) ? 0 : 1;
 
 /** This machine's IPv4 addresses, starting with those that other devices can most likely reach. */
 export const lanAddresses = (interfaces: Interfaces): readonly string[] =>
   Object.entries(interfaces)
-    .flatMap(([name, addresses]) => (addresses ?? []).map((address) => ({ ...address, isInner: INNER.test(name) })))
+    .flatMap(([name, addresses]) => (addresses ?? []).map((it) => ({ ...it, rank: rankOf(name, it.address) })))
     .filter(({ family, internal }) => family === "IPv4" && !internal)
-    .toSorted((a, b) => Number(a.isInner) - Number(b.isInner))
+    .toSorted((a, b) => a.rank - b.rank)
     .map(({ address }) => address);
 
 /** A request for a page. */
