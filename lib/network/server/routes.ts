@@ -42,6 +42,7 @@ import { offerSchema } from "@/lib/network/signaling/offer";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
+import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { ENDPOINT_COST, type Endpoint, messagesCost, OFFER_COST } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
 
@@ -97,7 +98,7 @@ async function createHandler(hub: Hub, request: ApiRequest): Reply {
   if (asked.value.params?.evm?.rules?.development)
     return err(refuse("bad-parameter", "got evm.rules.development, which only a devnet can set"));
   if (asked.value.api && hub.gateway === null) return err(GATEWAY_DOWN);
-  const created = await createRoom(hub, asked.value, originOf(request));
+  const created = await createRoom(hub, asked.value, originOf(request), request.headers.get(HOSTED_HEADER) !== null);
   if (!created.ok) return created;
   const unserved = asked.value.api ? await hub.gateway?.serve(created.value.code) : undefined;
   if (unserved === undefined) return ok(jsonResponse(created.value, 201));
@@ -109,7 +110,10 @@ async function createHandler(hub: Hub, request: ApiRequest): Reply {
 async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.room);
   const snapshot = fault === undefined ? await lookAt(hub, code) : err(fault);
-  return snapshot.ok ? ok(jsonResponse(toJson(snapshotSchema, snapshot.value))) : snapshot;
+  if (!snapshot.ok) return snapshot;
+  const response = jsonResponse(toJson(snapshotSchema, snapshot.value));
+  if ((await hub.rooms.find(code))?.room.isHosted) response.headers.set(HOSTED_HEADER, "1");
+  return ok(response);
 }
 
 /** `POST /api/rooms/:code/join`. Refusals: see join and olderClientFault. */

@@ -8,3 +8,9 @@ import type { Presence } from "./presence";
 /** @param seats in the order they were taken */
 export const longestSeated = (seats: readonly PublicKey[], members: readonly Presence[]): PublicKey | null =>
   seats.find((key) => members.some(({ seatKey, practice }) => seatKey === key && !practice)) ?? null;
+
+/**
+ * Marks a table that a person has created in the web app, in `POST /api/rooms` and in the response to `GET /api/rooms/:code`.
+ * Its guests' pages offer no way to fill or start it. It is a header because older releases refuse unknown fields.
+ */
+export const HOSTED_HEADER = "x-roundtable-hosted";

@@ -34,6 +34,8 @@ export interface Room {
   readonly seats: readonly PublicKey[];
   /** At a table by invitation, the signing keys that may take a seat, oldest first (admission.ts); otherwise absent. */
   readonly admitted?: readonly PublicKey[] | undefined;
+  /** A person has created the table in the web app (starter.ts). */
+  readonly isHosted?: boolean | undefined;
   /** The starter has asked to start with the seats taken so far. */
   readonly starting: boolean;
   /** The number of the next draft. */

@@ -22,14 +22,23 @@ import { unknownRoom } from "./rooms";
  * rooms and none is empty.
  * @param origin the server's origin as the client sees it, for the room's URL in the response
  */
-export async function createRoom(hub: Hub, asked: CreateRoom, origin: string): Promise<Result<Created, Refusal>> {
+export async function createRoom(
+  hub: Hub,
+  asked: CreateRoom,
+  origin: string,
+  isHosted = false,
+): Promise<Result<Created, Refusal>> {
   const params = paramsOf(asked);
   if (!params.ok) return err(refuse("bad-parameter", params.error));
   const starter = Buffer.from(hub.random(16)).toString("hex");
   for (;;) {
     const code = codeFrom(hub.random(8));
     const about = { code, name: asked.name ?? defaultName(code), params: params.value, seatsMax: asked.seats };
-    const room = { ...newRoom(about, hub.rooms.now()), attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0 };
+    const room = {
+      ...newRoom(about, hub.rooms.now()),
+      attempt: asked.api ? OPEN_ATTEMPT_FIRST : 0,
+      ...(isHosted && { isHosted }),
+    };
     const added = await hub.rooms.add(
       newEntry(asked.byInvitation ? { ...room, admitted: [] } : room, starter, asked.api),
     );

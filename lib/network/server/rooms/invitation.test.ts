@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { RoomSnapshot } from "@/lib/network/signaling/messages";
+import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { presenceOf, seatKeyOf } from "@/lib/network/signaling/testing/roomFixtures";
 import { keyOf } from "./entry";
 import { createRoomFiles } from "./roomFiles";
@@ -47,4 +48,12 @@ test("a list of readers selects genesis version 3, as a list of submitters does"
   const snapshot = await server.tell<RoomSnapshot>("room", undefined, { code });
   expect(snapshot.params).toMatchObject({ ...params, dedupWindow: 2 ** 22 });
   await expect(server.room({ params, version: 2 })).rejects.toThrow("want version 3");
+});
+
+test.each([
+  [{ [HOSTED_HEADER]: "1" }, true],
+  [{}, false],
+])("a restarted server knows whether a table has a host: %j", async (headers, isHosted) => {
+  const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
+  expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
 });

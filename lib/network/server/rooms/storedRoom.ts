@@ -64,6 +64,7 @@ const stored = z.object({
   departed: z.array(z.tuple([sessionField, countField])),
   seats: z.array(keyField),
   admitted: z.optional(z.readonly(z.array(keyField))),
+  isHosted: z.optional(z.boolean()),
   starting: z.boolean(),
   attempt: attemptField,
   drafted: z.array(networkField),
