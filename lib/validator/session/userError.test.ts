@@ -47,3 +47,7 @@ describe("user errors", () => {
     expect(trouble.action).toBe("none");
   });
 });
+
+test.each(["room-full", "room-sealing", "room-sealed", "rate-limited"])("%s shows no error page", (code) => {
+  expect(keptOut({ ...initialState("7QK4MZ2X", "Ada", null), trouble: userErrorOf(code, "got x") })).toBeNull();
+});

@@ -26,8 +26,8 @@ const WORDS: Readonly<Record<string, Words>> = {
     "watch",
   ],
   "room-sealed": [
-    "The seats of this table are fixed",
-    "It started before you joined. You can watch: your tab verifies every block, but does not vote.",
+    "This table started before you joined",
+    "You can watch: your tab verifies every block, but does not vote.",
     "watch",
   ],
   "room-sealing": ["The table is starting", "In a few seconds you will know whether a seat is free.", "retry"],
@@ -194,10 +194,18 @@ export function userErrorOf(code: string, detail: string): UserError {
  * network. Null if the lobby can be shown.
  */
 export function keptOut({ trouble, room, view }: Pick<TabState, "trouble" | "room" | "view">): UserError | null {
+  if (isPassing({ trouble, room, view })) return null;
   const isGone = trouble !== null && GONE.includes(trouble.code);
   return view.table === null && (room === null || isGone) ? trouble : null;
 }
 
+/** Whether the tab gets past this refusal by itself: it joins again, as an observer if no seat is left. */
+export function isPassing({ trouble, room, view }: Pick<TabState, "trouble" | "room" | "view">): boolean {
+  if (trouble === null || view.table !== null) return false;
+  return NO_SEAT_NOW.includes(trouble.code) || (room === null && trouble.code === "rate-limited");
+}
+
+const NO_SEAT_NOW: readonly string[] = ["room-full", "room-sealing", "room-sealed"];
 const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"];
 
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);

@@ -12,6 +12,7 @@ import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
 import { BEHIND_MIN } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
+import { isPassing } from "@/lib/validator/session/userError";
 import { browserNotices } from "./browserNotices";
 import { lateNotice } from "./lateNotice";
 import { pendingLoss } from "./leaving";
@@ -72,7 +73,7 @@ const leftNotice = ({ left, view }: TabState): Notice | null =>
  */
 function errorNotice(state: TabState): Notice | null {
   const { trouble, view, left, online, linkage } = state;
-  if (trouble === null || left) return null;
+  if (trouble === null || left || isPassing(state)) return null;
   const isToldByName = view.table === null && (linkage?.unlinked.length ?? 0) > 0;
   if (trouble.code === "no-route" && (view.peers.length > 0 || online === false || isToldByName)) return null;
   // The validator that did not answer may have closed its tab.
