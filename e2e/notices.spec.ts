@@ -57,8 +57,8 @@ const REPORTED: readonly (readonly [readonly TraceFact[], string, string, string
   [
     inMode({ type: "observing", why: "seat-in-use" }),
     "You are watching: your seat is open in another tab",
-    "this tab takes over the seat",
-    null,
+    "Continue in the other tab",
+    "Use the seat here",
   ],
   [
     inMode({ type: "observing", why: "no-seat" }),

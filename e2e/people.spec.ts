@@ -62,7 +62,9 @@ test("late people get seats, and those who stay start over when too many have le
   const cai = await network.tab(room, "", other);
   await press(cai.page, "Stand in");
   await press(notices(ada.page), "Add a seat");
-  await expect(notices(ben.page).getByRole("button")).toHaveText(["Add a seat"], { timeout: JOIN_MS });
+  await expect(notices(ben.page).getByRole("button").filter({ hasText: /./ })).toHaveText(["Add a seat"], {
+    timeout: JOIN_MS,
+  });
   await press(ben.page, "Add a seat");
   await expectRole(cai, "validating");
   await expect(button(ada.page, /^Pause ./), "no tab controls another person's").toHaveCount(0);
@@ -74,8 +76,8 @@ test("late people get seats, and those who stay start over when too many have le
   await press(notices(ada.page), "Start over");
   await expect(notices(ben.page)).toContainText(`${names[0]} has started over`, { timeout: JOIN_MS });
   await press(ben.page, "Join the new table");
-  await expect(button(ben.page, "Open another tab")).toBeInViewport({ ratio: 1, timeout: JOIN_MS });
-  await expect(button(ben.page, "Fill with 1 practice validator")).toBeInViewport({ ratio: 1 });
+  await expect(ben.page.getByRole("textbox", { name: "Your name" })).toBeInViewport({ ratio: 1, timeout: JOIN_MS });
+  await expect(button(ada.page, "Fill with 1 practice validator")).toBeInViewport({ ratio: 1 });
   // The old table is empty by now.
   const back = await network.tab(room, "", other);
   await press(back.page, "Join the new table");

@@ -4,9 +4,8 @@ import { useRouter } from "next/navigation";
 import { createContext, type ReactNode, useContext, useEffect, useState } from "react";
 import type { ButtonProps } from "@/components/ui/button";
 import { err } from "@/lib/base/result";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
+import { rememberStarter } from "@/lib/page/state/joining/starter";
 import { emptyForm, faultsOf, isFine, type TableForm } from "@/lib/page/state/joining/tableForm";
-import { rememberStarter } from "@/lib/validator/session/seatMemory";
 import type { UserError } from "@/lib/validator/session/state";
 
 /** Apart from the page's first scripts, because it includes the parser of the response. */
@@ -43,7 +42,7 @@ export function useStart(label: string) {
       .then(({ createTable }) => createTable(fetch, form))
       .catch((cause: unknown) => err(unasked(cause)));
     if (created.ok) {
-      rememberStarter(sessionMemory(), created.value.code, created.value.starter);
+      rememberStarter(created.value.code, created.value.starter);
       return router.push(`/r/${created.value.code}`);
     }
     setError(created.error);

@@ -5,14 +5,13 @@ import { Face } from "@/components/glyphs/face";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { errorToast } from "@/components/ui/toaster";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
 import type { Lobby } from "@/lib/page/state/joining/lobby";
+import { starterOf } from "@/lib/page/state/joining/starter";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { starterOf } from "@/lib/validator/session/seatMemory";
 
 export function Admission({ lobby }: { readonly lobby: Lobby }) {
   const { roomCode } = useTab();
-  const starter = starterOf(sessionMemory(), roomCode);
+  const starter = starterOf(roomCode);
   if (!lobby.isByInvitation) return null;
   if (starter !== null) return <Applicants lobby={lobby} starter={starter} />;
   if (lobby.ownApplication === null) return null;

@@ -2,14 +2,16 @@
 /** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
 import { Armchair, Gem } from "lucide-react";
 import { type RefObject, useEffect, useState } from "react";
-import { RingFrame } from "@/components/live/ringFrame";
+import { isCrowd, RingFrame } from "@/components/live/ringFrame";
 import { ActionButton } from "@/components/shell/bars";
 import { Invitation } from "@/components/shell/shareDialog";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { CLOCK_RADIUS } from "@/lib/page/ring/ringPlan";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf } from "@/lib/page/state/joining/lobby";
+import { useLobbyRole } from "@/lib/page/state/joining/useLobbyRole";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
@@ -18,6 +20,7 @@ import { JoinSteps } from "./joinSteps";
 import { LobbyActions, openAnotherTab } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
 import { NameField } from "./nameField";
+import { Welcome } from "./welcome";
 
 /** @param hadFocus whether the part in whose place it appears had the focus */
 export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
@@ -28,24 +31,46 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   });
   const obstacle = useTabState(keptOut);
   const mode = useLiveView((view) => view.mode.type);
-  const lobby = lobbyOf(state);
+  const role = useLobbyRole();
+  const lobby = lobbyOf(state, role === "guest");
   const isWatching = mode === "observing";
   // Who comes back to a running table passes here for a moment, and would see an invitation flash by.
   const isOpen = state.room !== null && state.room.phase !== "sealed";
+  const hasLeft = useTabState(({ left }) => left);
+  const [isHost, isGuest] = [isOpen && role === "host", isOpen && role === "guest"];
   if (obstacle !== null) return <ErrorPanel error={obstacle} />;
+  const own = (
+    <>
+      {isWatching && <Watching maySit={maySit(state, lobby)} isByInvitation={lobby.isByInvitation} />}
+      <Admission lobby={lobby} />
+    </>
+  );
   return (
     <main
       ref={main}
       tabIndex={-1}
-      className="grid min-h-0 flex-1 grid-cols-1 overflow-y-auto outline-none lg:grid-cols-[minmax(0,1fr)_26rem] lg:grid-rows-[minmax(0,1fr)]"
+      className={cn(
+        "grid min-h-0 flex-1 grid-cols-1 content-start overflow-y-auto outline-none",
+        isHost
+          ? "lg:grid-cols-[auto_minmax(0,1fr)_21rem] lg:grid-rows-[minmax(0,1fr)]"
+          : "lg:grid-rows-[auto_minmax(0,1fr)]",
+      )}
     >
+      {!isHost && (
+        <div className="mx-auto flex w-full max-w-sm flex-col gap-4 px-5 pt-5">
+          {isGuest && own}
+          {isGuest && !isWatching && !hasLeft && <Welcome lobby={lobby} />}
+        </div>
+      )}
       <section
         aria-label="The table"
         className="flex flex-col gap-2 px-4 pt-4 pb-2 sm:pb-6 lg:min-h-0 lg:overflow-y-auto"
       >
-        <div className="flex justify-center">
-          <JoinSteps layout="row" />
-        </div>
+        {(!isOpen || lobby.isFounding) && (
+          <div className="flex justify-center">
+            <JoinSteps layout="row" />
+          </div>
+        )}
         <p role="status" className="min-h-14 content-center text-balance text-center text-lg">
           {state.room === null ? "Joining the table…" : lobby.sentence}
         </p>
@@ -61,23 +86,28 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
             {lobby.unreached}
           </p>
         )}
-        <LobbyRing lobby={lobby} />
+        <LobbyRing lobby={lobby} mayFill={isHost} />
+        {isCrowd(lobby.seats.length) && <Arrived lobby={lobby} />}
       </section>
-      <aside
-        aria-label="Invite validators"
-        className="mx-auto flex w-full max-w-lg flex-col gap-5 border-line px-5 py-6 lg:max-w-none lg:overflow-y-auto lg:border-l lg:bg-panel"
-      >
-        {isOpen && (
-          <>
-            {isWatching && <Watching maySit={maySit(state, lobby)} isByInvitation={lobby.isByInvitation} />}
-            <Admission lobby={lobby} />
+      {isHost && (
+        <>
+          <aside
+            aria-label="Fill or start the table"
+            className="mx-auto flex w-full max-w-lg flex-col gap-5 border-line px-5 py-6 lg:overflow-y-auto lg:border-l lg:bg-panel"
+          >
+            {own}
             <LobbyActions lobby={lobby} isWatching={isWatching} />
             {!isWatching && <NameField />}
-            <Invitation />
             {lobby.takenCount === 1 && !lobby.isFounding && !lobby.isByInvitation && <Alone />}
-          </>
-        )}
-      </aside>
+          </aside>
+          <aside
+            aria-label="Invite validators"
+            className="mx-auto w-full max-w-lg content-center px-5 py-6 lg:order-first lg:w-[max(20rem,min(40vw,100dvh-15rem))] lg:max-w-none lg:overflow-y-auto lg:pr-2 lg:pl-8"
+          >
+            <Invitation isLarge />
+          </aside>
+        </>
+      )}
     </main>
   );
 }
@@ -94,9 +124,12 @@ function Watching({
   readonly isByInvitation: boolean;
 }) {
   const { roomCode } = useTab();
+  const hasSeat = useTabState(({ self }) => self?.why === "seat-in-use");
   return (
     <div className="flex flex-col gap-3">
-      <p className="text-muted">You are watching, without a seat.</p>
+      <p className="text-center text-lg">
+        {hasSeat ? "You have a seat already, in another tab." : "You are watching, without a seat."}
+      </p>
       {isOffered && (
         <Button asChild variant="primary" size="lg">
           <a href={inviteUrl("", roomCode, null, "another")}>
@@ -108,7 +141,25 @@ function Watching({
   );
 }
 
-function LobbyRing({ lobby: { seats, takenCount, isFounding, watching } }: { readonly lobby: LobbyState }) {
+/** The names that a crowded ring has no room for. */
+const Arrived = ({ lobby }: { readonly lobby: LobbyState }) => (
+  <ul aria-label="Arrived" className="flex flex-wrap justify-center gap-1.5">
+    {lobby.seats.map(
+      ({ taken }) =>
+        taken && (
+          <li
+            key={taken.signingKey}
+            className="max-w-40 truncate rounded-full border border-line bg-raised px-2.5 py-0.5"
+          >
+            {taken.name}
+          </li>
+        ),
+    )}
+  </ul>
+);
+
+function LobbyRing({ lobby, mayFill }: { readonly lobby: LobbyState; readonly mayFill: boolean }) {
+  const { seats, takenCount, isFounding, watching } = lobby;
   const { roomCode } = useTab();
   const n = seats.length;
   return (
@@ -126,7 +177,12 @@ function LobbyRing({ lobby: { seats, takenCount, isFounding, watching } }: { rea
       </svg>
       <ol aria-label="Seats">
         {seats.map((place) => (
-          <LobbySeatNode key={place.seat} place={place} n={n} onFill={() => openAnotherTab(roomCode)} />
+          <LobbySeatNode
+            key={place.seat}
+            place={place}
+            n={n}
+            onFill={mayFill ? () => openAnotherTab(roomCode) : null}
+          />
         ))}
       </ol>
       {n > 0 && (

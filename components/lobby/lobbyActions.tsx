@@ -5,13 +5,12 @@ import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
+import { starterOf } from "@/lib/page/state/joining/starter";
 import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";
 import { isTooFewToSeal } from "@/lib/page/state/transactions/sealing";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
-import { starterOf } from "@/lib/validator/session/seatMemory";
 
 interface LobbyActionsProps {
   readonly lobby: Lobby;
@@ -40,7 +39,7 @@ export const openAnotherTab = (roomCode: string): void =>
 function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
   const { practice, session, roomCode } = useTab();
   const [isFilling, setFilling] = useState(false);
-  const starter = starterOf(sessionMemory(), roomCode);
+  const starter = starterOf(roomCode);
   const free = lobby.seats.length - lobby.takenCount;
   const isLost = useTabState(({ online }) => online !== true);
   const practising = useTabState((state) => state.practice);

@@ -10,7 +10,8 @@ import type { LobbySeat } from "@/lib/page/state/joining/lobby";
 export interface LobbySeatNodeProps {
   readonly place: LobbySeat;
   readonly n: number;
-  readonly onFill: () => void;
+  /** Null for a guest. */
+  readonly onFill: (() => void) | null;
 }
 
 export function LobbySeatNode({ place: { seat, taken }, n, onFill }: LobbySeatNodeProps) {
@@ -26,16 +27,18 @@ export function LobbySeatNode({ place: { seat, taken }, n, onFill }: LobbySeatNo
         )}
       >
         {taken === null ? (
-          <button
-            type="button"
-            // A keyboard has the lobby's first button for this.
-            tabIndex={-1}
-            aria-label={`Seat ${seat} is free: add a tab`}
-            onClick={onFill}
-            className="absolute -inset-0.5 flex items-center justify-center rounded-full border-2 border-transparent text-faint transition-colors hover:border-ink hover:bg-hover hover:text-ink"
-          >
-            <Plus className="size-[40%]" />
-          </button>
+          onFill && (
+            <button
+              type="button"
+              // A keyboard has the lobby's first button for this.
+              tabIndex={-1}
+              aria-label={`Seat ${seat} is free: add a tab`}
+              onClick={onFill}
+              className="absolute -inset-0.5 flex items-center justify-center rounded-full border-2 border-transparent text-faint transition-colors hover:border-ink hover:bg-hover hover:text-ink"
+            >
+              <Plus className="size-[40%]" />
+            </button>
+          )
         ) : (
           <Face signingKey={taken.signingKey} head={null} className="w-[46%] animate-[fade-in_240ms_ease-out]" />
         )}

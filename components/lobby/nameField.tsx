@@ -8,11 +8,23 @@ import { nameFaultWords, rememberName } from "@/lib/page/selectors/names";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
-export function NameField() {
+/** What is wrong with a typed name, and a way to take a valid one. */
+export function useNaming() {
   const { session } = useTab();
+  const others = useTabState(({ members, self }) =>
+    members.flatMap(({ seatKey, name }) => (seatKey === null || seatKey === self?.signingKey ? [] : [name])),
+  );
+  return {
+    faultOf: (typed: string) => nameFaultWords(typed, others),
+    take: (typed: string) => void session.rename(rememberName(localMemory(), typed)),
+  };
+}
+
+export function NameField() {
+  const { faultOf, take } = useNaming();
   const name = useTabState((state) => state.name);
   const [typed, setTyped] = useState<string | null>(null);
-  const fault = typed === null ? undefined : nameFaultWords(typed);
+  const fault = typed === null ? undefined : faultOf(typed);
   const isTyping = typed !== null;
   const change = useRef<HTMLButtonElement>(null);
   const hasTyped = useRef(false);
@@ -25,7 +37,7 @@ export function NameField() {
   function save(event: FormEvent): void {
     event.preventDefault();
     if (typed === null || fault !== undefined) return;
-    void session.rename(rememberName(localMemory(), typed));
+    take(typed);
     setTyped(null);
   }
 

@@ -1,23 +1,48 @@
 "use client";
-/** Says that the screen of a phone stays on for its validator. */
+/** Says that the screen of a phone stays on for its validator, or asks the user to keep it on. */
 import { Sun } from "lucide-react";
+import { useState } from "react";
+import { Button } from "@/components/ui/button";
 import { useWakeLock } from "@/lib/page/state/browser/wakeLock";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { Bar } from "./bar";
 import { useMedia } from "./useWide";
 
 export function AwakeBar() {
+  if (!useWakeLock(useNeedsScreen())) return null;
+  return (
+    <p className="flex items-center justify-center gap-1.5 border-line border-b px-4 py-0.5 text-muted text-xs">
+      <Sun aria-hidden className="size-3.5 shrink-0" /> The screen stays on while this tab validates.
+    </p>
+  );
+}
+
+/** Browsers offer no wake lock over plain http. */
+export function KeepAwakeBar() {
+  const [isDismissed, setDismissed] = useState(false);
+  if (!useNeedsScreen() || isDismissed || "wakeLock" in navigator) return null;
+  return (
+    <Bar
+      tone="plain"
+      icon={<Sun />}
+      title="Keep your screen on"
+      text="A locked phone stops voting, and this page cannot prevent the lock. It reconnects when you unlock the phone."
+    >
+      <Button size="sm" variant="ghost" onClick={() => setDismissed(true)}>
+        Dismiss
+      </Button>
+    </Bar>
+  );
+}
+
+function useNeedsScreen(): boolean {
   const { isSandbox } = useTab();
   const isPhone = useMedia("(pointer: coarse)");
   // The lobby counts too, because a sleeping seat keeps the table from starting.
   const isNeeded = useTabState(
     ({ view, practice, left }) => !left && (practice > 0 || VOTING.includes(view.mode.type)),
   );
-  if (!useWakeLock(isPhone && isNeeded && !isSandbox)) return null;
-  return (
-    <p className="flex items-center justify-center gap-1.5 border-line border-b px-4 py-0.5 text-muted text-xs">
-      <Sun aria-hidden className="size-3.5 shrink-0" /> The screen stays on while this tab validates.
-    </p>
-  );
+  return isPhone && isNeeded && !isSandbox;
 }
 
 const VOTING: readonly string[] = ["waiting", "listening", "validating", "amnesiac"];

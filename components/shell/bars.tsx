@@ -14,17 +14,20 @@ import { CopyButton } from "@/components/ui/copyButton";
 import { useEscape } from "@/components/ui/useEscape";
 import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/offers";
+import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
+import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { keptOut } from "@/lib/validator/session/userError";
 import { useValidatorsTab } from "./address";
-import { AwakeBar } from "./awakeBar";
-import { Bar } from "./bar";
+import { AwakeBar, KeepAwakeBar } from "./awakeBar";
+import { Bar, BarStack } from "./bar";
 import { exportTrace } from "./exportTrace";
 import { FaultChips } from "./faultChips";
 import { FollowBar } from "./follow";
@@ -41,6 +44,17 @@ export function Bars() {
 
 /** The offer of a new table answers these. */
 const BESIDE_THE_POINT: readonly NoticeKind[] = ["no-quorum", "partitioned", "observing", "table-over"];
+
+/** These can stay for a whole visit, so they come after the bars that ask for a decision. */
+const MINOR: readonly NoticeKind[] = [
+  "plain-http",
+  "readable-key",
+  "clock-off",
+  "not-durable",
+  "late-proposer",
+  "discarded",
+  "may-be-discarded",
+];
 
 function TableBars() {
   const { isSandbox } = useTab();
@@ -60,26 +74,29 @@ function TableBars() {
       ? noticesOf(state, isSandbox, paused).find(({ kind }) => !hidden.includes(kind))
       : undefined,
   );
+  const isMinor = notice !== undefined && MINOR.includes(notice.kind);
+  const bar = notice && (request === null || notice.kind !== "paused") && (
+    <NoticeBar key={notice.kind} notice={notice} onDismiss={() => setDismissed([...dismissed, notice.kind])} />
+  );
   return (
-    // At a large zoom the bars scroll, so that the view keeps most of the window.
-    <section aria-label="Notices" className="max-h-[40dvh] shrink-0 overflow-y-auto flat:max-h-[25dvh]">
+    <BarStack>
       {isArmed && <ArmedBar />}
       {request !== null && <PauseRequestBar request={request} />}
       {isHeld && <HeldBar />}
       {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
-      {notice !== undefined && (request === null || notice.kind !== "paused") && (
-        <NoticeBar key={notice.kind} notice={notice} onDismiss={() => setDismissed([...dismissed, notice.kind])} />
-      )}
+      {!isMinor && bar}
+      <Leaving />
       <SeatNewsBar />
       <ThroughBar />
       <FollowBar />
       <LookBars />
       <FaultChips />
       <AbsenceBar />
+      <KeepAwakeBar />
+      {isMinor && bar}
       <AwakeBar />
-      <Leaving />
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
-    </section>
+    </BarStack>
   );
 }
 
@@ -186,6 +203,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
     reload: ["Reload", () => window.location.reload()],
     watch: ["Watch", () => window.location.assign(`/r/${roomCode}?watch${window.location.hash}`)],
     home: ["To the start page", () => window.location.assign("/")],
+    moveSeat: ["Use the seat here", () => askForSeat(roomCode, rememberedSeat(sessionMemory(), roomCode))],
     standIn: ["Stand in", () => void session.seats.standIn()],
     askAccess: ["Ask for access", () => void session.seats.standIn()],
     revive: ["Revive", () => open("revive")],

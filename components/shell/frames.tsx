@@ -17,9 +17,13 @@ function useTitle(): void {
   const isPaused = useTabState(({ view, left }) => view.mode.type === "paused" && !left);
   const name = useTabState(({ view }) => view.table?.name ?? null);
   const introduced = useTabState(({ room, roomCode }) => room?.name ?? roomCode);
-  const seat = useTabState(({ view }) => view.seat);
+  const seat = useTabState(({ view, left }) => (left ? null : view.seat));
   const who = seat === null ? "" : `seat ${seat} · `;
   useEffect(() => {
+    const before = document.title;
     document.title = `${isPaused ? "⏸ " : ""}${who}${name ?? introduced}`;
+    return () => {
+      document.title = before;
+    };
   }, [isPaused, who, name, introduced]);
 }

@@ -14,6 +14,7 @@ test("a table that its server forgot before it started shows no seats any more",
   const ada = await network.tab(code, "?new");
   await expectRole(ada, "waiting");
   await expect(ada.page.getByText("1 of 4 seats taken")).toBeVisible();
+  await expect(ada.page.getByRole("button", { name: /^Fill with/ })).toBeEnabled();
   await first.kill();
   await expect(ada.page.getByRole("region", { name: "Notices" })).toContainText("keeps retrying", { timeout: JOIN_MS });
   await expect(ada.page.getByRole("button", { name: /^Fill with \d practice validators?$/ })).toBeDisabled();

@@ -69,7 +69,7 @@ test("a class of 12, of whom 5 leave for good and 2 arrive late, goes on", async
   await press(teacher.page, "Start over");
   async function join(actor: Actor): Promise<void> {
     await press(actor.page, "Join the new table");
-    await expect(button(actor.page, "Open another tab")).toBeVisible({ timeout: JOIN_MS });
+    await expect(actor.page.getByRole("textbox", { name: "Your name" })).toBeVisible({ timeout: JOIN_MS });
     await lookAway(actor.page);
   }
   for (const student of students) await join(student);

@@ -15,6 +15,17 @@ export function friendlyName(random: () => number): string {
   return `${pick([...FIRST, ...MORE])} ${pick([...LAST, ...ALSO])}`;
 }
 
+const FRIENDLY = [...FIRST, ...MORE].flatMap((first) => [...LAST, ...ALSO].map((last) => `${first} ${last}`));
+
+/** Whether the page has given this name, and the person has not typed one. */
+export const isGivenName = (name: string): boolean => FRIENDLY.includes(name);
+
+/** A given name that is not among `taken`. There are more of them than a room has members. */
+export function freeName(taken: readonly string[], random: () => number): string {
+  const free = FRIENDLY.filter((name) => !taken.includes(name));
+  return free[Math.floor(random() * free.length)] ?? friendlyName(random);
+}
+
 const PRACTICE = " (practice)";
 const PRACTICE_NAMES = ["Ada", "Ben", "Cai", "Dee", "Eve", "Fay", "Gus", "Hal", "Ida", "Jon", "Kim", "Leo"];
 
@@ -47,10 +58,11 @@ export function calledIn(validators: readonly { readonly name: string }[] | unde
 export const atStart = (words: string): string => words.replace(/^seat (?=\d)/, "Seat ");
 
 /** What is wrong with a typed name, as a sentence; undefined if it is valid. Its `tidyName` is stored. */
-export function nameFaultWords(typed: string): string | undefined {
+export function nameFaultWords(typed: string, taken: readonly string[] = []): string | undefined {
   const name = tidyName(typed);
   if (name === "") return "A name needs at least one visible character.";
   if (nameParts(name).isPractice) return "That name ending is reserved for practice validators.";
+  if (taken.includes(name)) return "That name is taken at this table. Add an initial.";
   const fault = nameFault(name);
   return fault && `${fault.charAt(0).toUpperCase()}${fault.slice(1)}.`;
 }

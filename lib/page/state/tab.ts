@@ -26,6 +26,8 @@ import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
 import { watchOffers } from "@/lib/page/state/joining/offers";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
+import { answerScans } from "@/lib/page/state/joining/secondScan";
+import { starterOf } from "@/lib/page/state/joining/starter";
 import { openControls } from "@/lib/page/state/lab/controls";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
 import type { Lab } from "@/lib/page/state/lab/lab";
@@ -49,7 +51,7 @@ import type { TraceFile } from "@/lib/trace/traceFile";
 import type { TraceLog } from "@/lib/trace/traceLog";
 import { createApi } from "@/lib/validator/session/api";
 import type { Faults } from "@/lib/validator/session/faults";
-import { rememberedSeat, starterOf } from "@/lib/validator/session/seatMemory";
+import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
@@ -116,7 +118,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const load = createLoad({ submit: submitTo(session), ...loadClock(page) });
   const payments = createPayments(session.store, submitTo(session), after);
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
-  const starter = starterOf(sessionMemory(), roomCode);
+  const starter = starterOf(roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
   const {
     pageFaults,
@@ -130,6 +132,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     holdFailures(controls.lab, timeTravel.walk),
     closeControls,
     after(SWEEP_MS, () => sweep(session)),
+    answerScans(session),
     watchOffers(page, session.store, after),
     onRestored(page, () => {
       session.leave();

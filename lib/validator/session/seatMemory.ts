@@ -22,18 +22,6 @@ export function rememberSeat(memory: TabMemory | null, roomCode: string, signing
   }
 }
 
-/** The secret that lets the starter of a room begin before all seats are taken. */
-export const starterOf = (memory: TabMemory | null, roomCode: string): string | null =>
-  read(memory, `roundtable/starter/${roomCode}`);
-
-export function rememberStarter(memory: TabMemory | null, roomCode: string, starter: string): void {
-  try {
-    memory?.setItem(`roundtable/starter/${roomCode}`, starter);
-  } catch {
-    // Without storage the page itself still holds it.
-  }
-}
-
 function read(memory: TabMemory | null, key: string): string | null {
   try {
     return memory?.getItem(key) ?? null;

@@ -4,10 +4,13 @@ import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { parse } from "@/lib/network/signaling/fields";
 import { type Created, createdSchema } from "@/lib/network/signaling/messages";
 import { problemSchema } from "@/lib/network/signaling/problem";
+import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { tidyName } from "@/lib/protocol/chain/names";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { UserError } from "@/lib/validator/session/state";
 import { userErrorOf, userErrorOfProblem } from "@/lib/validator/session/userError";
+import { patiently } from "./patiently";
+import { canHost } from "./starter";
 import { paceOf, paramsOf, type TableForm } from "./tableForm";
 
 const REQUEST_MS = 10_000;
@@ -55,7 +58,9 @@ export async function bridgeObstacle(fetch: typeof globalThis.fetch): Promise<Us
 /** @param request the body of `POST /api/rooms` */
 export async function createRoom(fetch: typeof globalThis.fetch, request: object): Promise<Result<Created, UserError>> {
   try {
-    const response = await post(fetch, "/api/rooms", request);
+    const response = await patiently(() =>
+      post(fetch, "/api/rooms", request, canHost() ? { [HOSTED_HEADER]: "1" } : {}),
+    );
     const reply: unknown = await response.json();
     if (!response.ok) {
       const problem = parse(problemSchema, reply);
@@ -68,10 +73,10 @@ export async function createRoom(fetch: typeof globalThis.fetch, request: object
   }
 }
 
-const post = (fetch: typeof globalThis.fetch, path: string, body: unknown): Promise<Response> =>
+const post = (fetch: typeof globalThis.fetch, path: string, body: unknown, headers = {}): Promise<Response> =>
   fetch(path, {
     method: "POST",
-    headers: { "content-type": "application/json" },
+    headers: { "content-type": "application/json", ...headers },
     body: JSON.stringify(body),
     signal: AbortSignal.timeout(REQUEST_MS),
   });

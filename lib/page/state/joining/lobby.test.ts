@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
-import { lobbyOf, practiceWords } from "./lobby";
+import { distinctName, lobbyOf, practiceWords } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);
 const keys = members.flatMap(({ seatKey }) => (seatKey === null ? [] : [seatKey]));
@@ -116,4 +116,11 @@ describe("the lobby", () => {
   test("is empty before the server has spoken", () => {
     expect(lobbyOf(stateOf({ room: null, lobbySeats: [], members: [] })).seats).toEqual([]);
   });
+});
+
+test("of two seats with one given name the later one takes another, and a typed name stays", () => {
+  const renamed = (name: string, seat: number) =>
+    distinctName(stateOf({ name, self: selfOf(seat), members: members.map((it) => ({ ...it, name })) }), () => 0);
+  expect([0, 1].map((seat) => renamed("Amber Badger", seat))).toEqual([null, "Amber Crane"]);
+  expect(renamed("Grace", 1)).toBeNull();
 });

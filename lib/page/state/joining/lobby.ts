@@ -3,7 +3,7 @@ import { countOf } from "@/lib/base/words";
 import { type Applicant, applicantsOf } from "@/lib/network/signaling/admission";
 import type { Linkage } from "@/lib/network/signaling/links";
 import { longestSeated } from "@/lib/network/signaling/starter";
-import { nameParts } from "@/lib/page/selectors/names";
+import { freeName, isGivenName, nameParts } from "@/lib/page/selectors/names";
 import { listWords } from "@/lib/page/selectors/rounds";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import type { TabState } from "@/lib/validator/session/state";
@@ -41,7 +41,10 @@ export interface Lobby {
 
 type Known = Pick<TabState, "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage">;
 
-export function lobbyOf({ room, members, lobbySeats, acknowledged, self, freed, linkage }: Known): Lobby {
+export function lobbyOf(
+  { room, members, lobbySeats, acknowledged, self, freed, linkage }: Known,
+  isGuest = false,
+): Lobby {
   const hasStarted = room?.phase === "sealed";
   // A table that started early has no free seats left.
   const size = hasStarted ? lobbySeats.length : Math.max(room?.seatsMax ?? 0, lobbySeats.length);
@@ -79,9 +82,22 @@ export function lobbyOf({ room, members, lobbySeats, acknowledged, self, freed, 
       ? JOINING
       : isAdmissible
         ? WAITING
-        : sentenceOf(seats.length, taken, isFounding, { freed, linkage }),
+        : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, isGuest),
     unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken),
   };
+}
+
+/** A new name if this tab's given name is also that of an earlier seat; otherwise null. A signed name stays. */
+export function distinctName(
+  { name, self, members, lobbySeats, acknowledged, view }: TabState,
+  random: () => number,
+): string | null {
+  if (view.seat !== null || acknowledged !== null || self?.signingKey == null || !isGivenName(name)) return null;
+  const own = lobbySeats.indexOf(self.signingKey);
+  const earlier = own < 0 ? lobbySeats : lobbySeats.slice(0, own);
+  const isTaken = members.some((it) => it.name === name && it.seatKey !== null && earlier.includes(it.seatKey));
+  const names = members.map((it) => it.name);
+  return isTaken ? freeName(names, random) : null;
 }
 
 /** Maximum number of names to list. */
@@ -121,6 +137,7 @@ function sentenceOf(
   taken: readonly Taken[],
   isFounding: boolean,
   { freed, linkage }: Pick<Known, "freed" | "linkage">,
+  isGuest: boolean,
 ): string {
   const missing = taken.filter(({ hasAcknowledged }) => !hasAcknowledged).map(({ name }) => name);
   if (isFounding)
@@ -134,7 +151,7 @@ function sentenceOf(
       ? `${free <= 0 ? "All seats are taken." : "An early start was requested."} The table starts when ${quorumWords(taken.length)} are connected to each other.`
       : free <= 0
         ? "All seats are taken. The table is about to start."
-        : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}.`;
+        : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}${isGuest ? ", or when the host starts it" : ""}.`;
   return freed === null ? now : `${freedWords(freed)} ${now}`;
 }
 

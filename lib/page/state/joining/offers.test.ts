@@ -1,5 +1,5 @@
 /** Which offer of a new table a page follows, and the settings that a new table gets. */
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import type { Offer } from "@/lib/network/signaling/offer";
@@ -112,4 +112,28 @@ test.each<[string, EvmParams, EvmParams]>([
   ["a bridge", bridged, bridged],
 ])("an Ethereum chain with %s starts again empty, under its own ID", (_, evm, wanted) => {
   expect(startedOver({ evm }).params?.evm).toEqual(wanted);
+});
+
+test.each([
+  [3, "N3XT0000"],
+  [Number.POSITIVE_INFINITY, "too many"],
+])("an offer that the rate limit refuses %d times ends with: %s", async (refusals, outcome) => {
+  const own = await offerOf(ada, "N3XT0000");
+  const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
+  let asked = 0;
+  const fetch = async () =>
+    asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const ended = exchangeOffers({ crypto, fetch }, store, own).then(
+    () => store.getState().offer?.code,
+    ({ message }: Error) => message,
+  );
+  await vi.runAllTimersAsync();
+  expect(await ended).toBe(outcome);
+});
+
+test("a new table is not named after the old table's code", () => {
+  const unnamed = { ...table, name: `Table ${table.roomCode}` };
+  expect(requestLike(unnamed, { members: [], room: null, record: null })).not.toHaveProperty("name");
 });

@@ -6,6 +6,7 @@ import { seatName } from "@/lib/page/selectors/rounds";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
+import { patiently } from "./patiently";
 
 export type Browser = Pick<typeof globalThis, "fetch" | "crypto">;
 
@@ -47,7 +48,8 @@ export function watchOffers(
 export async function exchangeOffers(browser: Browser, store: TabStore, own?: Offer): Promise<void> {
   const sent = own && { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(own) };
   const path = `/api/rooms/${store.getState().roomCode}/offers`;
-  const reply = await (await browser.fetch(path, { ...sent, signal: AbortSignal.timeout(REQUEST_MS) })).json();
+  const response = await patiently(() => browser.fetch(path, { ...sent, signal: AbortSignal.timeout(REQUEST_MS) }));
+  const reply = await response.json();
   const read = parse(offersSchema, reply);
   if (!read.ok) throw new Error(String(Object(reply).detail ?? read.error.detail));
   const checks = createSignalChecks(browser.crypto.subtle);

@@ -7,9 +7,12 @@ import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
 import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platform";
-import { rememberSeat } from "@/lib/validator/session/seatMemory";
+import { rememberedSeat, rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
+import { distinctName } from "./lobby";
 import { createNamesHere, type NamesHere } from "./nameHere";
+import { recentTables } from "./recentTables";
+import { findHeldSeat } from "./secondScan";
 import { takeWorker } from "./validatorWorker";
 
 /** Shared by all sessions of the page, because without a SharedWorker they share one event stream. */
@@ -37,21 +40,33 @@ export function openSession(
     // The room page has already handled a damaged link.
     ...(readIdentity(identityIn(page.location.hash.slice(1))) ?? { networkId: null }),
   });
-  return about.practice
-    ? session
-    : named(session, createNamesHere(roomCode, page.navigator.locks, sessionMemory(), Math.random));
+  if (about.practice) return session;
+  // On a computer, a second tab of the same link is a second validator.
+  const mayBeSecondScan =
+    !about.watch &&
+    !about.another &&
+    page.matchMedia("(pointer: coarse)").matches &&
+    rememberedSeat(own.memory, roomCode) === null &&
+    recentTables(localMemory()).some(({ code }) => code === roomCode);
+  return named(session, createNamesHere(roomCode, page.navigator.locks, sessionMemory(), Math.random), mayBeSecondScan);
 }
 
-/** A session that chooses a free name before it joins. */
-function named(session: Session, names: NamesHere): Session {
+/** A session that has a name of its own at the table, or after a second scan the name and the seat of the first. */
+function named(session: Session, names: NamesHere, mayBeSecondScan: boolean): Session {
   const { store } = session;
-  store.subscribe(({ name }, before) => {
-    if (name !== before.name) names.keep(name);
+  const { roomCode } = store.getState();
+  store.subscribe((state, before) => {
+    if (state.name !== before.name) names.keep(state.name);
+    if (state.lobbySeats === before.lobbySeats) return;
+    const other = distinctName(state, Math.random);
+    if (other !== null) void session.rename(other);
   });
   return {
     ...session,
     async start() {
-      store.setState({ name: await names.take(store.getState().name) });
+      const held = mayBeSecondScan ? await findHeldSeat(roomCode) : null;
+      if (held !== null) rememberSeat(sessionMemory(), roomCode, held.signingKey);
+      store.setState({ name: held?.name ?? (await names.take(store.getState().name)) });
       // The session may have been closed meanwhile.
       if (!store.getState().left) await session.start();
     },

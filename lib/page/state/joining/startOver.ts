@@ -1,15 +1,14 @@
 /** Creates a new table with the settings of this one, and offers it to the other members. The old table does not change. */
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
-import { sessionMemory } from "@/lib/page/state/browser/storages";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { paramsFault } from "@/lib/protocol/chain/params";
 import type { TableView } from "@/lib/trace/trace";
-import { rememberStarter } from "@/lib/validator/session/seatMemory";
 import type { Session } from "@/lib/validator/session/session";
 import type { TabState } from "@/lib/validator/session/state";
 import { createRoom } from "./createTable";
 import { type Browser, exchangeOffers } from "./offers";
+import { rememberStarter } from "./starter";
 
 /**
  * Resolves to the room code to go to. That is another validator's if it has started over at the same time.
@@ -21,7 +20,7 @@ export async function startOver(browser: Browser, session: Session): Promise<str
   const created = await createRoom((...asked) => browser.fetch(...asked), requestLike(state.view.table, state));
   if (!created.ok) throw new Error(`${created.error.title}: ${created.error.detail}`);
   const { code, starter } = created.value;
-  rememberStarter(sessionMemory(), code, starter);
+  rememberStarter(code, starter);
   await exchangeOffers(browser, session.store, await session.signOffer?.(code)).catch((cause: unknown) => {
     throw new Error(`The server did not take the offer: ${cause instanceof Error ? cause.message : cause}`);
   });
@@ -30,7 +29,7 @@ export async function startOver(browser: Browser, session: Session): Promise<str
 
 /** The body of `POST /api/rooms`. The new table also has seats for the newcomers that are waiting. */
 export function requestLike(
-  { name, params, n }: TableView,
+  { name, roomCode, params, n }: TableView,
   { members, room, record }: Pick<TabState, "members" | "room" | "record">,
 ): Readonly<Record<string, unknown>> {
   const wanted = Math.min(
@@ -42,7 +41,8 @@ export function requestLike(
   const isPrivate = params.readers !== undefined || params.submitters !== undefined;
   const isThird = params.dedupWindow !== undefined;
   return {
-    name,
+    // The server names an unnamed table after its own code.
+    ...(!name.includes(roomCode) && { name }),
     seats: wanted > n && paramsFault(params, wanted) === undefined ? wanted : n,
     params: isThird ? unbounded : params,
     ...(isThird && { version: 3 }),

@@ -91,7 +91,7 @@ const OBSERVING: Readonly<Record<Extract<Mode, { type: "observing" }>["why"], re
   "no-seat": ["You are watching: no seat was free", "Your tab still verifies every block, but does not vote."],
   "seat-in-use": [
     "You are watching: your seat is open in another tab",
-    "Only one tab can use a seat. Continue in the other tab, or close it and this tab takes over the seat.",
+    "Only one tab can use a seat. Continue in the other tab, or use the seat here. If the other tab is asleep, close it.",
   ],
   "another-signer": [
     "You are watching: another tab signed with this seat",
@@ -144,9 +144,15 @@ function observingNotice(
         tone: CALM.has(why) ? "plain" : "warn",
         title: isRemoved ? REMOVED_TITLE : words[0],
         text: words[1],
-        action: canStandIn ? "standIn" : why === "no-seat" || why === "memory-lost" ? "home" : "none",
+        action: canStandIn ? "standIn" : (ACTIONS[why] ?? "none"),
       };
 }
+
+const ACTIONS: Partial<Record<keyof typeof OBSERVING, Notice["action"]>> = {
+  "no-seat": "home",
+  "memory-lost": "home",
+  "seat-in-use": "moveSeat",
+};
 
 /** Reasons for observing that are not errors. */
 const CALM: ReadonlySet<Extract<Mode, { type: "observing" }>["why"]> = new Set(["no-seat", "standing-in"]);

@@ -9,6 +9,7 @@ export type NoticeAction =
   | "resume"
   | "resumeAll"
   | "rejoin"
+  | "moveSeat"
   | "standIn"
   | "askAccess"
   | "copyKey"
