@@ -71,7 +71,7 @@ function LastFailure() {
   const paused = usePausedSeats();
   const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
   const story = useView((view) => failureStory(view, paused, quorumOf({ ...presence, view }) === "missing"));
-  if (story === null) return <p className="text-muted">No round has failed yet.</p>;
+  if (story === null) return <p className="text-muted">When a round fails, the reason appears here.</p>;
   const { height, round, text, isStuck } = story;
   if (isStuck) return <p>{`#${height} round ${round}: ${text}`}</p>;
   return (

@@ -1,6 +1,7 @@
 "use client";
 /** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
 import { useEffect } from "react";
+import { useStore } from "zustand";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useShell } from "@/components/shell/shellState";
 import { cn } from "@/components/ui/cn";
@@ -10,7 +11,6 @@ import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
-import { useIsRoundHeld } from "./useIsRoundHeld";
 
 const Lesson = later(
   () => import("@/components/present/lesson").then((it) => it.Lesson),
@@ -18,14 +18,15 @@ const Lesson = later(
 );
 
 export function LivePanel({ className }: { readonly className?: string }) {
-  const { replay } = useTab();
+  const { replay, walk } = useTab();
   const { isPresenting } = useShell();
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
-  const isHeld = useIsRoundHeld();
+  const place = useStore(walk.store, ({ held }) => held && `${held.height}/${held.round}`);
+  const isHeld = place !== null;
   // On a phone the held round's card stands above the ring, and the press that held it was far below.
   useEffect(() => {
-    if (isHeld) window.scrollTo({ top: 0 });
-  }, [isHeld]);
+    if (place !== null) window.scrollTo({ top: 0 });
+  }, [place]);
   return (
     <div
       className={cn(
@@ -33,7 +34,7 @@ export function LivePanel({ className }: { readonly className?: string }) {
         className,
       )}
     >
-      {hasLesson ? <Lesson /> : replay === undefined && <EdgeCases />}
+      {hasLesson ? <Lesson /> : replay === undefined && !(isPresenting && isHeld) && <EdgeCases />}
       {(isHeld || !hasLesson) && (
         <div className={cn(isHeld && "upright:order-first upright:mt-2 upright:mb-0!")}>
           <FailureCard />

@@ -48,12 +48,13 @@ export function LiveView() {
   );
 }
 
+/** The counters stand in the ring's corners, or below it where the view is too narrow for that. */
 const AsRing = () => (
-  <div className="relative flex flex-1 flex-col md:min-h-80">
+  <div className="@container relative flex flex-1 flex-col md:min-h-80">
     <Ring className="aspect-square max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1" />
-    <div className="flex justify-between gap-4 pt-3 md:pointer-events-none md:absolute md:inset-x-0 md:bottom-0 md:pt-0">
-      <TallyCaption kind="attest" className="max-w-44 md:max-w-[min(13rem,34%)]" />
-      <TallyCaption kind="finality" className="max-w-44 items-end text-right md:max-w-[min(13rem,34%)]" />
+    <div className="flex justify-between gap-4 pt-3 *:max-w-48 md:pointer-events-none md:inset-x-0 md:bottom-0 md:pt-0 md:@max-[38rem]:-mt-7 md:@max-[38rem]:h-19 md:@min-[38rem]:absolute">
+      <TallyCaption kind="attest" />
+      <TallyCaption kind="finality" className="items-end text-right" />
     </div>
   </div>
 );

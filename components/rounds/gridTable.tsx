@@ -68,7 +68,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
         {rows.map((row) => (
           <tr
             key={row.signingKey}
-            className={cn("*:border-line *:border-t", isDense ? "h-[max(25px,1.35rem)]" : "h-11")}
+            className={cn("*:border-line *:border-t", isDense ? "h-[max(24px,1.25rem)]" : "h-12")}
           >
             <Validator row={row} plan={plan} />
             {columns.map(({ height, round, outcome, isRecorded, cells }, at) => (
@@ -131,7 +131,12 @@ const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow
       <div className="flex items-center">
         <div className="min-w-0 flex-1">
           <div className={cn("flex items-center gap-1.5", plan.isDense ? "text-xs" : "text-sm")}>
-            <Face signingKey={signingKey} head={head} className="size-3.5 shrink-0" />
+            {/* A crowded ring shows numbers in place of names. */}
+            {plan.isDense ? (
+              <span className="w-3.5 shrink-0 text-right font-mono text-2xs text-muted">{row.seat}</span>
+            ) : (
+              <Face signingKey={signingKey} head={head} className="size-3.5 shrink-0" />
+            )}
             <span title={name} className="truncate font-medium">
               {name}
             </span>
@@ -165,7 +170,7 @@ function PauseSeat({ seat, name, isPaused, hasText }: PauseSeatProps) {
       onClick={() => setPaused(tab, seat, !isPaused).catch(({ message }: Error) => errorToast(message))}
       className={cn(
         "flex pointer-coarse:min-h-11 pointer-coarse:min-w-11 shrink-0 items-center justify-center rounded-md font-medium text-xs outline-offset-[-2px]",
-        hasText ? "h-7 w-15 border" : "size-[24px]",
+        hasText ? "h-7 w-15 border" : "-mt-px size-[24px]",
         isPaused
           ? "border-warn/60 bg-warn/12 text-warn"
           : hasText

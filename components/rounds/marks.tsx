@@ -32,6 +32,5 @@ export const Legend = () => (
       <Sign mark="noCommit" className="size-2.5" />
       <Sign mark="noProposal" className="size-2.5" /> missed turn
     </span>
-    <span>Votes that arrive after the block is final are not shown.</span>
   </p>
 );

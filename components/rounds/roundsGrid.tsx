@@ -23,6 +23,7 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
   // While a round is held, the left and right arrows step through it.
   const handlers = useOneTabStop(section, heldAt < 0);
   const half = Math.ceil(rows.length / plan.parts);
+  const stopped = rows.flatMap(({ name, note, isStopped }) => (isStopped ? [`${name}: ${note}`] : [])).join(" · ");
   const common = { plan, columns, heldAt };
   return (
     <section
@@ -42,6 +43,12 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
         </div>
       </div>
       {LEGEND}
+      {/* The rows of a large table scroll, so a stopped validator may be out of sight. */}
+      {plan.isDense && stopped !== "" ? (
+        <p className="line-clamp-2 shrink-0 font-medium text-2xs text-warn">{stopped}</p>
+      ) : (
+        <p className="text-2xs text-muted">Only votes that this tab has counted are shown.</p>
+      )}
     </section>
   );
 }

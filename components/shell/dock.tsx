@@ -4,6 +4,7 @@
  * not live, and in a sandbox never, because its own bar shows the time. In a low window they share a row.
  */
 import { ChainStrip } from "@/components/chain/strip";
+import { useIsRoundHeld } from "@/components/live/useIsRoundHeld";
 import { Scrubber } from "@/components/transport/scrubber";
 import { FreezeButton } from "@/components/transport/transport";
 import { useMoment } from "@/components/transport/useMoment";
@@ -13,6 +14,7 @@ import { useTab } from "@/lib/page/state/useTab";
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
   const { isSandbox } = useTab();
+  const isHeld = useIsRoundHeld();
   return (
     <section aria-label="Chain" className="border-line border-t compact:flex compact:justify-end">
       <Address />
@@ -21,6 +23,8 @@ export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
         className={cn(
           "flex items-center flat:hidden",
           isSandbox ? "compact:flex-1" : "compact:w-[calc(3*6.875rem+0.5rem)]",
+          // A held round brings its own buttons, so the strip shows one block less.
+          isHeld && "compact:pl-[6.875rem]",
         )}
       >
         {!isSandbox && (

@@ -13,6 +13,7 @@ import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { useViewId } from "./address";
+import { useShell } from "./shellState";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;
 
@@ -24,7 +25,9 @@ export function FaultChips() {
   // The Live view narrates an edge case itself, and a bar would move the ring.
   const isNarrated = useLab(({ play }) => isEdgeCase(play) && play.state === "running") && viewId === "live";
   const isStepping = useIsStepping();
-  if (active.length === 0 || isNarrated || isStepping) return null;
+  // A projector needs the height for the grid, which shows pauses itself.
+  const isInGrid = useShell().isPresenting && viewId === "live" && active.every(({ fault }) => fault.type === "pause");
+  if (active.length === 0 || isInGrid || isNarrated || isStepping) return null;
   return (
     <section
       ref={handFocusOn}

@@ -16,7 +16,6 @@ import type { SeatRow } from "@/lib/page/selectors/roster";
 import type { SeatLink } from "@/lib/page/selectors/seatSummary";
 import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useView } from "@/lib/page/state/useTab";
-import type { SeatView } from "@/lib/trace/view";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },
@@ -38,12 +37,6 @@ export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   },
   { id: "role", name: "This round", sort: ({ role }) => role, cell: ({ role }) => role },
   { id: "head", name: "Head", sort: ({ head }) => head ?? -1, cell: (row) => <Head row={row} /> },
-  {
-    id: "recent",
-    name: "Last 50 blocks",
-    sort: ({ recent }) => recent.filter((mark) => mark === "signed").length,
-    cell: ({ recent }) => <Strip recent={recent} />,
-  },
   {
     id: "rtt",
     name: "Round trip",
@@ -138,32 +131,6 @@ function Head({ row: { head, lag } }: { readonly row: SeatRow }) {
   );
 }
 
-/** ● in the certificate, ○ not needed for it, · not checked here. */
-const MARKS = { signed: "text-attest", missed: "text-muted", unknown: "text-faint" } as const;
-
-function Strip({ recent }: { readonly recent: SeatView["recent"] }) {
-  const count = (mark: keyof typeof MARKS) => recent.filter((it) => it === mark).length;
-  if (recent.length === 0) return <span className="text-faint">none yet</span>;
-  return (
-    <svg
-      role="img"
-      aria-label={`${count("signed")} signed, ${count("missed")} not needed, ${count("unknown")} not checked here`}
-      viewBox={`0 0 ${recent.length * 4} 8`}
-      className="h-2"
-      style={{ width: `${recent.length * 0.25}rem` }}
-    >
-      {recent.map((mark, at) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: A mark is its place.
-        <g key={at} className={MARKS[mark]} transform={`translate(${at * 4} 0)`}>
-          {mark === "signed" && <circle cx="2" cy="4" r="1.6" fill="currentColor" />}
-          {mark === "missed" && <circle cx="2" cy="4" r="1.2" fill="none" stroke="currentColor" strokeWidth=".7" />}
-          {mark === "unknown" && <circle cx="2" cy="4" r=".6" fill="currentColor" />}
-        </g>
-      ))}
-    </svg>
-  );
-}
-
 function Milliseconds({ of, isSigned = false }: { readonly of: number | null; readonly isSigned?: boolean }) {
   if (of === null) return <span className="text-faint">–</span>;
   const text = Math.abs(of) >= 10_000 ? `${(of / 1_000).toFixed(0)} s` : `${of.toFixed(0)} ms`;
@@ -202,8 +169,6 @@ const Unknown = () => <Tick of="unknown" className="size-3.5" />;
 
 /** What the columns mean whose names do not say it. */
 export const ROSTER_NOTES = {
-  recent:
-    "Last blocks: ● vote is in the certificate, ○ not needed because the quorum was already complete, · not checked here.",
   clock: "Clock: offset from this tab’s clock, estimated from the validator’s last block.",
   withheld: "Withheld: turns in which the validator sent nothing.",
 };

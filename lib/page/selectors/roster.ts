@@ -4,7 +4,7 @@
  */
 import { countOf } from "@/lib/base/words";
 import { currentRound } from "@/lib/trace/phase";
-import type { SeatView, View } from "@/lib/trace/view";
+import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
 import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries } from "./seatSummary";
 
@@ -21,7 +21,6 @@ export interface SeatRow {
   readonly head: number | null;
   /** Blocks behind this tab's tip; 0 if level or ahead. */
   readonly lag: number | null;
-  readonly recent: SeatView["recent"];
   readonly rttMs: number | null;
   readonly clockOffMs: number | null;
   readonly committed: number;
@@ -53,7 +52,6 @@ export function rosterOf(
       release: view.agenda.releases[seat]?.replace(/^older$/, "before 1.2.0") ?? null,
       head,
       lag: head === null ? null : Math.max(0, view.tip.height - head),
-      recent: counted?.recent ?? [],
       rttMs,
       clockOffMs: counted?.clockOffMs ?? null,
       committed: counted?.committed ?? 0,

@@ -88,15 +88,17 @@ function sourcesOf(view: View): readonly Source[] {
     );
   const seen = tip.height < height ? currentRound(view) : undefined;
   const open: Source[] = seen === undefined ? [] : [{ height, round: seen.round, outcome: "open", seen }];
-  const unseen = blocks.flatMap(roundsBefore).filter((it) => !failed.some((known) => isSamePlace(it, known)));
+  const unseen = [...final, ...open]
+    .flatMap(roundsBefore)
+    .filter((it) => !failed.some((known) => isSamePlace(it, known)));
   const order = ({ round }: Source) => round ?? Number.MAX_SAFE_INTEGER;
   return [...failed, ...unseen, ...final, ...open].sort((a, b) => a.height - b.height || order(a) - order(b));
 }
 
-/** A block of a later round shows that the rounds before it failed, even to a tab that did not see them. */
-function roundsBefore({ height, finalRound }: BlockSummary): readonly Source[] {
-  if (!finalRound) return [];
-  const rounds = Array.from({ length: Math.min(finalRound, COLUMNS_MAX) }, (_, back) => finalRound - 1 - back);
+/** A later round shows that the rounds before it failed, even to a tab that did not see them. */
+function roundsBefore({ height, round: last }: Place): readonly Source[] {
+  if (!last) return [];
+  const rounds = Array.from({ length: Math.min(last, COLUMNS_MAX) }, (_, back) => last - 1 - back);
   return rounds.map((round) => ({ height, round, outcome: "failed", seen: undefined }));
 }
 
