@@ -28,13 +28,16 @@ test("the validators tell what may still be lost, and a failed round whose fault
     /ascending|descending/,
   );
   await page.getByRole("button", { name: "Columns" }).click();
-  await page.getByRole("checkbox", { name: "Last 50 blocks" }).check();
+  await page.getByRole("checkbox", { name: "This round" }).check();
   await page.keyboard.press("Escape");
+  await expect(roster.getByRole("columnheader", { name: "This round" })).toBeVisible();
   const away = (await dee.status()).seat as number;
   await dee.pause();
   await expect(roster.getByRole("rowheader")).toHaveCount(4);
   const row = roster.getByRole("row").filter({ has: page.getByRole("cell", { name: `${away}`, exact: true }) });
-  await expect(row.getByRole("img", { name: /[1-9]\d* not needed/ })).toBeVisible({ timeout: JOIN_MS });
+  await row.getByRole("rowheader").getByRole("button").click();
+  await expect(page.getByRole("img", { name: /[1-9]\d* not needed/ })).toBeVisible({ timeout: JOIN_MS });
+  await page.getByRole("button", { name: "Close the details" }).click();
   await page.getByRole("tab", { name: "Links" }).click();
   const self = (await ada.status()).seat as number;
   const [one, other] = [0, 1, 2, 3].filter((seat) => seat !== self) as [number, number, number];

@@ -1,12 +1,12 @@
 "use client";
 /** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
 import { useEffect } from "react";
-import { useStore } from "zustand";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useShell } from "@/components/shell/shellState";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 import { EdgeCases } from "./edgeCases";
@@ -18,10 +18,10 @@ const Lesson = later(
 );
 
 export function LivePanel({ className }: { readonly className?: string }) {
-  const { replay, walk } = useTab();
+  const { replay } = useTab();
   const { isPresenting } = useShell();
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
-  const place = useStore(walk.store, ({ held }) => held && `${held.height}/${held.round}`);
+  const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
   const isHeld = place !== null;
   // On a phone the held round's card stands above the ring, and the press that held it was far below.
   useEffect(() => {

@@ -9,6 +9,7 @@ import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab } from "@/lib/page/state/useTab";
 import { Composer } from "./composer";
 import { LivePanel } from "./livePanel";
@@ -16,13 +17,12 @@ import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
 import { Tracker } from "./tracker";
-import { useIsRoundHeld } from "./useIsRoundHeld";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
-  const isHeld = useIsRoundHeld();
+  const isHeld = useWalk(({ held }) => held !== null);
   const isWide = useWide();
   const takesAny = useTab().replay === undefined;
   return (

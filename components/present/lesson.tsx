@@ -2,14 +2,14 @@
 /** The scenario of a presentation, beside the ring. The Lab view also lists its expectations. */
 import { Exhibits } from "@/components/lab/exhibits";
 import { Narration, Outcome } from "@/components/lab/playPanel";
-import { useIsRoundHeld } from "@/components/live/useIsRoundHeld";
 import { Button } from "@/components/ui/button";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 
 export function Lesson() {
   const { lab } = useTab();
   const play = useLab((state) => state.play);
-  const isHeld = useIsRoundHeld();
+  const isHeld = useWalk(({ held }) => held !== null);
   if (play === null) return null;
   return (
     <section aria-label={play.scenario.title} className="flex flex-col gap-2">

@@ -22,7 +22,7 @@ export function Sign({ mark, className }: { readonly mark: Mark; readonly classN
 }
 
 export const Legend = () => (
-  <p aria-hidden className="mt-2 flex flex-wrap gap-x-2.5 text-2xs text-muted *:flex *:items-center *:gap-1">
+  <p aria-hidden className="flex flex-wrap gap-x-2.5 text-2xs text-muted *:flex *:items-center *:gap-1">
     {(["commit", "propose", "attest", "finality", "skip"] as const).map((mark) => (
       <span key={mark}>
         <Sign mark={mark} className="size-2.5" /> {MARK_WORDS[mark]}

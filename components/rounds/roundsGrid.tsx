@@ -1,12 +1,12 @@
 "use client";
 /** The Rounds grid: a row for each validator, and a column for each recent round that fits. */
 import { type RefObject, useId, useLayoutEffect, useRef, useState } from "react";
-import { useStore } from "zustand";
 import { useMedia } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
 import { gridPlan } from "@/lib/page/selectors/gridPlan";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { gridColumns, isSamePlace, steadyView } from "@/lib/page/selectors/roundsGrid";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
@@ -42,20 +42,22 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
           {plan.parts === 2 && <GridTable {...common} rows={rows.slice(half)} isFirst={false} />}
         </div>
       </div>
-      {LEGEND}
-      {/* The rows of a large table scroll, so a stopped validator may be out of sight. */}
-      {plan.isDense && stopped !== "" ? (
-        <p className="line-clamp-2 shrink-0 font-medium text-2xs text-warn">{stopped}</p>
-      ) : (
-        <p className="text-2xs text-muted">Only votes that this tab has counted are shown.</p>
-      )}
+      <div className="mt-2 flex flex-wrap justify-between gap-x-4">
+        {LEGEND}
+        {/* The rows of a large table scroll, so a stopped validator may be out of sight. */}
+        {plan.isDense && stopped !== "" ? (
+          <p className="line-clamp-2 font-medium text-2xs text-warn">{stopped}</p>
+        ) : (
+          <p className="text-2xs text-muted">Only votes that this tab has counted are shown.</p>
+        )}
+      </div>
     </section>
   );
 }
 
 function useGrid(widthRem: number) {
-  const { walk, session } = useTab();
-  const held = useStore(walk.store, (state) => state.held);
+  const { session } = useTab();
+  const held = useWalk((state) => state.held);
   const presence = useTabState(({ members, online }) => ({ members, online }));
   const pausable = usePausable();
   const isTouched = useMedia("(pointer: coarse)");

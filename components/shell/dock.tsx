@@ -4,17 +4,17 @@
  * not live, and in a sandbox never, because its own bar shows the time. In a low window they share a row.
  */
 import { ChainStrip } from "@/components/chain/strip";
-import { useIsRoundHeld } from "@/components/live/useIsRoundHeld";
 import { Scrubber } from "@/components/transport/scrubber";
 import { FreezeButton } from "@/components/transport/transport";
 import { useMoment } from "@/components/transport/useMoment";
 import { cn } from "@/components/ui/cn";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab } from "@/lib/page/state/useTab";
 
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
   const { isSandbox } = useTab();
-  const isHeld = useIsRoundHeld();
+  const isHeld = useWalk(({ held }) => held !== null);
   return (
     <section aria-label="Chain" className="border-line border-t compact:flex compact:justify-end">
       <Address />
