@@ -1,14 +1,13 @@
 "use client";
 /** The card beside the ring: the held round, or what an edge case waits for, or one line about the last failed round. */
 import { ChevronRight } from "lucide-react";
-import { useLayoutEffect } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { failureStory } from "@/lib/page/selectors/failureStory";
 import { quorumOf } from "@/lib/page/selectors/quorum";
-import { useIsStepping, useWalk } from "@/lib/page/state/history/useWalk";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { edgeObstacle, isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
@@ -21,10 +20,6 @@ export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boole
     isEdgeCase(play) && play.failed === null ? { title: play.scenario.title, why: play.why } : null,
   );
   const isHeld = held !== null;
-  useLayoutEffect(() => {
-    useIsStepping.setState(isHeld, true);
-    return () => useIsStepping.setState(false, true);
-  }, [isHeld]);
   return (
     <section
       aria-label={held?.failure === null ? "Held round" : "Last failed round"}

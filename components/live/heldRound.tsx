@@ -7,6 +7,7 @@ import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
 import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
@@ -17,6 +18,7 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
   const { height, round, of, failure, steps, at, isOpen } = held;
   const hasFailed = failure !== null && round === of.round;
   const isLast = at === steps.length - 1;
+  useCountedAsStepping();
   useStepKeys();
   return (
     <>

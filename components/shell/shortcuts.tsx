@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-import { useIsStepping } from "@/lib/page/state/history/useWalk";
+import { isStepping } from "@/lib/page/state/history/useWalk";
 import type { Command } from "./command";
 import { useCommands } from "./commands";
 import { press } from "./press";
@@ -21,7 +21,7 @@ export function Shortcuts() {
     let pressed: KeyboardEvent | null = null;
     const run = (keys: string) => () => {
       // The arrows stop at the first and the last step of a held round.
-      if (keys.startsWith("Arrow") && useIsStepping.getState()) return;
+      if (keys.startsWith("Arrow") && isStepping()) return;
       const command = latest.current.find((each) => each.keys === keys);
       if (command !== undefined && pressed !== null) press(pressed, command);
     };

@@ -26,7 +26,6 @@ function obey(text: string, sandbox: Sandbox): void {
 test.each([
   ["short-of-quorum", 4, [3], "Ask seat 0 to press Pause."],
   ["short-of-quorum", 7, [6], "Ask seat 0 and seat 1 to press Pause."],
-  ["short-of-quorum", 8, [7], "to press Pause."],
   ["carried", 4, [3], "Ask seat 0 to press Pause."],
   ["late-joiner", 4, [3], "to press Pause."],
   ["proposer-silent", 4, [], "Ask seat 0 to press Pause."],
@@ -38,3 +37,8 @@ test.each([
     expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
   },
 );
+
+test.each(EDGE_CASES)("a host with one seat of eight can show %s", (id) => {
+  const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats: 8, cast: [7], onSaid: obey });
+  expect(play).toMatchObject({ state: "passed", failed: { height: expect.any(Number) } });
+});

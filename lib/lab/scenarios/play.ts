@@ -2,6 +2,7 @@
  * Plays a scenario, as a pure state machine: each look at the scene gives the next state and the acts to carry out. The
  * caller supplies the looks and carries out the acts: the lab, Playwright, or a sandbox.
  */
+import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import { namesOf } from "./people";
 import { placesSeen } from "./places";
@@ -91,12 +92,12 @@ export function advance(given: Play, sight: Sight): Advanced {
   if (!play.begun && step.when(scene)) return beginStep(play, step, scene);
   if (play.begun && (step.expect?.holds(scene) ?? true)) return { play: endStep(play, step, scene), acts: [] };
   const plusMs = (step.plusMs ?? 0) + (step.asks?.(scene).length ? PEOPLE_MS : 0);
-  const leftMs = play.sinceMs + step.within * roundMs(sight.view) + plusMs - sight.nowMs;
-  if (leftMs < 0) return failed(play, lateWords(play, step, scene));
+  const isLate = sight.nowMs - play.sinceMs > step.within * roundMs(sight.view) + plusMs;
+  if (isLate || hasExpired(play, step, sight)) return failed(play, lateWords(play, step, scene));
   const acts = (play.begun && step.meanwhile?.(scene)) || [];
   const wait =
     askedToPause(play).length > 0
-      ? `Their pages were asked too. Waiting for them: ${about(leftMs)} at most.`
+      ? `Waiting for them to pause, then for a timeout of ${about(roundMs(sight.view))}.`
       : (step.waits?.(scene) ?? null);
   return { play: acts.length === 0 && wait === play.wait ? play : { ...play, wait, told: [...told, ...acts] }, acts };
 }
@@ -139,10 +140,17 @@ const endStep = (play: Play, step: Step, scene: Scene): Play => ({
 export const askedToPause = ({ state, said, asked }: Play): readonly number[] =>
   state === "running" && said.length === 1 ? asked : [];
 
+/** No round fails for a fault that has expired. */
+const hasExpired = ({ told, sinceMs }: Play, { waits }: Step, { nowMs, view }: Sight): boolean =>
+  waits !== undefined && told.length > 0 && nowMs - sinceMs > FAULT_MS_MAX + roundMs(view);
+
 function lateWords(play: Play, step: Step, scene: Scene): string {
   if (!play.begun) return `step ${play.at + 1} did not happen`;
   const asked = askedToPause(play);
-  return asked.length > 0 ? `it needed ${namesOf(scene, asked)} to pause` : `not seen in time: ${step.expect?.text}`;
+  if (asked.length > 0) return `it needed ${namesOf(scene, asked)} to pause`;
+  return hasExpired(play, step, scene)
+    ? "its fault expired before a round failed"
+    : `not seen in time: ${step.expect?.text}`;
 }
 
 /** Adds the places of transactions that this look shows. */

@@ -26,13 +26,17 @@ export const proposerSilent: Scenario = {
   }),
 };
 
+/** A shorter clearing phase is over before the page has seen the draw. */
+const CLEARING_MS_MIN = 1_000;
+
 /** The drawn seat, if it is in the cast and still waits for transactions (P7). */
 function waiting({ view, cast, nowMs }: Scene): number | undefined {
   const round = currentRound(view);
   if (round === undefined || round.proposal !== null) return undefined;
   // With transactions it proposes when the clearing phase ends, and the fault must arrive before that.
   const isBusy = view.pool.waiting > 0 || view.blocks.slice(-2).some(({ txIds }) => txIds.length > 0);
-  if (nowMs > round.enteredAt + (isBusy ? round.clearingMs : round.idleMs) * 0.6) return undefined;
+  if (nowMs > round.enteredAt + (isBusy && round.clearingMs >= CLEARING_MS_MIN ? round.clearingMs : round.idleMs) * 0.6)
+    return undefined;
   return cast.find((seat) => seat === round.drawn?.proposer);
 }
 

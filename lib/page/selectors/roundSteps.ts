@@ -6,7 +6,6 @@ import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { causeOf, someNames } from "./failureStory";
 import { atStart } from "./names";
 import { failureOf, seatName } from "./rounds";
-import { lingerMs } from "./shownRound";
 import { beginning, eventsOf } from "./whyFailed";
 
 export interface RoundStep {
@@ -20,8 +19,7 @@ export interface RoundStep {
 export interface RecordedRound {
   /** From the round's first event to its last. */
   readonly events: readonly TraceEvent[];
-  /** The views after the first event and after the last. */
-  readonly start: View;
+  /** The view after them. */
   readonly view: View;
   /** True if another round of the same height followed. */
   readonly hasFailed: boolean;
@@ -40,7 +38,7 @@ interface Told {
 }
 
 /** @param last the view at the end of the height's last round so far */
-export function roundSteps({ events, start, view, hasFailed }: RecordedRound, last: View): RoundSteps {
+export function roundSteps({ events, view, hasFailed }: RecordedRound, last: View): RoundSteps {
   const round = currentRound(view);
   if (round === undefined) return { failure: null, steps: [] };
   const seen = eventsOf(events, view.height, round.round);
@@ -48,8 +46,8 @@ export function roundSteps({ events, start, view, hasFailed }: RecordedRound, la
     ...beginning(seen, (seat) => seatName(view, seat)),
     ...(hasFailed ? failing(view, round, seen) : succeeding(view, round, seen)),
   ];
-  // At first the ring still shows the round before.
-  let [seq, atMs] = [start.seq, Math.max(clearedAt(round), start.at + lingerMs(start, start.at))];
+  // Nothing is due before the clearing phase ends.
+  let [seq, atMs] = [events[0]?.seq ?? view.seq, clearedAt(round)];
   const steps = told.map((step) => {
     seq = Math.max(seq, step.seq ?? seq);
     atMs = Math.max(atMs, step.atMs ?? events.find((event) => event.seq === seq)?.at ?? atMs);

@@ -94,10 +94,9 @@ async function explain(history: History, of: RoundPlace): Promise<Explained | nu
   const endOf = (mark: number): number => (marks[mark + 1]?.seq ?? newest + 1) - 1;
   const events = await eventsBetween(history, from, endOf(at));
   const [last, view] = [await history.load(endOf(lastAt)), await history.load(endOf(at))];
-  const start = await history.load(from);
-  if (events === null || start === null || view === null || last === null) return null;
+  if (events === null || view === null || last === null) return null;
   return {
-    ...roundSteps({ events, start, view, hasFailed: at < lastAt }, last),
+    ...roundSteps({ events, view, hasFailed: at < lastAt }, last),
     of,
     isOpen: lastAt === marks.length - 1,
   };

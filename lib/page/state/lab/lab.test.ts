@@ -127,3 +127,11 @@ test.each([
   for (let looks = 0; looks < 25; looks++) await look();
   expect(lab.store.getState().play).toMatchObject(outcome);
 });
+
+test("an edge case ends with a reason when its fault has expired", async () => {
+  const { lab, look, sight } = staged();
+  lab.run("committer-silent");
+  sight.nowMs += 310_000;
+  await look();
+  expect(lab.store.getState().play).toMatchObject({ state: "failed", why: "its fault expired before a round failed" });
+});
