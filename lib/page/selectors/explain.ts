@@ -4,7 +4,7 @@
  */
 
 import { countOf } from "@/lib/base/words";
-import { currentRound, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
+import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
 import { atStart } from "./names";
@@ -64,7 +64,8 @@ export function headline(round: ShownRound | undefined, view: View): readonly Pa
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
   const { height, committer, drawn } = round;
   const head = [`Block ${height}: `, named(view, committer)];
-  if (drawn === null) return [...head, " is due to draw the proposer."];
+  const isOver = round.outcome !== null || hasTimedOut(view, round);
+  if (drawn === null) return [...head, ` ${isOver ? "was" : "is"} due to draw the proposer.`];
   return [
     ...head,
     " drew ",

@@ -38,6 +38,7 @@ test("the headline says who drew whom, and stays until the next round is shown",
   expect(shownAt(0, [entered()]).headline).toBe("Block 1: Ada is due to draw the proposer.");
   expect(shownAt(0, [entered(), { type: "mode", mode: { type: "paused" } }]).headline).toBe("");
   expect(shownAt(0, [entered(), drawn(0)]).headline).toBe("Block 1: Ada drew itself as the proposer.");
+  expect(shownAt(0, [entered(), entered(1, "nullified")]).headline).toBe("Block 1: Ada was due to draw the proposer.");
   for (let count = 2; count <= NEXT.length; count++)
     expect(shownAt(900, NEXT.slice(0, count)).headline).toBe("Block 1: Ada drew Cai as the proposer.");
 });
