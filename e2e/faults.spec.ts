@@ -22,11 +22,14 @@ test("the validators tell what may still be lost, and a failed round whose fault
   ).toBeVisible();
   const roster = page.getByRole("table", { name: "Roster" });
   await expect(roster.getByRole("row")).toHaveCount(5);
-  await roster.getByRole("button", { name: "Round trip" }).click();
-  await expect(roster.getByRole("columnheader", { name: "Round trip" })).toHaveAttribute(
+  await roster.getByRole("button", { name: "Withheld" }).click();
+  await expect(roster.getByRole("columnheader", { name: "Withheld" })).toHaveAttribute(
     "aria-sort",
     /ascending|descending/,
   );
+  await page.setViewportSize({ width: 1_366, height: 768 });
+  await expect(roster.getByRole("button", { name: /^Pause / })).toHaveCount(4);
+  expect(await page.getByRole("region", { name: "Roster" }).evaluate((it) => it.scrollWidth - it.clientWidth)).toBe(0);
   await page.getByRole("button", { name: "Columns" }).click();
   await page.getByRole("checkbox", { name: "This round" }).check();
   await page.keyboard.press("Escape");

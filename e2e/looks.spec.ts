@@ -136,7 +136,7 @@ test("on a phone held sideways, and at four times its size, a view has most of t
 
 test("on a narrow page no button lies on the name of the topmost seat", { tag: "@long" }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
-  await page.goto("/sandbox?preset=fast");
+  await page.goto("/sandbox?preset=fast&named=0");
   const name = await page.getByRole("main").getByText("seat 0", { exact: true }).first().boundingBox();
   for (const label of ["Pause", "Table menu"]) {
     const button = await page.getByRole("button", { name: label, exact: true }).boundingBox();

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, type Page } from "@playwright/test";
-import { test } from "./actors";
+import { choose, test } from "./actors";
 
 /** A page that is compiled, a worker that starts, and a machine that does other things as well. */
 const OPENS_MS = 30_000;
@@ -89,6 +89,12 @@ test("a table with nothing to order says that it is idle, and leaves idle mode b
   await page.getByRole("button", { name: "Leave idle mode" }).click();
   await expect(sentence).toBeHidden();
   await expect(page.getByText("has no transactions to propose. An empty block follows in")).toBeVisible();
+
+  await choose(page, "Turn Sample payments on");
+  await page.getByRole("navigation", { name: "Views" }).getByRole("button", { name: "Chain" }).click();
+  const blocks = page.getByRole("region", { name: "Final blocks, newest first" });
+  await blocks.getByRole("button", { name: /^\d\d empty blocks/ }).click();
+  await expect(blocks.getByText("#15", { exact: true })).toBeVisible();
 });
 
 test("another site can frame the sandbox, which then leads to no other page; those refuse a frame", async ({

@@ -7,6 +7,7 @@ import { cn } from "@/components/ui/cn";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { statusWords } from "@/lib/page/selectors/txWords";
 import { type Submission, stepReached, TX_STEPS, type TxStep } from "@/lib/page/state/transactions/submissions";
+import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useOwnEnvelope } from "@/lib/page/state/transactions/useSealing";
 import { useOwnTransactions, useView } from "@/lib/page/state/useTab";
 import { SealedSteps } from "./sealedSteps";
@@ -20,7 +21,9 @@ const SIGNS: Readonly<Record<TxStep, GlyphKind | null>> = {
 };
 
 export function Tracker() {
-  const submissions = useOwnTransactions();
+  const isPaying = usePayments().isOn;
+  // Sample payments would replace the user's transaction within seconds.
+  const submissions = useOwnTransactions().filter(({ text }) => !isPaying || text !== null);
   const [newest] = submissions;
   const [, select] = useSelection();
   const isRestricted = useView(({ table, seat }) => table?.params.submitters !== undefined && seat === null);

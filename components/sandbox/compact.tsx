@@ -1,11 +1,13 @@
 "use client";
-/** The sandbox for a frame of 640 × 400 px: the ring, the three edge cases, and why a round failed. */
+/** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
 import { Maximize2 } from "lucide-react";
 import { useEffect } from "react";
 import { EdgeCases } from "@/components/live/edgeCases";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
 import { Sentence } from "@/components/live/sentence";
+import { RoundsGrid } from "@/components/rounds/roundsGrid";
+import { useMedia } from "@/components/shell/useWide";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { loadToasts } from "@/components/ui/toaster";
@@ -19,6 +21,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);
   const isPlaying = useLab(({ play }) => play?.state === "running");
   const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
+  const isTall = useMedia("(min-height: 32rem)");
   useEffect(loadToasts, []);
   useEffect(returnFocusAfterClicks, []);
   useEffect(() => {
@@ -26,7 +29,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   }, [isPlaying, sandbox]);
   // In a narrow frame the controls come first, because the frame may end below them.
   return (
-    <main className="grid min-h-dvh content-start gap-x-3 gap-y-2 px-3 py-2 min-[36rem]:h-dvh min-[36rem]:grid-cols-[minmax(0,1fr)_18.5rem] min-[36rem]:grid-rows-[auto_auto_minmax(0,1fr)]">
+    <main className="grid min-h-dvh content-start gap-x-3 gap-y-2 px-3 py-2 min-[36rem]:h-dvh min-[36rem]:grid-cols-[minmax(0,1fr)_clamp(18.5rem,44%,34rem)] min-[36rem]:grid-rows-[auto_auto_minmax(0,1fr)]">
       <header className="flex items-center gap-1.5 min-[36rem]:col-start-2">
         <Mark />
         <h1 className="mr-auto font-semibold">Roundtable</h1>
@@ -53,7 +56,8 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
             <Sentence isSmall />
           ))}
       </div>
-      <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">{hasTable && <Story />}</div>
+      <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">{hasTable && <Story />}
+{hasTable && isTall && <RoundsGrid className="mt-3" />}</div>
     </main>
   );
 }

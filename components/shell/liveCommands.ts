@@ -1,8 +1,8 @@
 "use client";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
-import { useSyncExternalStore } from "react";
 import { errorToast, toast } from "@/components/ui/toaster";
 import { seatName } from "@/lib/page/selectors/rounds";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { EDGE_CASES, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";
@@ -68,15 +68,10 @@ function useSwitches(): readonly Command[] {
 
 function useSteps(): readonly Command[] {
   const { walk } = useTab();
-  const isHeld = useSyncExternalStore(
-    walk.store.subscribe,
-    () => walk.store.getState().held !== null,
-    () => false,
-  );
+  const isHeld = useWalk(({ held }) => held !== null);
   if (!isHeld) return [];
   return [
     { id: "step-back", title: "Back one step", group: "View", run: () => walk.step(-1) },
     { id: "step-on", title: "Next step", group: "View", run: () => walk.step(1) },
-    { id: "go-live", title: "Go live", group: "View", run: walk.live },
   ];
 }

@@ -14,7 +14,7 @@ import { Popover } from "@/components/ui/popover";
 import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
 import type { SeatLink } from "@/lib/page/selectors/seatSummary";
-import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
+import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useView } from "@/lib/page/state/useTab";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
@@ -105,7 +105,8 @@ const Where = ({ where }: { readonly where: SeatRow["where"] }) =>
 /** States that are known only from the server. */
 const FROM_SERVER: readonly SeatLink[] = ["away", "linking", "reported", "present"];
 
-function Status({ row: { status, summary } }: { readonly row: SeatRow }) {
+function Status({ row: { seat, status, summary } }: { readonly row: SeatRow }) {
+  if (usePausedSeats().includes(seat)) return <span className="text-warn">paused</span>;
   const tone = summary.link === "suspect" ? "text-warn" : summary.link === "reported" ? "text-fault" : "";
   if (summary.link === "unknown") return <Unknown />;
   return (

@@ -46,7 +46,7 @@ export function ValidatorsView() {
             label: "Validators",
             panel: (
               <div className="flex flex-col gap-6 py-4">
-                <div className="px-2">
+                <div className="px-2 max-2xl:[&_:is(td,th)]:px-1.5">
                   <DataTable
                     name="roster"
                     caption="Roster"

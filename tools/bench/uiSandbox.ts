@@ -33,7 +33,7 @@ export async function sandboxFigures(
   await context.addInitScript("globalThis.__name = (named) => named");
   const page = await context.newPage();
   try {
-    await page.goto(`${url}/sandbox?seats=${seats}`);
+    await page.goto(`${url}/sandbox?seats=${seats}&seed=1`);
     await page.getByLabel("Speed").waitFor({ timeout: OPEN_MS });
     await page.getByLabel("Speed").selectOption(SPEED);
     await page.evaluate(keepAwake);

@@ -208,7 +208,7 @@ const watchBrowser = (
   keepStorage(page.navigator.storage, store),
 ];
 
-/** Submits generated transactions, which the page does not track. */
+/** Submits a generated transaction. */
 const submitTo = (session: Session) => async (payload: Uint8Array<ArrayBuffer>) => {
   await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
 };

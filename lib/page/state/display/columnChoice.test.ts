@@ -10,10 +10,10 @@ test("a column is hidden and shown again, and pinned ones keep their order, in e
   togglePin("roster", "name");
   togglePin("roster", "seat");
   expect(currentPreferences().columns).toEqual({
-    roster: { hidden: ["role"], pinned: ["name", "seat"] },
+    roster: { hidden: ["role", "rtt"], pinned: ["name", "seat"] },
     events: { hidden: ["seq"], pinned: [] },
   });
   toggleColumn("roster", "clock");
   togglePin("roster", "name");
-  expect(currentPreferences().columns.roster).toEqual({ hidden: ["role", "clock"], pinned: ["seat"] });
+  expect(currentPreferences().columns.roster).toEqual({ hidden: ["role", "rtt", "clock"], pinned: ["seat"] });
 });

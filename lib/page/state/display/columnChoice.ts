@@ -15,7 +15,7 @@ export interface ColumnChoice {
 
 const USUAL: ColumnChoice = { hidden: [], pinned: [] };
 /** With these columns the roster is too wide for a laptop. The Live view's grid shows the first two. */
-const ROSTER: ColumnChoice = { hidden: ["role", "clock"], pinned: [] };
+const ROSTER: ColumnChoice = { hidden: ["role", "rtt", "clock"], pinned: [] };
 
 /** @param table the name under which the choice is stored */
 export const useColumnChoice = (table: string): ColumnChoice => usePreferences((kept) => choiceOf(kept, table));
