@@ -1,13 +1,14 @@
 "use client";
 /** The Live view's buttons as commands. Both are made from the same lists, and call the same functions. */
 import { errorToast, toast } from "@/components/ui/toaster";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { isFailure, seatName } from "@/lib/page/selectors/rounds";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import { EDGE_CASES, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
+import { EDGE_CASES, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { setPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import { usePayments } from "@/lib/page/state/transactions/usePayments";
 import { useSealChoice } from "@/lib/page/state/transactions/useSealing";
-import { useLiveView, useTab } from "@/lib/page/state/useTab";
+import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
+import type { View } from "@/lib/trace/view";
 import { useSelection, useViewId } from "./address";
 import type { Command } from "./command";
 
@@ -15,13 +16,12 @@ export function useLiveCommands(): readonly Command[] {
   const hasTable = useLiveView(({ table }) => table !== null);
   const { replay } = useTab();
   const actions = [...useEdgeCases(), ...usePauses(), ...useSwitches()];
-  return [...(hasTable && replay === undefined ? actions : []), ...useSteps()];
+  return [...(hasTable && replay === undefined ? actions : []), ...useCard()];
 }
 
 function useEdgeCases(): readonly Command[] {
   const tab = useTab();
-  const [, setView] = useViewId();
-  const [, select] = useSelection();
+  const showCard = useShowCard();
   return EDGE_CASES.map(({ label, scenario: { id } }) => ({
     id,
     title: label,
@@ -29,9 +29,7 @@ function useEdgeCases(): readonly Command[] {
     run() {
       const obstacle = runEdgeCase(tab, id);
       if (obstacle !== null) return void toast(`“${label}” cannot play`, { description: obstacle });
-      // The details of a selection would cover the explanation.
-      select(null);
-      setView("live");
+      showCard();
     },
   }));
 }
@@ -66,12 +64,42 @@ function useSwitches(): readonly Command[] {
     }));
 }
 
-function useSteps(): readonly Command[] {
-  const { walk } = useTab();
+/** The buttons of the card beside the ring. */
+function useCard(): readonly Command[] {
+  const { walk, lab, displayed } = useTab();
+  const showCard = useShowCard();
   const isHeld = useWalk(({ held }) => held !== null);
-  if (!isHeld) return [];
-  return [
-    { id: "step-back", title: "Back one step", group: "View", run: () => walk.step(-1) },
-    { id: "step-on", title: "Next step", group: "View", run: () => walk.step(1) },
+  const isComing = useLab(({ play }) => isEdgeCase(play) && play.state === "running");
+  const hasFailed = useLiveView((view) => lastFailed(view) !== undefined);
+  const hasDecided = useLiveView(({ decided }) => decided.length > 0);
+  const hold = (find: typeof lastFailed) => () => {
+    const found = find(displayed.store.getState().view);
+    if (found !== undefined) walk.hold(found.height, found.round);
+    showCard();
+  };
+  const commands: readonly (Command | false)[] = [
+    isComing && { id: "edge-cancel", title: "Cancel the edge case", group: "Edge cases", run: () => lab.clear() },
+    hasFailed && { id: "hold-failed", title: "Hold the last failed round", group: "View", run: hold(lastFailed) },
+    hasDecided && {
+      id: "hold-final",
+      title: "Hold the last final round",
+      group: "View",
+      run: hold(({ decided }) => decided.at(-1)),
+    },
+    isHeld && { id: "step-back", title: "Back one step", group: "View", run: () => walk.step(-1) },
+    isHeld && { id: "step-on", title: "Next step", group: "View", run: () => walk.step(1) },
   ];
+  return commands.filter((command) => command !== false);
+}
+
+const lastFailed = ({ failed }: View) => failed.findLast(isFailure);
+
+function useShowCard(): () => void {
+  const [, setView] = useViewId();
+  const [, select] = useSelection();
+  return () => {
+    // The details of a selection would cover the card.
+    select(null);
+    setView("live");
+  };
 }
