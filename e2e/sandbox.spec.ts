@@ -94,7 +94,7 @@ test("a table with nothing to order says that it is idle, and leaves idle mode b
   await page.getByRole("navigation", { name: "Views" }).getByRole("button", { name: "Chain" }).click();
   const blocks = page.getByRole("region", { name: "Final blocks, newest first" });
   await blocks.getByRole("button", { name: /^\d\d empty blocks/ }).click();
-  await expect(blocks.getByText("#15", { exact: true })).toBeVisible();
+  await expect(blocks.getByText("#17", { exact: true })).toBeVisible();
 });
 
 test("another site can frame the sandbox, which then leads to no other page; those refuse a frame", async ({

@@ -1,7 +1,7 @@
 "use client";
 /** Loads final blocks for components. */
 import { useEffect, useMemo, useState } from "react";
-import { type BlockRow, rowOfSummary } from "@/lib/page/selectors/blockFacts";
+import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
 import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useTab, useView } from "@/lib/page/state/useTab";
@@ -46,23 +46,26 @@ const REQUEST_DELAY_MS = 80;
 /** One line of the list, from the view if the block is recent, else from the store. */
 export function useBlockRow(book: BlockBook, height: number): BlockRow | null {
   const summary = useView(({ blocks }) => blocks.find((block) => block.height === height) ?? null);
-  const [, look] = useState(0);
-  const known = summary === null ? book.row(height) : undefined;
+  const { session, isSandbox } = useTab();
+  const [read, setRead] = useState<BlockRow | null>(null);
+  const known = summary === null ? (read?.height === height ? read : book.row(height)) : undefined;
   const isNeeded = summary === null && known === undefined;
   useEffect(() => {
     if (!isNeeded) return;
     let isAsked = true;
+    async function ask(): Promise<void> {
+      // A sandbox has blocks, but not the proofs that the book asks for.
+      const block = isSandbox
+        ? (await session.node().ask({ type: "blocks", from: height, count: 1 })).blocks[0]
+        : await book.block(height);
+      if (isAsked && block != null) setRead(rowOfDetail(block));
+    }
     // If the request fails, the line stays a placeholder; the block's page says why.
-    const ask = () =>
-      book.block(height).then(
-        () => isAsked && look((count) => count + 1),
-        () => undefined,
-      );
-    const timer = setTimeout(() => void ask(), REQUEST_DELAY_MS);
+    const timer = setTimeout(() => void ask().catch(() => undefined), REQUEST_DELAY_MS);
     return () => {
       isAsked = false;
       clearTimeout(timer);
     };
-  }, [book, height, isNeeded]);
+  }, [book, height, isNeeded, session, isSandbox]);
   return summary === null ? (known ?? null) : rowOfSummary(summary);
 }

@@ -19,8 +19,9 @@ export function useBlockLines(
   const [{ plain }, setRead] = useState(() => ({ plain: new Map<number, boolean>() }));
   for (const { height, txCount, finalRound } of recent) plain.set(height, isPlain(txCount, finalRound));
   const [unfolded, setUnfolded] = useState<readonly BlockLine[]>([]);
-  const isApart = (at: number) =>
-    at === selected || unfolded.some(({ newest, oldest }) => oldest <= at && at <= newest);
+  const isApart = (at: number) => unfolded.some(({ newest, oldest }) => oldest <= at && at <= newest);
+  // A block keeps its line when another is selected, so that no line moves under the pointer.
+  if (selected !== null && !isApart(selected)) setUnfolded([...unfolded, { newest: selected, oldest: selected }]);
   const { count, at, unread } = blockLines(tip, firstKept, (height) => plain.get(height) && !isApart(height));
   const { heightPx, topPx, first, until } = useRowWindow(scroller, count, rowPx);
 

@@ -56,8 +56,10 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
             <Sentence isSmall />
           ))}
       </div>
-      <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">{hasTable && <Story />}
-{hasTable && isTall && <RoundsGrid className="mt-3" />}</div>
+      <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">
+        {hasTable && <Story />}
+        {hasTable && isTall && <RoundsGrid className="mt-3" />}
+      </div>
     </main>
   );
 }

@@ -25,7 +25,11 @@ export const rowOfSummary = (block: BlockSummary): BlockRow => ({
   from: block.signers === null ? "reported" : "verified",
 });
 
-export const rowOfDetail = ({ header, blockId, certificate }: BlockDetail): BlockRow => ({
+export const rowOfDetail = ({
+  header,
+  blockId,
+  certificate,
+}: Pick<BlockDetail, "header" | "blockId" | "certificate">): BlockRow => ({
   height: header.height,
   id: blockId,
   timestampMs: header.timestampMs,

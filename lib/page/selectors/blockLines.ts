@@ -15,18 +15,17 @@ export interface BlockLines {
 
 /** Runs end at the multiples of this height, which bounds the blocks that are read for one line. */
 export const RUN_BLOCKS_MAX = 100;
+/** The blocks at each end of the list that keep their own lines, so that a reader sees blocks arrive, and where the chain begins. */
+const END_BLOCKS = 3;
 
-/**
- * The tip always has its own line.
- * @param folds whether a block may be part of a run; undefined if it has not been read
- */
+/** @param folds whether a block may be part of a run; undefined if it has not been read */
 export function blockLines(tip: number, firstKept: number, folds: (height: number) => boolean | undefined): BlockLines {
   const lines: BlockLine[] = [];
   let height = tip;
   for (; height >= firstKept && folds(height) !== undefined; height--) {
     const newest = height;
-    if (height < tip && folds(height))
-      while (height > firstKept && height % RUN_BLOCKS_MAX !== 0 && folds(height - 1)) height--;
+    if (height <= tip - END_BLOCKS && folds(height))
+      while (height > firstKept + END_BLOCKS && height % RUN_BLOCKS_MAX !== 0 && folds(height - 1)) height--;
     lines.push({ newest, oldest: height });
   }
   const single = (at: number): BlockLine => ({ newest: at, oldest: at });

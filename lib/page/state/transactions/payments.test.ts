@@ -1,0 +1,33 @@
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { viewOf } from "@/lib/trace/testing/samples";
+import { initialState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { createPayments } from "./payments";
+
+test("while the switch is on, one payment follows each block, also after a refusal", () => {
+  const view = viewOf([]);
+  const store = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view });
+  const texts: string[] = [];
+  const timers = new Map<() => void, number>();
+  async function refuse(payload: Uint8Array): Promise<void> {
+    texts.push(new TextDecoder().decode(payload));
+    throw new Error("paused");
+  }
+  const payments = createPayments(store, refuse, (delayMs, run) => {
+    timers.set(run, delayMs);
+    return () => void timers.delete(run);
+  });
+  function reach(height: number): void {
+    store.setState({ view: { ...view, tip: { ...view.tip, height } } });
+    for (const run of timers.keys()) run();
+    timers.clear();
+  }
+  reach(1);
+  payments.set(true);
+  expect([...timers.values()]).toEqual([0.8 * present(view.table?.params, "parameters").idleMs]);
+  for (const height of [1, 1, 2, 2]) reach(height);
+  payments.set(false);
+  reach(3);
+  expect(texts).toEqual(["Ben pays Cai 8", "Cai pays Dee 15"]);
+});
