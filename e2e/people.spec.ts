@@ -56,6 +56,8 @@ test("late people get seats, and those who stay start over when too many have le
   await press(ben.page, "Stand in");
   await press(notices(ada.page), "Add a seat");
   await expectRole(ben, "validating");
+  // A phone shows one notice at a time, and the news of the added seat comes first.
+  await press(notices(ben.page), "Dismiss");
   await expect(ben.page.getByText("The screen stays on while this tab validates.")).toBeVisible();
 
   const other = await browser.newContext({ reducedMotion: "reduce" });
