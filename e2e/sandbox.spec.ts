@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, type Page } from "@playwright/test";
-import { choose, test } from "./actors";
+import { test } from "./actors";
 
 /** A page that is compiled, a worker that starts, and a machine that does other things as well. */
 const OPENS_MS = 30_000;
@@ -90,7 +90,9 @@ test("a table with nothing to order says that it is idle, and leaves idle mode b
   await expect(sentence).toBeHidden();
   await expect(page.getByText("has no transactions to propose. An empty block follows in")).toBeVisible();
 
-  await choose(page, "Turn Sample payments on");
+  await page.getByRole("button", { name: "Search" }).click();
+  await expect(page.getByRole("option", { name: /Fails to commit|Fails to propose|Too few sig/ })).toHaveCount(3);
+  await page.getByRole("option", { name: "Turn Sample payments on" }).click();
   await page.getByRole("navigation", { name: "Views" }).getByRole("button", { name: "Chain" }).click();
   const blocks = page.getByRole("region", { name: "Final blocks, newest first" });
   await blocks.getByRole("button", { name: /^\d\d empty blocks/ }).click();
@@ -123,8 +125,8 @@ test("another site can frame the sandbox, which then leads to no other page; tho
   await page.evaluate(() => addEventListener("keydown", ({ key }) => document.body.setAttribute("data-key", key)));
   const compact = page.frameLocator("iframe").last();
   await page.locator("iframe").last().scrollIntoViewIfNeeded();
-  await compact.getByRole("button", { name: "Freeze" }).click();
-  await expect(compact.getByRole("button", { name: "Run" })).toBeVisible();
+  await compact.getByRole("button", { name: "Run" }).click();
+  await expect(compact.getByRole("button", { name: "Freeze" })).toBeVisible();
   await page.keyboard.press("PageDown");
   await expect(page.locator("body")).toHaveAttribute("data-key", "PageDown");
 });
