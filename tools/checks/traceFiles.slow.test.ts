@@ -54,6 +54,11 @@ describe("opens in Replay:", () => {
     for (const type of ["began", "links", "message", "final"]) expect(typesOf(file)).toContain(type);
   });
 
+  test("a trace of release 1.4.0, whose first view has a decided round", async () => {
+    const file = await opened(readFileSync(resolve(ROOT, "lib/trace/testing/decided.ndjson"), "utf8"));
+    expect(file.perspectives[0]?.base.decided).toMatchObject([{ height: 1, round: 0, committer: 0 }]);
+  });
+
   // Its virtual minutes take real time, and more on a busy machine.
   test("a sandbox in which every fault was tried", async () => {
     const seen = sandboxEvents();
