@@ -1,7 +1,8 @@
 /** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
 import type { ReactNode } from "react";
-import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
-import type { Preset } from "@/lib/protocol/chain/params";
+import { PRESET_TEXTS, type PresetText } from "@/lib/page/state/joining/tableForm";
+
+type Preset = PresetText["preset"];
 
 interface PresetFieldProps {
   /** Undefined if the timing is that of no preset. */

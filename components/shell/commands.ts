@@ -88,11 +88,17 @@ export function useCommands(): readonly Command[] {
     { id: "export", title: "Export the trace", group: "Table", run: () => void exportTrace(tab) },
     {
       id: "present",
-      title: shell.isPresenting ? "Stop presenting" : "Present with a phone",
+      title: shell.isPresenting ? "Stop presenting" : "Present",
+      group: "Page",
+      run: () => shell.present(!shell.isPresenting),
+    },
+    {
+      id: "phone",
+      title: "Present with a phone",
       group: "Page",
       run: () => {
-        shell.present(!shell.isPresenting);
-        if (!shell.isPresenting) shell.open("phone");
+        shell.present(true);
+        shell.open("phone");
       },
     },
     { id: "sandbox", title: "Open a sandbox", group: "Page", run: () => openBeside("/sandbox") },
@@ -124,9 +130,9 @@ function offeredBy({ isSandbox, replay }: Tab, all: readonly Command[], hasTable
   return replay === undefined ? here : here.filter(({ group, id }) => group !== "Validator" && !LIVE_ONLY.has(id));
 }
 
-const NEED_ROUTES: ReadonlySet<string> = new Set(["moment", "present", "sandbox", "replay"]);
-const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "rouse", "present"]);
-const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present"]);
+const NEED_ROUTES: ReadonlySet<string> = new Set(["moment", "present", "phone", "sandbox", "replay"]);
+const LIVE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "submit", "rouse", "present", "phone"]);
+const STARTED_ONLY: ReadonlySet<string> = new Set(["moment", "present", "phone"]);
 const TABLE_ONLY: ReadonlySet<string> = new Set(["share", "copy-view", "leave"]);
 
 interface Standing {
