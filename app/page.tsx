@@ -45,13 +45,13 @@ export default async function LandingPage() {
                 a sequencer that fails.
               </p>
             </div>
+            <div className="lg:row-start-3">
+              <Actions />
+            </div>
             <div className="lg:col-start-2 lg:row-span-4 lg:row-start-1">
               <OriginsProvider value={origins}>
                 <LivingPart still={<StillRing />} />
               </OriginsProvider>
-            </div>
-            <div className="lg:row-start-3">
-              <Actions />
             </div>
           </div>
           <div className="grid grid-cols-[minmax(0,1fr)] items-start gap-x-16 gap-y-12 lg:grid-cols-[minmax(0,1fr)_26rem]">

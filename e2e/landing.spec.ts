@@ -22,6 +22,7 @@ test("on a phone the landing page fits with letters of twice the size too", asyn
   await page.setViewportSize({ width: 390, height: 800 });
   await page.goto("/");
   await expect(page.getByRole("link", { name: "Use it from a program" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Start a table" }).first()).toBeInViewport();
   expect(await widthWithLargeText(page)).toBeLessThanOrEqual(390);
 });
 
