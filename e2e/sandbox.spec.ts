@@ -88,7 +88,7 @@ test("a table with nothing to order says that it is idle, and leaves idle mode b
   await expect(phases.getByRole("listitem").filter({ hasText: "Propose" })).toHaveAttribute("aria-current", "step");
   await page.getByRole("button", { name: "Leave idle mode" }).click();
   await expect(sentence).toBeHidden();
-  await expect(page.getByText("has no transactions to propose. An empty block follows in")).toBeVisible();
+  await expect(page.getByText("waits for a transaction. Without one, an empty block is due in")).toBeVisible();
 
   await page.getByRole("button", { name: "Search" }).click();
   await expect(page.getByRole("option", { name: /Fails to commit|Fails to propose|Too few sig/ })).toHaveCount(3);

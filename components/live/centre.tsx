@@ -19,13 +19,16 @@ export function Centre() {
     return { height: it?.height ?? view.height, round: it?.round ?? 0, failed, skipped: before.length - failed };
   });
   return (
-    <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center">
+    <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center @max-[27rem]:-mt-1">
       {!isUnknown && (
         <>
           <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted">
             round {round}
-            {failed > 0 && <span className="text-fail">{` · ${failed} failed`}</span>}
-            {skipped > 0 && ` · ${skipped} skipped`}
+            {/* A small ring has no room for them. */}
+            <span className="@max-[27rem]:sr-only">
+              {failed > 0 && <span className="text-fail">{` · ${failed} failed`}</span>}
+              {skipped > 0 && ` · ${skipped} skipped`}
+            </span>
           </span>
           <span className="font-semibold text-[clamp(1.25rem,6.6cqw,2.5rem)] leading-none tracking-tight">
             #{height}

@@ -44,7 +44,11 @@ describe("the sentence", () => {
     ["The table has not started yet.", [], 0],
     ["Only votes are accepted for 0.9 s, so that late votes are counted first.", [entered()], 100],
     ["Ada is the committer. Without its commitment the round is skipped in 6 s.", [entered()], 1_100],
-    ["Cai has no transactions to propose. An empty block follows in 2.9 s.", [peerUp(2), entered(), drawn(2)], 1_100],
+    [
+      "Cai waits for a transaction. Without one, an empty block is due in 2.9 s.",
+      [peerUp(2), entered(), drawn(2)],
+      1_100,
+    ],
     ["Cai is not voting. Without a block the round is skipped in 6 s.", [entered(), drawn(2)], 1_100],
     ["Ada must propose a block. Without one the round is skipped in 3.9 s.", [entered(), drawn(0)], 4_100],
     [
@@ -64,7 +68,7 @@ describe("the sentence", () => {
     ],
     ["Cai must propose a block. Without one the round is skipped in 3.0 s.", [peerUp(2), IDLE, drawn(2)], 61_002],
     [
-      "Cai has no transactions to propose. An empty block follows in 2.9 s.",
+      "Cai waits for a transaction. Without one, an empty block is due in 2.9 s.",
       [peerUp(2), IDLE, drawn(2), EXITED_IDLE],
       1_102,
     ],

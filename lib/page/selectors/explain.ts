@@ -121,7 +121,7 @@ function proposing(view: View, round: RoundView, nowMs: number): readonly Part[]
   // P7: with an empty pool the proposer waits. This tab's pool stands for the proposer's.
   const emptyAt = enteredAt + idleMs;
   if (view.pool.waiting === 0 && nowMs < emptyAt)
-    return [...head, "has no transactions to propose. An empty block follows in ", { untilMs: emptyAt }, "."];
+    return [...head, "waits for a transaction. Without one, an empty block is due in ", { untilMs: emptyAt }, "."];
   return [...head, "must propose a block. Without one the round is skipped in ", deadlineOf(round), "."];
 }
 
@@ -165,7 +165,7 @@ function overdue(view: View, round: RoundView): readonly Part[] {
 
 function skipping(view: View, round: RoundView): string {
   const { count, of } = tallyOf(view, round.nullified);
-  return `${count} of ${countOf(of, "seat has", "seats have")} voted to skip round ${round.round}`;
+  return `${count} of ${countOf(of, "seat")} ${count === 1 ? "has" : "have"} voted to skip round ${round.round}`;
 }
 
 function why(view: View, round: RoundView): string {
