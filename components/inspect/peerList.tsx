@@ -7,6 +7,7 @@ import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { isSeatNumber } from "@/lib/page/selectors/names";
 import { LINK_WORDS } from "@/lib/page/selectors/seatSummary";
+import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useSeatSummaries, useView } from "@/lib/page/state/useTab";
 import { Section } from "./rows";
 
@@ -15,6 +16,7 @@ export function PeerList() {
   const seats = useSeatSummaries(({ seat, name, signingKey, head, link, rttMs, isPractice }) => {
     return { seat, name, signingKey, head, link, rttMs, isPractice };
   });
+  const paused = usePausedSeats();
   const [selection, select] = useSelection();
   const observers = useView(({ peers }) => peers.filter(({ seat }) => seat === null).length);
   const table = useView((view) => view.table);
@@ -30,6 +32,7 @@ export function PeerList() {
       <ul className="flex flex-col text-sm">
         {seats.map((summary) => {
           const { seat, name, signingKey, head, link, rttMs, isPractice } = summary;
+          const isPaused = paused.includes(seat);
           const isSelected = selection?.type === "validator" && selection.seat === seat;
           return (
             <li key={seat}>
@@ -43,8 +46,17 @@ export function PeerList() {
                 <Face signingKey={signingKey} head={head} className="size-5" />
                 <span className="min-w-0 truncate font-medium">{name}</span>
                 {isPractice && <Badge>practice</Badge>}
-                <span className={cn("ml-auto shrink-0 text-muted", rttMs !== null && "font-mono")}>
-                  {link === "linked" && rttMs !== null ? `${rttMs.toFixed(0)} ms` : LINK_WORDS[link]}
+                <span
+                  className={cn(
+                    "ml-auto shrink-0 tabular-nums",
+                    isPaused || link === "suspect" ? "text-warn" : "text-muted",
+                  )}
+                >
+                  {isPaused
+                    ? "paused"
+                    : link === "linked" && rttMs !== null
+                      ? `${rttMs.toFixed(0)} ms`
+                      : LINK_WORDS[link]}
                 </span>
               </button>
             </li>

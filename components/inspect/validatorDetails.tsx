@@ -11,6 +11,7 @@ import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
 import { LINK_WORDS, seatSummaries } from "@/lib/page/selectors/seatSummary";
 import { peopleOf } from "@/lib/page/state/history/sight";
+import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useWholeView } from "@/lib/page/state/useTab";
 import { currentRound } from "@/lib/trace/phase";
 import type { SeatView } from "@/lib/trace/view";
@@ -23,6 +24,7 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
   const view = useWholeView();
   const serverPresence = useTabState(({ members, online }) => ({ members, online }));
   const summary = seatSummaries(view, serverPresence)[seat];
+  const isPaused = usePausedSeats().includes(seat);
   const counted = view.seats[seat];
   const peer = view.peers.find((it) => it.seat === seat);
   if (summary === undefined || counted === undefined)
@@ -34,9 +36,13 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
         <Face signingKey={signingKey} head={head} className="size-11" />
         <div className="flex flex-wrap gap-1.5">
           {isPractice && <Badge tone="wait">practice</Badge>}
-          <Badge tone={link === "linked" || link === "self" ? "final" : link === "present" ? "plain" : "warn"}>
-            {LINK_WORDS[link]}
-          </Badge>
+          {isPaused ? (
+            <Badge tone="warn">paused</Badge>
+          ) : (
+            <Badge tone={link === "linked" || link === "self" ? "final" : link === "present" ? "plain" : "warn"}>
+              {LINK_WORDS[link]}
+            </Badge>
+          )}
           {evidence > 0 && <Badge tone="fail">signed twice</Badge>}
           {counted.blamed !== null && <Badge tone="fail">protocol violation</Badge>}
         </div>

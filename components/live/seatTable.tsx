@@ -6,6 +6,7 @@ import { type DataColumn, DataTable } from "@/components/table/dataTable";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
 import { LINK_WORDS, type SeatSummary } from "@/lib/page/selectors/seatSummary";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
+import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 
 export function SeatTable() {
   const summaries = useShownSeats();
@@ -27,7 +28,12 @@ const seatId = ({ seat }: SeatSummary): string => `${seat}`;
 const COLUMNS: readonly DataColumn<SeatSummary>[] = [
   { id: "seat", name: "Seat", className: "font-mono", cell: ({ seat }) => seat },
   { id: "name", name: "Name", isName: true, cell: (summary) => <Name summary={summary} /> },
-  { id: "link", name: "Link", className: "text-muted max-sm:whitespace-normal", cell: linkWords },
+  {
+    id: "link",
+    name: "Link",
+    className: "text-muted max-sm:whitespace-normal",
+    cell: (summary) => <Link summary={summary} />,
+  },
   { id: "role", name: "Role", className: "max-sm:whitespace-normal", cell: roleWords },
   {
     id: "attestation",
@@ -52,7 +58,8 @@ function Name({ summary: { seat, name, isPractice } }: { readonly summary: SeatS
   );
 }
 
-function linkWords({ link, rttMs }: SeatSummary): string {
+function Link({ summary: { seat, link, rttMs } }: { readonly summary: SeatSummary }) {
+  if (usePausedSeats().includes(seat)) return "paused";
   return rttMs === null ? LINK_WORDS[link] : `${LINK_WORDS[link]}, ${Math.round(rttMs)} ms`;
 }
 

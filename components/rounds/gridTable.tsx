@@ -32,7 +32,7 @@ const GAP =
   "bg-[repeating-linear-gradient(135deg,color-mix(in_srgb,var(--warn)_30%,transparent)_0_1px,transparent_1px_7px)]";
 
 export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTableProps) {
-  const { isDense, nameRem, buttonRem, lastVoteRem } = plan;
+  const { isDense, isLarge, nameRem, buttonRem, lastVoteRem } = plan;
   const unused = plan.columns - columns.length;
   return (
     <table className="w-full min-w-0 flex-1 table-fixed border-separate border-spacing-0">
@@ -68,7 +68,10 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
         {rows.map((row) => (
           <tr
             key={row.signingKey}
-            className={cn("*:border-line *:border-t", isDense ? "h-[max(24px,1.25rem)]" : "h-12")}
+            className={cn(
+              "*:border-line *:border-t",
+              isDense ? "h-[max(24px,1.25rem)]" : isLarge ? "h-[clamp(3rem,9dvh,5.5rem)]" : "h-12",
+            )}
           >
             <Validator row={row} plan={plan} />
             {columns.map(({ height, round, outcome, isRecorded, cells }, at) => (
@@ -81,6 +84,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
                 isStopped={row.since !== null && height >= row.since}
                 isHeld={at === heldAt}
                 isDense={isDense}
+                isLarge={isLarge}
               />
             ))}
             {unused > 0 && <td colSpan={unused} />}
@@ -143,7 +147,11 @@ const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow
             {isSelf && !hasNote && <span className="text-2xs text-muted">you</span>}
           </div>
           {hasNote && (
-            <div className={cn("text-2xs", isStopped ? "font-medium text-warn" : "pl-5 text-muted")}>{note}</div>
+            <div
+              className={cn("text-2xs", !plan.isDense && "pl-5", isStopped ? "font-medium text-warn" : "text-muted")}
+            >
+              {note}
+            </div>
           )}
         </div>
         {control !== null && <PauseSeat name={name} {...control} hasText={plan.hasButtonText} />}
@@ -183,24 +191,23 @@ function PauseSeat({ seat, name, isPaused, hasText }: PauseSeatProps) {
   );
 }
 
-interface CellProps extends Pick<Column, "height" | "outcome"> {
+interface CellProps extends Pick<Column, "height" | "outcome">, Pick<GridPlan, "isDense" | "isLarge"> {
   /** Null if it cannot be held. */
   readonly round: number | null;
   /** Joined by commas, so that equal marks are equal props. */
   readonly marks: string | null;
   readonly isStopped: boolean;
   readonly isHeld: boolean;
-  readonly isDense: boolean;
 }
 
 const VOTES: ReadonlySet<Mark> = new Set(["attest", "finality", "skip"]);
 
-const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHeld, isDense }: CellProps) {
+const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHeld, isDense, isLarge }: CellProps) {
   const { walk } = useTab();
   const all = marks ? (marks.split(",") as Mark[]) : [];
   const votes = all.filter((mark) => VOTES.has(mark));
   const duties = all.filter((mark) => !VOTES.has(mark));
-  const size = !isDense ? "size-3" : all.length > 3 ? "size-2" : "size-2.5";
+  const size = isLarge ? "size-4" : !isDense ? "size-3" : all.length > 3 ? "size-2" : "size-2.5";
   const signs = (some: readonly Mark[]) => some.map((mark) => <Sign key={mark} mark={mark} className={size} />);
   const words = marks === null ? "had no seat" : all.map((mark) => MARK_WORDS[mark]).join(", ") || "nothing seen";
   return (
@@ -220,8 +227,9 @@ const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHe
         role="img"
         aria-label={words}
         className={cn(
-          "flex items-center justify-center gap-0.5 text-faint *:flex *:gap-0.5",
-          !isDense && "flex-col *:h-3",
+          "flex items-center justify-center text-faint *:flex",
+          !isLarge && "gap-0.5 *:gap-0.5",
+          isLarge ? "flex-col gap-1 *:h-4" : !isDense && "flex-col *:h-3",
         )}
       >
         {marks === null && "–"}

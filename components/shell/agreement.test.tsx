@@ -1,5 +1,6 @@
 /** What is said of one moment in several places is the same in each. */
 import { describe, expect, test } from "vitest";
+import { PeerList } from "@/components/inspect/peerList";
 import { Centre } from "@/components/live/centre";
 import { SeatTable } from "@/components/live/seatTable";
 import { Sentence } from "@/components/live/sentence";
@@ -54,6 +55,16 @@ describe("one moment", () => {
     expect(wordsOf(<Sentence />, { view })).toMatch(/^Block 1: .+ the empty block is final\.$/);
     expect(wordsOf(<TallyCaption kind="finality" />, { view })).toMatch(/3\/4 .+ signed by Ada, Ben and Cai$/);
     expect(wordsOf(<SeatTable />, { view })).toContain("round 0 of block 1");
+  });
+
+  test("calls a paused validator paused in every list", () => {
+    const pause = { id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: Number.MAX_SAFE_INTEGER } as const;
+    const view = { ...viewOf([entered(), peerUp(0), peerUp(2), peerUp(3)], { seat: 1 }), faults: [pause] };
+    for (const moment of [{ view }, { view: { ...view, faults: [] }, now: view }]) {
+      expect(wordsOf(<PeerList />, moment)).toContain("Ada paused");
+      expect(wordsOf(<SeatTable />, moment)).toContain("Ada paused");
+      expect(wordsOf(<PeersChip />, moment)).toBe("3 of 4 voting quorum 3 of 4 voting, 3 needed");
+    }
   });
 
   test("has one current round, also if votes of a later one are here", () => {

@@ -3,7 +3,7 @@
 import { CloudOff } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
-import { votingWords } from "@/lib/page/selectors/quorum";
+import { votingShare, votingWords } from "@/lib/page/selectors/quorum";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useTabState } from "@/lib/page/state/useTab";
 
@@ -12,18 +12,24 @@ export function PeersChip() {
   const { need, quorum } = voting;
   const hasLeft = useTabState(({ left }) => left);
   if (need === 0 || hasLeft) return null;
+  const tone = quorum === "missing" ? "text-warn" : "text-muted";
   return (
-    <span
-      className={cn(
-        "hidden items-center gap-2 whitespace-nowrap text-sm @min-[64rem]:flex",
-        quorum === "missing" ? "text-warn" : "text-muted",
-      )}
-    >
-      {quorum === "missing" && <b className="font-medium">no quorum</b>}
-      {quorum === "present" && <span className="sr-only">quorum</span>}
-      {quorum === "present" && <span aria-hidden className="size-1.5 rounded-full bg-final" />}
-      <span>{votingWords(voting)}</span>
-    </span>
+    <>
+      <span
+        className={cn(
+          "hidden overflow-hidden whitespace-nowrap text-center text-2xs leading-tight @min-[22rem]:@max-[64rem]:block",
+          tone,
+        )}
+      >
+        <b className="block font-semibold text-xs">{votingShare(voting)}</b> voting
+      </span>
+      <span className={cn("hidden items-center gap-2 whitespace-nowrap text-sm @min-[64rem]:flex", tone)}>
+        {quorum === "missing" && <b className="font-medium">no quorum</b>}
+        {quorum === "present" && <span className="sr-only">quorum</span>}
+        {quorum === "present" && <span aria-hidden className="size-1.5 rounded-full bg-final" />}
+        <span>{votingWords(voting)}</span>
+      </span>
+    </>
   );
 }
 

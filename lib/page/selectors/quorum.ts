@@ -42,6 +42,12 @@ export function votingOf(known: Attendance): Voting {
 export const votingWords = ({ seats, n, need, bound }: Voting): string =>
   `${bound === null ? "" : `${bound} `}${seats.length} of ${n} voting, ${need} needed`;
 
+const BOUND_SIGNS = { "at least": "≥", "at most": "≤" } as const;
+
+/** "2 of 4", for a narrow bar. */
+export const votingShare = ({ seats, n, bound }: Voting): string =>
+  `${bound === null ? "" : BOUND_SIGNS[bound]}${seats.length} of ${n}`;
+
 /** `unknown` while the tab is loading, and while validators only seem silent. */
 export function quorumOf(known: Attendance): "present" | "unknown" | "missing" {
   const { view, returning = 0 } = known;

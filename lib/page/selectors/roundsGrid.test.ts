@@ -5,7 +5,7 @@ import type { BlockSummary, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { gridPlan } from "./gridPlan";
 import { gridRows } from "./gridRows";
-import { gridColumns, steadyView } from "./roundsGrid";
+import { gridColumns, pausedAt, steadyView } from "./roundsGrid";
 
 const final = (height: number, about?: Partial<BlockSummary>): TraceFact => ({
   type: "final",
@@ -62,6 +62,12 @@ test("a paused validator's gap begins after its last vote", () => {
   expect(rowsOf(view, 3)[3]).toMatchObject({ note: "paused since #2", since: 2, lastVote: 1 });
 });
 
+test("a held round shows a validator as paused only within its gap", () => {
+  const live = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
+  expect(pausedAt(viewOf(HEALTHY), live, [2, 3])).toEqual([]);
+  expect(pausedAt(viewOf([...HEALTHY, ...decided(1)]), live, [2, 3])).toEqual([3]);
+});
+
 test("marks and buttons follow a validator to its new seat", () => {
   const validators = [...tableOf().validators.slice(1), { name: "Eve", signingKey: keyOf(9) }];
   const before = [...HEALTHY, ...decided(1)];
@@ -82,7 +88,7 @@ test("a held round stays in sight, and the grid stands still once its height is 
 
 test.each([
   { screen: "a phone", widthRem: 22.3, seats: 8, isTouched: true, parts: 1, columns: 4 },
-  { screen: "a laptop", widthRem: 32, seats: 4, isTouched: false, parts: 1, columns: 7 },
+  { screen: "a laptop", widthRem: 32, seats: 4, isTouched: false, parts: 1, columns: 6 },
   { screen: "a projector", widthRem: 42, seats: 30, isTouched: false, parts: 2, columns: 5 },
 ])("$screen shows $columns rounds of $seats seats", ({ parts, columns, ...room }) => {
   expect(gridPlan({ ...room, digits: 3, hasButtons: true })).toMatchObject({ parts, columns });

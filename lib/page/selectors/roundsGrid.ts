@@ -58,6 +58,13 @@ export function stoppedSince(view: View, signingKey: string): number | null {
   return Math.min((lastVoteOf(view, seat) ?? 0) + 1, view.height);
 }
 
+/** Of the seats that are paused in `live`, those that have not voted from the height of `held` on, as seats of `held`. */
+export const pausedAt = (held: View, live: View, paused: readonly number[]): readonly number[] =>
+  paused
+    .filter((seat) => (lastVoteOf(live, seat) ?? 0) < held.height)
+    .map((seat) => seatOf(held, live.table?.validators[seat]?.signingKey))
+    .filter((seat) => seat >= 0);
+
 interface Source extends Place {
   readonly outcome: Column["outcome"];
   readonly seen: RoundView | undefined;

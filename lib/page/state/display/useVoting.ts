@@ -1,12 +1,12 @@
 "use client";
 /** Who is voting at the displayed moment. */
 import { type Voting, votingOf } from "@/lib/page/selectors/quorum";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
+import { usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
 
 export function useVoting(): Voting {
   const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
   const controlled = usePausable();
-  // A seat may have paused after the held moment.
-  return useDisplayed(({ view, held }) => votingOf({ ...presence, view, controlled: held ? [] : controlled }));
+  const paused = usePausedSeats().map((seat) => ({ seat, isPaused: true }));
+  return useDisplayed(({ view, held }) => votingOf({ ...presence, view, controlled: held ? paused : controlled }));
 }

@@ -1,6 +1,7 @@
 /** Pauses and resumes any validator that this page controls. In a sandbox and at a devnet, a pause is an injected fault. */
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
+import { pausedAt } from "@/lib/page/selectors/roundsGrid";
 import type { PauseRequest } from "@/lib/page/state/lab/pauseRequests";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
@@ -49,10 +50,11 @@ export function usePausable(): readonly RunSeat[] {
   );
 }
 
-/** The paused seats, for a drawing of the table. A held view shows none, because they may have paused later. */
+/** The seats that are paused at the displayed moment. */
 export function usePausedSeats(): readonly number[] {
-  const isHeld = useDisplayed(({ held }) => held);
-  return usePausable().flatMap(({ seat, isPaused }) => (isPaused && !isHeld ? [seat] : []));
+  const { store } = useTab().session;
+  const paused = usePausable().flatMap(({ seat, isPaused }) => (isPaused ? [seat] : []));
+  return useDisplayed(({ view, held }) => (held ? pausedAt(view, store.getState().view, paused) : paused));
 }
 
 const NO_REQUEST = createStore<PauseRequest | null>(() => null);

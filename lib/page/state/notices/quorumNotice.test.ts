@@ -86,3 +86,11 @@ test("without the server, the notice offers neither a link nor a new table", () 
   const [notice] = noticesOf(stateOf(viewOf([peerUp(1), entered()]), { online: false }));
   expect(notice).toMatchObject({ kind: "no-quorum", action: "none" });
 });
+
+test("a quorum that this browser has paused is missing at once, as in the top bar", () => {
+  const state = stateOf(viewOf(linked));
+  expect(noticesOf(state, false, [1])).toEqual([]);
+  expect(noticesOf(state, false, [1, 2])).toMatchObject([
+    { title: "2 of 4 voting, 3 needed: rounds will fail", action: "resumeAll" },
+  ]);
+});

@@ -12,12 +12,12 @@ import type { Notice } from "./notice";
 export function quorumNotice(state: TabState, inSandbox: boolean, paused: readonly number[]): Notice | null {
   const { view, left, hasFreshLoss } = state;
   const { table } = view;
-  const links = linksOf(state);
+  const known = { ...state, controlled: paused.map((seat) => ({ seat, isPaused: true })) };
+  const links = linksOf(known);
   if (table === null || left || isStandingStill(view)) return null;
   // If only this tab's own vote is missing, the notice of its mode says why.
-  if (quorumOf(state) !== "missing" || !isShort(links, table.q)) return null;
-  const controlled = paused.map((seat) => ({ seat, isPaused: true }));
-  const title = `${votingWords(votingOf({ ...state, controlled }))}: rounds will fail`;
+  if (quorumOf(known) !== "missing" || !isShort(links, table.q)) return null;
+  const title = `${votingWords(votingOf(known))}: rounds will fail`;
   const resumed = links.map((link, seat) => (paused.includes(seat) ? "linked" : link));
   if (paused.length > 0 && !isShort(resumed, table.q)) {
     const names = `${listWords(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;
