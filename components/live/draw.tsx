@@ -24,7 +24,7 @@ export function Draw() {
         {beta === null ? "–" : ends(beta)}
         <Tick of="verified" className="size-[1.1em]" />
       </span>
-      <span className="text-muted">
+      <span className="text-muted @max-[17rem]:sr-only">
         {`mod ${modulus} = `}
         <b className="font-semibold text-propose">
           <span className="@max-[27rem]:sr-only">seat </span>

@@ -5,8 +5,8 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
-import { failureStory } from "@/lib/page/selectors/failureStory";
-import { quorumOf } from "@/lib/page/selectors/quorum";
+import { failureStory, unseenFailureWords } from "@/lib/page/selectors/failureStory";
+import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { edgeObstacle, isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
@@ -64,9 +64,10 @@ function Coming() {
 function LastFailure() {
   const { walk } = useTab();
   const paused = usePausedSeats();
-  const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
-  const story = useView((view) => failureStory(view, paused, quorumOf({ ...presence, view }) === "missing"));
-  if (story === null) return <p className="text-muted">When a round fails, the reason appears here.</p>;
+  const { quorum } = useVoting();
+  const unseen = useView(unseenFailureWords);
+  const story = useView((view) => failureStory(view, paused, quorum === "missing"));
+  if (story === null) return <p className="text-muted">{unseen ?? "When a round fails, the reason appears here."}</p>;
   const { height, round, text, isStuck } = story;
   if (isStuck) return <p>{`#${height} round ${round}: ${text}`}</p>;
   return (

@@ -10,6 +10,7 @@ import { quorumOf } from "@/lib/page/selectors/quorum";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
 import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
+import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
@@ -64,11 +65,12 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
 
 function Meanwhile() {
   const tab = useTab();
+  const controlled = usePausable();
   const text = useTabState((state) => {
     const { height, mode } = state.view;
     if (state.left) return null;
     if (mode.type === "paused") return `Your validator is paused at #${height}.`;
-    const isWaiting = isStopped(tab) || quorumOf(state) === "missing";
+    const isWaiting = isStopped(tab) || quorumOf({ ...state, controlled }) === "missing";
     return isWaiting ? `The table waits at #${height}.` : `The table runs on, and is at #${height}.`;
   });
   return <p className="@md:order-none order-last @md:flex-1 basis-full @md:text-center text-muted text-xs">{text}</p>;

@@ -5,7 +5,7 @@ import { useMedia } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
 import { gridPlan } from "@/lib/page/selectors/gridPlan";
 import { gridRows } from "@/lib/page/selectors/gridRows";
-import { gridColumns, isSamePlace, steadyView } from "@/lib/page/selectors/roundsGrid";
+import { gridColumns, isOutdated, isSamePlace, steadyView } from "@/lib/page/selectors/roundsGrid";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
@@ -69,7 +69,7 @@ function useGrid(widthRem: number) {
     const rows = gridRows(view, live, presence, pausable);
     const hasButtons = rows.some(({ control }) => control !== null);
     const plan = gridPlan({ widthRem, seats: rows.length, digits: String(view.height).length, hasButtons, isTouched });
-    const columns = gridColumns(view, plan.columns, held);
+    const columns = gridColumns(view, plan.columns, held).filter((it) => !isOutdated(it, held, live));
     return { plan, rows, columns, heldAt: columns.findIndex((it) => isSamePlace(it, held)) };
   });
 }

@@ -51,7 +51,7 @@ export function PhasePill({ className }: { readonly className?: string }) {
       <span className="whitespace-nowrap text-muted @min-[48rem]:@max-[56rem]:hidden @max-[27rem]:hidden">
         round {round}
       </span>
-      <span className="hidden w-[4.6rem] font-medium @min-[40rem]:inline @min-[48rem]:@max-[56rem]:hidden">
+      <span className="hidden w-[4.6rem] font-medium @min-[44rem]:inline @min-[48rem]:@max-[56rem]:hidden">
         {words}
       </span>
     </div>

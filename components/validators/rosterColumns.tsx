@@ -21,7 +21,6 @@ export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },
   { id: "name", name: "Name", isName: true, sort: ({ name }) => name, cell: (row) => <Name row={row} /> },
   { id: "pause", name: "Pause", cell: (row) => <PauseSeat row={row} /> },
-  { id: "where", name: "Where", sort: ({ where }) => where, cell: ({ where }) => <Where where={where} /> },
   {
     id: "status",
     name: "Status",
@@ -29,6 +28,7 @@ export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
     sort: ({ status }) => status,
     cell: (row) => <Status row={row} />,
   },
+  { id: "where", name: "Where", sort: ({ where }) => where, cell: ({ where }) => <Where where={where} /> },
   {
     id: "release",
     name: "Release",

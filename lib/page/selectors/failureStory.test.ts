@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
-import { causeOf, failureStory } from "./failureStory";
+import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
+import { causeOf, failureStory, unseenFailureWords } from "./failureStory";
 
 const skipped = (reason: 1 | 2 | 5) => [
   ...[1, 2, 3].map((seat) => counted("nullify", seat, { reason })),
@@ -50,4 +50,10 @@ test("without a quorum, the round that has timed out is the failed one", () => {
     isStuck: true,
     text: "The VRF commitment of Ada drew Cai to propose, but no block arrived. Cai is paused. The round cannot end until 3 validators vote.",
   });
+});
+
+test("after a reload, a block of a later round shows that a round has failed", () => {
+  const words = (finalRound: number) =>
+    unseenFailureWords(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
+  expect([0, 1].map(words)).toEqual([null, "A round of #1 failed, but this tab has no recording of it."]);
 });

@@ -4,7 +4,7 @@ import { currentRound, hasTimedOut } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
 import { atStart } from "./names";
 import { asOf } from "./pastSeats";
-import { failureOf, lastFailed, listWords, seatName, tallyOf } from "./rounds";
+import { failureOf, lastFailed, listWords, seatName, skippedAt, tallyOf } from "./rounds";
 
 export interface FailureStory {
   readonly height: number;
@@ -34,6 +34,12 @@ export function failureStory(now: View, paused: readonly number[] = [], isStalle
       ? `${words}.${note}`
       : `${atStart(causeOf(view, round))}${note} The round cannot end until ${needed}.`;
   return { height, round: round.round, text, isStuck: stalled !== null };
+}
+
+/** For a tab that has seen no round fail, as after a reload: the last failure that its blocks prove, if any. */
+export function unseenFailureWords(view: View): string | null {
+  const block = view.blocks.findLast(({ height, finalRound }) => (finalRound ?? 0) > skippedAt(view, height));
+  return block === undefined ? null : `A round of #${block.height} failed, but this tab has no recording of it.`;
 }
 
 function timedOutRound(view: View): ReturnType<typeof lastFailed> {

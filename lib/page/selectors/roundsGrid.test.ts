@@ -5,7 +5,7 @@ import type { BlockSummary, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { gridPlan } from "./gridPlan";
 import { gridRows } from "./gridRows";
-import { gridColumns, pausedAt, steadyView } from "./roundsGrid";
+import { gridColumns, isOutdated, pausedAt, steadyView } from "./roundsGrid";
 
 const final = (height: number, about?: Partial<BlockSummary>): TraceFact => ({
   type: "final",
@@ -84,6 +84,9 @@ test("a held round stays in sight, and the grid stands still once its height is 
   expect(heads(late, 2, FIRST)).toEqual(["1/0 final", "2/0 final"]);
   expect(steadyView(FIRST, open, next, open)).toBe(next);
   expect(steadyView(FIRST, next, late, open)).toBe(next);
+  const outdated = (live: View) => gridColumns(next, 2).map((it) => isOutdated(it, FIRST, live));
+  expect(outdated(next)).toEqual([false, false]);
+  expect(outdated(late)).toEqual([false, true]);
 });
 
 test.each([

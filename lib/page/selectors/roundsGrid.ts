@@ -45,6 +45,10 @@ export function steadyView(held: Place, drawn: View, live: View, displayed: View
   return [live, drawn].find(shows) ?? displayed;
 }
 
+/** Whether a grid that stands still would call a round open whose height has been decided since. */
+export const isOutdated = ({ height, outcome }: Column, held: Place | null, live: View): boolean =>
+  held !== null && outcome === "open" && height > held.height && height <= live.tip.height;
+
 /** The highest height at which this tab has a vote of the seat's validator. */
 export function lastVoteOf(view: View, seat: number): number | null {
   const signed = view.blocks.findLast(({ height, signers }) => signers?.includes(seatAt(view, seat, height)));

@@ -170,7 +170,7 @@ describe("notices", () => {
     const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 9_000 }, heard(2)] as const;
     const [silent] = noticesOf(stateOf({ view: viewOf(steps), members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(silent?.title).toBe("2 of 4 voting, 3 needed: rounds will fail");
-    expect(silent?.text).toContain("Ben and Dee are connected but not responding");
+    expect(silent?.text).toContain("Ben and Dee are connected but not voting");
   });
 
   test("a halt names who signed both blocks, before everything else", () => {

@@ -45,7 +45,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   const isGuest = !inSandbox && view.seat === null;
   const text = [
     silent.length > 0 &&
-      `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not responding: paused, asleep or gone.`,
+      `${listWords(silent)} ${silent.length === 1 ? "is" : "are"} connected but not voting: paused, asleep or gone.`,
     inSandbox ? SANDBOX_WORDS : returnWords(view, links),
     isGuest ? INVITED_WORDS : WAITING_WORDS,
     mayStartOver && OVER_WORDS,
