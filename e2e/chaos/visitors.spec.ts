@@ -105,9 +105,15 @@ test("Firefox plays the first minute", async ({ baseURL }) => {
     await pressIn(page, "Pause .+");
     await expectText(page, / is paused\./);
     await pressIn(page, "Resume .+");
-    for (const { label, says } of EDGE_CASES) {
+    for (const { label, reason, says } of EDGE_CASES) {
       await pressIn(page, label);
-      await expectText(page, says);
+      await expectText(page, /Step 1 of/);
+      // Without a commitment there is no draw.
+      for (const text of reason === 1 ? [says] : [/drew .+ to propose/, says]) {
+        await pressIn(page, "Next");
+        await expectText(page, text);
+      }
+      await pressIn(page, "Go live");
     }
     expect(firefox.mishaps).toEqual([]);
   } finally {

@@ -25,7 +25,7 @@ export async function recordFirstMinute(browser: Browser, url: string, file: str
     await press("Open another tab");
   }
   await page.getByRole("button", { name: /^Block 2,/ }).waitFor();
-  await until(/drew seat/, "main");
+  await until(/drew .+ as the proposer/, "main");
   await press(/^Pause ./);
   await until(/is paused\./);
   await press(/^Resume ./);
