@@ -151,6 +151,12 @@ describe("a seat as it is drawn", () => {
     expect(linkAfter(pass(4_000), heard(1, false), heard(2), pass(3_100))).toBe("suspect");
   });
 
+  test("the wait for an empty block is no silence, also when a transaction has just arrived", () => {
+    const view = viewOf([peerUp(1), entered(), pass(6_500)]);
+    const table = view.table && { ...view.table, params: { ...view.table.params, idleMs: 4_000 } };
+    expect(linkOf({ ...view, table, pool: { ...view.pool, waiting: 1 } }, 1, nobody)).toBe("linked");
+  });
+
   test("P13: long after the deadline Status is rare, and that is no silence", () => {
     expect(linkAfter(pass(40_000), heard(1), pass(20_000))).toBe("linked");
     expect(linkAfter(pass(20_000), heard(1), pass(40_000))).toBe("suspect");

@@ -177,6 +177,8 @@ const QUIET_MIN_MS = 4_000;
  * pause, and half more.
  */
 const QUIET_SHARE = 0.75;
+/** A validator sends nothing between two empty blocks. Slow phones add to that pause, and `heardAt` lags by up to a second. */
+const BLOCK_SLACK_MS = 3_000;
 
 /** Judged by this tab's own trace. A paused validator cannot tell, and seats need not send anything to observers. */
 function isQuiet(view: View, { heardAt }: PeerView): boolean {
@@ -186,7 +188,8 @@ function isQuiet(view: View, { heardAt }: PeerView): boolean {
   const dueMs = view.pool.waiting === 0 ? round.idleMs : 0;
   const statusMs = dueMs + QUIET_SHARE * (round.deadlineMs - dueMs);
   const overdueMs = view.at - (round.enteredAt + round.deadlineMs);
-  return view.at - heardAt > Math.max(QUIET_MIN_MS, statusMs, QUIET_SHARE * overdueMs);
+  const blockMs = Math.min(round.idleMs, view.table?.params.idleMs ?? 0) + BLOCK_SLACK_MS;
+  return view.at - heardAt > Math.max(QUIET_MIN_MS, blockMs, statusMs, QUIET_SHARE * overdueMs);
 }
 
 const RECEIVING: ReadonlySet<View["mode"]["type"]> = new Set(["listening", "validating", "observing", "amnesiac"]);
