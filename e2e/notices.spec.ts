@@ -114,8 +114,8 @@ test("who cannot be reached is told from who is not there", { tag: "@long" }, as
     ada.page,
     /^No connection to .+: 2 of 4 connected, 3 needed$/,
     "may be closed",
-    "Start over",
     "Show the links",
+    "Start over",
   );
   await notices(ada.page).getByRole("button", { name: "Show the links" }).click();
   await expect(ada.page.getByRole("heading", { name: "2 of 4 voting, 3 needed ·" })).toBeVisible({ timeout: JOIN_MS });

@@ -49,7 +49,7 @@ test("a firewall is blamed only after the server would have noticed a closed tab
   });
   store.setState({ view: viewOf([peerUp(1), entered()]) });
   const [early] = noticesOf(store.getState());
-  expect(early).toMatchObject({ action: "startOver", text: expect.not.stringContaining("firewall") });
+  expect(early).toMatchObject({ action: "links", also: "startOver", text: expect.not.stringContaining("firewall") });
   for (const run of timers) run();
   expect(noticesOf(store.getState())[0]?.text).toContain("firewall");
 });

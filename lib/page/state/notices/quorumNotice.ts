@@ -40,7 +40,8 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       tone: "fault",
       title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
       text: `${hasFreshLoss ? LOSS_WORDS : FIREWALL_WORDS}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
-      ...ways("links"),
+      // A phone that has just been unlocked lacks links for a moment, and shows only the first button.
+      ...(mayStartOver && hasFreshLoss ? { action: "links", also: "startOver" } : ways("links")),
     };
   const isGuest = !inSandbox && view.seat === null;
   const text = [
