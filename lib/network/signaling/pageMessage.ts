@@ -10,8 +10,8 @@ import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { bytesOf, countField, roomField, type SignatureHex, sessionField, signatureField, textField } from "./fields";
 
 /**
- * `sight`: which view a page shows, and what is selected. `look`: what has arrived there. `root`: the head of the page's
- * Ethereum chain, only on a table with `evm`.
+ * `sight`: which view a page shows, and what is selected. `look`: what has arrived there, or a request to pause.
+ * `root`: the head of the page's Ethereum chain, only on a table with `evm`.
  */
 export type PageMessageKind = "sight" | "look" | "root";
 

@@ -51,3 +51,15 @@ test("a declined request stays declined while it is repeated, and the next one a
   hear("pause=wanted");
   expect(state()).toBe("open");
 });
+
+test("a declined request hides neither another page's request nor its end", () => {
+  const { hear, decline, setMode, state } = createPhone();
+  hear("pause=wanted", "classmate");
+  decline();
+  hear("pause=wanted");
+  expect(state()).toBe("open");
+  setMode("paused");
+  hear("pause=over");
+  hear("pause=wanted", "classmate");
+  expect(state()).toBe("over");
+});

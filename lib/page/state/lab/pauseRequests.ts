@@ -64,6 +64,8 @@ export function sendPauseRequests({ store, looks }: Page, lab: Pick<Lab, "store"
 
 export function receivePauseRequests(page: Page, after: After): PauseRequests {
   const store = createStore<PauseRequest | null>(() => null);
+  /** The pages whose present request the person has declined. */
+  const declined = new Set<SessionId>();
   let channel: unknown = null;
   let stopListening: (() => void) | undefined;
   let cancel = (): void => undefined;
@@ -71,7 +73,10 @@ export function receivePauseRequests(page: Page, after: After): PauseRequests {
 
   function take(by: SessionId, isWanted: boolean): void {
     const known = store.getState();
-    const isCurrent = known !== null && known.state !== "over";
+    if (!isWanted) declined.delete(by);
+    const givesWay = known?.state === "declined" && isWanted && !declined.has(by);
+    const isCurrent = known !== null && known.state !== "over" && !givesWay;
+    if (!isCurrent && declined.has(by)) return;
     if (isCurrent ? known.by !== by : !isWanted) return;
     cancel();
     if (!isWanted) return store.setState(isPaused() ? { by, state: "over" } : null, true);
@@ -92,7 +97,12 @@ export function receivePauseRequests(page: Page, after: After): PauseRequests {
   });
   return {
     store,
-    decline: () => store.setState((request) => request && { ...request, state: "declined" }, true),
+    decline() {
+      const request = store.getState();
+      if (request === null) return;
+      declined.add(request.by);
+      store.setState({ ...request, state: "declined" }, true);
+    },
     close() {
       stop();
       stopListening?.();
