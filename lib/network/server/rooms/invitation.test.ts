@@ -1,7 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import hostedLobby from "@/lib/network/server/testing/hostedLobby.json";
+import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { RoomSnapshot } from "@/lib/network/signaling/messages";
 import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
@@ -56,4 +58,13 @@ test.each([
 ])("a restarted server knows whether a table has a host: %j", async (headers, isHosted) => {
   const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
   expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
+});
+
+test.each([
+  ["a host's lobby", hostedLobby, true],
+  ["release 1.3.0", roomWithOffer, undefined],
+])("a stored table file of %s opens", (_, file, isHosted) => {
+  writeFileSync(join(folder, `3001-${file.state.entry.code}.json`), JSON.stringify(file));
+  const entries = createRoomFiles(folder, 3001, expect.fail).load(0);
+  expect(entries.map(({ room }) => room.isHosted)).toEqual([isHosted]);
 });
