@@ -88,6 +88,7 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
         )}
         <LobbyRing lobby={lobby} mayFill={isHost} />
         {isCrowd(lobby.seats.length) && <Arrived lobby={lobby} />}
+        {isGuest && !lobby.isFounding && <WithoutHost />}
       </section>
       {isHost && (
         <>
@@ -141,6 +142,17 @@ function Watching({
   );
 }
 
+/** A guest cannot tell which member is the host, or whether the host is still here. */
+const WithoutHost = () => (
+  <p className="mt-4 text-balance text-center text-muted text-sm">
+    {"If the host has left, share this table to fill it, or "}
+    <a href="/" target="_blank" rel="noreferrer" className="text-ink underline underline-offset-2">
+      start your own
+    </a>
+    .
+  </p>
+);
+
 /** The names that a crowded ring has no room for. */
 const Arrived = ({ lobby }: { readonly lobby: LobbyState }) => (
   <ul aria-label="Arrived" className="flex flex-wrap justify-center gap-1.5">
@@ -163,7 +175,12 @@ function LobbyRing({ lobby, mayFill }: { readonly lobby: LobbyState; readonly ma
   const { roomCode } = useTab();
   const n = seats.length;
   return (
-    <RingFrame className="aspect-square max-h-64 w-full sm:max-h-96 shrink-0 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1">
+    <RingFrame
+      className={cn(
+        "aspect-square w-full shrink-0 sm:max-h-96 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1",
+        mayFill ? "max-h-64" : "max-h-88",
+      )}
+    >
       <svg aria-hidden viewBox="0 0 1000 1000" className="absolute inset-0 size-full">
         <circle
           cx="500"

@@ -9,6 +9,7 @@ import { OriginsProvider } from "@/components/shell/origins";
 import { Skeleton } from "@/components/ui/skeleton";
 import { identityIn } from "@/lib/base/pasted";
 import { identityFault } from "@/lib/page/state/joining/invite";
+import type { Names } from "@/lib/page/state/joining/lastSeat";
 import { startEarly } from "@/lib/page/state/joining/validatorWorker";
 import type { Tab } from "@/lib/page/state/tab";
 import { nextTask } from "@/lib/trace/nextTask";
@@ -21,8 +22,11 @@ const loadShell = () => import("./table");
 if (isBrowser) startEarly();
 const validator = isBrowser ? import("@/lib/page/state/tab") : null;
 if (isBrowser) void loadShell();
+const lastSeat =
+  isBrowser && matchMedia("(pointer: coarse)").matches ? import("@/lib/page/state/joining/lastSeat") : null;
 
 const Table = dynamic(() => loadShell().then((loaded) => loaded.Table), { ssr: false, loading: () => <Opening /> });
+const LastSeat = dynamic(() => import("./lastSeat").then((loaded) => loaded.LastSeat), { loading: () => <Opening /> });
 
 export interface RoomProps {
   readonly code: string;
@@ -35,8 +39,10 @@ export interface RoomProps {
 
 export function Room({ code, origins }: RoomProps) {
   const [fault, forget] = useLinkFault();
-  const tab = useOpenTab(code, fault === undefined);
+  const [names, onAnswered] = useNameQuestion(code);
+  const tab = useOpenTab(code, fault === undefined && names === null);
   if (typeof fault === "string") return <DamagedLink fault={fault} onGoOn={forget} />;
+  if (names) return <LastSeat {...names} onAnswered={onAnswered} />;
   if (tab === null) return <Opening />;
   return (
     <TableAddress>
@@ -61,6 +67,15 @@ function useLinkFault(): readonly [string | undefined | null, () => void] {
     setFault(undefined);
   };
   return [fault, forget];
+}
+
+/** The question before joining: null if there is none, undefined until that is known; and a function that ends it. */
+function useNameQuestion(code: string): readonly [Names | null | undefined, () => void] {
+  const [names, setNames] = useState<Names | null | undefined>(lastSeat === null ? null : undefined);
+  useEffect(() => {
+    lastSeat?.then(({ namesAtLastSeat }) => namesAtLastSeat(window, code)).then(setNames, () => setNames(null));
+  }, [code]);
+  return [names, () => setNames(null)];
 }
 
 /**

@@ -68,6 +68,8 @@ export function createNamesHere(
 
 const keyOf = (roomCode: string): string => `roundtable/name/${roomCode}`;
 
+export const hasNameAt = (memory: Memory | null, roomCode: string): boolean => memory?.getItem(keyOf(roomCode)) != null;
+
 /** Sets the name that this tab has when it opens that table. */
 export function rememberName(memory: Memory | null, roomCode: string, name: string): void {
   try {

@@ -1,0 +1,45 @@
+"use client";
+/** Asks a guest for a name. An empty answer keeps the given one. */
+import { type FormEvent, useState } from "react";
+import { Button } from "@/components/ui/button";
+import { Field, Input } from "@/components/ui/field";
+import { handFocusOn } from "@/components/ui/focusReturn";
+
+interface NameQuestionProps {
+  readonly given: string;
+  readonly faultOf: (typed: string) => string | undefined;
+  readonly take: (typed: string) => void;
+  readonly onAnswered: () => void;
+}
+
+export function NameQuestion({ given, faultOf, take, onAnswered }: NameQuestionProps) {
+  const [typed, setTyped] = useState("");
+  const fault = typed === "" ? undefined : faultOf(typed);
+  function save(event: FormEvent): void {
+    event.preventDefault();
+    if (fault !== undefined) return;
+    if (typed !== "") take(typed);
+    onAnswered();
+  }
+  return (
+    <form ref={handFocusOn} onSubmit={save} noValidate className="flex flex-col gap-3">
+      <h2 className="font-semibold text-2xl tracking-tight">Who is joining?</h2>
+      <Field label="Your name" hint={`Everyone at the table sees it. Without one, you are ${given}.`} fault={fault}>
+        {(aria) => (
+          <div className="flex gap-2">
+            <Input
+              {...aria}
+              autoComplete="given-name"
+              enterKeyHint="done"
+              value={typed}
+              onChange={(event) => setTyped(event.target.value)}
+            />
+            <Button type="submit" variant="primary">
+              Save
+            </Button>
+          </div>
+        )}
+      </Field>
+    </form>
+  );
+}

@@ -1,0 +1,21 @@
+/** The page of a phone that is about to take the last seat, shown before it joins. */
+import { NameQuestion } from "@/components/lobby/nameQuestion";
+import { Mark } from "@/components/theme/mark";
+import { nameFaultWords, rememberName } from "@/lib/page/selectors/names";
+import { localMemory } from "@/lib/page/state/browser/storages";
+import type { Names } from "@/lib/page/state/joining/lastSeat";
+
+export const LastSeat = ({ given, taken, onAnswered }: Names & { readonly onAnswered: () => void }) => (
+  <main className="mx-auto flex max-w-sm flex-col gap-4 px-5 py-8">
+    <h1 className="flex items-center gap-2 font-semibold">
+      <Mark /> Roundtable
+    </h1>
+    <NameQuestion
+      given={given}
+      faultOf={(typed) => nameFaultWords(typed, taken)}
+      take={(typed) => rememberName(localMemory(), typed)}
+      onAnswered={onAnswered}
+    />
+    <p className="text-muted text-sm">You join the table when you press Save.</p>
+  </main>
+);
