@@ -1,9 +1,22 @@
-/** A host's lobby, and a guest whose phone joins over plain http, scans twice and locks its screen. */
-import { expect } from "@playwright/test";
+/** A host, and guests whose phones join over plain http, scan twice, pause when asked and lock their screens. */
+import { setTimeout as pause } from "node:timers/promises";
+import { expect, type Page } from "@playwright/test";
 import { createNetwork, expectFinal, expectRole, JOIN_MS } from "@/e2e/actors";
+import { keepBehind, lookAway } from "@/e2e/behind";
 import { test } from "@/e2e/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/plainHttp";
-import { button, nameOf, notices, press } from "@/e2e/visitor";
+import { button, EDGE_CASES, lastFailure, nameOf, notices, press, readHeldRound } from "@/e2e/visitor";
+import { FAULT_MS_MAX } from "@/lib/trace/fault";
+
+const PHONE = {
+  viewport: { width: 390, height: 664 },
+  hasTouch: true,
+  isMobile: true,
+  reducedMotion: "reduce",
+} as const;
+const STUDENTS = ["Grace", "Alan", "Barbara", "Leslie", "Nancy", "Edsger", "Radia"];
+const FROZEN_MS = 60_000;
+const SOON = { timeout: JOIN_MS };
 
 test("a guest has one seat, cannot start the table, and returns after a lock", async ({
   page,
@@ -39,7 +52,10 @@ test("a guest has one seat, cannot start the table, and returns after a lock", a
   expect((await notices(first.page).boundingBox())?.height).toBeLessThan(56);
   await press(first.page, "Details and other notices");
   await expect(notices(first.page).getByText("This page was loaded over plain http")).toBeVisible();
-  await host.reload();
+  await page.goto("about:blank");
+  await expect(first.page.getByText("1 of 4 seats taken")).toBeVisible(SOON);
+  await expect(first.page.getByRole("link", { name: "start your own" })).toBeVisible();
+  await page.goto(`/r/${room}`);
   await expect(button(page, "Start now with 2 seats")).toBeVisible({ timeout: JOIN_MS });
   await expect(button(first.page, /^(Fill|Start now|Open another|Seat \d)/)).toHaveCount(0);
 
@@ -53,4 +69,87 @@ test("a guest has one seat, cannot start the table, and returns after a lock", a
   expect(await nameOf(second)).toBe("Grace");
   await lock();
   await expectFinal(second, (await host.submit("needs both votes")).id);
+});
+
+test("a host and seven phones see the three edge cases, and go on after two phones were frozen", async ({
+  page: host,
+  network,
+  startBrowser,
+  baseURL,
+}) => {
+  test.setTimeout(3 * FAULT_MS_MAX);
+  network.adopt(host);
+  await host.setViewportSize({ width: 1_366, height: 768 });
+  await host.goto("/");
+  await expect(button(host, "Start a table")).toBeEnabled(SOON);
+  await host.getByRole("link", { name: "Options" }).click();
+  await host.getByLabel("Number of seats").fill("8");
+  await press(host, "Start this table");
+  await expect(host.getByText("1 of 8 seats taken")).toBeVisible(SOON);
+
+  // Each phone has a context of its own. The last two share the browser that is frozen.
+  const [awake, locked] = [await startBrowser(undefined, SWITCHES), await startBrowser(undefined, SWITCHES)];
+  const phones: Page[] = [];
+  for (const [at, name] of STUDENTS.entries()) {
+    const phone = await (at < 5 ? awake : locked).context.browser()?.newPage(PHONE);
+    if (phone === undefined) throw new Error("the phones' browser has closed");
+    phones.push(phone);
+    phone.on("pageerror", (error) => expect.soft(error, `an error on ${name}'s phone`).toBeNull());
+    await keepBehind(phone);
+    await phone.goto(plainOf(baseURL) + new URL(host.url()).pathname);
+    expect(await phone.evaluate(() => isSecureContext)).toBe(false);
+    await phone.getByRole("textbox", { name: "Your name" }).fill(name, SOON);
+    await press(phone, "Save");
+    if (phones.length < STUDENTS.length) await expect(phone.getByText(`You have seat ${at + 1}`)).toBeVisible(SOON);
+    await lookAway(phone);
+  }
+  const expectVoting = (count: number) =>
+    expect(host.getByText(`${count} of 8 voting`).filter({ visible: true }).first()).toBeVisible({
+      timeout: 2 * JOIN_MS,
+    });
+  await expectVoting(8);
+  for (const name of STUDENTS) await expect(host.getByRole("main")).toContainText(name);
+
+  await press(host, "Present");
+  for (const { label, says } of EDGE_CASES) {
+    await press(host.getByRole("group", { name: "Edge cases" }), label);
+    // The host's own validator can fail to commit or to propose, but it takes three to leave too few signatures.
+    const asked: Page[] = [];
+    if (label === "Too few signatures") {
+      const request = await lastFailure(host)
+        .getByText(/Ask .+ to press Pause/)
+        .textContent(SOON);
+      asked.push(...phones.filter((_, at) => request?.includes(`${STUDENTS[at]} (seat`)));
+      expect(asked).toHaveLength(2);
+    }
+    for (const phone of asked) {
+      await expect(notices(phone)).toContainText("asks you to pause", SOON);
+      await press(notices(phone), "Pause");
+    }
+    // A draw picks the host in one round of eight.
+    await expect(button(lastFailure(host), "Next")).toBeVisible({ timeout: FAULT_MS_MAX });
+    for (const phone of asked) {
+      await expect(notices(phone)).toContainText("You can resume now", SOON);
+      await press(notices(phone), "Resume");
+      await lookAway(phone);
+    }
+    await readHeldRound(host, says);
+    await press(lastFailure(host), "Go live");
+    await expectVoting(8);
+  }
+
+  await locked.signalRenderers("SIGSTOP");
+  await Promise.all([pause(FROZEN_MS), expectVoting(6)]);
+  await locked.signalRenderers("SIGCONT");
+  await expectVoting(8);
+
+  // With two others paused, each block needs both phones that were frozen.
+  for (const phone of phones.slice(0, 2)) {
+    await press(phone.getByRole("banner"), /^Pause/);
+    await expect(button(phone.getByRole("banner"), /^Resume/)).toBeVisible(SOON);
+    await lookAway(phone);
+  }
+  const height = async () => Number((await host.getByRole("banner").textContent())?.match(/#(\d+)/)?.[1]);
+  await expectVoting(6);
+  await expect.poll(height, { timeout: 2 * JOIN_MS }).toBeGreaterThan((await height()) + 2);
 });
