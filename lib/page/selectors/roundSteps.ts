@@ -92,15 +92,27 @@ function succeeding(view: View, { certificates, attested, finality }: RoundView,
     });
   if (certificates.finality)
     told.push({ text: `${voters(view, finality)} voted for finality. Block #${view.height} is final.`, seq: view.seq });
+  else told.push(...fetched(view).map((text) => ({ text, seq: view.seq })));
   return told;
 }
 
 function recovery(view: View): RoundStep[] {
   const round = currentRound(view);
-  if (round === undefined || !round.certificates.finality) return [];
+  if (round === undefined) return [];
+  if (!round.certificates.finality)
+    return fetched(view).map((text) => ({ round: round.round, text, seq: view.seq, atMs: view.at }));
   const proposed = round.proposal === null ? "" : `, ${seatName(view, round.proposal.proposer)} proposed`;
   const text = `Then round ${round.round} finalized block #${view.height}: ${seatName(view, round.committer)} committed${proposed}, and ${voters(view, round.finality)} voted for finality.`;
   return [{ round: round.round, text, seq: view.seq, atMs: Math.max(view.at, clearedAt(round)) }];
+}
+
+/** A slow tab can get the final block without following the round that decided it. */
+function fetched({ height, tip, blocks }: View): string[] {
+  if (tip.height < height) return [];
+  const round = blocks.find((block) => block.height === height)?.finalRound ?? null;
+  return [
+    `Then ${round === null ? "the table" : `round ${round}`} finalized block #${height}. This tab did not see the votes arrive.`,
+  ];
 }
 
 /** A tab may learn of a quorum without seeing each of its votes. */
