@@ -122,10 +122,9 @@ test("a host and seven phones see the three edge cases, and go on after two phon
       asked.push(...phones.filter((_, at) => request?.includes(`${STUDENTS[at]} (seat`)));
       expect(asked).toHaveLength(2);
     }
-    for (const phone of asked) {
-      await expect(notices(phone)).toContainText("asks you to pause", SOON);
-      await press(notices(phone), "Pause");
-    }
+    for (const phone of asked) await expect(notices(phone)).toContainText("asks you to pause", SOON);
+    // Together, because after one pause a single late signature fails the round, which ends the other request.
+    await Promise.all(asked.map((phone) => press(notices(phone), "Pause")));
     // A draw picks the host in one round of eight.
     await expect(button(lastFailure(host), "Next")).toBeVisible({ timeout: FAULT_MS_MAX });
     for (const phone of asked) {
