@@ -151,7 +151,7 @@ test("nothing lies on the table that Live can be read as", { tag: "@long" }, asy
   await choose(page, "Table view");
   for (const size of [WIDE, { width: 390, height: 844 }]) {
     await page.setViewportSize(size);
-    const table = await page.getByRole("main").getByRole("table").boundingBox();
+    const table = await page.getByRole("table", { name: /^Validators in round/ }).boundingBox();
     const button = await page.getByRole("button", { name: "Ring view" }).boundingBox();
     if (table === null || button === null) throw new Error("the button or the table is not there");
     expect(button.y + button.height, `at ${size.width} px`).toBeLessThanOrEqual(table.y);

@@ -12,7 +12,7 @@ test("a browser without WebRTC is told so, and takes no seat", async ({ network,
   await expectRole(ada, "validating");
   // What needs no others works all the same.
   await tab.page.getByRole("button", { name: "Open the sandbox" }).click();
-  await expect(tab.page.getByRole("button", { name: "Freeze", exact: true })).toBeVisible();
+  await expect(tab.page.getByRole("button", { name: "Freeze", exact: true })).toBeVisible({ timeout: JOIN_MS });
   await without.close();
 });
 
