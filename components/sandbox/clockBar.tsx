@@ -36,7 +36,7 @@ export function ClockBar({ sandbox, ...rest }: ClockBarProps) {
       {isOpen ? (
         <Controls sandbox={sandbox} {...rest} />
       ) : (
-        failed === null && <p className="text-muted">Replaying to the linked moment …</p>
+        failed === null && <p className="text-muted">Opening the sandbox …</p>
       )}
     </section>
   );
