@@ -9,6 +9,7 @@ import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
+import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab } from "@/lib/page/state/useTab";
 import { Composer } from "./composer";
@@ -24,6 +25,7 @@ export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
   const isHeld = useWalk(({ held }) => held !== null);
   const isWide = useWide();
+  useKeptPace();
   const takesAny = useTab().replay === undefined;
   return (
     <div className="flex min-h-0 flex-1 flex-col md:flex-row">

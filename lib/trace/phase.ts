@@ -67,7 +67,8 @@ export function hasTimedOut({ seat, at, mode }: View, { nullified, enteredAt, de
 }
 
 /** P14: in idle mode a round waits longer for transactions than the table's parameters say. */
-const isIdle = ({ table }: View, { idleMs }: RoundView): boolean => table !== null && idleMs > table.params.idleMs;
+export const isIdle = ({ table }: View, { idleMs }: RoundView): boolean =>
+  table !== null && idleMs > table.params.idleMs;
 
 /** P10: once f + 1 seats have voted to nullify a round, the others do so too, however much of its time is left. */
 const isGivenUp = ({ table }: View, { nullified, certificates }: RoundView): boolean =>

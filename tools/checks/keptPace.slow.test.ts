@@ -1,0 +1,27 @@
+/** A simulated table without transactions, which seat 0 wakes when its Live view would. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { advance, createSandbox, perform, watch } from "@/lib/lab/sandbox/table";
+import { wakingOccasion } from "@/lib/page/state/display/useKeptPace";
+import { SETTINGS } from "@/lib/port/sandbox";
+import { phaseOf } from "@/lib/trace/phase";
+
+test.each([
+  ["steady", false],
+  ["lecture", false],
+  ["live", true],
+] as const)("P14: a watched table at the pace %s becomes idle: %s", (preset, becomesIdle) => {
+  const sandbox = createSandbox({ ...SETTINGS, preset });
+  watch(sandbox, 0);
+  const phases = new Set<string>();
+  let last: ReturnType<typeof wakingOccasion> = null;
+  for (let atMs = 500; atMs < 150_000; atMs += 500) {
+    advance(sandbox, atMs);
+    const view = present(sandbox.views[0], "the view of seat 0");
+    const occasion = wakingOccasion(view);
+    if (occasion !== null && occasion !== last) perform(sandbox, { type: "rouse" });
+    last = occasion;
+    phases.add(phaseOf(view, view.at + 2_000));
+  }
+  expect(phases.has("rest")).toBe(becomesIdle);
+});
