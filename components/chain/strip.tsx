@@ -1,6 +1,6 @@
 "use client";
 /**
- * The strip of newest blocks: oldest left, newest right, then the current height. It does not move while somebody
+ * The strip of newest blocks: oldest left, newest right, then the current height. It does not move while the user
  * points at it, so that a click hits the right block. It has one tab stop; arrow keys move between the blocks.
  */
 import { Fragment, type KeyboardEvent, useCallback, useEffect, useRef } from "react";

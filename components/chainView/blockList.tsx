@@ -1,7 +1,7 @@
 "use client";
 /**
  * All final blocks, newest first, with runs of empty blocks folded.
- * Only visible lines are rendered and requested. The list does not move while somebody
+ * Only visible lines are rendered and requested. The list does not move while the user
  * reads it or points at it; a button shows how many blocks have arrived meanwhile.
  */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";

@@ -59,7 +59,7 @@ export function explain(view: View, nowMs: number): readonly Part[] {
   }
 }
 
-/** Who drew whom. It stays the same from the draw until the next round is shown. Empty if the view is out of date. */
+/** Names the committer and the proposer. The text stays the same from the draw until the next round is shown. Empty if the view is out of date. */
 export function headline(round: ShownRound | undefined, view: View): readonly Part[] {
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
   const { height, committer, drawn } = round;

@@ -1,4 +1,4 @@
-/** Who is voting, and whether the table has a quorum, as far as this tab can tell. */
+/** The validators that are voting, and whether the table has a quorum, as far as this tab can tell. */
 import { currentRound, hasTimedOut, isStandingStill, presentUnknown } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { isShort, linkOf, onlineOf, type SeatLink, type ServerPresence, takesPart } from "./seatSummary";

@@ -41,7 +41,7 @@ export function tallyOf({ table }: View, votes: readonly VoteView[]): Tally {
   return { count: voted.size, need: q, of: n, isReached: q > 0 && voted.size >= q, missing };
 }
 
-/** Who signed, or whose vote is awaited. A vote that this tab has not seen may have reached the others. */
+/** Names the signers, or the awaited voters. A vote that this tab has not seen may have reached the others. */
 export function missingVoteWords(view: View, round: RoundView, kind: "attest" | "finality", isOver: boolean): string {
   const votes = kind === "attest" ? round.attested : round.finality;
   const { missing, isReached } = tallyOf(view, votes);

@@ -1,5 +1,5 @@
 "use client";
-/** Who is voting at the displayed moment. */
+/** The validators that are voting at the displayed moment. */
 import { type Voting, votingOf } from "@/lib/page/selectors/quorum";
 import { usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useDisplayed, useTabState } from "@/lib/page/state/useTab";
