@@ -16,6 +16,17 @@ export const LIVENESS_MUTANTS: readonly Mutant[] = [
     hunt: "changes",
   },
   {
+    name: "backfill: a node that keeps all blocks fetches none",
+    edits: [
+      edit(
+        "validator/machine/sync/backfill",
+        "if (backfill.isStale || missing === null ||",
+        "if (!node.retention.maySkip || backfill.isStale || missing === null ||",
+      ),
+    ],
+    hunt: "state",
+  },
+  {
     name: "newcomer trusts a claimed height",
     edits: [
       edit(

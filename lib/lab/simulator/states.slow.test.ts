@@ -9,3 +9,7 @@ test("L14: headless validators have no chain at a table that keeps the first rul
 test("S19: answers that a host pooled before it knew of sealing do not release their block", async () => {
   expect((await runPart({ kind: "state", from: 9, count: 1, seats: null })).failures).toEqual([]);
 });
+
+test("L6: an observer cannot fetch a block that its peers pruned before it joined", async () => {
+  expect((await runPart({ kind: "state", from: 419, count: 1, seats: null })).failures).toEqual([]);
+});

@@ -4,11 +4,12 @@
  */
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { cryptoOf, signerOf } from "@/lib/lab/simulator/world/keys";
-import type { Host, World } from "@/lib/lab/simulator/world/world";
+import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { idOfHeader, quorumOf, votedBytes } from "./ownCodec";
 import type { Demand } from "./progress";
+import { retentionOf } from "./pruning";
 import { setAt } from "./setBooks";
 
 export const RECEIPT_HEADERS_MAX = 16;
@@ -27,11 +28,23 @@ export function proofDemand(world: World, observer: Host): Demand {
     blocks: BLOCKS,
     isMet() {
       next = Math.max(next, observer.disk.kept.height);
-      while (next <= last && canProve(world, observer, next)) next++;
+      while (next <= last && (canProve(world, observer, next) || isLost(world, observer, next))) next++;
       return next > last;
     },
     describe: () => `host ${observer.index} cannot prove block ${next}; its tip is ${observer.node?.core.tip.height}`,
   };
+}
+
+/**
+ * Whether the correct peers that had a block have pruned it or left. That excuses only an observer that keeps its history from
+ * block 1. Any other observer must let its history begin after the gap.
+ */
+function isLost(world: World, observer: Host, height: Height): boolean {
+  const { entries, maySkip } = retentionOf(world, observer);
+  if (entries !== null || observer.disk.kept.height > 1 || (maySkip && observer.disk.blocks[0])) return false;
+  const remaining = world.hosts.filter((host) => isCorrect(host) && !host.gone);
+  const hasPruned = ({ disk }: Host): boolean => height < disk.kept.height;
+  return remaining.some(hasPruned) && remaining.every((host) => hasPruned(host) || !host.disk.blocks[height - 1]);
 }
 
 function canProve(world: World, { disk }: Host, height: Height): boolean {
