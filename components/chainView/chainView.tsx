@@ -85,10 +85,13 @@ export function ChainView() {
 /** P22: a tab that came to a long past votes before it has all of it. */
 function Missing() {
   const missing = useView((view) => view.missing);
+  const isPruned = useView((view) => view.missingPruned);
   if (missing === 0) return null;
   return (
     <p className="border-line border-b px-4 py-2 text-muted text-xs">
-      {`${countOf(missing, "older block is", "older blocks are")} still downloading. A block that you open is fetched first.`}
+      {isPruned
+        ? `The peers have pruned ${countOf(missing, "older block")} that this tab lacks. A gateway with a full archive has all blocks.`
+        : `${countOf(missing, "older block is", "older blocks are")} still downloading. A block that you open is fetched first.`}
     </p>
   );
 }

@@ -23,7 +23,7 @@ export function reduceBehind(
     case "pruned":
       return { behindBy: event.by, unserved: true };
     case "missing":
-      return { missing: event.blocks };
+      return { missing: event.blocks, missingPruned: event.pruned === true };
   }
 }
 

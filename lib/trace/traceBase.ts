@@ -164,6 +164,7 @@ const VIEW = record<View>({
   behindSince: orNull(record<NonNullable<View["behindSince"]>>({ height: whole, at: moment })),
   unserved: flag,
   missing: whole,
+  missingPruned: maybe(flag),
   storageFull: flag,
   faults: list(record<ActiveFault>(activeFault)),
   halt: orNull(record<NonNullable<View["halt"]>>(halt)),

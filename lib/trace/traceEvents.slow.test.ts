@@ -67,7 +67,7 @@ describe.each(Object.entries(SAMPLES))("%s in a trace file", (type, facts) => {
     expect(read).toMatchObject({ ok: false, error: expect.stringContaining(`got ${type}.more, want only `) });
   });
 });
-const MAY_BE_ABSENT = ["seated.params", "seated.paramsBefore", "sets.sealedFrom", "fault.fault.from"];
+const MAY_BE_ABSENT = ["missing.pruned", "seated.params", "seated.paramsBefore", "sets.sealedFrom", "fault.fault.from"];
 
 test.each([
   ["entered", "cause", "boredom"],

@@ -150,8 +150,8 @@ const CHAIN_EVENTS = {
   kept: { height: whole },
   /** Genesis version 3: the newest block that changed the validator set, which links name as their checkpoint (P34). */
   checkpoint: { height: whole, blockId },
-  /** So many blocks before the newest ones are still to come, which no vote depends on (P22). */
-  missing: { blocks: whole },
+  /** So many blocks before the newest ones are missing, which no vote depends on; `pruned` if the peers have pruned them (P22). */
+  missing: { blocks: whole, pruned: maybe(flag) },
 };
 
 const POOL_EVENTS = {
@@ -270,13 +270,15 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated | Sets>
+  | Exclude<Declared, Seated | Sets | Missing>
+  | (Omit<Missing, "pruned"> & { readonly pruned?: boolean | undefined })
   | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
   | (Omit<Sets, "sealedFrom"> & { readonly sealedFrom?: number | undefined });
 /** `UnionOf` cannot express an optional field. */
 type Declared = UnionOf<typeof EVENTS>;
 type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
+type Missing = Extract<Declared, { type: "missing" }>;
 type Sets = Extract<Declared, { type: "sets" }>;
 export type TraceEvent = TraceBase & TraceFact;
 

@@ -66,6 +66,8 @@ export interface View {
   readonly unserved: boolean;
   /** Blocks before the newest ones that are still to come; no vote depends on them. */
   readonly missing: number;
+  /** The peers have pruned the `missing` blocks, so they come only if a peer that has them connects. */
+  readonly missingPruned?: boolean | undefined;
   readonly storageFull: boolean;
   /** Active faults injected by this page, oldest first. */
   readonly faults: readonly ActiveFault[];

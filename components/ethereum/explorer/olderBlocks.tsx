@@ -8,7 +8,7 @@ import { useTabState } from "@/lib/page/state/useTab";
 export function OlderBlocks() {
   const node = useEthereum();
   const first = useFirstBlock();
-  const isPruned = useTabState(({ view }) => (view.firstKept ?? 1) > 1);
+  const isPruned = useTabState(({ view }) => (view.firstKept ?? 1) > 1 || view.missingPruned === true);
   const isCarried = useTabState(({ record }) => record?.genesis.params.evm?.carriedFrom !== undefined);
   const canExecute = !isPruned && !isCarried;
   const missing = useTabState(({ view }) => view.missing);

@@ -59,6 +59,8 @@ export function lineOf(event: HeadlessEvent): string {
     case "disk-room":
       return "the disk has free space again";
     case "blocks-missing":
+      if (event.pruned)
+        return `the peers have pruned ${countOf(event.blocks, "older block")} that this node lacks; connect a peer with the full history`;
       return event.blocks === 0
         ? "all older blocks are downloaded"
         : `${countOf(event.blocks, "older block")} left to download`;

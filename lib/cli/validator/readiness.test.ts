@@ -87,6 +87,13 @@ test.each<[string, Vitals, string]>([
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
 
+test("readiness does not wait for blocks that the peers have pruned, until their download resumes", () => {
+  const pruned = { type: "missing", blocks: 40, pruned: true } as const;
+  const vitals = vitalsAfter([pruned]);
+  expect([reasonsOf(vitals), vitals.view.missing]).toEqual([[], 40]);
+  expect(reasonsOf(vitalsAfter([pruned, { type: "missing", blocks: 39 }]))).toEqual(["backfilling"]);
+});
+
 test("an executor that has failed makes its validator unhealthy, and one that is loading does not", () => {
   const alone = (vitals: Vitals): Vitals => ({ ...vitals, view: { ...vitals.view, peers: [] } });
   const reasons = [alone(FAILED), LOADING, alone(LOADING), lagging(60_000)].map((each) => whyUnhealthy(each)?.reason);

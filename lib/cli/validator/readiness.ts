@@ -195,7 +195,8 @@ const CHECKS = {
     if (bridge === undefined || bridge.isFrozen || seconds <= stallSeconds(bridge)) return false;
     return `the validator has not seen a certified output on the Layer 1 for ${Math.round(seconds)} s: no relayer works, --l1-url lags, or --l1-depth is too great`;
   },
-  backfilling: ({ view: { missing } }) => missing > 0 && `the validator lacks ${countOf(missing, "older block")}`,
+  backfilling: ({ view: { missing, missingPruned } }) =>
+    missing > 0 && !missingPruned && `the validator lacks ${countOf(missing, "older block")}`,
 } as const satisfies Record<string, (started: Started) => string | false>;
 
 type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;

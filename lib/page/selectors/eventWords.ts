@@ -182,6 +182,7 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
     case "newest":
       return `The newest block is ${event.blocks.at(-1)?.height ?? 0}; older blocks are being backfilled`;
     case "missing":
+      if (event.pruned) return `The peers have pruned ${countOf(event.blocks, "older block")} that this tab lacks`;
       return event.blocks === 0
         ? "All blocks are downloaded"
         : `${countOf(event.blocks, "older block")} left to download`;

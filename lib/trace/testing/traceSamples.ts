@@ -122,7 +122,10 @@ export const SAMPLES: { readonly [T in TraceFact["type"]]: readonly TraceFact[] 
   checkpoint: [{ type: "checkpoint", height: 3, blockId: block(3).id }],
   pruned: [{ type: "pruned", by: 900, firstKept: 700 }],
   unserved: [{ type: "unserved", by: 1 }],
-  missing: [{ type: "missing", blocks: 7 }],
+  missing: [
+    { type: "missing", blocks: 7 },
+    { type: "missing", blocks: 7, pruned: true },
+  ],
   pooled: [{ type: "pooled", count: 2, ids: [txId(3), txId(4)], own: true, sizes: [99, 0] }],
   expired: [{ type: "expired", ids: [txId(3)] }],
   unsendable: [{ type: "unsendable", ids: [txId(3)] }],

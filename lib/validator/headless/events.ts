@@ -92,7 +92,12 @@ export type HeadlessEvent =
   /** The disk is almost full and new transactions are refused here, or there is room again. */
   | { readonly event: "disk-full" | "disk-room" }
   /** So many blocks before the newest ones are still to come, which no vote depends on; 0 when all are here. */
-  | { readonly event: "blocks-missing"; readonly blocks: number }
+  | {
+      readonly event: "blocks-missing";
+      readonly blocks: number;
+      /** The peers have pruned these blocks, so readiness does not wait for them. */
+      readonly pruned?: true;
+    }
   /** The validator has dropped or skipped the blocks before this height. */
   | { readonly event: "history"; readonly first: Height }
   /** The node is loading the certified state of this Ethereum block. `missing` counts the pieces that it knows of. */
@@ -265,7 +270,7 @@ function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
     case "kept":
       return { event: "history", first: event.height };
     case "missing":
-      return { event: "blocks-missing", blocks: event.blocks };
+      return { event: "blocks-missing", blocks: event.blocks, ...(event.pruned && { pruned: true }) };
     case "expired":
     case "unsendable":
       return { event: event.type, ids: event.ids };

@@ -66,7 +66,7 @@ function withoutPast(
   const asked: string[] = [];
   const due = new Set<{ readonly atMs: number; readonly callback: () => void }>();
   const state = { nowMs: 0 };
-  const told: unknown[] = [];
+  const told: object[] = [];
   const ignore = (): void => undefined;
   async function respond(peer: PeerId, from: number, count: number): Promise<void> {
     asked.push(`${peer} ${from}+${count}`);
@@ -114,10 +114,10 @@ function withoutPast(
     others,
     asked,
     told,
-    /** Fires timers until none is left, or until ten minutes have passed. */
-    async wait() {
+    /** Fires timers until none is left, or until this time. */
+    async wait(untilMs = 600_000) {
       await new Promise(setImmediate);
-      while (due.size > 0 && state.nowMs < 600_000) {
+      while (due.size > 0 && state.nowMs < untilMs) {
         const next = present([...due].sort((a, b) => a.atMs - b.atMs)[0], "a timer");
         due.delete(next);
         state.nowMs = Math.max(state.nowMs, next.atMs);
@@ -249,6 +249,34 @@ describe("P22: blocks that were left out", () => {
     const rest = BLOCKS.map(({ header }) => header.height).filter((height) => !lost(height));
     expect([heightsOf(own), own.missing]).toEqual([rest, { from: FIRST, until: 401 }]);
     expect(asked.length).toBeLessThan(100);
+  });
+
+  const empty: Alter = (range) => ({ ...range, blocks: [] });
+
+  test.each([
+    ["more than f validators have pruned them", [580, 580, 0], empty, 1],
+    ["an observer's only peer has pruned them", [580], empty, 1],
+    ["one of two validators has pruned them", [580, 0], empty, 0],
+    ["the validators have pruned all but one", [579, 579], empty, 0],
+    ["a third peer serves them", [580, 580, 0], bare, 0],
+    ["there is no peer", [], empty, 0],
+  ])("are reported as pruned once, or never, if %s", async (_, reports, alter, times) => {
+    const { runner, node, told, wait } = withoutPast(reports.map(() => alter));
+    for (const [i, height] of reports.entries()) node.joining.prunedBelow.set(peerOf(i + 2), height);
+    runner.begin([]);
+    await wait();
+    expect(told.filter((note) => "pruned" in note)).toHaveLength(times);
+  });
+
+  test("still come after they were reported as pruned", async () => {
+    const { runner, node, told, wait } = withoutPast();
+    node.joining.prunedBelow.set(peerOf(2), LAST + 1);
+    runner.begin([]);
+    await wait(100_000);
+    expect(told.at(-1)).toEqual({ type: "missing", blocks: 577, pruned: true });
+    node.joining.prunedBelow.clear();
+    await wait();
+    expect(told.at(-1)).toEqual({ type: "missing", blocks: 0 });
   });
 
   test("are taken by who names them, not by an old certificate", async () => {

@@ -283,5 +283,5 @@ export type NodeNote =
   | { readonly type: "checkpoint"; readonly height: Height; readonly blockId: BlockId }
   /** Every peer that is ahead has pruned the next block, and this node cannot skip it. `firstKept` is unverified (P22). */
   | { readonly type: "pruned"; readonly by: number; readonly firstKept: Height }
-  /** The number of blocks that sync skipped and that still have to be downloaded (P22). */
-  | { readonly type: "missing"; readonly blocks: number };
+  /** The number of blocks that sync skipped and that still have to be downloaded; `pruned` if the peers have pruned them (P22). */
+  | { readonly type: "missing"; readonly blocks: number; readonly pruned?: true };

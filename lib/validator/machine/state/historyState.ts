@@ -40,6 +40,8 @@ export interface Backfill {
   missing: Span | null;
   /** True if the store may have changed since `missing` was read. */
   isStale: boolean;
+  /** True if the trace says that the peers have pruned `missing`. No decision depends on it. */
+  isReportedPruned: boolean;
   /**
    * The sequence number of the latest store read that refreshes `missing`. A result that carries an older number is
    * ignored.
@@ -192,6 +194,7 @@ export const createHistory = (): History => ({
   backfill: {
     missing: null,
     isStale: false,
+    isReportedPruned: false,
     reads: 0,
     dueMs: null,
     count: RANGE_BLOCKS_MAX,

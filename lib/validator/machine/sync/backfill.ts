@@ -4,8 +4,10 @@
  * next block, which is already stored. Voting does not depend on backfill, because catch-up sync has already supplied
  * the IDs of the skipped transactions.
  */
+import type { PeerId } from "@/lib/base/peer";
+import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
-import { type Context, trace } from "@/lib/validator/machine/state/context";
+import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult, Job, Task } from "@/lib/validator/machine/state/historyState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { Span } from "@/lib/validator/records/blocks";
@@ -37,7 +39,10 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
     backfill.dueMs = nowMs + RETRY_MS;
     return;
   }
-  if (sizeOf(missing) !== sizeOf(backfill.missing)) trace(context, { type: "missing", blocks: sizeOf(missing) });
+  if (sizeOf(missing) !== sizeOf(backfill.missing)) {
+    backfill.isReportedPruned = false;
+    trace(context, { type: "missing", blocks: sizeOf(missing) });
+  }
   // A skipped block cannot be the first kept block, so a pruning node may now be able to drop more.
   if (sizeOf(missing) < sizeOf(backfill.missing)) context.node.joining.pruneAtSize = 0;
   backfill.missing = missing;
@@ -92,11 +97,30 @@ export function isStoredWhole(
 }
 
 /**
+ * Runs after every peer has failed to serve both ends of the missing range. Reports the range as pruned if more than f
+ * validators say so. A node without a seat may have fewer links, so the word of all its peers counts too.
+ */
+function reportIfPruned(context: Context): void {
+  const { history, joining, table, core } = context.node;
+  const { missing, isReportedPruned } = history.backfill;
+  const peers = neighbours(context);
+  if (missing === null || isReportedPruned || peers.length === 0) return;
+  const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
+  if (seatedPeers(context).filter(hasPrunedAll).length > table.f || (core.seat === null && peers.every(hasPrunedAll))) {
+    history.backfill.isReportedPruned = true;
+    trace(context, { type: "missing", blocks: sizeOf(missing), pruned: true });
+  }
+}
+
+/**
  * Plans the next step after a backfill job.
  * @param got the number of consecutive blocks that the job obtained; null if the store failed
  */
 export function onBackfilled(context: Context, { task, beganMs }: Job, got: number | null): void {
-  if (task.type === "oldest" && got === 0) pruneLostBlocks(context);
+  if (task.type === "oldest" && got === 0) {
+    reportIfPruned(context);
+    pruneLostBlocks(context);
+  }
   const { node, now } = context;
   const { backfill } = node.history;
   const nowMs = now.monotonicMs;
