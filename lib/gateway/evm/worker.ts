@@ -26,7 +26,6 @@ const say = (message: FromThread): void => port.postMessage(message);
 if (workerData === null) await serveRecovery(await loadEngine(), port);
 const { genesis, file, fileBytesMax, isDamaged, interlock, policy, devnet, holds, isPracticeL1 }: WorkerData =
   workerData;
-if (policy.history === "none") yieldToVotes();
 
 const { engine, prepare } = createRecovery(await loadEngine(), () => spawnWorker({ workerData: null }));
 const newOpening = await loadOpenings();
@@ -67,6 +66,8 @@ const served = serve({
   onGrown: exitIfFull,
   onDamage: endWith,
 });
+// At the lower priority, a busy machine would take many times as long to load the engine and the chain.
+if (policy.history === "none") yieldToVotes();
 
 /** On Linux a priority applies to the calling thread. On other systems it would slow down the validator too. */
 function yieldToVotes(): void {
