@@ -56,7 +56,7 @@ test.each(PLACES)("P36: the marker in the folder %s alone prevents a second foun
   start().found();
   reset(PLACES.filter((place) => place !== kept));
   expect(start().refusal).toContain(join(home, kept));
-  expect(start().refusal).toMatch(/revive.*--found-again/);
+  expect(start().refusal).toMatch(/rejoins by itself.*If none is running.*revive.*--found-again/);
   expect(start({ foundAgain: true }).refusal).toBeNull();
 });
 

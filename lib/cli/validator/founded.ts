@@ -103,6 +103,7 @@ const refusalOf = (sign: string, hasL1: boolean): string =>
   [
     `this table has been founded before, as ${sign} shows, so this validator does not sign its genesis again`,
     `That would start a second chain under the same network ID${hasL1 ? ", against the same portal" : ""}`,
-    "Start a validator or a gateway that has the chain, if necessary from a backup, and run `roundtable revive` if the table is then stuck",
+    "This validator rejoins by itself once it reaches a validator or a gateway that has the chain",
+    "If none is running, start one, if necessary from a backup, and run `roundtable revive` if the table is then stuck",
     "If no copy is left, write a new genesis file. To start a second chain anyway, add --found-again",
   ].join(". ");
