@@ -12,7 +12,7 @@ import {
 
 const { RPC_URL, L1_URL, PRIVATE_KEY } = process.env;
 if (!RPC_URL || !L1_URL || !PRIVATE_KEY) {
-  console.error("Set RPC_URL, L1_URL and PRIVATE_KEY to what `npm run devnet -- --evm --l1` prints.");
+  console.error("Set RPC_URL, L1_URL and PRIVATE_KEY to what `roundtable devnet --evm --l1` prints.");
   process.exit(2);
 }
 

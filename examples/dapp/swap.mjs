@@ -6,7 +6,7 @@ import { privateKeyToAccount } from "viem/accounts";
 
 const { RPC_URL, PRIVATE_KEY } = process.env;
 if (!RPC_URL || !PRIVATE_KEY) {
-  console.error("Set RPC_URL and PRIVATE_KEY to the URL and one of the keys that `npm run devnet -- --evm` prints.");
+  console.error("Set RPC_URL and PRIVATE_KEY to the URL and one of the keys that `roundtable devnet --evm` prints.");
   process.exit(2);
 }
 
