@@ -13,3 +13,9 @@ test("S19: answers that a host pooled before it knew of sealing do not release t
 test("L6: an observer cannot fetch a block that its peers pruned before it joined", async () => {
   expect((await runPart({ kind: "state", from: 419, count: 1, seats: null })).failures).toEqual([]);
 });
+
+test("S26: the oracle checks a snapshot that has no quorum", async () => {
+  const { failures, marks } = await runPart({ kind: "state", from: 281, count: 1, seats: null });
+  expect(failures).toEqual([]);
+  expect(marks).toHaveProperty(["a node loaded a state with fewer votes than a quorum"]);
+});

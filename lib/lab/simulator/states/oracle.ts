@@ -52,18 +52,21 @@ export function replay({ world, reference, heads, exposed, genesis, bridge }: St
 const isRight = ({ heads }: StateRun, chain: EvmChain): boolean =>
   chain.head().hash === heads[chain.tableHeight()]?.hash;
 
+/** Unlike the certificate that the executor reports, this one may have fewer votes than a quorum (E18). */
+const storedCertificate = ({ storage }: EvmNode): Certificate | undefined => readCertified(storage)?.certificate;
+
 /** A chain has opened, from the disk or from a snapshot. */
 export function judgeOpened(run: StateRun, node: EvmNode, chain: EvmChain): void {
   const { world } = run;
   const worker = present(node.worker, "a running executor");
-  const certificate = worker.executor.certificate();
   if (node.health === "wrong" && isRight(run, chain)) {
     node.health = "recovered";
     if (worker.isLoading) mark(world, "a diverged node recovered from a snapshot");
   }
   judgeChain(run, node, chain);
-  worker.judged = certificate;
-  if (certificate === null) return;
+  worker.judged = worker.executor.certificate();
+  const certificate = storedCertificate(node);
+  if (certificate === undefined) return;
   judgeState(run, node, certificate.state);
   if (!world.oracle.sets.some((set) => votesOf(run, certificate, set) > faultyMax(set.keys.length)))
     fail("S26", `host ${node.host.index} starts from a state that at most f seats have signed`);
@@ -82,11 +85,11 @@ export function judgeDerived(run: StateRun, node: EvmNode, { skipped }: Derived)
 }
 
 function judgeChain(run: StateRun, node: EvmNode, chain: EvmChain): void {
-  const { host, health, worker } = node;
+  const { host, health } = node;
   if (health !== "wrong" && !isRight(run, chain))
     fail("S27", `host ${host.index} has another block than the reference at table height ${chain.tableHeight()}`);
   if (health !== "wrong") run.bridge?.judgeNode(node, chain);
-  const certified = worker?.executor.certificate()?.state;
+  const certified = storedCertificate(node)?.state;
   if (certified !== undefined && chain.stateAt(certified.blockNumber) === null)
     fail("S28", `host ${host.index} lacks its certified state of table height ${certified.tableHeight}`);
 }
@@ -165,7 +168,7 @@ function judgeCertificate(run: StateRun, node: EvmNode, worker: Worker, certific
 
 /** Called when all writes to the node's storage are durable. */
 export function noteDurable(node: EvmNode): void {
-  node.durableHeight = Math.max(node.durableHeight, readCertified(node.storage)?.certificate.state.tableHeight ?? 0);
+  node.durableHeight = Math.max(node.durableHeight, storedCertificate(node)?.state.tableHeight ?? 0);
 }
 
 export function judgePruning({ world }: StateRun, { host, durableHeight }: EvmNode, before: number): void {
