@@ -9,7 +9,7 @@ const FILE = resolve(ROOT, "bench/mutantSeeds.json");
 /** The search for one bug ends after this many seeds. */
 const SEEDS_MAX = 5_000;
 
-/** By the name of the bug. */
+/** By the name of the bug. A bug that seed 0 finds needs no entry. */
 export const knownSeeds = (): Readonly<Record<string, number>> => JSON.parse(readFileSync(FILE, "utf8"));
 
 /** The known seed comes first. After a change of the rules it may miss the bug, so all other seeds follow. */

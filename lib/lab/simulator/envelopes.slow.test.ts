@@ -43,6 +43,7 @@ test("P38: if 256 heights could pass before the answers, the table waits and the
 
 test.each([
   [8, "a validator pruned a block whose envelopes it had answered"],
+  [14, "a change failed because validators owed answers"],
   [26, "a validator was more than 128 heights late with an answer"],
   [40, "a validator answered after a restart"],
 ] as const)("P38: the run with seed %i combines envelopes with other mechanisms, and %s", (seed, mark) => {

@@ -76,6 +76,21 @@ function withLeavingLiar(random: Random, seed: number, seats: number): Dials {
   return withEnvelopes(random, { ...dials, params, weak, chaosMs: 8_000 }, { hasJunk: true });
 }
 
+/**
+ * P38: two of four validators still owe answers after healing, when L1 applies and the probe's newcomer asks for a seat.
+ * The run has few other faults, so that an envelope is final before healing.
+ */
+export function withOwedAnswers(random: Random, { seats, variant, params: drawn, chaosMs }: Dials): Dials {
+  // L1 judges only rounds that leave time to fetch missing data.
+  const params = { ...drawn, roundMs: 4_000 };
+  const untilMs = chaosMs + params.roundMs * integer(random, 2, 4);
+  const calm = { ...calmDials(seats, params), variant, chaosMs, probe: { faultyObservers: [], attackEveryMs: 0 } };
+  return withEnvelopes(random, calm, {
+    count: 3,
+    late: { seats: shuffled(random, [0, 1, 2, 3]).slice(0, 2), untilMs },
+  });
+}
+
 /** About 25 blocks a second. */
 const FAST = { roundMs: 400, clearingMs: 0, idleMs: 10 };
 

@@ -8,7 +8,7 @@ import type { Dials, Weakness } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import { AWAY_RANGE_MS, CHANGE_BYTES_MIN } from "@/lib/protocol/chain/params";
 import { BEHAVIOUR_NAMES } from "@/lib/validator/faults/catalogue";
-import { mixedDials } from "./envelopeMixes";
+import { mixedDials, withOwedAnswers } from "./envelopeMixes";
 import { envelopeDials } from "./envelopeSwarm";
 import { historyDials } from "./historySwarm";
 import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
@@ -30,6 +30,8 @@ const LONG_HEIGHT_EVERY = 48;
 const STRAGGLER_EVERY = 96;
 /** One seed in this many is a run with envelopes. */
 const ENVELOPES_EVERY = 24;
+/** In one run with envelopes in this many, a change of the set meets validators that owe answers. */
+const OWED_ANSWERS_EVERY = 40;
 /** In one run about changes in this many, the keys are in key files. */
 const KEY_FILES_EVERY = 4;
 /** Table sizes in campaigns about changes. They are small, because a block costs n² messages. */
@@ -136,6 +138,8 @@ export function windowsOf(seed: number, seats?: number): Dials {
  */
 export function envelopesOf(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "envelope seating");
+  if (seed % OWED_ANSWERS_EVERY === 14 && seats === undefined)
+    return withPeople(random, withOwedAnswers(random, envelopeDials(seed, 4)), 0);
   const plain = mixedDials(seed, seats) ?? envelopeDials(seed, seats);
   // A liar that sends junk needs a successor, to go on as a former validator.
   const share = plain.envelopes?.hasJunk && plain.chaosMs >= 8_000 && plain.weak.length > 0 ? 1 : 1 / 3;
