@@ -1,6 +1,7 @@
 /** Gives each page a content security policy with a fresh nonce. Next calls it before it renders the page. */
 import { type NextRequest, NextResponse } from "next/server";
 import { NONCE_HEADER, pagePolicy } from "@/lib/network/http/policy";
+import { isMissingFromManual } from "@/lib/page/manual/files";
 
 const PAGE_NAME = /^\/(r|m|remote|replay|sandbox)(?=\/|$)/i;
 
@@ -15,7 +16,9 @@ export function proxy(request: NextRequest): NextResponse {
   headers.set(NONCE_HEADER, nonce);
   // Next reads the nonce from here and puts it on the scripts and styles it writes.
   headers.set("content-security-policy", policy);
-  const response = NextResponse.next({ request: { headers } });
+  // A page can set its status only by `notFound`, which Next renders without the layout, so that the page stays blank.
+  const status = isMissingFromManual(pathname) ? 404 : 200;
+  const response = NextResponse.next({ request: { headers }, status });
   response.headers.set("content-security-policy", policy);
   return response;
 }

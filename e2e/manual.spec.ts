@@ -8,6 +8,13 @@ test("every link, anchor and image of the manual resolves", async ({ baseURL, re
   expect((await request.get("/docs/..%2Fpackage.json")).status()).toBe(404);
 });
 
+test("an unknown address says so, and the keyboard leads past the navigation to all pages", async ({ page }) => {
+  expect((await page.goto("/docs/guides/unknown"))?.status()).toBe(404);
+  await expect(page.getByRole("heading", { name: "The manual has no such page" })).toBeVisible();
+  for (const key of ["Tab", "Enter", "Tab"]) await page.keyboard.press(key);
+  await expect(page.getByRole("link", { name: "all pages" })).toBeFocused();
+});
+
 test("a reader searches the manual, copies a command, and turns the page on a phone", async ({ page, context }) => {
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.goto("/");
@@ -27,7 +34,10 @@ test("a reader searches the manual, copies a command, and turns the page on a ph
   await page.setViewportSize({ width: 390, height: 800 });
   const contents = page.getByRole("navigation", { name: "Contents" });
   for (const name of ["Contents", "Concepts", "How it works"]) await contents.getByText(name, { exact: true }).click();
-  await expect(page.getByRole("img", { name: /Committer; Proposer/ })).toBeVisible();
+  await page.waitForURL(/how-it-works/);
+  const sections = page.getByRole("navigation", { name: "On this page" });
+  for (const name of ["On this page", "A round"]) await sections.getByText(name, { exact: true }).click();
+  await expect(page.getByRole("img", { name: /Committer; Proposer/ })).toBeInViewport({ ratio: 0.99 });
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
   expect(complaints).toEqual([]);
 });

@@ -12,7 +12,8 @@ export function Drawing({ width, height, boxes, lines }: Diagram) {
       aria-label={boxes.map(({ text }) => text).join("; ")}
       width={width}
       height={height}
-      className="mx-auto"
+      viewBox={`0 0 ${width} ${height}`}
+      className="mx-auto h-auto max-w-full"
     >
       <marker id={head} markerWidth={8} markerHeight={8} refX={8} refY={4} orient="auto-start-reverse">
         <path d="M0 0 8 4 0 8z" className="fill-muted" />

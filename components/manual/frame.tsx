@@ -9,11 +9,14 @@ import type { Chapter, Entry, Page } from "@/lib/page/manual/manual";
 
 interface FrameProps {
   readonly chapters: readonly Chapter[];
-  /** Undefined for search results. */
+  /** Undefined for search results and unknown addresses. */
   readonly page: Page | undefined;
   readonly query: string;
   readonly children: ReactNode;
 }
+
+/** The anchors of headings have no capitals. */
+const TEXT_ID = "Text";
 
 const SIDE = "sticky top-0 hidden max-h-dvh w-56 shrink-0 overflow-y-auto px-1 py-8 text-sm";
 
@@ -27,6 +30,9 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
   ));
   return (
     <div className="mx-auto max-w-[88rem] px-5 sm:px-8">
+      <a href={`#${TEXT_ID}`} className="absolute -top-20 rounded-md bg-panel px-4 py-2 focus:top-2">
+        Skip to the text
+      </a>
       <header className="flex flex-wrap items-center gap-x-4 gap-y-2 border-line border-b py-2.5">
         <a href="/" className="touchable flex items-center gap-2.5 font-semibold">
           <Mark /> Roundtable
@@ -40,22 +46,26 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
             type="search"
             name="q"
             defaultValue={query}
-            aria-label="Search the headings"
-            placeholder="Search the headings"
+            aria-label="Search the manual"
+            placeholder="Search the manual"
           />
         </form>
       </header>
-      <nav aria-label="Contents" className="border-line border-b lg:hidden">
-        <details>
-          <summary className="py-3 font-medium">Contents</summary>
-          <div className="pb-3 pl-4">{contents}</div>
-        </details>
-      </nav>
+      <Folded name="Contents" className="lg:hidden">
+        {contents}
+      </Folded>
+      {sections.length > 0 && (
+        <Folded name="On this page" className="xl:hidden">
+          <Links entries={sections} current={undefined} />
+        </Folded>
+      )}
       <div className="flex items-start gap-8">
         <nav aria-label="Contents" className={`${SIDE} lg:block`}>
           {contents}
         </nav>
-        <main className="manual min-w-0 max-w-4xl flex-1 pt-8 pb-16">{children}</main>
+        <main id={TEXT_ID} className="manual min-w-0 max-w-4xl flex-1 pt-8 pb-16">
+          {children}
+        </main>
         {sections.length > 0 && (
           <nav aria-label="On this page" className={`${SIDE} xl:block`}>
             <p className="px-3 py-1.5 font-medium">On this page</p>
@@ -66,6 +76,22 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
     </div>
   );
 }
+
+interface FoldedProps {
+  readonly name: string;
+  readonly className: string;
+  readonly children: ReactNode;
+}
+
+/** Replaces a side column in a narrow window. */
+const Folded = ({ name, className, children }: FoldedProps) => (
+  <nav aria-label={name} className={`border-line border-b ${className}`}>
+    <details>
+      <summary className="py-3 font-medium">{name}</summary>
+      <div className="pb-3 pl-4">{children}</div>
+    </details>
+  </nav>
+);
 
 function Links({ entries, current }: { readonly entries: readonly Entry[]; readonly current: string | undefined }) {
   return entries.map(({ title, href }) => (

@@ -42,15 +42,8 @@ function draw(token: MarkedToken, page: Page): ReactNode {
       const id = page.headings.get(token)?.anchor;
       return createElement(`h${token.depth}`, { id }, <a href={`#${id}`}>{drawAll(token.tokens, page)}</a>);
     }
-    case "link": {
-      const target = targetOf(token.href, page.path);
-      const text = drawAll(token.tokens, page);
-      return "href" in target ? (
-        <a href={target.href}>{text}</a>
-      ) : (
-        <span title={`In a checkout: ${target.sourcePath}`}>{text}</span>
-      );
-    }
+    case "link":
+      return drawLink(token, page);
     case "image":
       return drawImage(token.href, token.text, page);
     case "list":
@@ -75,6 +68,24 @@ function draw(token: MarkedToken, page: Page): ReactNode {
   }
 }
 
+/** The server has no sources, so a link to one names its path, unless the link's text does. */
+function drawLink({ href, text, tokens }: Tokens.Link, page: Page): ReactNode {
+  const target = targetOf(href, page.path);
+  const drawn = drawAll(tokens, page);
+  if ("href" in target) return <a href={target.href}>{drawn}</a>;
+  return (
+    <span title={`In a checkout: ${target.sourcePath}`}>
+      {drawn}
+      {!text.includes("/") && (
+        <span className="text-muted">
+          {" "}
+          (<code>{target.sourcePath}</code>)
+        </span>
+      )}
+    </span>
+  );
+}
+
 const Wide = ({ children }: { readonly children: ReactNode }) => (
   // biome-ignore lint/a11y/noNoninteractiveTabindex: What scrolls has to be reachable by keyboard.
   <div tabIndex={0} className="min-w-0 flex-1 overflow-x-auto">
@@ -84,12 +95,7 @@ const Wide = ({ children }: { readonly children: ReactNode }) => (
 
 function drawCode({ lang, text }: Tokens.Code): ReactNode {
   const diagram = lang === "mermaid" ? diagramOf(text) : null;
-  if (diagram !== null)
-    return (
-      <Wide>
-        <Drawing {...diagram} />
-      </Wide>
-    );
+  if (diagram !== null) return <Drawing {...diagram} />;
   return (
     <div className="flex items-start rounded-md border border-line bg-panel p-1">
       <Wide>

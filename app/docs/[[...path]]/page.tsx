@@ -1,6 +1,5 @@
-/** A page of the manual, or with `?q=` the headings that match. The address is a key of a map, and never a file's path. */
+/** A page of the manual, or with `?q=` the sections that match. The address is a key of a map, and never a file's path. */
 import type { Metadata } from "next";
-import { notFound } from "next/navigation";
 import { Frame } from "@/components/manual/frame";
 import { Markdown } from "@/components/manual/markdown";
 import { Matches } from "@/components/manual/matches";
@@ -13,22 +12,34 @@ interface Props {
   readonly searchParams: Promise<{ readonly q?: string | string[] }>;
 }
 
-async function pageOf({ params }: Props): Promise<Page> {
+async function requested({ params, searchParams }: Props): Promise<{ query: string; page: Page | undefined }> {
   const { path = [] } = await params;
-  return servedManual().pages.get([HOME, ...path].join("/")) ?? notFound();
+  const query = String((await searchParams).q ?? "").trim();
+  return { query, page: query === "" ? servedManual().pages.get([HOME, ...path].join("/")) : undefined };
 }
 
 export async function generateMetadata(props: Props): Promise<Metadata> {
-  return { title: (await pageOf(props)).title };
+  const { query, page } = await requested(props);
+  return { title: query === "" ? (page?.title ?? "No such page") : `Search: ${query}` };
 }
 
 export default async function ManualPage(props: Props) {
-  const query = String((await props.searchParams).q ?? "").trim();
-  const page = query === "" ? await pageOf(props) : undefined;
+  const { query, page } = await requested(props);
   const manual = servedManual();
+  const text = page === undefined ? <Missing /> : <Markdown page={page} />;
   return (
     <Frame chapters={manual.chapters} page={page} query={query}>
-      {page === undefined ? <Matches matches={search(manual, query)} /> : <Markdown page={page} />}
+      {query === "" ? text : <Matches {...search(manual, query)} />}
     </Frame>
   );
 }
+
+/** proxy.ts sets the status. */
+const Missing = () => (
+  <>
+    <h1>The manual has no such page</h1>
+    <p>
+      Search for the topic, or choose from <a href={HOME}>all pages</a>.
+    </p>
+  </>
+);

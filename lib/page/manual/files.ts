@@ -1,12 +1,13 @@
 /** The files of the manual, which have the same paths in a checkout and in the package. `files` in package.json names them too. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { HOME, placeOf } from "./addresses";
 
 /**
  * Only these folders and kinds of files are published. Running an example leaves keys and dependencies in its folder, and
  * operators write secrets into the Compose file and the systemd units.
  */
-const FOLDER = /^(docs(\/[\w-]+)?|examples(\/[\w-]+(\/src|\/script)?)?)$/;
+const FOLDER = /^(docs(\/[\w-]+)?|examples(\/(?!compose|systemd)[\w-]+(\/src|\/script)?)?)$/;
 const FILES = [
   /^(README|SECURITY|CONTRIBUTING)\.md$/,
   /^docs\/.*\.(md|yml|json)$/,
@@ -20,6 +21,20 @@ const shared = globalThis as { roundtableManual?: string };
 export function setManualFolder(folder: string): void {
   shared.roundtableManual = folder;
 }
+
+/** Derives a value from the files at the first request. The development server reads them at every request. */
+export function fromFiles<T>(derive: (files: ReadonlyMap<string, string>) => T): () => T {
+  let value: T | undefined;
+  return () => {
+    if (value === undefined || process.env.NODE_ENV === "development") value = derive(readManualFiles());
+    return value;
+  };
+}
+
+const addresses = fromFiles((files) => new Set(Array.from(files.keys(), (path) => placeOf(path).address)));
+
+export const isMissingFromManual = (address: string): boolean =>
+  address.startsWith(`${HOME}/`) && !addresses().has(address);
 
 /** The text of each file, by its path. The comments keep Next from tracing the whole checkout. */
 export function readManualFiles(root = shared.roundtableManual ?? "."): ReadonlyMap<string, string> {

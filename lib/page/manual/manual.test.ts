@@ -17,16 +17,32 @@ test.each([
   expect(targetOf(link, "docs/guides/lab.md")).toEqual(target);
 });
 
-test("a search finds headings, and the page's title narrows it", () => {
-  const files = { "docs/README.md": "# Home\n## Keys", "docs/a.md": "# Backups\n## `keys`\n## Keys\n## Disks\nkeys" };
-  const found = search(parseManual(new Map(Object.entries(files))), "KEY backup");
-  expect(found.map(({ href }) => href)).toEqual(["/docs/a#keys", "/docs/a#keys-1"]);
+test.each([
+  ["KEY backup", ["/docs/saving#keys", "/docs/saving#keys-1"], ["/docs/saving#disks"]],
+  ["“saving disks”?", ["/docs/saving#disks"], []],
+  ["DATA_DIR", [], ["/docs/saving#disks"]],
+  ["?", [], []],
+])("a search for %s finds the headings %j, and the text of %j", (query, ...wanted) => {
+  const files = {
+    "docs/README.md": "# Home\n## Keys",
+    "docs/saving.md": "# Backups\n## `keys`\n## Keys\n## Disks\nkeys in `DATA_DIR`",
+  };
+  const { inHeadings, inText } = search(parseManual(new Map(Object.entries(files))), query);
+  expect([inHeadings, inText].map((matches) => matches.map(({ href }) => href))).toEqual(wanted);
 });
 
 test("keys and dependencies in an example's folder are not published", () => {
   const root = mkdtempSync(join(tmpdir(), "roundtable-manual-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const name of ["run.mjs", ".env", "key.json", "compose.yaml", "server.service", "node_modules/a/index.mjs"]) {
+  for (const name of [
+    "run.mjs",
+    ".env",
+    "key.json",
+    "compose.yaml",
+    "server.service",
+    "../compose/a.mjs",
+    "node_modules/a/index.mjs",
+  ]) {
     const path = join(root, "examples/a", name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, "");

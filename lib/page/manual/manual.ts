@@ -1,8 +1,8 @@
-/** The parsed manual: its pages, its table of contents, and the search in its headings. Only the server runs this. */
+/** The parsed manual: its pages, its table of contents, and the search. Only the server runs this. */
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import { present } from "@/lib/base/assert";
 import { anchorOf, HOME, placeOf, targetOf } from "./addresses";
-import { readManualFiles } from "./files";
+import { fromFiles } from "./files";
 
 export interface Entry {
   readonly title: string;
@@ -12,6 +12,8 @@ export interface Entry {
 export interface Heading extends Entry {
   readonly anchor: string;
   readonly depth: number;
+  /** The Markdown up to the next heading, in lower case, for the search. */
+  text: string;
 }
 
 export interface Page extends Entry {
@@ -32,13 +34,7 @@ export interface Manual {
   readonly chapters: readonly Chapter[];
 }
 
-let parsed: Manual | undefined;
-
-/** Reads the files at the first request; the development server reads them at every request. */
-export function servedManual(): Manual {
-  if (parsed === undefined || process.env.NODE_ENV === "development") parsed = parseManual(readManualFiles());
-  return parsed;
-}
+export const servedManual = fromFiles(parseManual);
 
 /** @param files sorted, so that a README precedes the other files of its folder */
 export function parseManual(files: ReadonlyMap<string, string>): Manual {
@@ -67,13 +63,18 @@ const textOf = (token: MarkedToken): string =>
 function pageOf(href: string, path: string, tokens: readonly Token[]): Page {
   const headings = new Map<Token, Heading>();
   const taken = new Set<string>();
+  let heading: Heading | undefined;
   for (const token of known(tokens)) {
-    if (token.type !== "heading") continue;
+    if (token.type !== "heading") {
+      if (heading !== undefined) heading.text += token.raw.toLowerCase();
+      continue;
+    }
     const title = textOf(token);
     let anchor = anchorOf(title);
     for (let i = 1; taken.has(anchor); i++) anchor = `${anchorOf(title)}-${i}`;
     taken.add(anchor);
-    headings.set(token, { title, anchor, depth: token.depth, href: `${href}#${anchor}` });
+    heading = { title, anchor, depth: token.depth, href: `${href}#${anchor}`, text: "" };
+    headings.set(token, heading);
   }
   const [first] = headings.values();
   return { href, path, title: first?.title ?? path, tokens: known(tokens), headings };
@@ -98,12 +99,29 @@ export interface Match extends Heading {
   readonly pageTitle: string;
 }
 
-/** The headings that contain one of the words, and together with their page's title all of them. Higher headings come first. */
-export function search({ pages }: Manual, query: string): readonly Match[] {
-  const words = [...new Set(query.toLowerCase().match(/\S+/g))];
-  const isIn = (text: string) => (word: string) => text.toLowerCase().includes(word);
-  return [...pages.values()]
-    .flatMap(({ title, headings }) => Array.from(headings.values(), (heading) => ({ ...heading, pageTitle: title })))
-    .filter(({ title, pageTitle }) => words.every(isIn(`${pageTitle} ${title}`)) && words.some(isIn(title)))
-    .toSorted((a, b) => a.depth - b.depth);
+export interface Found {
+  /** These headings contain one of the words, and together with their page's title and address all of them. Higher ones come first. */
+  readonly inHeadings: readonly Match[];
+  /** The other sections with all words. Flags, variables and error codes have no headings. */
+  readonly inText: readonly Match[];
+}
+
+/** Each word costs a pass over the manual. */
+const WORDS_MAX = 16;
+
+export function search({ pages }: Manual, query: string): Found {
+  const words = [...new Set(query.toLowerCase().match(/[\p{L}\p{N}_-]+(\.\w+)*/gu))].slice(0, WORDS_MAX);
+  const inHeadings: Match[] = [];
+  const inText: Match[] = [];
+  for (const { title: pageTitle, href, headings } of pages.values()) {
+    const page = `${pageTitle} ${href}`.toLowerCase();
+    const matches = (text: string): boolean =>
+      words.every((word) => page.includes(word) || text.includes(word)) && words.some((word) => text.includes(word));
+    for (const heading of headings.values()) {
+      const title = heading.title.toLowerCase();
+      if (matches(title)) inHeadings.push({ ...heading, pageTitle });
+      else if (matches(`${title} ${heading.text}`)) inText.push({ ...heading, pageTitle });
+    }
+  }
+  return { inHeadings: inHeadings.toSorted((a, b) => a.depth - b.depth), inText };
 }
