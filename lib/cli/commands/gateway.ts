@@ -77,7 +77,7 @@ const ENVIRONMENT = [
   ...PASSPHRASE_VARIABLES,
   ["API_KEYS", "API keys as name=secret,…; a request with a key has ten times the rate limit"],
   ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],
-  ["API_ORIGINS", "origins allowed by CORS, as https://app.example.org,… or *"],
+  ["API_ORIGINS", "origins allowed by CORS, comma-separated, such as https://app.example.org, or *"],
   ["DATABASE_URL", "postgres://… URL; stores the archive in Postgres instead of SQLite"],
   ...LOG_VARIABLES,
   SUPERVISE_VARIABLE,
