@@ -2,7 +2,7 @@
  * P22: a range is accepted on its last certificate alone. A faulty observer can therefore omit or forge the others, and the
  * receiver stores blocks that it cannot prove to a client.
  */
-import { RECEIPT_HEADERS_MAX } from "@/lib/lab/simulator/oracle/proofs";
+import { RECEIPT_HEADERS_MAX } from "@/lib/lab/simulator/oracle/ownCodec";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { RangeBlock, WireMessage } from "@/lib/protocol/wire/message";
 import { injectFault } from "./draws";

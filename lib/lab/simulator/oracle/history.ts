@@ -10,12 +10,9 @@ import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { blockIn } from "@/lib/validator/storage/tables";
-import { idOfHeader, quorumOf, votedBytes } from "./ownCodec";
+import { idOfHeader, quorumOf, RECEIPT_HEADERS_MAX, votedBytes } from "./ownCodec";
 import { keyAt, setAt, sizeAt } from "./setBooks";
 import { fail } from "./state";
-
-/** A client's proof has at most this many headers. */
-const PROOF_HEADERS_MAX = 16;
 
 /** S17: called before the history fetcher's blocks are written to the disk. */
 export function judgeFetched(world: World, host: Host, blocks: readonly FinalBlock[]): void {
@@ -122,7 +119,7 @@ export function provableAt(world: World, { disk, unreadable }: Host): ReadonlySe
     const block = unreadable.has(height) ? null : blockIn(disk, height);
     if (block === null) headers = Number.POSITIVE_INFINITY;
     else headers = block.certified || isCertified(world, block) ? 1 : headers + 1;
-    if (headers <= PROOF_HEADERS_MAX) provable.add(height);
+    if (headers <= RECEIPT_HEADERS_MAX) provable.add(height);
   }
   return provable;
 }

@@ -10,6 +10,9 @@ import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ascii, sha256 } from "@/lib/protocol/crypto/hash";
 import { setAt } from "./setBooks";
 
+/** A client's proof has at most this many headers. */
+export const RECEIPT_HEADERS_MAX = 16;
+
 /** The least number above two thirds of n, found with integers only. */
 export const quorumOf = (n: number): number => {
   let q = 1;

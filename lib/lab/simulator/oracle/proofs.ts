@@ -7,12 +7,11 @@ import { cryptoOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { idOfHeader, quorumOf, votedBytes } from "./ownCodec";
+import { idOfHeader, quorumOf, RECEIPT_HEADERS_MAX, votedBytes } from "./ownCodec";
 import type { Demand } from "./progress";
 import { retentionOf } from "./pruning";
 import { setAt } from "./setBooks";
 
-export const RECEIPT_HEADERS_MAX = 16;
 /** Time to catch up, and for each peer to let a request time out. */
 const CATCH_UP_MS = 60_000;
 const PER_PEER_MS = 20_000;
