@@ -9,3 +9,7 @@ test("a few runs amend a table, remove a member and revive the table without a v
     expect.arrayContaining(["a table was amended", "a quorum removed a member", "a table was revived"]),
   );
 });
+
+test("S5: a removed member does not take a vote in its anchor's certificate for its own", async () => {
+  expect((await runPart({ kind: "amendment", from: 959_240_452, count: 1, seats: null })).failures).toEqual([]);
+});

@@ -33,6 +33,19 @@ test.each([
   expect(seat.state.mode.type).toBe(mode);
 });
 
+test.each([
+  ["another validator with its former seat", 1, [0, 2, 3], false],
+  ["the validator that has replaced it", null, [0, 2, 3], false],
+  ["its own new seat", 1, [0, 1, 3], true],
+])("P17: a validator checks its memory against an anchor signed by %s", (_, seatAtTip, signers, hasForgotten) => {
+  const seat = createTestSeat({ seat: 2 });
+  const tip = { ...seat.state.tip, height: 27 };
+  const certificate = finalized(tip.id, signers, { height: tip.height, round: 0 });
+  const seating = { seat: seatAtTip, seatAtTip, peers: new Map() };
+  const effects = seat.dispatch({ type: "decided", tip, certificate, seating });
+  expect(effects.some(({ type }) => type === "forgot")).toBe(hasForgotten);
+});
+
 /** A restored key that has heard from three founders, which are all still at the genesis. */
 function raisingFloor() {
   const seat = createTestSeat({ seat: 1 });

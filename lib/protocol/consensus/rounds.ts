@@ -156,7 +156,16 @@ export const emptyHeight = (height: Height, entry: number, pace: Pace = FIRST_PA
   statusMs: 0,
 });
 
-/** A certificate with a vote of ours that is not in our store proves lost memory (P17). */
-export function checkOwnVotes(context: StepContext, certificate: FinalityCertificate): void {
-  for (const vote of votesIn(certificate)) if (failsDoubleSignCheck(context, vote)) return;
+/**
+ * A certificate with a vote of ours that is not in our store proves lost memory (P17).
+ * @param signedAs our seat in the validator set that signed the certificate
+ */
+export function checkOwnVotes(
+  context: StepContext,
+  certificate: FinalityCertificate,
+  signedAs = context.state.seat,
+): void {
+  const { seat } = context.state;
+  const own = votesIn(certificate).find((vote) => vote.seat === signedAs);
+  if (seat !== null && own !== undefined) failsDoubleSignCheck(context, { ...own, seat });
 }

@@ -75,7 +75,7 @@ function apply(context: StepContext, input: Input): void {
     case "answered":
       return onAnswered(context, input.blockId);
     case "decided":
-      if (input.certificate !== null) checkOwnVotes(context, input.certificate);
+      if (input.certificate !== null) checkOwnVotes(context, input.certificate, input.seating?.seatAtTip);
       if (input.seating !== undefined) changeSeats(context, input.seating);
       return enterHeight(context, input.tip, input.certificate, input.seating === undefined);
     case "floorRaised":

@@ -75,7 +75,7 @@ export const hasRecoverableSeat = ({ table, signingKey }: NodeState): boolean =>
   canRecover(table.n) && signingKey !== null && seatOf(table, signingKey) !== null;
 
 /** Switches to a new validator set, and updates the seat numbers of this node and of its peers. */
-export function enterSet(node: NodeState, set: ValidatorSet): Seating {
+export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height = set.from - 1): Seating {
   // A validator stops voting if it detects data loss or a second process using its key (P16, P17). It must not resume
   // when the validator set changes, because the change removes neither risk.
   const hadSeat = node.signingKey !== null && seatOf(node.table, node.signingKey) !== null;
@@ -89,7 +89,13 @@ export function enterSet(node: NodeState, set: ValidatorSet): Seating {
     peer.seat = seatIn(peer.key);
     peers.set(id, peer.seat);
   }
-  return { seat: hasStoodDown ? null : seatIn(node.signingKey), peers, mayHaveVoted: node.seating.mayHaveVoted };
+  const seatAtTip = node.signingKey === null ? null : seatOf(tableAt(node, tipHeight), node.signingKey);
+  return {
+    seat: hasStoodDown ? null : seatIn(node.signingKey),
+    seatAtTip,
+    peers,
+    mayHaveVoted: node.seating.mayHaveVoted,
+  };
 }
 
 /**

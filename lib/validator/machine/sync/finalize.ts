@@ -186,7 +186,9 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   const pool = { type: "pool", waiting: proposable(node) } as const;
   const decided = { type: "decided", tip, certificate } as const;
   // After a change of the set, `decided` comes first, because the core must not apply the new set to the old height.
-  context.queue.push(...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set) }, pool]));
+  context.queue.push(
+    ...(set === null ? [pool, decided] : [{ ...decided, seating: enterSet(node, set, tip.height) }, pool]),
+  );
   for (const { onFinal } of features) onFinal?.(context, writing, certificate);
   if (set !== null) settleSet(context, before, steps, certificate);
   reconsider(context);
