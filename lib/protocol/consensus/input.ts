@@ -80,7 +80,7 @@ export interface Seating {
   /** The own seat; null for an observer. */
   readonly seat: Seat | null;
   /** The own seat in the set that decided the new tip. An anchor can skip changes that have renumbered the seats (P22). */
-  readonly seatAtTip?: Seat | null;
+  readonly seatAtTip: Seat | null;
   readonly peers: ReadonlyMap<PeerId, Seat | null>;
   /** P36: true if a newcomer that gets its seat here may have voted with another store. */
   readonly mayHaveVoted?: boolean | undefined;

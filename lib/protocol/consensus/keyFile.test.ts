@@ -20,7 +20,7 @@ function changeSet(seat: ReturnType<typeof createTestSeat>, mayHaveVoted = false
   const certificate = finalized(made.blockId, [0, 2, 3], { round: 0 });
   seat.hear(2, certificate);
   const peers = new Map([0, 2, 3].map((other) => [peerOf(other), other]));
-  const seating = { seat: 1, peers, mayHaveVoted };
+  const seating = { seat: 1, seatAtTip: seat.state.seat, peers, mayHaveVoted };
   return seat.dispatch({ type: "decided", tip: tipAfter(made), certificate, seating });
 }
 
@@ -67,4 +67,15 @@ test("P17: such a floor does not end the recovery if the set changes during its 
   changeSet(seat);
   seat.dispatch({ type: "floorRaised", voteFloor: 4 });
   expect(seat.state.mode.type).toBe("amnesiac");
+});
+
+test.each([
+  ["a validator of three", 3, 1, [null, "active"]],
+  ["a store from before its seat", 4, null, [1, "amnesiac"]],
+])("P17: %s does not vote after a change of the set that shows a forgotten vote", (_, n, before, want) => {
+  const seat = createTestSeat({ n, seat: before });
+  const tip = { ...seat.state.tip, height: 27 };
+  const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
+  seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
+  expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
 });

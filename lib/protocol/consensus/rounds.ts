@@ -162,10 +162,11 @@ export const emptyHeight = (height: Height, entry: number, pace: Pace = FIRST_PA
  */
 export function checkOwnVotes(
   context: StepContext,
-  certificate: FinalityCertificate,
+  certificate: FinalityCertificate | null,
   signedAs = context.state.seat,
 ): void {
   const { seat } = context.state;
+  if (seat === null || certificate === null) return;
   const own = votesIn(certificate).find((vote) => vote.seat === signedAs);
-  if (seat !== null && own !== undefined) failsDoubleSignCheck(context, { ...own, seat });
+  if (own !== undefined) failsDoubleSignCheck(context, { ...own, seat });
 }

@@ -4,12 +4,25 @@
  */
 
 import type { PeerId } from "@/lib/base/peer";
+import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Seating } from "./input";
 import { enterAmnesia, isAwaitingFloor } from "./memory";
+import { checkOwnVotes } from "./rounds";
 import type { PeerState } from "./state";
 import { draftState, emit, note, type StepContext } from "./stepContext";
 
-export function changeSeats(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
+/** P17: also checks the new tip's certificate for a forgotten vote. A validator that stands down for it takes no new seat. */
+export function changeSeats(context: StepContext, seating: Seating, certificate: FinalityCertificate | null): void {
+  if (context.state.seat === null) {
+    renumber(context, seating);
+    return checkOwnVotes(context, certificate, seating.seatAtTip);
+  }
+  // The check needs the revival that `renumber` ends (P43).
+  checkOwnVotes(context, certificate, seating.seatAtTip);
+  renumber(context, context.state.seat === null ? { ...seating, seat: null } : seating);
+}
+
+function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
   const { state } = context;
   const mustRecover = isAwaitingFloor(state, context.table);
   const renumbered = new Map<PeerId, PeerState>();

@@ -75,8 +75,8 @@ function apply(context: StepContext, input: Input): void {
     case "answered":
       return onAnswered(context, input.blockId);
     case "decided":
-      if (input.certificate !== null) checkOwnVotes(context, input.certificate, input.seating?.seatAtTip);
-      if (input.seating !== undefined) changeSeats(context, input.seating);
+      if (input.seating !== undefined) changeSeats(context, input.seating, input.certificate);
+      else checkOwnVotes(context, input.certificate);
       return enterHeight(context, input.tip, input.certificate, input.seating === undefined);
     case "floorRaised":
       return onFloorRaised(context, input.voteFloor);
