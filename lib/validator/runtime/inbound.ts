@@ -135,7 +135,9 @@ async function verify(
   // Other peers were served during the check, so this peer's time slice starts again.
   allowances.served(peer);
   if (!runtime.alive) return;
-  if (checked === null && claimed !== null) return doubt(runtime, peer, message, size, claimed);
+  // If the set has changed during the check, the seats of a later height may have other keys.
+  const isUnproven = checked === null || deps.node.table !== context.table;
+  if (isUnproven && claimed !== null) return doubt(runtime, peer, message, size, claimed);
   if (checked === null) {
     const isSigned = isMadeAhead(message) && (await deps.messageVerifier.verifyAll(checks.value.signatures));
     return refuse(runtime, peer, message, size, isSigned ? MADE_FOR_ANOTHER : BAD_SIGNATURE, false);

@@ -2,8 +2,10 @@
 import { afterEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
+import { finalityVote, finalized, nullifyVote } from "@/lib/protocol/consensus/testing/testMessages";
 import { wireOf } from "@/lib/protocol/wire/codec";
+import { enterSet } from "@/lib/validator/machine/state/sets";
+import { createTestInbound, settled } from "./testing/testInbound";
 import { createTestNetwork, finalHeight, type TestNetwork } from "./testing/testNetwork";
 
 let network: TestNetwork | null = null;
@@ -37,4 +39,21 @@ test.each([
   const { height } = runner.node.core.tip;
   await network.until(() => runner.node.core.tip.height > height + 1 && blamed.length >= faults);
   expect(blamed).toHaveLength(faults);
+});
+
+test.each([
+  ["is delivered if the set stays", false, 1],
+  ["is dropped if the set changes", true, 0],
+])("evidence of a later height %s during its verification", async (_, changes, delivered) => {
+  const inbound = createTestInbound({ params: { awayMs: 0 } });
+  const { node } = inbound.node;
+  const at = { height: 5, round: 0 };
+  inbound.send(3, {
+    type: "evidence",
+    evidence: { first: nullifyVote(2, at), second: finalityVote(2, hashOf("a"), at) },
+  });
+  await settled();
+  if (changes) enterSet(node, { from: 2, seats: node.table.validators.filter((_, seat) => seat !== 2) });
+  await inbound.response();
+  expect([inbound.delivered.length, inbound.blamed, inbound.failed]).toEqual([delivered, [], []]);
 });
