@@ -13,3 +13,7 @@ test("a few runs amend a table, remove a member and revive the table without a v
 test("S5: a removed member does not take a vote in its anchor's certificate for its own", async () => {
   expect((await runPart({ kind: "amendment", from: 959_240_452, count: 1, seats: null })).failures).toEqual([]);
 });
+
+test("S19: a liar can omit the first of two amendments from an anchor's steps", async () => {
+  expect((await runPart({ kind: "amendment", from: 1_502, count: 1, seats: null })).failures).toEqual([]);
+});

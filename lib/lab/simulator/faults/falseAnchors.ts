@@ -28,7 +28,9 @@ export function falsifiedAnchor(
       : honest;
   }
   const sent = honest.start === null ? withFalseSteps(random, honest) : withFalseStart(random, honest);
-  return sent !== null && injectFault(world, "false anchor", which) ? sent : honest;
+  if (sent === null) return honest;
+  const omitsAmendment = sent.steps.length < honest.steps.length && honest.steps[0]?.params !== undefined;
+  return injectFault(world, omitsAmendment ? "hidden amendment" : "false anchor", which) ? sent : honest;
 }
 
 /** Omits one step, or gives the steps other parameters or none. */
