@@ -22,6 +22,10 @@ export const AMENDMENT_MUTANTS: readonly Mutant[] = [
   ),
   bug("amendment: hidden in an anchor", inProtocol("chain/seatStep", " && provesParams(header.seedAfter, set.params)")),
   bug(
+    "amendment: omitted before an anchor that changes the set",
+    inMachine("sync/anchorCheck", "changeIn(body[0])?.change.before !== table.setHash", "header.height < 0"),
+  ),
+  bug(
     "amendment: a false stamp is attested",
     inMachine("blocks/blocks", "provesParams(seedAfter, judged.change.set.params)", 'seedAfter !== ""'),
   ),

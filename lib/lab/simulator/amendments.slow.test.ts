@@ -14,6 +14,6 @@ test("S5: a removed member does not take a vote in its anchor's certificate for 
   expect((await runPart({ kind: "amendment", from: 959_240_452, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("S19: a liar can omit the first of two amendments from an anchor's steps", async () => {
+test("S19: a liar cannot omit the amendment before an anchor that is an amendment too", async () => {
   expect((await runPart({ kind: "amendment", from: 1_502, count: 1, seats: null })).failures).toEqual([]);
 });

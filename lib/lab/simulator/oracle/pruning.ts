@@ -111,8 +111,8 @@ export function judgeStore(world: World, host: Host): void {
   for (const [at, { from }] of sets.slice(1).entries()) {
     if (from - 1 > disk.blocks.length) break;
     const block = disk.blocks[from - 2];
-    // P40: a faulty peer can omit an amendment from an anchor's steps, if a later step follows it.
-    const isOmissible = (sets[at + 2]?.from ?? Number.POSITIVE_INFINITY) - 1 <= (disk.anchor ?? 0);
+    // P40: a faulty peer can omit an amendment from an anchor's steps, if a later step precedes the anchor.
+    const isOmissible = (sets[at + 2]?.from ?? Number.POSITIVE_INFINITY) - 1 < (disk.anchor ?? 0);
     if (block === undefined && isOmissible && world.faults.has("hidden amendment")) continue;
     if (block === undefined || idOfHeader(block.header) !== chain.get(from - 1)?.blockId)
       fail("S19", `host ${index} lacks block ${from - 1}, which changes the validator set`);

@@ -10,6 +10,7 @@ import { blockIdOf, headerVersionOf } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
+import { changeIn } from "@/lib/protocol/chain/seatChange";
 import { namesSet, setOfStep } from "@/lib/protocol/chain/seatStep";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import { seatsFault } from "@/lib/protocol/chain/validatorSet";
@@ -80,6 +81,9 @@ export function checkAnchor(
   if (fault !== undefined) return fault;
   if (header.seatsAfter !== tableWith(node, steps, header.height + 1).setHash)
     return reject("wrong-set", `got block ${header.height} as an anchor, without the change that it makes`);
+  // Such a header names only the next set, and the same validators may have signed a change that the peer has omitted.
+  if (header.seatsAfter !== table.setHash && changeIn(body[0])?.change.before !== table.setHash)
+    return reject("wrong-set", `got block ${header.height} as an anchor, without the change before it`);
   // The window of every height that is still undecided must lie after the anchor, or the node could not vote there.
   const [age, window] = [head.header.logSize - header.logSize, table.params.dedupWindow ?? Number.POSITIVE_INFINITY];
   if (age < window) return reject("bad-log", `got an anchor that is ${age} entries old, want at least ${window}`);
