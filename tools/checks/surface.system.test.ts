@@ -23,9 +23,9 @@ const words = (text: string): readonly string[] => text.split(/\s+/).filter((wor
 const sources = readSources();
 
 // Each list is the output of `readSurface` in a checkout of its release. The lists are frozen: never regenerate one.
-test("everything in the public surface of releases 1.0.0 to 1.3.0 still exists", async () => {
+test("everything in the public surface of releases 1.0.0 to 1.4.0 still exists", async () => {
   const current = new Set(await readSurface());
-  for (const release of ["1.0.0", "1.1.0", "1.2.0", "1.3.0"]) {
+  for (const release of ["1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"]) {
     const released = readFileSync(resolve(import.meta.dirname, `surface-${release}.txt`), "utf8");
     const lost = released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line));
     expect.soft(lost, release).toEqual([]);
