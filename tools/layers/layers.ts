@@ -86,7 +86,7 @@ export const LAYERS = {
     what: "the web server: its front, the signaling API behind the routes, event streams, limits",
     program: "page",
     folders: ["base", "protocol/chain", "network/signaling", "network/http", "network/postgres"],
-    packages: ["zod", "kysely", "pg", "node:*"],
+    packages: ["zod", "kysely", "pg", "ws", "node:*"],
     tests: ["network/testing"],
   },
   ...VALIDATOR_LAYERS,

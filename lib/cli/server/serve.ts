@@ -12,7 +12,7 @@ import { routes } from "@/lib/network/server/instance";
 import { setManualFolder } from "@/lib/page/manual/files";
 import { answerNotYet, type Listening } from "./listen";
 
-export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable"> {
+export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying"> {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
   readonly endpoints?: ReadonlyMap<string, Handle>;
@@ -38,6 +38,7 @@ export function serve({ server }: Listening, { pages, endpoints, ...deps }: Serv
   });
   return () => {
     stopping.abort();
+    deps.hub.relay?.stop();
     server.close();
     server.closeAllConnections();
   };

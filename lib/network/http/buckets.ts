@@ -13,8 +13,11 @@ export interface BucketSize extends TokenRate {
 export interface Buckets {
   /** Spends `cost` tokens and returns 0. If there are too few, spends none and returns the milliseconds to wait. */
   take(key: string, cost: number, nowMs: number): number;
-  /** Charges for work that is already done. The balance may go negative, by at most one burst, so that it recovers. */
-  owe(key: string, cost: number, nowMs: number): void;
+  /**
+   * Charges for work that is already done, and returns the balance. The balance may go negative, by at most one burst, so
+   * that it recovers.
+   */
+  owe(key: string, cost: number, nowMs: number): number;
 }
 
 export function createBuckets(size: BucketSize): Buckets {
@@ -36,7 +39,9 @@ export function createBuckets(size: BucketSize): Buckets {
       return granted ? 0 : Math.ceil(((cost - tokens) / perSecond) * 1_000);
     },
     owe(key, cost, nowMs) {
-      leave(key, Math.max(-burst, tokensOf(key, nowMs) - cost), nowMs);
+      const tokens = Math.max(-burst, tokensOf(key, nowMs) - cost);
+      leave(key, tokens, nowMs);
+      return tokens;
     },
   };
 }

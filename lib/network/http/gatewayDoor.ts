@@ -82,12 +82,8 @@ export const withoutRpcAlias = (request: Head, url: string, table: string | unde
 /** What a JSON-RPC request costs in the rate limits. Ethereum tools send about ten requests for each transaction. */
 export const RPC_COST = 1 / 20;
 
-/** Whether the request opens a WebSocket to a JSON-RPC endpoint. */
-export const isRpcUpgrade = ({ method, headers }: IncomingMessage, url: string): boolean =>
-  method === "GET" &&
-  (rpcTableIn(url) !== null || ALIASED.test(url) || BARE.test(url)) &&
-  headers.upgrade?.toLowerCase() === "websocket" &&
-  /\bupgrade\b/i.test(headers.connection ?? "");
+/** Whether a WebSocket to this URL reaches a JSON-RPC endpoint. */
+export const isRpcSocketUrl = (url: string): boolean => rpcTableIn(url) !== null || ALIASED.test(url) || BARE.test(url);
 
 /** Roughly the time that it takes to restart a gateway that has exited. */
 const BACK_MS = 2_000;

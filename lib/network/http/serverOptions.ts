@@ -1,23 +1,29 @@
 /** The settings of Node's HTTP server that the web server and the gateway share. */
 import { IncomingMessage, type ServerOptions } from "node:http";
-import { isRpcUpgrade } from "./gatewayDoor";
+import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
+import { isRpcSocketUrl } from "./gatewayDoor";
 
 /**
  * Node gives every request with an Upgrade header to the server's `upgrade` listener. Java's HTTP client and curl offer
  * HTTP/2 in that header. Their requests get an ordinary response, as RFC 9110 §7.8 allows.
  */
-class UpgradingOnlyRpc extends IncomingMessage {
+class UpgradingOnlySockets extends IncomingMessage {
   get upgrade(): boolean {
-    return this.method === "CONNECT" || isRpcUpgrade(this, originForm(this));
+    if (!opensWebSocket(this)) return this.method === "CONNECT";
+    const url = originForm(this);
+    return isRpcSocketUrl(url) || relayRoomIn(url) !== null;
   }
   set upgrade(_offered: boolean) {}
 }
+
+const opensWebSocket = ({ method, headers }: IncomingMessage): boolean =>
+  method === "GET" && headers.upgrade?.toLowerCase() === "websocket" && /\bupgrade\b/i.test(headers.connection ?? "");
 
 /**
  * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
  */
 export const FRONT_OPTIONS: ServerOptions = {
-  IncomingMessage: UpgradingOnlyRpc,
+  IncomingMessage: UpgradingOnlySockets,
   headersTimeout: 10_000,
   /** Includes the body: 64 KiB over a very slow mobile connection. */
   requestTimeout: 20_000,

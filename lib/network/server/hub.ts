@@ -71,6 +71,8 @@ export interface Hub extends HubDeps {
   stun: StunPlace | null;
   /** The gateway that serves tables to programs; null if there is none. */
   gateway: GatewayDoor | null;
+  /** The relay (relay/relay.ts); null in a server without a front. */
+  relay: { review(room: RoomCode): void; stop(): void } | null;
 }
 
 /** A tab that dials 63 peers sends about 200 dial messages, then hardly any. */
@@ -97,6 +99,7 @@ export function createHub(deps: HubDeps): Hub {
     remotes: deps.remotes ?? createRemotes(),
     stun: null,
     gateway: null,
+    relay: null,
   };
   return self.hub;
 }
@@ -113,6 +116,7 @@ function onChange(
 ): void {
   const context = contextOf(hub);
   hub.streams.rebind(before, after);
+  if (before !== undefined && before.streams !== after?.streams) hub.relay?.review(before.room.code);
   const send = (key: StreamKey | undefined, data: string): void => {
     const stream = key && hub.streams.get(key);
     if (stream) sendTo(stream, data, context);
@@ -204,7 +208,7 @@ export function charge(hub: Hub, address: string, cost: number): Refusal | undef
  * Charges a cost that is known only after a request was accepted. Refusing the request would not help, because the
  * client would repeat it at the same cost. Instead the address goes into debt and must wait before its next request.
  */
-export const bill = (hub: Hub, address: string, cost: number): void => hub.addresses.owe(address, cost, hub.now());
+export const bill = (hub: Hub, address: string, cost: number): void => void hub.addresses.owe(address, cost, hub.now());
 
 export function chargeSession(hub: Hub, session: string): Refusal | undefined {
   const waitMs = hub.sessions.take(session, 1, hub.now());

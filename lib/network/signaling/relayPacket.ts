@@ -27,3 +27,6 @@ export const PACKET_BYTES_MAX = 17 * 1024;
 /** The path contains the room, so that a proxy can send all members of a room to one server. */
 export const relayPath = (room: RoomCode, session: SessionId, stream: StreamId): string =>
   `/api/rooms/${room}/relay?session=${session}&stream=${stream}`;
+
+/** The room in a URL of the relay; null for any other URL. */
+export const relayRoomIn = (url: string): RoomCode | null => /^\/api\/rooms\/(\w+)\/relay(\?|$)/.exec(url)?.[1] ?? null;

@@ -19,8 +19,10 @@ import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/h
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { ALIVE_PATH, FAULT_BUCKET, kindOf } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
+import { createRelay, type Relay, type RelaySettings } from "@/lib/network/server/relay/relay";
 import { answerAlive } from "@/lib/network/server/rooms/alive";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { isForApi } from "./api";
 import type { AnswerFile } from "./files";
 import { handOn } from "./forward";
@@ -43,6 +45,8 @@ export interface FrontDeps {
   readonly answerFile?: AnswerFile;
   /** The table whose JSON-RPC endpoint is also served at `/rpc`. */
   readonly rpcTable?: string | undefined;
+  /** Default: on, with the usual limits. */
+  readonly relaying?: RelaySettings;
   readonly socketsPerAddressMax?: number;
   /** If a response makes no progress for this long, its connection is closed. */
   readonly stuckMs?: number;
@@ -72,6 +76,7 @@ export type Handle = (request: IncomingMessage, response: ServerResponse) => Pro
 
 interface Front extends FrontDeps {
   readonly gate: Gate;
+  readonly relay: Relay;
   readonly lanes: Lanes;
   readonly pageLanes: Lanes;
   readonly responseDelay: ResponseDelay;
@@ -90,6 +95,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   const front: Front = {
     ...deps,
     gate: createGate(deps.hub, faults),
+    relay: createRelay(deps.hub, deps.relaying ?? { isOn: true }),
     lanes: createLanes(deps.hub.rooms.isShared ? SHARED_LANES : LANES),
     pageLanes: createLanes(PAGE_LANES),
     responseDelay: createResponseDelay(HOLD),
@@ -99,6 +105,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     server,
     onUpgrade: (request, socket, head) => void upgrade(front, { request, socket, head }),
   };
+  deps.hub.relay = front.relay;
   // Behind a proxy all connections come from the proxy's address.
   if (!deps.trustsProxy) boundSockets(server, deps.socketsPerAddressMax);
   server.on("clientError", (fault, socket) => onClientError(front, fault, socket));
@@ -252,17 +259,22 @@ function onHead(response: ServerResponse, run: () => void): void {
   }) as typeof response.writeHead;
 }
 
-/** The only upgrade is a WebSocket to a table's JSON-RPC endpoint. */
+/** The only upgrades are WebSockets: to the relay, and to a table's JSON-RPC endpoint. */
 async function upgrade(front: Front, handshake: Handshake): Promise<void> {
-  const { request, socket } = handshake;
+  const { request, socket, head } = handshake;
   const { gateway } = front.hub;
   socket.on("error", () => socket.destroy());
   const address = identifyClient(front, request);
   request.url = withoutRpcAlias(request, originForm(request), front.rpcTable);
-  if (!isForGateway(request.url))
+  const isForRelay = relayRoomIn(request.url) !== null;
+  if (!isForRelay && !isForGateway(request.url))
     return refuseHandshake(socket, refuse("unknown-endpoint", "only a devnet serves /rpc"));
   const paid = front.gate({ url: request.url, address, contentLength: undefined });
   if (!paid.ok) return refuseHandshake(socket, paid.error);
+  if (isForRelay) {
+    const refusal = await front.relay.upgrade(request, socket, head, address);
+    return refusal && refuseHandshake(socket, refusal);
+  }
   await gateway?.start?.();
   forwardSocket(gateway?.place ?? null, address, handshake);
 }

@@ -1,0 +1,40 @@
+/** The relay's limits. Anybody can create a room, so the relay must not become a free pipe or starve other tables. */
+import { err, ok, type Result } from "@/lib/base/result";
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+export const HOUR_BYTES = 4096 * MIB;
+
+export const RELAY_LIMITS = {
+  socketsMax: 4_096,
+  /** Enough for two full rooms behind one address. */
+  socketsPerAddressMax: 256,
+  /** From one sender to one receiver. Two links with full windows of small packets stay below this. */
+  queueBytesMax: 512 * KIB,
+  receiverBytesMax: 4 * MIB,
+  totalBytesMax: 64 * MIB,
+  /** What a packet costs in the two buckets below, beside its size. So they limit both bytes and packets. */
+  packetCost: KIB,
+  room: { burst: 8 * MIB, perSecond: 8 * MIB },
+  server: { burst: 24 * MIB, perSecond: 24 * MIB },
+  /** The bytes that an address may send. */
+  address: { burst: HOUR_BYTES, perSecond: HOUR_BYTES / 3_600, keysMax: 10_000 },
+  /**
+   * In the last quarter of an address's budget, each of its sockets is slowed to this rate. A few sockets that flood then
+   * cannot use up the budget of a class that shares their address.
+   */
+  sparingBytesPerSecond: 64 * KIB,
+  /** Milliseconds that a sender waits for full queues. Any longer, and a slow receiver could block the sender's other links. */
+  patience: { burst: 2_000, perSecond: 20 },
+  /** Below the idle timeouts of proxies, which start at 30 s. */
+  pingMs: 20_000,
+};
+
+export type RelayLimits = typeof RELAY_LIMITS;
+
+/** Reads the environment variable RELAY: whether the relay is on. */
+export function readRelay(text: string | undefined): Result<boolean, string> {
+  if (text === "0") return ok(false);
+  return !text || text === "1" ? ok(true) : err(`RELAY: got ${JSON.stringify(text)}, want 0 (off) or 1 (on)`);
+}
