@@ -13,6 +13,7 @@ import type { RoundtableError } from "./error";
 import { exchange } from "./http";
 import { waitAfter } from "./retry";
 import { createTestGateway } from "./testing/gateway";
+import type { Block } from "./values";
 
 const chain = await growingChain();
 for (const payload of ["a", "b", "c"]) await chain.add([txOf(payload)]);
@@ -178,13 +179,25 @@ test("a watch ends behind a proxy that forbids streams and blocks", async () => 
   expect(errors).toMatchObject([{ retryable: true }, { code: "unauthorized", retryable: false }]);
 });
 
-test("a watch gets its blocks behind a proxy that silently holds every stream back", async () => {
+test("behind a tunnel that holds streams back, a watch finds that out without an error, and polls", async () => {
   const gateway = createTestGateway(chain);
+  gateway.head = 1;
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  let streams = 0;
   vi.stubGlobal("fetch", (url: string, init: RequestInit) => {
     if (!url.includes("stream")) return gateway.fetch(url, init);
-    setImmediate(() => vi.advanceTimersByTimeAsync(40_000));
+    streams++;
     return new Promise(() => {});
   });
-  expect(await watchedAt("http://127.0.0.1:1")).toEqual([1, 2, 3]);
+  const [heights, onError] = [[] as number[], vi.fn()];
+  const onBlock = ({ header }: Block) => void heights.push(header.height);
+  onTestFinished(open("http://127.0.0.1:1").watchBlocks({ from: 2, onBlock, onError }));
+  await vi.waitUntil(() => streams === 1, { interval: 1, timeout: 20_000 });
+  // The first probe finds no block, which proves nothing.
+  await vi.advanceTimersByTimeAsync(3_000);
+  for (const head of [2, 3]) {
+    gateway.head = head;
+    await vi.waitUntil(() => heights.at(-1) === head, { interval: 20, timeout: 20_000 });
+  }
+  expect([heights, streams, onError.mock.calls]).toEqual([[2, 3], 1, []]);
 });

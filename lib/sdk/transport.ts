@@ -11,8 +11,8 @@ export interface Transport {
   get(path: string, query?: Query, timeoutMs?: number): Promise<unknown>;
   /** One attempt, which ends at `untilMs` at the latest. */
   post(path: string, body: object, untilMs: number): Promise<unknown>;
-  /** The data of each event of one connection, until it ends. */
-  events(path: string, query: Query, signal: AbortSignal): AsyncGenerator<unknown>;
+  /** The data of each event of one connection, until it ends. @param onBytes called for pings too */
+  events(path: string, query: Query, signal: AbortSignal, onBytes?: () => void): AsyncGenerator<unknown>;
   readiness(): Promise<Readiness>;
   /** The same transport, whose `get` makes one attempt and ends with the signal, or at `untilMs` at the latest. */
   once(signal: AbortSignal, untilMs?: number): Transport;
@@ -57,13 +57,19 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
     }
   }
 
-  async function* events(path: string, query: Query, stopped: AbortSignal): AsyncGenerator<unknown> {
+  async function* events(
+    path: string,
+    query: Query,
+    stopped: AbortSignal,
+    onBytes?: () => void,
+  ): AsyncGenerator<unknown> {
     const address = addressOf(path, query);
     const connection = openConnection(address, stopped);
     // Only the time in which the reader waits for bytes counts as silence.
     async function* heard(response: Response): AsyncGenerator<Uint8Array> {
       for await (const chunk of chunksOf(response, address)) {
         connection.expectWithin(null);
+        onBytes?.();
         yield chunk;
         connection.expectWithin(SILENT_MS);
       }

@@ -4,6 +4,7 @@ import type { WatchOptions } from "./api";
 import { type BlocksDeps, createEventReader, readBlocks, readNamespace } from "./blocks";
 import { RoundtableError } from "./error";
 import { diverged } from "./heads";
+import { probeStream } from "./heldBack";
 import { notProven } from "./refusals";
 import { LIST_MAX } from "./responses";
 import { pause, waitAfter } from "./retry";
@@ -14,6 +15,10 @@ export interface Watch extends WatchOptions {
   /** All transactions if undefined. */
   readonly namespace: number | undefined;
 }
+
+/** If a tunnel holds the stream back, the watch polls every second, and tries the stream again after five minutes. */
+const POLL_MS = 1_000;
+const POLLS_MAX = 300;
 
 /** @param open resolves when the table is known @returns a function that ends it */
 export function watch(open: () => Promise<BlocksDeps>, { from, namespace, onBlock, onError }: Watch): () => void {
@@ -41,11 +46,24 @@ export function watch(open: () => Promise<BlocksDeps>, { from, namespace, onBloc
 
   async function follow(deps: BlocksDeps): Promise<void> {
     const readEvent = createEventReader(deps, namespace);
-    for await (const event of deps.transport.events("stream/blocks", { from: next, bodies: 1, namespace }, signal)) {
-      const { block, head } = await readEvent(event);
-      await deliver(block, head);
-      if (signal.aborted) return;
+    const probe = probeStream(deps, next, signal);
+    const query = { from: next, bodies: 1, namespace };
+    try {
+      for await (const event of deps.transport.events("stream/blocks", query, probe.signal, probe.stop)) {
+        const { block, head } = await readEvent(event);
+        await deliver(block, head);
+        if (signal.aborted) return;
+        failed = 0;
+      }
+    } catch (fault) {
+      if (!probe.isHeldBack()) throw fault;
+    } finally {
+      probe.close();
+    }
+    for (let polls = 0; probe.isHeldBack() && polls < POLLS_MAX && !signal.aborted; polls++) {
+      await poll(deps);
       failed = 0;
+      await pause(POLL_MS, signal);
     }
   }
 
