@@ -23,6 +23,10 @@ const REQUEST_MS = 10_000;
 /** Exponential backoff between these bounds, with jitter, so that many browsers do not reconnect together. */
 const RETRY_MIN_MS = 500;
 const RETRY_MAX_MS = 15_000;
+/** If a tunnel holds the stream back, this worker polls. lib/network/signaling/polls.ts explains these three. */
+const HELD_BACK_MS = 3_000;
+const POLLS_APART_MS = 250;
+const GREETED_POLLS_APART_MS = 1_000;
 /** Rooms in one keep-alive. A server takes no more sessions of one browser either. */
 const ROOMS_MAX = 64;
 /** Rooms whose signed genesis is kept for tabs that are opened later. */
@@ -36,19 +40,21 @@ const tabs = new Map();
 /** Signed geneses by room, in hexadecimal. @type {Map<string, string>} */
 const records = new Map();
 
-/** @type {EventSource | null} */
+/** Between two polls, the one that has ended. @type {EventSource | null} */
 let source = null;
 /** The first event of this connection, for tabs that are opened later. @type {unknown} */
 let hello = null;
 let lastEventId = "";
 let failures = 0;
+/** Whether the stream has had its second try on this connection. */
+let isStreamRetried = false;
 /** Time of the last event or ping on this connection. */
 let serverHeardMs = 0;
 /** Time of the last keep-alive. */
 let keptMs = Date.now();
 let isLockHeld = false;
-/** @type {ReturnType<typeof setTimeout> | undefined} */
-let retry;
+/** Starts the next request: a retry or a poll. @type {ReturnType<typeof setTimeout> | undefined} */
+let nextRequest;
 
 // To a SharedWorker tabs connect; a worker of one tab gets a port for each session by message.
 for (const kind of ["connect", "message"])
@@ -183,21 +189,46 @@ const tellPresence = (tab, presence) =>
 
 function connect() {
   if (source !== null || tabs.size === 0) return;
-  clearTimeout(retry);
+  clearTimeout(nextRequest);
+  isStreamRetried = false;
+  request(null);
+}
+
+/** Replaces the current request. @param {import("@/lib/network/signaling/polls").Poll | null} poll */
+function request(poll) {
+  source?.close();
   const after = lastEventId === "" ? "" : `&after=${encodeURIComponent(lastEventId)}`;
-  const opened = new EventSource(`/api/events?stream=${stream}${after}`);
-  serverHeardMs = Date.now();
-  opened.addEventListener("ping", () => {
+  const opened = new EventSource(`/api/events?stream=${stream}${after}${poll === null ? "" : `&poll=${poll}`}`);
+  const [openedMs, helloBefore] = [Date.now(), hello];
+  let isAnswered = false;
+  let isQuiet = true;
+  if (poll === null) nextRequest = setTimeout(() => isAnswered || request("first"), HELD_BACK_MS);
+  const hear = () => {
     serverHeardMs = Date.now();
-  });
+    isAnswered = true;
+  };
+  serverHeardMs = openedMs;
+  opened.addEventListener("ping", hear);
   opened.onmessage = (message) => {
-    serverHeardMs = Date.now();
+    hear();
+    isQuiet = false;
     failures = 0;
     lastEventId = message.lastEventId;
     route(JSON.parse(message.data));
   };
   // The browser's own reconnection has no jitter and stops for good after an HTTP error.
-  opened.onerror = () => source === opened && reconnect();
+  opened.onerror = () => {
+    if (source !== opened) return;
+    if (poll === null || !isAnswered) return reconnect();
+    // The regular end of a response is reported as an error too.
+    opened.close();
+    if (isQuiet && !isStreamRetried) {
+      isStreamRetried = true;
+      return request(null);
+    }
+    const apartMs = poll === "next" && hello !== helloBefore ? GREETED_POLLS_APART_MS : POLLS_APART_MS;
+    nextRequest = setTimeout(() => request("next"), Math.max(0, Math.min(apartMs, openedMs + apartMs - Date.now())));
+  };
   source = opened;
 }
 
@@ -205,7 +236,7 @@ function disconnect() {
   source?.close();
   source = null;
   hello = null;
-  clearTimeout(retry);
+  clearTimeout(nextRequest);
 }
 
 function reconnect() {
@@ -213,7 +244,7 @@ function reconnect() {
   for (const tab of tabs.values()) tell(tab, { type: "offline" });
   const ceiling = Math.min(RETRY_MAX_MS, RETRY_MIN_MS * 2 ** failures);
   failures = Math.min(failures + 1, 10);
-  retry = setTimeout(connect, ceiling * (0.5 + Math.random() / 2));
+  nextRequest = setTimeout(connect, ceiling * (0.5 + Math.random() / 2));
 }
 
 /** @param {{ type: string, room?: string, snapshot?: { code: string }, envelope?: { to: string } }} event */

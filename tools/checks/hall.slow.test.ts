@@ -24,6 +24,7 @@ import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import { PULSE_MS } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
+import { createFetchStream } from "@/lib/validator/headless/stream";
 
 const EPOCH_MS = 1_700_000_000_000;
 const SEED = 7;
@@ -54,6 +55,10 @@ interface HallServer {
   post(what: Posted, code: string, body: string): Promise<Response>;
   /** Calls back with each event, a while later, until there are no more. */
   listen(stream: StreamId, hear: (event: unknown) => void): "heard" | "refused";
+  /** A request for events through a tunnel that passes a response on only when it has ended. */
+  getHeldBack(url: string, init: RequestInit): Promise<Response>;
+  /** Requests that were refused for the rate limit. */
+  readonly refusals: number;
 }
 
 /**
@@ -72,11 +77,27 @@ function createServer(time: VirtualTime): HallServer {
   const wait = (ms: number) => new Promise<void>((done) => time.after(ms, done));
   const travel = () => wait(time.between(...LATENCY_MS));
   let heldUntilMs = 0;
+  let refusals = 0;
   return {
+    get refusals() {
+      return refusals;
+    },
+    async getHeldBack(url, { headers, signal }) {
+      await travel();
+      const request = new Request(url, { headers: { ...headers, "x-forwarded-for": HALL } });
+      const response = await routes.events.GET(request, { params: Promise.resolve({ code: "" }) });
+      if (response.status === 429) refusals++;
+      const body = await new Response(
+        response.body?.pipeThrough(new TransformStream(), { signal: signal as AbortSignal }),
+      ).text();
+      await travel();
+      return new Response(body, response);
+    },
     async post(what, code, body) {
       await travel();
       const refusal = charge(hub, HALL, ENDPOINT_COST[what]);
       if (refusal !== undefined) {
+        refusals++;
         heldUntilMs = Math.max(time.nowMs() + 1_000, heldUntilMs + 5);
         await wait(heldUntilMs - time.nowMs());
         return Response.json(problemOf(refusal), { status: 429 });
@@ -108,35 +129,42 @@ async function deliver(events: ReadableStream<Uint8Array>, hear: (event: unknown
 interface HallTab {
   readonly isSeat: boolean;
   readonly links: Map<string, string>;
+  /** How often its event stream was lost. */
+  outages: number;
 }
 
 interface Hall {
   readonly time: VirtualTime;
   readonly server: HallServer;
   readonly code: string;
+  readonly isHeldBack: boolean;
   linksOf(name: string): LinkFactory;
 }
 
 /** A tab that joins now. */
-function enter({ time, server, code, linksOf }: Hall, name: string, isSeat: boolean): HallTab {
+function enter({ time, server, code, isHeldBack, linksOf }: Hall, name: string, isSeat: boolean): HallTab {
   const session = toHex(time.randomBytes(32)) as SessionId;
   const key = () => toHex(time.randomBytes(32)) as PublicKey;
   const seatKey = isSeat ? key() : null;
   const links = new Map<string, string>();
+  const tab = { isSeat, links, outages: 0 };
   const client = createSignalingClient({
     origin: "",
     checks,
     now: time.nowMs,
     random: time.random,
-    schedule(run, ms) {
-      let isOn = true;
-      time.after(ms, () => isOn && run());
-      return () => {
-        isOn = false;
-      };
-    },
+    schedule: (run, ms) => cancellable(time, ms, run),
     fetch: (url, init) => server.post(String(url).endsWith("join") ? "join" : "signal", code, String(init?.body)),
-    openStream: (_about, hear) => {
+    openStream: (about, hear) => {
+      if (isHeldBack)
+        return heldBackStream(
+          time,
+          server,
+          code,
+        )(about, (message) => {
+          if (message.type === "offline" || message.type === "unknown") tab.outages++;
+          hear(message);
+        });
       openStream(time, server, { session, code }, hear);
       return { post: () => undefined, close: () => undefined };
     },
@@ -176,8 +204,26 @@ function enter({ time, server, code, linksOf }: Hall, name: string, isSeat: bool
     seatSignature: isSeat ? "0".repeat(128) : null,
   } as Presence;
   void client.join(presence);
-  return { isSeat, links };
+  return tab;
 }
+
+function cancellable(time: VirtualTime, ms: number, run: () => void): () => void {
+  let isOn = true;
+  time.after(ms, () => isOn && run());
+  return () => {
+    isOn = false;
+  };
+}
+
+/** The stream of a headless peer, which polls by the same rules as public/stream.js. */
+const heldBackStream = (time: VirtualTime, server: HallServer, code: string) =>
+  createFetchStream({
+    origin: "http://table.example",
+    random: time.random,
+    after: (ms, run) => cancellable(time, ms, run),
+    fetch: (url, init = {}) =>
+      init.method === "POST" ? server.post("signal", code, String(init.body)) : server.getHeldBack(String(url), init),
+  });
 
 /** What public/stream.js does for a browser with one tab. */
 function openStream(
@@ -217,15 +263,18 @@ const talkative =
     });
   };
 
-/** How long it takes until every seat has a link to every other one, and every observer has one at all. */
-async function linkedWithinMs(seats: number, observers: number, withinMs: number): Promise<number> {
+const linkedWithinMs = async (seats: number, observers: number, withinMs: number): Promise<number> =>
+  (await gather(seats, observers, withinMs)).tookMs;
+
+/** Runs until every seat has a link to every other one, and every observer has one at all. */
+async function gather(seats: number, observers: number, withinMs: number, isHeldBack = false) {
   const time = createVirtualTime(SEED);
   const network = createMemoryNetwork(time);
   const server = createServer(time);
   const made = server.post("rooms", "", JSON.stringify({ seats: seats + 1 }));
   await time.runUntil(1_000);
   const { code } = (await (await made).json()) as { code: string };
-  const hall: Hall = { time, server, code, linksOf: (name) => talkative(network.host(name)) };
+  const hall: Hall = { time, server, code, isHeldBack, linksOf: (name) => talkative(network.host(name)) };
   const tabs: HallTab[] = [];
   for (let at = 0; at < seats + observers; at++)
     time.after(time.between(1, COMING_MS), () => tabs.push(enter(hall, `tab ${at}`, at < seats)));
@@ -233,7 +282,8 @@ async function linkedWithinMs(seats: number, observers: number, withinMs: number
     tabs.length === seats + observers &&
     tabs.every(({ isSeat, links }) => (isSeat ? links.size >= seats - 1 : links.size > 0));
   const startedMs = time.nowMs();
-  return (await time.runUntilDone(isDone, startedMs + withinMs)) ? time.nowMs() - startedMs : Number.POSITIVE_INFINITY;
+  const isInTime = await time.runUntilDone(isDone, startedMs + withinMs);
+  return { ...hall, tabs, tookMs: isInTime ? time.nowMs() - startedMs : Number.POSITIVE_INFINITY };
 }
 
 /** The times in these tests are virtual. A busy machine may take this long to compute them. */
@@ -252,4 +302,15 @@ test("forty-five observers beside them all find a link within half a minute", {
 
 test("forty seats, with 780 links, are linked within half a minute", { tags: "long", timeout: WALL_MS }, async () => {
   expect(await linkedWithinMs(40, 0, 120_000)).toBeLessThan(30_000);
+});
+
+test("thirty seats behind a tunnel that holds streams back are linked, and stay online within the rate limit", {
+  timeout: WALL_MS,
+}, async () => {
+  const { time, server, tabs, tookMs } = await gather(30, 0, 120_000, true);
+  expect(tookMs).toBeLessThan(COMING_MS + 6_000);
+  // Longer than every timeout of sessions and streams.
+  await time.runUntil(time.nowMs() + 60_000);
+  expect(server.refusals).toBe(0);
+  expect(tabs.map(({ outages }) => outages)).toEqual(tabs.map(() => 0));
 });

@@ -8,6 +8,7 @@ import type { BucketSize } from "@/lib/network/http/buckets";
 import { isRpcUrl, RPC_COST } from "@/lib/network/http/gatewayDoor";
 import { BODY_BYTES_MAX, type SignalMessage } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
+import type { Poll } from "@/lib/network/signaling/polls";
 
 export type Endpoint =
   | "rooms"
@@ -41,6 +42,9 @@ export const ENDPOINT_COST: Readonly<Record<Endpoint, number>> = {
   remote: 1,
   nowhere: 1,
 };
+
+/** A poll that continues a stream allocates nothing, and a busy client sends four of them a second. */
+export const eventsCost = (poll: Poll | null): number => (poll === "next" ? 1 : ENDPOINT_COST.events);
 
 /** The further cost of making an offer: its three signatures may all be invalid. */
 export const OFFER_COST = 30;

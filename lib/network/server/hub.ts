@@ -27,9 +27,10 @@ import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/eve
 import { STREAM_SESSIONS_MAX, type StreamId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import { toJson } from "@/lib/network/signaling/messages";
+import type { Poll } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { snapshotOf } from "@/lib/network/signaling/state";
-import { API_BUCKET } from "./costs";
+import { API_BUCKET, ENDPOINT_COST, eventsCost } from "./costs";
 import { createRemotes, type Remotes } from "./remotes";
 
 export interface HubDeps {
@@ -156,6 +157,7 @@ export async function listen(
   id: StreamId,
   address: string,
   after: string | null,
+  poll: Poll | null = null,
 ): Promise<Result<ReadableStream<Uint8Array>, Refusal>> {
   const context = contextOf(hub);
   const known = hub.streams.byId.get(id);
@@ -168,12 +170,14 @@ export async function listen(
   const stream = hub.streams.take(id, address, hub.now());
   if (!stream.ok) return stream;
   if (isNew) {
+    // A poll has not paid for a new stream.
+    if (poll === "next") bill(hub, address, ENDPOINT_COST.events - eventsCost(poll));
     // Events that occur during this await are buffered in the stream, so none is lost before the snapshots.
     const missed = await hub.rooms.missed(stream.value.key, timeIn(after));
     for (const data of context.snapshots(stream.value)) sendTo(stream.value, data, context);
     for (const event of missed) sendTo(stream.value, dataOf(event), context);
   }
-  return ok(attach(stream.value, after, context));
+  return ok(attach(stream.value, after, context, poll));
 }
 
 export const contextOf = (hub: Hub): StreamContext => ({

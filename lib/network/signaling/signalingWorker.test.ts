@@ -8,6 +8,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { presenceOf } from "@/lib/network/signaling/testing/roomFixtures";
 import type { DialMessage } from "./dialMessage";
 import type { SessionId, SignatureHex } from "./fields";
+import { GREETED_POLLS_APART_MS, HELD_BACK_MS, POLLS_APART_MS } from "./polls";
 import type { ToStream } from "./signalingPort";
 import { createRealm, type Realm, type RealmTab } from "./testing/signalingRealm";
 
@@ -85,7 +86,7 @@ describe("one connection", () => {
     await realm.pass(44_000);
     expect(realm.sources).toHaveLength(1);
     await realm.pass(16_500);
-    expect([realm.sources[0]?.closed, realm.sources.length]).toEqual([true, 2]);
+    expect([realm.sources[0]?.closed, realm.sources[1]?.url]).toEqual([true, expect.not.stringContaining("poll")]);
     expect(ada.heard.at(-1)).toEqual({ type: "offline" });
   });
 
@@ -263,5 +264,81 @@ describe("tabs of one browser", () => {
     const before = ben.heard.length;
     cai.say({ type: "sealed", record: "00ff" });
     expect(ben.heard).toHaveLength(before);
+  });
+});
+
+describe("a stream that is held back", () => {
+  const HELLO = { type: "hello", boot: "0badcafe", sessions: [] };
+  const query = () => realm.source().url.replace(/^.*stream=[0-9a-f]+/, "");
+  const isOffline = ({ heard }: RealmTab) => heard.some(({ type }) => type === "offline");
+
+  /** A tab whose second poll has just been sent. */
+  async function polling(): Promise<RealmTab> {
+    const ada = realm.enter("ada");
+    await realm.pass(HELD_BACK_MS);
+    expect([query(), realm.sources[0]?.closed]).toEqual(["&poll=first", true]);
+    realm.receive(HELLO, "b1");
+    realm.source().onerror();
+    await realm.pass(POLLS_APART_MS);
+    return ada;
+  }
+
+  test("is replaced by polls, each from the last event on, and the tabs stay online", async () => {
+    const ada = await polling();
+    expect(query()).toBe("&after=b1&poll=next");
+    realm.receive({ type: "left", room: "ROOM0001" }, "b2");
+    realm.source().onerror();
+    const ben = realm.enter("ben");
+    await realm.pass(POLLS_APART_MS - 1);
+    expect(realm.sources).toHaveLength(3);
+    await realm.pass(1);
+    expect(query()).toBe("&after=b2&poll=next");
+    expect([types(ada), types(ben), isOffline(ada)]).toEqual([
+      ["server hello", "server left"],
+      ["server hello"],
+      false,
+    ]);
+  });
+
+  test("gets one more try after a quiet poll, in case the server was only slow", async () => {
+    const ada = await polling();
+    const endQuietly = async () => {
+      await realm.pass(15_000);
+      realm.source().ping();
+      realm.source().onerror();
+      await realm.pass(0);
+      return query();
+    };
+    expect(await endQuietly()).toBe("&after=b1");
+    await realm.pass(HELD_BACK_MS);
+    realm.receive(HELLO, "b1");
+    realm.source().onerror();
+    expect([await endQuietly(), isOffline(ada)]).toEqual(["&after=b1&poll=next", false]);
+  });
+
+  test("is polled more slowly while each poll reaches another server", async () => {
+    await polling();
+    realm.receive(HELLO, "c1");
+    realm.source().onerror();
+    await realm.pass(GREETED_POLLS_APART_MS - 1);
+    expect(query()).toBe("&after=b1&poll=next");
+    await realm.pass(1);
+    expect(query()).toBe("&after=c1&poll=next");
+  });
+
+  test("is tried again after a poll has failed", async () => {
+    const ada = await polling();
+    realm.source().onerror();
+    await realm.pass(500);
+    expect([query(), isOffline(ada)]).toEqual(["&after=b1", true]);
+  });
+
+  test("is not polled after the last tab has left", async () => {
+    const ada = await polling();
+    realm.receive(HELLO, "c1");
+    realm.source().onerror();
+    ada.say({ type: "leave" });
+    await realm.pass(60_000);
+    expect(realm.sources).toHaveLength(3);
   });
 });

@@ -20,7 +20,7 @@ test("sessions are kept alive every 15 s, with one request for all", async () =>
     { room: "ROOM0001", sessions: ["ada", "ben"] },
     { room: "ROOM0002", sessions: ["cai"] },
   ];
-  expect(realm.posts).toEqual([{ url: "/api/alive", body: { stream: realm.source().url.slice(-32), rooms } }]);
+  expect(realm.posts).toEqual([{ url: "/api/alive", body: { stream: realm.sources[0]?.url.slice(-32), rooms } }]);
 });
 
 test("sessions are kept alive room by room at a server that takes nothing else", async () => {

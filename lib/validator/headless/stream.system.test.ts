@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { HELD_BACK_MS } from "@/lib/network/signaling/polls";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import type { StreamPort } from "@/lib/network/signaling/signalingStream";
 import { createFetchStream } from "./stream";
@@ -42,7 +43,7 @@ function open(): void {
     fetch,
     random: () => 0,
     after(delayMs, run) {
-      if (delayMs >= KEEP_ALIVE_MS) {
+      if (delayMs >= KEEP_ALIVE_MS || delayMs === HELD_BACK_MS) {
         pauses.set(delayMs, run);
         return () => pauses.delete(delayMs);
       }
@@ -139,4 +140,24 @@ test("tells nothing any more once it is closed", async () => {
   port.close();
   await expect.poll(() => pauses.size).toBe(0);
   expect(told).toEqual([]);
+});
+
+test("polls while its stream is silent, and returns to the stream of a server that was only slow", async () => {
+  const replies = ['id: b:1\ndata: {"type":"hello"}\n\n', "id: b:2\ndata: 2\n\n", "event: ping\ndata:\n\n"];
+  answer = ({ url }, response) => {
+    if (requests.length === 1) return;
+    streamed(response, replies.shift() ?? "id: b:3\ndata: 3\n\n");
+    if (url?.includes("poll")) response.end();
+  };
+  open();
+  await expect.poll(() => requests).toHaveLength(1);
+  pauses.get(HELD_BACK_MS)?.();
+  await expect.poll(() => told).toHaveLength(4);
+  expect(told.slice(1)).toMatchObject([{ event: { type: "hello" } }, { event: 2 }, { event: 3 }]);
+  expect(requests.slice(1).map(({ url, headers }) => [url?.split("&")[1], headers["last-event-id"]])).toEqual([
+    ["poll=first", undefined],
+    ["poll=next", "b:1"],
+    ["poll=next", "b:2"],
+    [undefined, "b:2"],
+  ]);
 });

@@ -1,9 +1,11 @@
 /**
  * The event stream of a headless validator, over fetch; tabs share one in public/stream.js. It sends a keep-alive every
- * 15 s, drops a connection that fell silent, and reconnects with growing pauses.
+ * 15 s, drops a connection that fell silent, and reconnects with growing pauses. If a tunnel holds the stream back, it
+ * polls (lib/network/signaling/polls.ts).
  */
 import { toHex } from "@/lib/base/bytes";
 import type { StreamId } from "@/lib/network/signaling/fields";
+import { GREETED_POLLS_APART_MS, HELD_BACK_MS, POLLS_APART_MS, type Poll } from "@/lib/network/signaling/polls";
 import { createBackoff } from "@/lib/network/signaling/signalingBackoff";
 import { createCalls } from "@/lib/network/signaling/signalingCalls";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
@@ -31,7 +33,7 @@ export const createFetchStream =
     const calls = createCalls(deps.origin, deps.fetch);
     const backoff = createBackoff({ schedule: (run, delayMs) => deps.after(delayMs, run), random: deps.random });
     let connection = new AbortController();
-    let lastId = "";
+    const cursor: Cursor = { stream, lastId: "" };
     let closed = false;
     let stopKeepAlive = (): void => {};
     const tell = (message: FromStream): void => {
@@ -42,12 +44,10 @@ export const createFetchStream =
       connection = new AbortController();
       const { signal } = connection;
       try {
-        for await (const { id, data } of listen(deps, stream, lastId, connection)) {
-          if (signal.aborted) break;
+        await follow(deps, cursor, signal, (event) => {
           backoff.reset();
-          lastId = id;
-          tell({ type: "event", path: "server", event: JSON.parse(data) });
-        }
+          tell({ type: "event", path: "server", event });
+        });
       } catch {
         // Reconnects below, whatever the error.
       }
@@ -79,22 +79,80 @@ export const createFetchStream =
     };
   };
 
-/** The events of one connection, which is aborted after {@link SILENT_MS} of silence. */
-async function* listen(deps: StreamDeps, stream: StreamId, lastId: string, connection: AbortController) {
-  let stopWaiting = (): void => {};
-  const wait = (): void => {
-    stopWaiting();
-    stopWaiting = deps.after(SILENT_MS, () => connection.abort());
+interface Cursor {
+  readonly stream: StreamId;
+  /** The ID of the last event; empty before the first. */
+  lastId: string;
+}
+
+/** Reads the stream, or polls if the stream is held back, until a request fails or `signal` aborts. */
+async function follow(
+  deps: StreamDeps,
+  cursor: Cursor,
+  signal: AbortSignal,
+  onEvent: (event: unknown) => void,
+): Promise<void> {
+  const pause = (ms: number) => new Promise<void>((done) => deps.after(ms, done));
+  let poll: Poll | null = null;
+  let isStreamRetried = false;
+  while (!signal.aborted) {
+    const apart = poll === null ? undefined : pause(POLLS_APART_MS);
+    const outcome: Outcome = await read(deps, cursor, { poll, signal, onEvent });
+    if (outcome === "held") poll = "first";
+    else if (poll === null || outcome === "empty") return;
+    else if (outcome === "quiet" && !isStreamRetried) [poll, isStreamRetried] = [null, true];
+    else {
+      await (outcome === "greeted" && poll === "next" ? pause(GREETED_POLLS_APART_MS) : apart);
+      poll = "next";
+    }
+  }
+}
+
+interface Reading {
+  readonly poll: Poll | null;
+  readonly signal: AbortSignal;
+  onEvent(event: unknown): void;
+}
+
+/** `held`: a stream's first event did not come in time. Otherwise the response had nothing, a ping, events, or a `hello`. */
+type Outcome = "held" | "empty" | "quiet" | "events" | "greeted";
+
+/** Reads one response to its end. @throws if the request fails, or is silent for {@link SILENT_MS} */
+async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }: Reading): Promise<Outcome> {
+  const request = new AbortController();
+  const abort = (): void => request.abort();
+  signal.addEventListener("abort", abort);
+  let outcome: Outcome = "empty";
+  const giveUp = (): void => {
+    outcome = "held";
+    abort();
   };
-  wait();
+  let stopWaiting = poll === null ? deps.after(HELD_BACK_MS, giveUp) : deps.after(SILENT_MS, abort);
+  const onBlock = (): void => {
+    if (outcome === "empty") outcome = "quiet";
+    stopWaiting();
+    stopWaiting = deps.after(SILENT_MS, abort);
+  };
   try {
-    const { signal } = connection;
-    const after = lastId === "" ? {} : { "last-event-id": lastId };
-    const headers = { accept: "text/event-stream", ...after };
-    const response = await deps.fetch(`${deps.origin}/api/events?stream=${stream}`, { headers, signal });
+    const url = `${deps.origin}/api/events?stream=${cursor.stream}${poll === null ? "" : `&poll=${poll}`}`;
+    const headers = { accept: "text/event-stream", ...(cursor.lastId !== "" && { "last-event-id": cursor.lastId }) };
+    const response = await deps.fetch(url, { headers, signal: request.signal });
     if (!response.ok || response.body === null) throw new Error(`got status ${response.status}`);
-    yield* readEvents(response.body, wait);
+    // A proxy's own page would count as a ping.
+    if (/html/i.test(response.headers.get("content-type") ?? "")) throw new Error("got a page, want events");
+    for await (const { id, data } of readEvents(response.body, onBlock)) {
+      request.signal.throwIfAborted();
+      const event = JSON.parse(data);
+      outcome = event?.type === "hello" || (outcome as Outcome) === "greeted" ? "greeted" : "events";
+      cursor.lastId = id;
+      onEvent(event);
+    }
+  } catch (fault) {
+    abort();
+    if ((outcome as Outcome) !== "held") throw fault;
   } finally {
     stopWaiting();
+    signal.removeEventListener("abort", abort);
   }
+  return outcome;
 }

@@ -4,8 +4,9 @@
  */
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
-import { bodyBytesMax, FAULT_BUCKET, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
+import { bodyBytesMax, eventsCost, FAULT_BUCKET, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { charge, type Hub } from "@/lib/network/server/hub";
+import { pollOf } from "@/lib/network/signaling/polls";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 
 export interface Asked {
@@ -23,11 +24,12 @@ export function createGate(hub: Hub, faults: Buckets): Gate {
   const pages = createBuckets(PAGE_BUCKET);
   const files = createBuckets(FILE_BUCKET);
 
-  function take({ address }: Asked, path: string): Result<number, Refusal> {
+  function take({ address, url }: Asked, path: string): Result<number, Refusal> {
     const { kind, cost } = kindOf(path);
     if (kind === "api") {
-      const refusal = charge(hub, address, cost);
-      return refusal === undefined ? ok(cost) : err(refusal);
+      const tokens = path === "/api/events" ? eventsCost(pollOf(url)) : cost;
+      const refusal = charge(hub, address, tokens);
+      return refusal === undefined ? ok(tokens) : err(refusal);
     }
     // Of all requests in a flood, the pages take most of the thread, and each one delays another address's page.
     const debtMs = kind === "page" ? faults.take(address, 0, hub.now()) : 0;

@@ -9,6 +9,7 @@ import {
   streamId,
 } from "@/lib/network/server/testing/serverFixtures";
 import type { StreamId } from "@/lib/network/signaling/fields";
+import type { Poll } from "@/lib/network/signaling/polls";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { RING_EVENTS_MAX } from "./ring";
 import { EVENTS_KEPT_MS, STREAM_IDLE_MS, STREAMS_PER_ADDRESS_MAX } from "./streams";
@@ -261,4 +262,44 @@ describe("bounds", () => {
       expect((await server.ask("events", undefined, { query })).status).toBe(400);
     },
   );
+});
+
+describe("a poll", () => {
+  const poll = (kind: Poll, after = "") =>
+    server.ask("events", undefined, { query: `?stream=${ADAS}&after=${after}&poll=${kind}` });
+  /** Resolves when the response has ended. */
+  async function whole(response: Response) {
+    const text = await response.text();
+    const types = Array.from(
+      text.matchAll(/^data: \{"type":"(\w+)"|^event: (ping)/gm),
+      ([, type, ping]) => type ?? ping,
+    );
+    return { types, lastId: Array.from(text.matchAll(/^id: (.+)$/gm)).at(-1)?.[1] };
+  }
+
+  test("ends at once if it is the first, and otherwise after its first event or a ping", async () => {
+    await enter(ada, ADAS);
+    const first = await whole(await poll("first"));
+    expect(first.types).toEqual(["hello", "presence"]);
+    const waiting = await poll("next", first.lastId);
+    await enter(ben, BENS);
+    const second = await whole(waiting);
+    expect(second.types).toEqual(["presence"]);
+    const idle = await poll("next", second.lastId);
+    server.pass(15_000);
+    expect((await whole(idle)).types).toEqual(["ping"]);
+  });
+
+  test("has all events since the last poll, and has them again if its response was lost", async () => {
+    await enter(ada, ADAS);
+    await enter(ben, BENS);
+    const { lastId } = await whole(await poll("first"));
+    for (let seq = 1; seq <= 20; seq++) await speak(seq);
+    for (const _attempt of [1, 2])
+      expect((await whole(await poll("next", lastId))).types).toEqual(Array(20).fill("presence"));
+  });
+
+  test("says hello at once after a restart of the server", async () => {
+    expect((await whole(await poll("next", "0badcafe:7"))).types).toEqual(["hello"]);
+  });
 });

@@ -3,12 +3,14 @@
  * The format is server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html).
  * Event IDs are `<boot>:<seq>`, so a reconnecting client identifies both the server process and its last event. Missed
  * events that are no longer in the buffer are replaced by snapshots. If several servers share the rooms, an ID also
- * ends with the time, from which another server can tell what the client has missed.
+ * ends with the time, from which another server can tell what the client has missed. A poll is a reader whose response
+ * ends after its first events (lib/network/signaling/polls.ts).
  */
 
 import { STUCK_MS } from "@/lib/network/http/serverOptions";
 import type { StreamKey } from "@/lib/network/server/rooms/entry";
 import type { StreamId } from "@/lib/network/signaling/fields";
+import type { Poll } from "@/lib/network/signaling/polls";
 import type { Ring } from "./ring";
 
 /**
@@ -32,6 +34,7 @@ export interface Stream {
 
 interface Reader {
   readonly controller: ReadableStreamDefaultController<Uint8Array>;
+  readonly isPoll: boolean;
   /** The number of the next event to write. */
   cursor: number;
   /** Time of the last write. */
@@ -58,16 +61,22 @@ export const createStream = (about: Pick<Stream, "id" | "key" | "address" | "rin
 });
 
 /** Connects a client and disconnects the previous one. @param after the last event id that the client has received */
-export function attach(stream: Stream, after: string | null, context: StreamContext): ReadableStream<Uint8Array> {
+export function attach(
+  stream: Stream,
+  after: string | null,
+  context: StreamContext,
+  poll: Poll | null = null,
+): ReadableStream<Uint8Array> {
   closeReader(stream, context.now());
   let own: Reader | null = null;
   return new ReadableStream<Uint8Array>(
     {
       start(controller) {
         const cursor = cursorAfter(stream.ring, after, context.boot);
-        own = { controller, cursor, wroteMs: context.now() };
+        own = { controller, isPoll: poll !== null, cursor, wroteMs: context.now() };
         stream.reader = own;
-        write(own, frame(idOf(cursor - 1, context), context.hello(stream)), context);
+        if (poll !== "next" || !continues(stream, after, context.boot))
+          write(stream, own, frame(idOf(cursor - 1, context), context.hello(stream)), context);
         follow(stream, context);
       },
       pull: () => follow(stream, context),
@@ -91,7 +100,7 @@ export function tend(stream: Stream, nowMs: number, context: StreamContext): voi
   const silentMs = nowMs - reader.wroteMs;
   if (silentMs < PING_MS) return;
   const ready = (reader.controller.desiredSize ?? 0) > 0;
-  if (ready) write(reader, PING, context);
+  if (ready) write(stream, reader, PING, context);
   if (!ready && silentMs >= STUCK_MS) closeReader(stream, nowMs);
 }
 
@@ -127,7 +136,7 @@ function follow(stream: Stream, context: StreamContext): void {
     const seq = missed ? ring.nextSeq - 1 : reader.cursor;
     reader.cursor = seq + 1;
     for (const data of missed ? context.snapshots(stream) : [ring.at(seq)])
-      write(reader, frame(idOf(seq, context), data), context);
+      write(stream, reader, frame(idOf(seq, context), data), context);
   }
 }
 
@@ -153,9 +162,18 @@ function nextAfter(id: string | null, boot: string): number | undefined {
 /** The time in an event's id; 0 if it has none. */
 export const timeIn = (id: string | null): number => Number(ID.exec(id ?? "")?.[3] ?? 0);
 
-function write(reader: Reader, text: string, context: StreamContext): void {
+function write(stream: Stream, reader: Reader, text: string, context: StreamContext): void {
   reader.controller.enqueue(encoder.encode(text));
   reader.wroteMs = context.now();
+  // One change of a room may have several events, which then share a response.
+  if (reader.isPoll) queueMicrotask(() => endPoll(stream, reader, context));
+}
+
+/** Ends the response, unless more events wait for room in it. */
+function endPoll(stream: Stream, reader: Reader, context: StreamContext): void {
+  if (stream.reader !== reader || reader.cursor < stream.ring.nextSeq) return;
+  detach(stream, context.now());
+  reader.controller.close();
 }
 
 /** `data` is JSON and so has no line breaks. */
