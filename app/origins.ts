@@ -1,11 +1,13 @@
 /** The addresses at which other devices reach the requested page, for its links and QR codes. */
 import { hostname, networkInterfaces } from "node:os";
 import { headers } from "next/headers";
+import { isHiddenByProxy } from "@/lib/network/http/door";
 import { listenAddress, originsForOthers } from "@/lib/network/http/reach";
 
 /** Null if the page's own address works for others too. */
 export async function originsHere(): Promise<readonly string[] | null> {
   const said = await headers();
-  const asked = { host: said.get("host"), from: said.get("x-forwarded-for") };
+  const from = isHiddenByProxy({ headers: said }) ? null : said.get("x-forwarded-for");
+  const asked = { host: said.get("x-forwarded-host") ?? said.get("host"), from };
   return originsForOthers(asked, listenAddress(process.env.HOSTNAME, hostname()), networkInterfaces());
 }

@@ -65,6 +65,7 @@ function isUsersOwn(origin: string): boolean {
   return EXTENSIONS.includes(protocol) || (/^https?:$/.test(protocol) && isLoopback(hostname));
 }
 
-/** Whether this server delivered the page. */
+/** Whether this server delivered the page, also behind a tunnel that rewrites headers (lib/network/http/door.ts). */
 const isOwn = (origin: string, headers: IncomingHttpHeaders): boolean =>
-  URL.canParse(origin) && new URL(origin).host === (headers["x-forwarded-host"] ?? headers.host);
+  headers["sec-fetch-site"] === "same-origin" ||
+  (URL.canParse(origin) && [headers["x-forwarded-host"], headers.host].includes(new URL(origin).host));

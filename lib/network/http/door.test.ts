@@ -6,13 +6,28 @@ const faultOf = (headers: Readonly<Record<string, string>>): string | undefined 
   originFault(new Request("http://127.0.0.1:3000/api/rooms", { method: "POST", headers }))?.detail;
 
 const HIDDEN = { origin: "https://table.example", host: "127.0.0.1:3000" };
-const PROXY = /X-Forwarded-For, X-Forwarded-Host and X-Forwarded-Proto, and start the server with TRUST_PROXY=1/;
+const FORWARDED = { "x-forwarded-host": "table.example", "x-forwarded-proto": "https" };
 
-test("a proxy that does not say which host was asked is told which headers to set", () => {
-  expect(faultOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toMatch(PROXY);
-  // Over plain http browsers do not say which site asks.
-  expect(faultOf(HIDDEN)).toMatch(PROXY);
-  expect(faultOf({ ...HIDDEN, "x-forwarded-host": "table.example" })).toBeUndefined();
+/** What the server gets of a WebSocket handshake, which has no Sec-Fetch-Site, from a page at `https://table.example`. */
+const PROXIES = [
+  ["ends TLS and says nothing", { origin: "https://table.example", host: "table.example" }],
+  ["rewrites Host", { ...HIDDEN, ...FORWARDED }],
+  ["rewrites Host and Origin", { origin: "http://localhost:3000", host: "localhost:3000", ...FORWARDED }],
+] as const;
+
+test.each(PROXIES)("behind a proxy that %s, our page is accepted and other sites are refused", (_what, headers) => {
+  expect(faultOf(headers)).toBeUndefined();
+  expect(faultOf({ ...headers, "sec-fetch-site": "same-origin" })).toBeUndefined();
+  for (const origin of ["https://evil.example", "https://table.example:8443", "http://localhost:3001", "null"])
+    expect(faultOf({ ...headers, origin })).toContain(`got a request from ${origin}`);
+  // A tunnel may rewrite every Origin, and its other customers are of the same site.
+  for (const site of ["cross-site", "same-site"])
+    expect(faultOf({ ...headers, "sec-fetch-site": site })).toContain(`another site (${site})`);
+});
+
+test("behind a proxy that hides the host, the browser's word counts, and without it the proxy is told what to set", () => {
+  expect(faultOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toBeUndefined();
+  expect(faultOf(HIDDEN)).toMatch(/keep the Host header or set X-Forwarded-Host/);
 });
 
 test("another site is not told of proxies", () => {

@@ -58,30 +58,35 @@ export async function readBytes(request: ApiRequest, limit: number): Promise<Res
 }
 
 /**
- * Refuses requests from pages of other sites, which could act on behalf of their visitors (CSRF). Browsers send
- * Sec-Fetch-Site (https://www.w3.org/TR/fetch-metadata/) even when they send no Origin. Programs send neither header
- * and are accepted.
+ * Refuses requests from pages of other sites, which could act on behalf of their visitors (CSRF). A browser's
+ * Sec-Fetch-Site (https://www.w3.org/TR/fetch-metadata/) decides, because it stays true when a tunnel rewrites Host or
+ * Origin. Browsers omit it over plain http and in WebSocket handshakes, and then Origin decides. Programs send neither
+ * header and are accepted.
  */
 export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
   const origin = request.headers.get("origin");
   const site = request.headers.get("sec-fetch-site") ?? "none";
+  if (site === "same-origin") return undefined;
   const isOurs = origin === null || isOriginOf(request, origin);
-  if (isOurs && (site === "same-origin" || site === "none")) return undefined;
+  if (isOurs && site === "none") return undefined;
   const who = isOurs ? `a page of another site (${site.slice(0, 20)})` : origin.slice(0, 100);
-  // The host differs, but the browser reports no cross-site request. A proxy has probably rewritten the host.
-  const isProxied = !isOurs && (site === "same-origin" || site === "none");
-  return refuse(
-    "foreign-origin",
-    `got a request from ${who}, want ${originOf(request)}${isProxied ? `. ${PROXY_WORDS}` : ""}`,
-  );
+  // The host differs, but the browser reports no cross-site request. A proxy may have rewritten the host.
+  const advice = site === "none" ? `. ${PROXY_WORDS}` : "";
+  return refuse("foreign-origin", `got a request from ${who}, want ${originOf(request)}${advice}`);
 }
 
-/** Compares the strings first: they are usually identical for this server's pages, and parsing two URLs is slower. */
-const isOriginOf = (request: Pick<ApiRequest, "url" | "headers">, origin: string): boolean =>
-  origin === saidOrigin(request) || hostOf(origin) === new URL(originOf(request)).host;
+/**
+ * Whether the origin names the public host, or the Host header, to which a tunnel may have rewritten both. A page of another
+ * site can set neither header: X-Forwarded-Host needs a CORS preflight, which no route grants.
+ */
+function isOriginOf(request: Pick<ApiRequest, "url" | "headers">, origin: string): boolean {
+  // The strings are usually identical for this server's pages, and parsing URLs is slower.
+  if (origin === saidOrigin(request)) return true;
+  const host = hostOf(origin);
+  return host === new URL(originOf(request)).host || host === request.headers.get("host");
+}
 
-const PROXY_WORDS =
-  "Behind a proxy, have the proxy set X-Forwarded-For, X-Forwarded-Host and X-Forwarded-Proto, and start the server with TRUST_PROXY=1";
+const PROXY_WORDS = "Behind a proxy, have the proxy keep the Host header or set X-Forwarded-Host";
 
 /** This server's origin as the client sees it, taken from the proxy's headers. Without a proxy, Next sets them. */
 export function originOf(request: Pick<ApiRequest, "url" | "headers">): string {
@@ -121,6 +126,13 @@ export function paidFor(request: ApiRequest, pass: string): number {
   const [given, tokens] = request.headers.get(CHARGED_HEADER)?.split(":") ?? [];
   return given === pass ? Number(tokens) : 0;
 }
+
+/** The Forwarded header (RFC 7239 §6.2) that the front sets if a proxy has not credibly named the client. */
+export const UNKNOWN_CLIENT = "for=unknown";
+
+/** Whether the request's address is that of a proxy. A tunnel's visitors come from loopback, but are not local users. */
+export const isHiddenByProxy = ({ headers }: Pick<ApiRequest, "headers">): boolean =>
+  headers.get("forwarded") === UNKNOWN_CLIENT;
 
 /** The rate-limit key of the client's address. Without a proxy, the front sets this header itself. */
 export const addressOf = (request: ApiRequest): string => addressKey(request.headers.get("x-forwarded-for") ?? "");

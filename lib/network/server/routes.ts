@@ -10,6 +10,7 @@ import {
   addressOf,
   bytesResponse,
   eventResponse,
+  isHiddenByProxy,
   jsonResponse,
   laterResponse,
   originFault,
@@ -39,11 +40,12 @@ import {
 } from "@/lib/network/signaling/messages";
 import { MOMENT_BYTES_MAX } from "@/lib/network/signaling/moment";
 import { offerSchema } from "@/lib/network/signaling/offer";
+import { pollOf } from "@/lib/network/signaling/polls";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
 import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
-import { ENDPOINT_COST, type Endpoint, messagesCost, OFFER_COST } from "./costs";
+import { ENDPOINT_COST, type Endpoint, eventsCost, messagesCost, OFFER_COST } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
 
 export type Handler = (request: ApiRequest, context: RouteContext) => Promise<Response>;
@@ -130,6 +132,7 @@ async function joinHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply
 const callerOf = (request: ApiRequest): Caller => ({
   from: addressOf(request),
   host: new URL(originOf(request)).host,
+  isHidden: isHiddenByProxy(request),
   reportsLinks: request.headers.get(REPORTS_LINKS_HEADER) !== null,
 });
 
@@ -171,10 +174,11 @@ async function aliveHandler(hub: Hub, request: ApiRequest): Reply {
 /**
  * `GET /api/events?stream=…`: a browser's event stream, made if there is none of this id. Refuses with
  * `foreign-origin`, with `malformed` if the id is not 128 bits in hexadecimal, and with `server-full` or `rate-limited`
- * if there are too many streams.
+ * if there are too many streams. With `poll`, the response ends early (lib/network/signaling/polls.ts).
  */
 async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
-  const fault = admit(hub, request, ENDPOINT_COST.events) ?? originFault(request);
+  const poll = pollOf(request.url);
+  const fault = admit(hub, request, eventsCost(poll)) ?? originFault(request);
   if (fault !== undefined) return err(fault);
   const query = new URL(request.url).searchParams;
   const id = parse(streamField, query.get("stream"));
@@ -183,7 +187,7 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
   if (request.method === "HEAD") return ok(eventResponse(new ReadableStream({ start: (events) => events.close() })));
   // public/stream.js reconnects with a new EventSource, which can't set headers.
   const after = request.headers.get("last-event-id") ?? query.get("after");
-  const events = await listen(hub, id.value, addressOf(request), after);
+  const events = await listen(hub, id.value, addressOf(request), after, poll);
   return events.ok ? ok(eventResponse(events.value)) : events;
 }
 

@@ -51,7 +51,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   // This page's own requests are refused with it only where a proxy changes the host that they name.
   "foreign-origin": [
     "The proxy in front of this server is misconfigured",
-    "The server cannot tell this page from another site's. The operator must configure the proxy to set X-Forwarded-For, X-Forwarded-Host and X-Forwarded-Proto, and start the server with TRUST_PROXY=1.",
+    "The server cannot tell this page from another site's. The operator must configure the proxy to keep the Host header, or to set X-Forwarded-Host.",
     "none",
   ],
   "clock-off": [

@@ -12,7 +12,7 @@ import { err } from "@/lib/base/result";
 import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/http/body";
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
-import { addressKey, CHARGED_HEADER, nearestOf, receiptOf } from "@/lib/network/http/door";
+import { addressKey, CHARGED_HEADER, nearestOf, receiptOf, UNKNOWN_CLIENT } from "@/lib/network/http/door";
 import { CLIENT_HEADER, forwardedClient, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { FORWARDED } from "@/lib/network/http/lending";
 import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
@@ -37,7 +37,7 @@ import { createTransfers, isMomentRead, type Transfers } from "./transfers";
 
 export interface FrontDeps {
   readonly hub: Hub;
-  /** Whether a proxy in front of this server sets the X-Forwarded headers. */
+  /** Whether a proxy in front of this server sets X-Forwarded-For to the client's address. */
   readonly trustsProxy: boolean;
   /** The Strict-Transport-Security header for HTTPS responses; null to send none. */
   readonly hsts?: string | null;
@@ -181,15 +181,21 @@ const hostFault = ({ headers, httpVersion }: IncomingMessage): Refusal | undefin
   headers.host === undefined && httpVersion !== "1.0" ? refuse("malformed", "the Host header is missing") : undefined;
 
 /**
- * Strips untrusted values from the forwarding headers, so that Next does not see them either.
+ * Strips untrusted values from the forwarding headers, so that Next does not see them either. The public host and scheme
+ * need no trust, because a client that forges them changes only its own response, as it can with Host.
  * @returns the rate-limit key of the client's address
  */
 function identifyClient({ trustsProxy, hub }: Front, { headers, socket }: IncomingMessage): string {
+  const isProxied = FORWARDED.some((name) => headers[name] !== undefined);
   for (const name of FORWARDED) {
-    const value = trustsProxy ? nearestOf(String(headers[name] ?? "")) : undefined;
+    const isKept = trustsProxy || name === "x-forwarded-host" || name === "x-forwarded-proto";
+    const value = isKept ? nearestOf(String(headers[name] ?? "")) : undefined;
     if (value === undefined) delete headers[name];
     else headers[name] = value;
   }
+  if (isProxied && headers["x-forwarded-for"] === undefined) headers.forwarded = UNKNOWN_CLIENT;
+  // A tunnel may rewrite its own origin to this server's local one, and leave Host as it is.
+  if (isProxied && headers.origin === `http://localhost:${socket.localPort}`) headers.origin = `http://${headers.host}`;
   headers["x-forwarded-for"] ??= forwardedClient(headers, hub.gateway?.place?.pass) ?? socket.remoteAddress ?? "";
   delete headers[CLIENT_HEADER];
   return addressOf({ headers });

@@ -28,6 +28,8 @@ export const CLOCK_AHEAD_MAX_MS = 10 * 60_000;
 /** The client of a request. */
 export interface Caller extends Asked {
   readonly from: string;
+  /** Whether `from` is the address of a proxy, such as a tunnel on this machine. */
+  readonly isHidden: boolean;
   /** Whether the client will report its links (lib/network/signaling/links.ts). */
   readonly reportsLinks: boolean;
 }
@@ -123,5 +125,7 @@ async function enter(
 }
 
 /** The ICE servers that the operator configured, or else this server's own STUN port. */
-const iceServersFor = ({ iceServers, stun }: Hub, caller: Caller): Result<IceServers, Refusal> =>
-  stun === null ? iceServers : ok([{ urls: [...stunUrls(caller, stun, networkInterfaces())] }]);
+const iceServersFor = ({ iceServers, stun }: Hub, { host, from, isHidden }: Caller): Result<IceServers, Refusal> =>
+  stun === null
+    ? iceServers
+    : ok([{ urls: [...stunUrls({ host, from: isHidden ? null : from }, stun, networkInterfaces())] }]);

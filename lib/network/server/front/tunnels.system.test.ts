@@ -1,0 +1,77 @@
+/** The front and the routes behind tunnels that rewrite headers or hold responses back. */
+import { once } from "node:events";
+import { createServer, request } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { createRoutes } from "@/lib/network/server/routes";
+import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
+import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { openTunnel, type TunnelOptions } from "@/lib/network/testing/tunnel";
+import { answerApi } from "./api";
+import { createFront } from "./front";
+
+const LAN = "192.168.1.20";
+vi.mock("node:os", async (original) => ({
+  ...(await original<typeof import("node:os")>()),
+  networkInterfaces: () => ({ wlan0: [{ address: LAN, family: "IPv4", internal: false, cidr: `${LAN}/24` }] }),
+}));
+
+const PUBLIC = { host: "table.example", origin: "https://table.example" };
+
+async function serve(trustsProxy: boolean, options: TunnelOptions) {
+  const { hub, room } = startServer();
+  hub.stun = { address: "0.0.0.0", port: 3478 };
+  const routes = createRoutes(() => hub);
+  const server = createServer(FRONT_OPTIONS);
+  const receive = createFront(server, { hub, trustsProxy })((asked, response) => answerApi(routes, asked, response));
+  server.on("request", (asked, response) => void receive(asked, response));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const local = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const tunnel = await openTunnel(local, { scheme: "https", ...options });
+  onTestFinished(async () => {
+    await tunnel.close();
+    server.close();
+    server.closeAllConnections();
+  });
+  return { local, tunnel: tunnel.origin, code: (await room()).code };
+}
+
+/** Not by `fetch`, which sets Host itself. */
+async function post(url: string, headers: Record<string, string>, body: object = {}): Promise<unknown> {
+  const asked = request(url, { method: "POST", agent: false, headers: { ...headers, [GENESIS_HEADER]: "3" } });
+  const [response] = await once(asked.end(JSON.stringify(body)), "response");
+  return json(response);
+}
+
+const REWRITES: readonly NonNullable<TunnelOptions["rewrites"]>[] = [[], ["host"], ["origin"], ["host", "origin"]];
+
+describe.each([false, true])("with trustsProxy %s", (trustsProxy) => {
+  test.each(REWRITES.map((rewrites) => ({ rewrites })))(
+    "behind a tunnel that rewrites $rewrites, links are public, other sites are refused, and the LAN stays hidden",
+    async ({ rewrites }) => {
+      const { local, tunnel, code } = await serve(trustsProxy, { rewrites });
+      // Without Sec-Fetch-Site, as in a WebSocket handshake.
+      expect(await post(`${tunnel}/api/rooms`, PUBLIC)).toMatchObject({
+        url: expect.stringMatching(/^https:\/\/table\.example\/r\//),
+      });
+      for (const origin of ["https://other.example", "http://localhost:1"])
+        expect(await post(`${tunnel}/api/rooms`, { ...PUBLIC, origin })).toMatchObject({ code: "foreign-origin" });
+
+      const join = async (origin: string, headers: Record<string, string>, stream: number) => {
+        const presence = await (await createPerson(`Guest ${stream}`)).presence(code);
+        return post(`${origin}/api/rooms/${code}/join`, headers, { stream: streamId(stream), presence });
+      };
+      expect(await join(tunnel, PUBLIC, 1)).toMatchObject({ iceServers: [{ urls: ["stun:table.example:3478"] }] });
+      expect(await join(local, {}, 2)).toMatchObject({ iceServers: [{ urls: [`stun:${LAN}:3478`] }] });
+    },
+  );
+});
+
+test("a poll passes a tunnel that holds responses back", async () => {
+  const { tunnel } = await serve(false, { holdsBack: true });
+  const response = await fetch(`${tunnel}/api/events?stream=${streamId(1)}&poll=first`);
+  expect(await response.text()).toContain('"type":"hello"');
+});
