@@ -11,6 +11,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { createValidatorMetrics } from "@/lib/cli/validator/metrics";
 import { NO_VITALS } from "@/lib/cli/validator/readiness";
 import { codesWith, problemOf as gatewayProblem, isApiCode } from "@/lib/gateway/problems";
+import { noCounts, relayMetrics } from "@/lib/network/server/relay/metrics";
 import { problemSchema, problemOf as serverProblem } from "@/lib/network/signaling/problem";
 import { PARAM_RANGES, PRESETS } from "@/lib/protocol/chain/params";
 import { readHelp } from "@/tools/testing/help";
@@ -62,6 +63,7 @@ async function kindsOf(): Promise<Readonly<Record<string, (...args: readonly str
   const gateway = await readGateway();
   const metrics: Readonly<Record<string, string>> = {
     validator: await createValidatorMetrics(() => NO_VITALS, 0).read(),
+    server: relayMetrics(noCounts()),
     relayer: await createRelayerMetrics(() => null).read(),
   };
   const declared = readDeclared(TYPED_FILES);

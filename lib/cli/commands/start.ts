@@ -25,6 +25,7 @@ import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { readHsts } from "@/lib/network/http/hsts";
 import { listenAddress } from "@/lib/network/http/reach";
 import { FOLDERS, theHub } from "@/lib/network/server/instance";
+import { RELAY_VARIABLE, readRelay } from "@/lib/network/server/relay/limits";
 import { listTables } from "@/lib/network/server/rooms/listing";
 import { moveRoomFiles } from "@/lib/network/server/rooms/roomFiles";
 import { connectDatabase, type SharedDatabase } from "@/lib/network/server/shared/connect";
@@ -46,6 +47,7 @@ const USAGE = helpText(
     ["ICE_SERVERS", 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]'],
     ["DATABASE_URL", "postgres://… URL; servers that use the same database share their tables"],
     ["STUN_PORT", "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)"],
+    RELAY_VARIABLE,
     ["GATEWAY_DATA", "data folder of the built-in gateway (default .data/gateway/server)"],
     ...LOG_VARIABLES,
   ],
@@ -65,6 +67,8 @@ async function start(args: readonly string[], log: Log): Promise<number> {
   if (!hsts.ok) return giveUp(hsts.error);
   const stunPort = readStunPort(process.env.ICE_SERVERS, process.env.STUN_PORT);
   if (!stunPort.ok) return giveUp(stunPort.error);
+  const relay = readRelay(process.env.RELAY);
+  if (!relay.ok) return giveUp(relay.error);
   const settings = readSettings(process.env, port.value + 1);
   if (!settings.ok) return giveUp(settings.error);
   const tcpOnly = readTcpOnly(process.env);
@@ -95,6 +99,7 @@ async function start(args: readonly string[], log: Log): Promise<number> {
   await serveUntilStopped(listening.value, {
     hsts: hsts.value,
     stunPort: stunPort.value,
+    isRelayOn: relay.value,
     settings: settings.value,
     hasGateway: tcpOnly.value || isWebRtcInstalled(),
     database,
@@ -120,6 +125,7 @@ async function openDatabase(url: string | undefined): Promise<SharedDatabase | n
 interface Served {
   readonly hsts: string | null;
   readonly stunPort: number | null;
+  readonly isRelayOn: boolean;
   readonly settings: Settings;
   readonly hasGateway: boolean;
   readonly database: SharedDatabase | null;
@@ -140,7 +146,7 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
     ? keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)))
     : null;
   hub.gateway = gateway;
-  const stop = serve(listening, { hub, trustsProxy, hsts, pages: pages.handle });
+  const stop = serve(listening, { hub, trustsProxy, hsts, relaying: { isOn: served.isRelayOn }, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
   log.started(`listens at ${formatAddress({ host: hostname, port })}`);
   if (stun?.ok === false) log("warn", stun.error);

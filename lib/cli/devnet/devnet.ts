@@ -136,6 +136,7 @@ async function run(devnet: Devnet): Promise<number> {
     hub,
     trustsProxy: process.env.TRUST_PROXY === "1",
     pages: pagesOnDemand(listening),
+    relaying: { isOn: devnet.isRelayOn },
     rpcTable: code,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, faults)]]),
   });

@@ -9,6 +9,7 @@ import { messageOf } from "@/lib/evm/rpc/errors";
 import { type Faults, parseFaults } from "@/lib/gateway/devnet/faults";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
+import { RELAY_VARIABLE, readRelay } from "@/lib/network/server/relay/limits";
 import { readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
@@ -77,6 +78,7 @@ const OPTIONS = {
 export const USAGE = usage("devnet", OPTIONS, [
   ["PORT", "TCP port to listen on (0 to 65535; default 3000)"],
   ["HOSTNAME", "address to listen on (default 127.0.0.1, reachable only from this machine)"],
+  RELAY_VARIABLE,
   ...LOG_VARIABLES,
 ]);
 
@@ -160,6 +162,7 @@ export interface Environment {
   readonly hostname: string;
   readonly port: number;
   readonly stunPort: number | null;
+  readonly isRelayOn: boolean;
   readonly settings: Settings;
   /** The variables of the gateway's process. */
   readonly gatewayEnv: NodeJS.ProcessEnv;
@@ -181,6 +184,8 @@ export function readEnvironment(env: NodeJS.ProcessEnv, host: string | null = nu
   // The system chooses the ports of STUN and of the gateway, so that several devnets can run on one machine.
   const stunPort = readStunPort(env.ICE_SERVERS, env.STUN_PORT || "0");
   if (!stunPort.ok) return stunPort;
+  const relay = readRelay(env.RELAY);
+  if (!relay.ok) return relay;
   const hostname = host ?? listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
   const gatewayEnv = {
     ...env,
@@ -199,5 +204,12 @@ export function readEnvironment(env: NodeJS.ProcessEnv, host: string | null = nu
   };
   const settings = readSettings(gatewayEnv, 0);
   if (!settings.ok) return settings;
-  return ok({ hostname, port: port.value, stunPort: stunPort.value, settings: settings.value, gatewayEnv });
+  return ok({
+    hostname,
+    port: port.value,
+    stunPort: stunPort.value,
+    isRelayOn: relay.value,
+    settings: settings.value,
+    gatewayEnv,
+  });
 }

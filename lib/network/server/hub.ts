@@ -7,6 +7,7 @@ import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import type { GatewayDoor } from "@/lib/network/http/gatewayDoor";
 import type { DatabaseStatus } from "@/lib/network/postgres/health";
 import type { Moments } from "@/lib/network/server/moments/moments";
+import type { RelayCounts } from "@/lib/network/server/relay/metrics";
 import type { RoomEntry, StreamKey } from "@/lib/network/server/rooms/entry";
 import { createMemoryRooms } from "@/lib/network/server/rooms/memoryRooms";
 import type { RoomFiles } from "@/lib/network/server/rooms/roomFiles";
@@ -54,6 +55,13 @@ export interface HubDeps {
   readonly remotes?: Remotes;
   /** The status of the shared database, if there is one. */
   readonly database?: DatabaseStatus;
+  readonly relayNews?: RelayNews;
+}
+
+/** Notices to the relays of all servers that share the database, including the sender's. */
+export interface RelayNews {
+  tell(news: string): void;
+  listen(hear: (news: string) => void): void;
 }
 
 export interface Hub extends HubDeps {
@@ -73,7 +81,7 @@ export interface Hub extends HubDeps {
   /** The gateway that serves tables to programs; null if there is none. */
   gateway: GatewayDoor | null;
   /** The relay (relay/relay.ts); null in a server without a front. */
-  relay: { review(room: RoomCode): void; stop(): void } | null;
+  relay: { readonly counts: RelayCounts; review(room: RoomCode): void; stop(): void } | null;
 }
 
 /** A tab that dials 63 peers sends about 200 dial messages, then hardly any. */

@@ -57,7 +57,9 @@ function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
   const warn = (what: string): void => console.warn(what);
   const hub = createHub({
     ...clock,
-    ...(shared === null ? {} : { openRooms: shared.openRooms, remotes: shared.remotes, database: shared.status }),
+    ...(shared === null
+      ? {}
+      : { openRooms: shared.openRooms, remotes: shared.remotes, relayNews: shared.relayNews, database: shared.status }),
     moments,
     checks: createSignalChecks(crypto.subtle),
     iceServers: readIceServers(process.env.ICE_SERVERS),

@@ -22,6 +22,7 @@ import {
 } from "@/lib/network/http/door";
 import { GATEWAY_DOWN } from "@/lib/network/http/gatewayDoor";
 import { databaseMetrics, healthOf } from "@/lib/network/postgres/health";
+import { relayMetrics } from "@/lib/network/server/relay/metrics";
 import { hearAlive } from "@/lib/network/server/rooms/alive";
 import { createRoom, lookAt } from "@/lib/network/server/rooms/create";
 import { type Caller, join } from "@/lib/network/server/rooms/join";
@@ -192,7 +193,7 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
 }
 
 /**
- * `GET /api/health`: load figures and the state of the database; with `?format=prometheus`, that state as metrics. Refuses
+ * `GET /api/health`: load figures and the state of the database; with `?format=prometheus`, that state and the relay's counts as metrics. Refuses
  * with `misconfigured` if ICE_SERVERS is not valid.
  */
 async function healthHandler(hub: Hub, request: ApiRequest): Reply {
@@ -201,7 +202,8 @@ async function healthHandler(hub: Hub, request: ApiRequest): Reply {
   if (!hub.iceServers.ok) return hub.iceServers;
   if (new URL(request.url).searchParams.get("format") === "prometheus") {
     const headers = { "content-type": "text/plain; version=0.0.4; charset=utf-8", "cache-control": "no-store" };
-    return ok(new Response(hub.database === undefined ? "" : databaseMetrics(hub.database), { headers }));
+    const parts = [hub.relay && relayMetrics(hub.relay.counts), hub.database && databaseMetrics(hub.database)];
+    return ok(new Response(parts.join(""), { headers }));
   }
   const streams = [...hub.streams.byId.values()];
   return ok(
@@ -212,6 +214,7 @@ async function healthHandler(hub: Hub, request: ApiRequest): Reply {
       streams: streams.length,
       streamsOpen: streams.filter(({ reader }) => reader !== null).length,
       sessions: streams.reduce((sum, { key }) => sum + hub.streams.sessionsOf(key).size, 0),
+      ...(hub.relay && { relay: hub.relay.counts }),
     }),
   );
 }

@@ -142,6 +142,7 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   const paid = fault === undefined ? front.gate({ url, address, contentLength }) : err(fault);
   if (!paid.ok) return turnAway(front, request, response, paid.error);
   if (isForPrograms) return toGateway(front.hub, address, request, response);
+  if (relayRoomIn(url) !== null) return turnAway(front, request, response, front.relay.noUpgrade());
   if (front.answerFile?.(request, response)) return;
   if (!isForApi(url) && !admitPageRequest(request, response)) return;
   headers[CHARGED_HEADER] = receiptOf(front.hub.pass, paid.value);

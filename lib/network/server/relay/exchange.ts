@@ -9,6 +9,7 @@ import type { Buckets } from "@/lib/network/http/buckets";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import { PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
 import type { RelayLimits } from "./limits";
+import type { RelayCounts } from "./metrics";
 import { createOutbox, type Outbox } from "./outbox";
 import { createTurns } from "./turns";
 
@@ -38,13 +39,15 @@ export interface ExchangeDeps {
   readonly rooms: ReadonlyMap<RoomCode, Room>;
   /** The bytes that each address may still send. */
   readonly budgets: Buckets;
-  readonly counts: Record<"bytes" | "packets" | "queuedBytes" | "slowed" | "dropped" | "unrouted", number>;
+  readonly counts: RelayCounts;
   now(): number;
   onSpent(member: Member): void;
-  onNoRoute(room: RoomCode, peer: string): void;
+  onNoRoute(room: RoomCode): void;
 }
 
 export const peerOf = (session: SessionId): string => session.slice(0, 2 * PEER_BYTES);
+
+export type Exchange = ReturnType<typeof createExchange>;
 
 export function createExchange(deps: ExchangeDeps) {
   const { counts } = deps;
@@ -80,7 +83,7 @@ function forward(deps: ExchangeDeps, sender: Member): boolean {
   if (inbox.length === 0 && sender.socket.isPaused) sender.socket.resume();
   if (receiver === undefined) {
     deps.counts.unrouted++;
-    deps.onNoRoute(room.code, peer);
+    deps.onNoRoute(room.code);
     answerNone(sender, peer, packet);
   } else {
     deps.counts.packets++;

@@ -4,10 +4,11 @@ import { err, ok, type Result } from "@/lib/base/result";
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-export const HOUR_BYTES = 4096 * MIB;
+const HOUR_BYTES = 4096 * MIB;
 
 export const RELAY_LIMITS = {
-  socketsMax: 4_096,
+  /** Each can have 25 KiB on their way to the operating system, which count towards the total below. */
+  socketsMax: 2_048,
   /** Enough for two full rooms behind one address. */
   socketsPerAddressMax: 256,
   /** From one sender to one receiver. Two links with full windows of small packets stay below this. */
@@ -32,6 +33,12 @@ export const RELAY_LIMITS = {
 };
 
 export type RelayLimits = typeof RELAY_LIMITS;
+
+/** For a command's help. */
+export const RELAY_VARIABLE = [
+  "RELAY",
+  "set to 0 to stop relaying for peers that have no other path to each other",
+] as const;
 
 /** Reads the environment variable RELAY: whether the relay is on. */
 export function readRelay(text: string | undefined): Result<boolean, string> {

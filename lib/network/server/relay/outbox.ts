@@ -6,7 +6,7 @@
 /** About what the objects of a waiting packet take. */
 const OVERHEAD_BYTES = 256;
 /** Bytes that are handed to the socket at a time. They can no longer be overtaken. */
-const WRITING_BYTES_MAX = 32 * 1024;
+const WRITING_BYTES_MAX = 8 * 1024;
 
 export interface Outbox<Sender> {
   /** The memory of all packets that have not been written yet. */

@@ -16,8 +16,10 @@ import { parse, type RoomCode, type SessionId, sessionField, streamField } from 
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { PACKET_BYTES_MAX, PACKET_HEADER_BYTES, ROUTE, relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { CLOSINGS, type Closing, ExplainingSocket } from "./closings";
-import { createExchange, type Member, peerOf, type Room } from "./exchange";
+import { createExchange, type Exchange, type ExchangeDeps, type Member, peerOf, type Room } from "./exchange";
 import { RELAY_LIMITS, type RelayLimits } from "./limits";
+import { noCounts } from "./metrics";
+import { createProxyAdvice } from "./proxyAdvice";
 
 const SOCKET_OPTIONS = {
   noServer: true,
@@ -47,88 +49,47 @@ interface Ticket {
 
 export type Relay = ReturnType<typeof createRelay>;
 
+interface State extends ExchangeDeps {
+  readonly hub: Hub;
+  readonly rooms: Map<RoomCode, Room>;
+  /** The stream with which each member has opened its socket. */
+  readonly members: Map<Member, StreamKey>;
+  /** Set while the relay admits no socket. */
+  closed: "off" | "stopping" | undefined;
+}
+
 export function createRelay(hub: Hub, settings: RelaySettings) {
   const limits = { ...RELAY_LIMITS, ...settings.limits };
   const server = new WebSocketServer(SOCKET_OPTIONS);
-  const rooms = new Map<RoomCode, Room>();
-  const members = new Map<Member, StreamKey>();
-  const budgets = createBuckets(limits.address);
-  const counts = { bytes: 0, packets: 0, queuedBytes: 0, slowed: 0, dropped: 0, unrouted: 0 };
-  const onSpent = (member: Member): void => end(member, "budget");
-  const exchange = createExchange({
+  const advice = createProxyAdvice(hub, (code) => Boolean(state.rooms.get(code)?.members.size));
+  const state: State = {
+    hub,
     limits,
-    rooms,
-    budgets,
-    counts,
+    rooms: new Map(),
+    members: new Map(),
+    budgets: createBuckets(limits.address),
+    counts: noCounts(),
+    closed: settings.isOn ? undefined : "off",
     now: hub.now,
-    onSpent,
-    onNoRoute: () => undefined,
-  });
-  let isStopped = false;
-
-  function end(member: Member, closing?: Closing): void {
-    if (!members.delete(member)) return;
-    const { room, outbox, socket } = member;
-    room.members.delete(peerOf(member.session));
-    member.inbox.length = 0;
-    for (const sender of outbox.queues.keys()) outbox.drop(sender);
-    // The client's close frame may be behind packets that have not been read.
-    socket.resume();
-    if (closing !== undefined) socket.close(...CLOSINGS[closing]);
-  }
-
-  function closingFor(address: string): Closing | undefined {
-    if (isStopped) return "stopping";
-    if (!settings.isOn) return "off";
-    // A minute's worth, so that an admitted socket is not closed again at its first packets.
-    if (budgets.owe(address, 0, hub.now()) < 60 * limits.address.perSecond) return "budget";
-    let here = 0;
-    for (const member of members.keys()) if (member.address === address) here++;
-    return members.size >= limits.socketsMax || here >= limits.socketsPerAddressMax ? "full" : undefined;
-  }
-
-  function admit(socket: WebSocket, address: string, { code, session, stream }: Ticket): void {
-    // After a protocol error the library closes the socket itself.
-    socket.on("error", () => undefined);
-    const older = rooms.get(code)?.members.get(peerOf(session));
-    if (older !== undefined) end(older, "replaced");
-    const closing = closingFor(address);
-    if (closing !== undefined) return socket.close(...CLOSINGS[closing]);
-    const room = rooms.get(code) ?? { code, members: new Map(), bucket: fullBucket(), queuedBytes: 0 };
-    const member = exchange.memberOf({ socket, room, session, address });
-    rooms.set(code, room);
-    room.members.set(peerOf(session), member);
-    members.set(member, stream);
-    watch(member, limits.pingMs, hub.now, (why) => end(member, why));
-    socket.on("message", (packet: Buffer, isBinary) => {
-      if (!isBinary) end(member, "text");
-      else if (packet.length < PACKET_HEADER_BYTES || packet[0] !== ROUTE.onward) end(member, "malformed");
-      else if (members.has(member)) exchange.receive(member, packet);
-    });
-    // The session may have left while its handshake waited for the database.
-    review(code);
-  }
-
-  function review(code: RoomCode): void {
-    const entry = hub.rooms.get(code);
-    for (const member of rooms.get(code)?.members.values() ?? [])
-      if (entry === undefined || !owns(entry, members.get(member) as StreamKey, member.session)) end(member, "left");
-    if (entry === undefined) rooms.delete(code);
-  }
-
+    onSpent: (member) => end(state, member, "budget"),
+    onNoRoute: advice.noRoute,
+  };
+  const exchange = createExchange(state);
   return {
+    counts: state.counts,
     /** Resolves to a refusal if the caller has to refuse the handshake. */
     async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, address: string) {
       const ticket = await ticketOf(hub, request).catch(unreached);
-      if (!ticket.ok) return ticket.error;
-      server.handleUpgrade(request, socket, head, (client) => admit(client, address, ticket.value));
-      return undefined;
+      if (ticket.ok)
+        server.handleUpgrade(request, socket, head, (client) => admit(state, exchange, client, address, ticket.value));
+      else count(state, ticket.error.code);
+      return ticket.ok ? undefined : ticket.error;
     },
-    /** Closes the sockets of sessions that are no longer in the room. */
-    review,
+    noUpgrade: advice.noUpgrade,
+    review: (code: RoomCode) => review(state, code),
     stop(): void {
-      isStopped = true;
-      for (const member of members.keys()) end(member, "stopping");
+      state.closed = "stopping";
+      for (const member of state.members.keys()) end(state, member, "stopping");
     },
   };
 }
@@ -153,28 +114,97 @@ async function ticketOf(hub: Hub, { url = "", headers }: IncomingMessage): Promi
     : err(refuse("unknown-session", `session ${session.value} has not joined the room`));
 }
 
+function admit(state: State, exchange: Exchange, socket: WebSocket, address: string, ticket: Ticket): void {
+  const { rooms, members } = state;
+  const { code, session } = ticket;
+  // After a protocol error the library closes the socket itself.
+  socket.on("error", ({ code }: NodeJS.ErrnoException) =>
+    count(state, code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH" ? "too-large" : "malformed"),
+  );
+  const older = rooms.get(code)?.members.get(peerOf(session));
+  if (older !== undefined) end(state, older, "replaced");
+  // A browser cannot read a refused handshake, but it can read why an open socket was closed.
+  const closing = state.closed ?? limitFor(state, address);
+  if (closing !== undefined) return close(state, socket, closing);
+  const room = rooms.get(code) ?? { code, members: new Map(), bucket: fullBucket(), queuedBytes: 0 };
+  const member = exchange.memberOf({ socket, room, session, address });
+  rooms.set(code, room);
+  room.members.set(peerOf(session), member);
+  state.counts.sockets = members.set(member, ticket.stream).size;
+  watch(state, member);
+  socket.on("message", (packet: Buffer, isBinary) => {
+    if (!isBinary) end(state, member, "text");
+    else if (packet.length < PACKET_HEADER_BYTES || packet[0] !== ROUTE.onward) end(state, member, "malformed");
+    else if (members.has(member)) exchange.receive(member, packet);
+  });
+  // The session may have left while its handshake waited for the database.
+  review(state, code);
+}
+
+function limitFor({ budgets, limits, members, now }: State, address: string): Closing | undefined {
+  // A minute's worth, so that an admitted socket is not closed again at its first packets.
+  if (budgets.owe(address, 0, now()) < 60 * limits.address.perSecond) return "budget";
+  let here = 0;
+  for (const member of members.keys()) if (member.address === address) here++;
+  return members.size >= limits.socketsMax || here >= limits.socketsPerAddressMax ? "full" : undefined;
+}
+
 /** Keeps an idle socket open through proxies. Ends a socket that is silent, or reads nothing, between two pings. */
-function watch({ socket, outbox, inbox }: Member, pingMs: number, now: () => number, end: (why?: Closing) => void) {
+function watch(state: State, member: Member): void {
+  const { socket, outbox, inbox, room } = member;
   const controls = fullBucket();
   let isHeard = true;
   /** `outbox.written` at the last ping, if packets were waiting then. */
   let stuckAt: number | null = null;
   const pinging = setInterval(() => {
     // While its packets wait, the socket is not read.
-    if ((!isHeard && inbox.length === 0) || stuckAt === outbox.written) return end("stalled");
+    if ((!isHeard && inbox.length === 0) || stuckAt === outbox.written) return end(state, member, "stalled");
     [isHeard, stuckAt] = [false, outbox.bytes > 0 ? outbox.written : null];
     socket.ping();
-  }, pingMs).unref();
+    // A server drops its copy of a shared room that it has not used for a minute.
+    state.hub.rooms.find(room.code, () => true).catch(() => undefined);
+  }, state.limits.pingMs).unref();
   function hear(): void {
     isHeard = true;
   }
   function hearControl(): void {
     hear();
-    if (!takeToken(controls, CONTROL_RATE, now())) end("too-many-frames");
+    if (!takeToken(controls, CONTROL_RATE, state.now())) end(state, member, "too-many-frames");
   }
   socket.on("message", hear).on("ping", hearControl).on("pong", hearControl);
   socket.on("close", () => {
     clearInterval(pinging);
-    end();
+    end(state, member);
   });
+}
+
+/** Closes the sockets of sessions that are no longer in the room. */
+function review(state: State, code: RoomCode): void {
+  const entry = state.hub.rooms.get(code);
+  for (const member of state.rooms.get(code)?.members.values() ?? [])
+    if (entry?.streams.get(member.session) !== state.members.get(member)) end(state, member, "left");
+  if (entry === undefined) state.rooms.delete(code);
+}
+
+function end(state: State, member: Member, closing?: Closing): void {
+  if (!state.members.delete(member)) return;
+  state.counts.sockets--;
+  const { room, outbox, socket } = member;
+  room.members.delete(peerOf(member.session));
+  member.inbox.length = 0;
+  for (const sender of outbox.queues.keys()) outbox.drop(sender);
+  for (const receiver of room.members.values()) receiver.outbox.drop(member);
+  // The client's close frame may be behind packets that have not been read.
+  socket.resume();
+  if (closing !== undefined) close(state, socket, closing);
+}
+
+function close(state: State, socket: WebSocket, closing: Closing): void {
+  const [code, reason] = CLOSINGS[closing];
+  count(state, closing);
+  socket.close(code, reason);
+}
+
+function count({ counts: { refusals } }: State, reason: string): void {
+  refusals[reason] = (refusals[reason] ?? 0) + 1;
 }

@@ -1,8 +1,9 @@
 /** Two servers over one real database: what one of them answers, the other knows. Real people sign. */
 import pg from "pg";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
 import { createMoments } from "@/lib/network/server/moments/moments";
+import { createProxyAdvice } from "@/lib/network/server/relay/proxyAdvice";
 import { keyOf } from "@/lib/network/server/rooms/entry";
 import { createRoutes } from "@/lib/network/server/routes";
 import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
@@ -44,6 +45,7 @@ async function start(): Promise<SharedServer> {
     iceServers: readIceServers(undefined),
     openRooms: database.openRooms,
     remotes: database.remotes,
+    relayNews: database.relayNews,
     moments: createMoments(database.moments, { now: () => performance.now(), dateMs: Date.now, random }),
   });
   const timer = setInterval(() => sweep(hub), 100);
@@ -82,6 +84,22 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     (await (await server.signal(code, stream, message)).json()).refused.map(
       (it: { problem: { code: string } }) => it.problem.code,
     );
+
+  test("a relay logs that a room is split only if another server has no route in that room", async () => {
+    const warn = vi.spyOn(console, "warn").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const first = createProxyAdvice(one.hub, () => true);
+    createProxyAdvice(two.hub, (room) => room === "SP11T000");
+    first.noRoute("0PEN1NG0");
+    // A server may not be listening yet, so the notice is repeated.
+    await vi.waitFor(() => {
+      createProxyAdvice(one.hub, () => true).noRoute("SP11T000");
+      expect(warn).toHaveBeenCalled();
+    }, SOON);
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining("room SP11T000 have relay sockets at different servers")],
+    ]);
+  });
 
   test("a room is made, joined, heard and left by whichever server answers", async () => {
     const [ada, ben] = people;
