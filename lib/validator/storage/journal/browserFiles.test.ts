@@ -11,6 +11,7 @@ test.each([
   ["InvalidStateError", 500, ["file", "file"]],
   ["InvalidStateError", 5_000, { code: "blocked" }],
   ["UnknownError", 500, { code: "failed" }],
+  ["NotSupportedError", 5_000, null],
 ])("a journal that throws %s for %i ms gives %j", async (name, freeMs, outcome) => {
   vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
   class Handle {
@@ -24,5 +25,5 @@ test.each([
   vi.stubGlobal("navigator", { storage: { getDirectory: async () => ({ getDirectoryHandle: async () => folder }) } });
   const opened = openBrowserFiles("seat").catch((fault: unknown) => fault);
   await vi.runAllTimersAsync();
-  expect(await opened).toMatchObject(outcome);
+  expect({ outcome: await opened }).toMatchObject({ outcome });
 });

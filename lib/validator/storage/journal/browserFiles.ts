@@ -18,11 +18,14 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
   const folder = await openFolder();
   if (folder === null) return null;
   const [first, second] = namesOf(seat);
-  const one = await openFile(folder, first);
+  let one: JournalFile | undefined;
   try {
+    one = await openFile(folder, first);
     return [one, await openFile(folder, second)];
   } catch (fault) {
-    one.close();
+    one?.close();
+    // Outside Apple's systems, WebKit can have the method without its implementation (`IPC::SharedFileHandle::create`).
+    if (fault instanceof StorageError && nameOf(fault.cause) === "NotSupportedError") return null;
     throw fault;
   }
 }
