@@ -8,7 +8,6 @@ import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { checkHealth } from "./health";
 import { serveSignaling } from "./testing/signalingServer";
 
@@ -40,7 +39,7 @@ async function emptyContainer() {
   return { HOSTNAME: "127.0.0.1", PORT: `${web}`, GATEWAY_PORT: `${gateway}`, METRICS_PORT: `${metrics}` };
 }
 
-describe.skipIf(!isWebRtcInstalled())("operating processes", () => {
+describe("operating processes", () => {
   test("a validator is ready only with a quorum, stays healthy without one, and counts its blocks", async () => {
     const { code } = await server.room({ seats: 2, preset: "fast" });
     const env = await emptyContainer();

@@ -16,7 +16,7 @@ export const PEER_OPTIONS = {
   },
   advertise: { type: "list", what: "HOST:PORT at which peers reach this process, if not at --listen; repeatable" },
   peer: { type: "list", what: "HOST:PORT of a peer to connect to without the web server; repeatable" },
-  "no-webrtc": { type: "flag", what: "link with peers only over TCP, for a table without browser tabs" },
+  "no-webrtc": { type: "flag", what: "open no UDP socket; links to browser tabs are then relayed" },
 } as const satisfies Record<string, OptionSpec>;
 
 export const WEBRTC_VARIABLE = [

@@ -11,7 +11,6 @@ import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import type { Seats } from "@/lib/validator/session/seatsApi";
 import { startPeer } from "@/tools/harness/peers";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
-import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 90_000, interval: 200 };
@@ -68,7 +67,7 @@ async function agree(validators: readonly Headless[], ask: (seats: Seats) => Pro
   return from() - 1;
 }
 
-test.skipIf(!isWebRtcInstalled())("only readers have links", { timeout: 6 * PATIENCE.timeout }, async () => {
+test("only readers have links", { timeout: 6 * PATIENCE.timeout }, async () => {
   const [ofGateway, ofReader] = [await keyFile("gateway"), await keyFile("reader")];
   const gateway = run("gateway", "gateway", "--key", ofGateway.path);
   const stranger = run("validator", "stranger", "--watch");

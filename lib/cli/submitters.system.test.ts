@@ -8,7 +8,6 @@ import { createKeyFile } from "@/lib/validator/headless/keys/keyFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import { finalIds, startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
 
 // The observer in this process plays a modified node, which skips the local check. The child processes are unmodified.
@@ -56,7 +55,7 @@ async function post(gateway: ReturnType<typeof run>, text: string, key?: string)
   return { status: response.status, ...(await response.json()) };
 }
 
-describe.skipIf(!isWebRtcInstalled())("a table with submitters", { timeout: 4 * PATIENCE.timeout }, () => {
+describe("a table with submitters", { timeout: 4 * PATIENCE.timeout }, () => {
   test("orders the transactions of listed keys, and no others", async () => {
     const [listed, unlisted] = await Promise.all([keyFile("listed"), keyFile("unlisted")]);
     const { code } = await server.room({ seats: 1, preset: "fast", params: { submitters: [listed.keys.signingKey] } });

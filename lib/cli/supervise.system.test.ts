@@ -6,7 +6,6 @@ import { afterAll, afterEach, describe, expect, test, vi } from "vitest";
 import { PROCESSES } from "@/lib/validator/headless/processes";
 import { startPeer } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { createRestarts } from "./restarts";
 import { serveSignaling } from "./testing/signalingServer";
 
@@ -32,7 +31,7 @@ function run(command: "validator" | "gateway", code: string, flags: readonly str
   };
 }
 
-describe.skipIf(!isWebRtcInstalled())("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
+describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
   test("validator: no line and no block is lost, doubled or reordered by a crash", async () => {
     const { code } = await server.room({ seats: 1, preset: "fast" });
     const validator = run("validator", code, ["--stdin", "--json"]);

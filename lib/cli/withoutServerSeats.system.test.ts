@@ -7,7 +7,6 @@ import { assert } from "@/lib/base/assert";
 import { type Headless, type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import { openPeersFile } from "@/lib/validator/headless/peersFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
-import { isWebRtcInstalled } from "./gateway/keepGateway";
 import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
@@ -24,7 +23,7 @@ afterAll(async () => {
 
 const fileOf = (name: string) => openPeersFile(join(home, name), () => undefined);
 
-test.skipIf(!isWebRtcInstalled())("the new validator set finds itself", { timeout: 5 * PATIENCE.timeout }, async () => {
+test("the new validator set finds itself", { timeout: 5 * PATIENCE.timeout }, async () => {
   const { code: roomCode } = await server.room({ seats: 2, preset: "fast", version: 3 });
   async function start(name: string, options: Partial<HeadlessOptions> = {}): Promise<Headless> {
     const origin = server.url;

@@ -1,9 +1,11 @@
-/** With `--no-webrtc`, real processes finalize blocks without a UDP socket and without the native module. */
+/** Real processes finalize blocks without the native module of WebRTC: with `--no-webrtc`, and where it does not load. */
 
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { startEvmDevnet } from "@/tools/harness/devnet";
+import { startPeer } from "@/tools/harness/peers";
 import { createPeerProcesses } from "@/tools/harness/processTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 
@@ -32,6 +34,29 @@ test.runIf(process.platform === "linux")(
     expect(pids.filter(hasUdpSocket)).toEqual([]);
   },
 );
+
+/** Fails as the system's loader does if a shared library is missing. */
+const BROKEN_LOADER = `const { dlopen } = process;
+process.dlopen = (module, path, ...flags) => {
+  if (path.endsWith("wrtc.node")) throw new Error("libasound.so.2: cannot open shared object file");
+  return dlopen(module, path, ...flags);
+};`;
+
+test("if WebRTC does not load, a devnet runs, and an observer warns and follows it", {
+  timeout: 4 * PATIENCE.timeout,
+}, async () => {
+  const workspace = openWorkspace("broken-webrtc");
+  onTestFinished(workspace.close);
+  const preload = join(workspace.folder, "brokenLoader.cjs");
+  writeFileSync(preload, BROKEN_LOADER);
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+  const devnet = startEvmDevnet(["--evm", "--seats", "2"], { ...env, LOG_LEVEL: "error" });
+  onTestFinished(async () => void (await devnet.stop()));
+  const { link } = await devnet.ready;
+  const observer = startPeer(workspace, "validator", "observer", ["--room", link, "--watch", "--json"], { env });
+  await expect.poll(() => observer.of("block").length, PATIENCE).toBeGreaterThan(0);
+  expect(observer.of("warning")).toMatchObject([{ code: "no-webrtc", detail: expect.stringContaining("libasound") }]);
+});
 
 function withDescendants(pid: number | undefined): readonly string[] {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").match(/\d+/g) ?? [];

@@ -11,7 +11,6 @@ import { newRoom } from "@/lib/network/signaling/state";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { POSTGRES_FOLDER, startPostgres } from "@/lib/network/testing/postgres";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { loadWebRtc } from "@/lib/validator/headless/webrtc";
 import { OBSERVERS_MAX } from "./attendance";
 import { type SiteGateway, startSite, type TestSite } from "./testing/testSite";
 
@@ -56,7 +55,7 @@ async function squat(code: string, attempt: number): Promise<string> {
   return networkId;
 }
 
-describe.runIf((await loadWebRtc()).ok)("a gateway", () => {
+describe("a gateway", () => {
   test("spends no observer on empty lobbies, and is ready with them as without any table", async () => {
     const gateway = await site.gateway();
     expect(await gateway.ask("/ready")).toMatchObject({ http: 200 });

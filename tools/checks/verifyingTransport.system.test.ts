@@ -20,7 +20,6 @@ import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
 import { type Certificate, certificateCodec } from "@/lib/evm/certificates/format";
 import { bytesOf, hexOf } from "@/lib/evm/rpc/params";
@@ -44,7 +43,7 @@ const forging = (change: (certificate: Certificate) => Certificate): Lies => ({
   },
 });
 
-describe.skipIf(!isWebRtcInstalled())("the verifying transport", { tags: ["long"] }, () => {
+describe("the verifying transport", { tags: ["long"] }, () => {
   let folder: string;
   let child: EvmDevnet;
   let devnet: Required<Announcement>;

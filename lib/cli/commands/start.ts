@@ -12,7 +12,7 @@ import { addressLines, parsePort } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
 import { type GatewayFolder, takeGatewayFolder, takeRestoredChains } from "@/lib/cli/gateway/gatewayFolder";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
-import { isWebRtcInstalled, keepGateway } from "@/lib/cli/gateway/keepGateway";
+import { keepGateway } from "@/lib/cli/gateway/keepGateway";
 import { helpText } from "@/lib/cli/help";
 import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
 import { readTcpOnly } from "@/lib/cli/peerOptions";
@@ -32,7 +32,6 @@ import { connectDatabase, type SharedDatabase } from "@/lib/network/server/share
 import { listenStun, readStunPort } from "@/lib/network/server/stun/stunSocket";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import { formatAddress } from "@/lib/validator/headless/addresses";
-import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 
 const TYPED = typed("start");
 const USAGE = helpText(
@@ -101,7 +100,6 @@ async function start(args: readonly string[], log: Log): Promise<number> {
     stunPort: stunPort.value,
     isRelayOn: relay.value,
     settings: settings.value,
-    hasGateway: tcpOnly.value || isWebRtcInstalled(),
     database,
     log,
   });
@@ -127,7 +125,6 @@ interface Served {
   readonly stunPort: number | null;
   readonly isRelayOn: boolean;
   readonly settings: Settings;
-  readonly hasGateway: boolean;
   readonly database: SharedDatabase | null;
   readonly log: Log;
 }
@@ -142,18 +139,15 @@ async function serveUntilStopped(listening: Listening, served: Served): Promise<
   const [hub, trustsProxy] = [theHub(database), process.env.TRUST_PROXY === "1"];
   const stun = stunPort === null ? null : await listenStun(stunPort, hostname, trustsProxy);
   if (stun?.ok) hub.stun = stun.value;
-  const gateway = served.hasGateway
-    ? keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)))
-    : null;
+  const gateway = keepGateway(origin, folder.path, settings, async (room) => listTables(await hub.rooms.find(room)));
   hub.gateway = gateway;
   const stop = serve(listening, { hub, trustsProxy, hsts, relaying: { isOn: served.isRelayOn }, pages: pages.handle });
   console.log(["Roundtable is ready:", ...addressLines(hostname, port, networkInterfaces())].join("\n"));
   log.started(`listens at ${formatAddress({ host: hostname, port })}`);
   if (stun?.ok === false) log("warn", stun.error);
-  if (gateway === null) log("warn", `The HTTP API for programs is disabled because ${whyNoWebRtc()}.`);
 
   await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM"), shellEnded()]);
-  const ended = gateway?.end();
+  const ended = gateway.end();
   stop();
   await Promise.all([pages.close(), ended]);
   await folder.release();

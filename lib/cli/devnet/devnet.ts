@@ -11,13 +11,7 @@ import { withoutSecrets } from "@/lib/base/address";
 import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
-import {
-  type GatewayKeeper,
-  isWebRtcInstalled,
-  keepGateway,
-  type Launch,
-  NO_RESPONSE,
-} from "@/lib/cli/gateway/keepGateway";
+import { type GatewayKeeper, keepGateway, type Launch, NO_RESPONSE } from "@/lib/cli/gateway/keepGateway";
 import { type Log, readLogSettings } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
@@ -35,7 +29,6 @@ import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
 import { parse } from "@/lib/network/signaling/fields";
 import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
-import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 import { type Announcement, announcementOf, announcementText, exposureWarning } from "./announcement";
 import { createControl } from "./control";
 import { evmParamsOf, settledParamsOf } from "./ethereum";
@@ -56,10 +49,6 @@ export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? pro
 export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
   const environment = readEnvironment(process.env, wanted.host);
   if (!environment.ok) return giveUp(environment.error);
-  if (!wanted.isTcpOnly && !isWebRtcInstalled())
-    return giveUp(
-      `WebRTC is not available: ${whyNoWebRtc()}. To run a devnet that no browser tab can follow, add --no-webrtc.`,
-    );
   const { hostname, port } = environment.value;
   if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).

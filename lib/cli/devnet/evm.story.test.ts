@@ -26,7 +26,6 @@ import { foundry } from "viem/chains";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
@@ -53,7 +52,7 @@ function compile(): Hex {
 
 const run = promisify(execFile);
 
-describe.skipIf(!isWebRtcInstalled())("a devnet with --evm", PATIENCE, () => {
+describe("a devnet with --evm", PATIENCE, () => {
   let folder: string;
   let devnet: Required<Announcement>;
   let bytecode: Hex;

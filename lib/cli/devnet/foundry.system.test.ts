@@ -20,7 +20,6 @@ import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { copyTree } from "@/lib/cli/copyTree";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
@@ -45,7 +44,7 @@ const CREATE2_DEPLOYER = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
 const commandOf = (words: string): string =>
   present(GUIDE.match(new RegExp(`^${words} (?:.*\\\\\\n)*.*`, "m"))?.[0], `the guide's command ${words}`);
 
-describe.skipIf(!isWebRtcInstalled())("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
+describe("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
   let folder: string;
   let child: EvmDevnet;
   let tools: NodeJS.ProcessEnv;

@@ -19,7 +19,6 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { walletChain } from "@/lib/page/selectors/walletChain";
@@ -53,7 +52,7 @@ function compileToken(): Hex {
 const transferOf = (amount: bigint) =>
   encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [to, amount] });
 
-describe.skipIf(!isWebRtcInstalled())("MetaMask", { tags: "long", timeout: TIMEOUT_MS }, () => {
+describe("MetaMask", { tags: "long", timeout: TIMEOUT_MS }, () => {
   let folder: string;
   let child: EvmDevnet;
   let devnet: Required<Announcement>;

@@ -71,7 +71,7 @@ const OPTIONS = {
     default: 600,
   },
   "no-sealing": { type: "flag", what: "make a new table that takes no sealed transactions" },
-  "no-webrtc": { type: "flag", what: "open no UDP socket; browser tabs cannot follow the table then" },
+  "no-webrtc": { type: "flag", what: "open no UDP socket; links to browser tabs are then relayed" },
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
 } as const satisfies Record<string, OptionSpec>;
 

@@ -2,7 +2,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { createClient } from "@/lib/sdk/client";
 import { startEvmDevnet } from "@/tools/harness/devnet";
@@ -14,7 +13,7 @@ async function run(command: string, args: readonly string[], input = ""): Promis
   return (await running).stdout.trimEnd().split("\n");
 }
 
-describe.skipIf(!isWebRtcInstalled())("a new devnet", { tags: "long" }, () => {
+describe("a new devnet", { tags: "long" }, () => {
   test("opens sealed lines after a plain one", async () => {
     const devnet = startEvmDevnet(["--preset", "fast"]);
     onTestFinished(async () => void (await devnet.stop()));

@@ -27,7 +27,6 @@ import { privateKeyToAccount } from "viem/accounts";
 import { jsonRpc } from "viem/nonce";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { createClient } from "@/lib/sdk/index";
@@ -44,7 +43,7 @@ const PAYEE = `0x${"ab".repeat(20)}` as const;
 const PAYMENT = { to: PAYEE, value: 1n, gas: 21_000n };
 const run = promisify(execFile);
 
-describe.skipIf(!isWebRtcInstalled())("sealed transactions of viem", { tags: ["long"] }, () => {
+describe("sealed transactions of viem", { tags: ["long"] }, () => {
   let folder: string;
   let devnet: Required<Announcement>;
   let stop = async (): Promise<unknown> => undefined;

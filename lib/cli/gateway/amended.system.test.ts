@@ -20,7 +20,6 @@ import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 import type { AmendmentInput } from "@/lib/validator/session/amendments";
 import { startPeer, UNSUPERVISED } from "@/tools/harness/peers";
 import { openWorkspace } from "@/tools/harness/workspace";
-import { isWebRtcInstalled } from "./keepGateway";
 
 const PATIENCE = { timeout: 60_000, interval: 100 };
 /** A second attempt would find the folders of the first. */
@@ -92,7 +91,7 @@ async function amend(changes: AmendmentInput): Promise<void> {
 const ask = async (path: string) => (await fetch(`${url}/api/v1${path}`)).json();
 const untilReadiness = (want: object) => until(async () => expect(await ask("/ready")).toMatchObject(want));
 
-test.skipIf(!isWebRtcInstalled())("a gateway follows its table's life", LONG, async () => {
+test("a gateway follows its table's life", LONG, async () => {
   const key = ofGateway.identity.signingKey;
   const client = createClient({ url, table: networkId });
   const final = async (text: string) => client.waitForReceipt(await client.submit(text));

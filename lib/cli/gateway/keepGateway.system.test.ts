@@ -3,12 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
-import { isWebRtcInstalled, keepGateway } from "./keepGateway";
+import { keepGateway } from "./keepGateway";
 
 const folder = mkdtempSync(join(tmpdir(), "roundtable-keeper-"));
-// An observer was here. Without WebRTC there is none.
+// An observer was here.
 mkdirSync(join(folder, "7QK4MZ2X"));
-const tables = isWebRtcInstalled() ? 1 : 0;
 /** Its server is away, for as long as the test takes. */
 const keeper = keepGateway(
   "http://127.0.0.1:49150",
@@ -35,11 +34,11 @@ test(
   async () => {
     const complaints = vi.spyOn(console, "error").mockReturnValue();
     await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: PATIENCE_MS });
-    expect(await health()).toMatchObject({ status: "ok", tables });
+    expect(await health()).toMatchObject({ status: "ok", tables: 1 });
     process.kill(keeper.pid ?? 0, "SIGKILL");
     await vi.waitFor(() => expect(keeper.place).toBe(null), { timeout: PATIENCE_MS });
     await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: PATIENCE_MS });
-    expect(await health()).toMatchObject({ status: "ok", tables });
+    expect(await health()).toMatchObject({ status: "ok", tables: 1 });
     expect(complaints.mock.calls).toEqual([["The gateway has ended (SIGKILL). Restarting it in 1 s."]]);
     expect([keeper.knows("Bearer 0123456789abcdef"), keeper.knows("Bearer x"), keeper.knows(undefined)]).toEqual([
       true,
@@ -50,7 +49,7 @@ test(
   3 * PATIENCE_MS,
 );
 
-test.runIf(isWebRtcInstalled())(
+test(
   "whoever asks for a table hears at once that the gateway cannot start",
   async () => {
     const complaints = vi.spyOn(console, "error").mockReturnValue();

@@ -15,7 +15,6 @@ import type { Directory } from "@/lib/gateway/directory";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
-import { whyNoWebRtc } from "@/lib/validator/headless/webrtc";
 import { createLoans } from "./loans";
 import type { FromGateway, ToGateway } from "./messages";
 
@@ -151,6 +150,3 @@ const spawnGateway = (
     },
     stdio: ["ignore", output, "inherit", "ipc"],
   });
-
-/** Whether this machine can load WebRTC for Node. Does not load it. */
-export const isWebRtcInstalled = (): boolean => whyNoWebRtc() === null;

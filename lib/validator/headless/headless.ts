@@ -78,6 +78,8 @@ export interface Headless {
 
 /** The request that leaves the room is given up after this long: the presence expires by itself. */
 const LEAVE_MS = 2_000;
+const WITHOUT_WEBRTC =
+  "Links to browser tabs are relayed. To accept that without this warning, set ROUNDTABLE_WEBRTC=0";
 
 /**
  * The session, not started yet, or the reason why there is none, as a sentence.
@@ -89,7 +91,7 @@ export async function openHeadless(
   listen = listenForWires,
 ): Promise<Result<Headless, string>> {
   const rtc = options.addresses?.isTcpOnly ? ok(null) : await load();
-  if (!rtc.ok) return rtc;
+  if (!rtc.ok) options.warn?.("no-webrtc", `${rtc.error}. ${WITHOUT_WEBRTC}`);
   const folder = await enterAs(options);
   if (!folder.ok) return folder;
   const listening = await listen(options);
@@ -100,7 +102,7 @@ export async function openHeadless(
   const wires = listening.value;
   const platform = nodePlatform(
     options.origin,
-    rtc.value && warningOfSockets(rtc.value, options),
+    rtc.ok && rtc.value ? warningOfSockets(rtc.value, options) : null,
     folder.value,
     wires?.open,
     options.fetch,

@@ -23,7 +23,7 @@ export async function loadWebRtc(): Promise<Result<WebRtc, string>> {
     return ok(loaded.default as WebRtc);
   } catch (cause) {
     const why = whyNoWebRtc() ?? `@roamhq/wrtc cannot load its native module (${loaderError(cause)})`;
-    return err(`WebRTC is not available: ${why}. If the table has no browser tabs, add --no-webrtc.`);
+    return err(`WebRTC is not available: ${why}`);
   }
 }
 

@@ -15,7 +15,6 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { isWebRtcInstalled } from "@/lib/cli/gateway/keepGateway";
 import { STATE_SECONDS_DEFAULT } from "@/lib/evm/chain/states";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { SAMPLE_SUPPLY, sampleDeployment } from "@/lib/page/state/ethereum/wallet/token";
@@ -40,7 +39,7 @@ let devnet: EvmDevnet;
 let rpc: string;
 let projects: Record<"hardhat" | "ponder", Project>;
 
-describe.skipIf(!isWebRtcInstalled())("on a devnet", { tags: "long", timeout: TIMEOUT_MS }, () => {
+describe("on a devnet", { tags: "long", timeout: TIMEOUT_MS }, () => {
   beforeAll(async () => {
     workspace = openWorkspace("stock-tools");
     devnet = startEvmDevnet(["--evm", "--seats", "2", "--data", join(workspace.folder, "devnet")]);
