@@ -55,7 +55,18 @@ for (const when of ["before", "after"])
     expect(await page.evaluate(() => Date.now())).toBe(pausedMs);
   });
 
-test("a browser without WebRTC is told how to skip the test", async ({ roundtable, context }) => {
-  await context.addInitScript(() => Reflect.deleteProperty(window, "RTCPeerConnection"));
-  await expect(roundtable.open(2)).rejects.toThrow(/no WebRTC.*\n.*test\.skip/);
+test("tabs validate and watch in a browser without WebRTC", async ({ roundtable, context }) => {
+  // WebKit has no idle callbacks either.
+  await context.addInitScript(() => {
+    for (const name of Object.getOwnPropertyNames(window))
+      if (/^(webkit)?RTC|IdleCallback$/.test(name)) Reflect.deleteProperty(window, name);
+  });
+  const [ada, ben] = await roundtable.open(2);
+  expect(await ada.page.evaluate(() => typeof RTCPeerConnection)).toBe("undefined");
+  await ben.reload();
+  const tabs = [ada, ben, await roundtable.watch(ada)];
+  await expect(tabs).toFinalize((await ada.submit("pay Ben 5")).id);
+  // The validators of a devnet have WebRTC.
+  const devnet = await roundtable.devnet({ seats: 1 });
+  await expect(await roundtable.watch(devnet)).toFinalize((await devnet.validators[0].submit("pay Ada 1")).id);
 });

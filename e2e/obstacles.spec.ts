@@ -2,20 +2,6 @@ import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectTrouble, JOIN_MS } from "./actors";
 import { test } from "./ownBrowsers";
 
-test("a browser without WebRTC is told so, and takes no seat", async ({ network, browser }) => {
-  const without = await browser.newContext();
-  await without.addInitScript(() => Reflect.deleteProperty(window, "RTCPeerConnection"));
-  const code = await network.room({ seats: 1 });
-  const tab = await network.tab(code, "?new", without);
-  await expectTrouble(tab, "no-webrtc");
-  const [ada] = [await network.tab(code, "?new")] as const;
-  await expectRole(ada, "validating");
-  // What needs no others works all the same.
-  await tab.page.getByRole("button", { name: "Open the sandbox" }).click();
-  await expect(tab.page.getByRole("button", { name: "Freeze", exact: true })).toBeVisible({ timeout: JOIN_MS });
-  await without.close();
-});
-
 test("a page that an extension changed before it began works all the same", { tag: "@long" }, async ({
   network,
   page,

@@ -20,9 +20,6 @@ export interface TableOptions {
 /** An empty block costs four tabs a quarter of a second of CPU time, and a transaction does not wait for one. */
 const CALM = { roundMs: 3_000, idleMs: 2_000 };
 
-const NO_WEBRTC = `This browser has no WebRTC, which roundtable.open() and roundtable.watch() need. A devnet works without it.
-To run this test only in Chromium, add: test.skip(({ browserName }) => browserName !== "chromium");`;
-
 const NAMES = "Ada Ben Cai Dee Eve Fay Gus Hal Ida Joe Kim Leo Mia Ned Oda Pia".split(" ");
 
 /** The name of a test's tab, by the number of tabs before it. */
@@ -47,7 +44,6 @@ export async function visit({ page }: Tab, link: string): Promise<void> {
 
 /** Makes a tab of a new page. The tab has its name at the table too, so that pages, traces and messages agree. */
 export async function namedTab(page: Page, name: string, code: string): Promise<Tab> {
-  if (await page.evaluate(() => window.RTCPeerConnection === undefined)) throw new Error(NO_WEBRTC);
   await page.addInitScript(keepRealTime);
   // Animations would take more CPU time than the validator.
   await page.emulateMedia({ reducedMotion: "reduce" });

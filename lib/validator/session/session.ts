@@ -81,8 +81,6 @@ export function createSession(options: SessionOptions): Session {
   let active: ActiveSession | null = null;
 
   async function open(wish: Wish): Promise<void> {
-    // A seat without links would only delay the others.
-    if (platform.rtc === null && platform.openWires === undefined) return store.setState({ trouble: NO_WEBRTC });
     try {
       active = await openActiveSession(options, wish, store, drawn.tell);
     } catch (error) {
@@ -178,8 +176,6 @@ function trackVisibility(platform: TabPlatform, tell: (visible: boolean) => void
   // A worker assumes a visible page until it is told otherwise.
   return () => visible || tell(false);
 }
-
-const NO_WEBRTC = userErrorOf("no-webrtc", "got a browser without RTCPeerConnection");
 
 const userErrorOfFault = (fault: unknown): UserError =>
   fault instanceof NodeError ? userErrorOf(fault.code, fault.message) : userErrorOf("crash", String(fault));
