@@ -8,7 +8,7 @@ import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
-import { createServerFetch } from "@/lib/validator/headless/serverFetch";
+import { createServerFetch, type ServerFetch } from "@/lib/validator/headless/serverFetch";
 import { ARCHIVE_FILE, type Archive, openArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
@@ -28,7 +28,7 @@ export interface GatewayOptions extends Pick<CatalogDeps, "validators"> {
   /** The signaling server's origin, without a slash at the end. */
   readonly origin: string;
   /** For requests to that server (lib/validator/headless/serverFetch.ts). */
-  readonly fetch?: typeof globalThis.fetch;
+  readonly fetch?: ServerFetch;
   /** For the archive and the observers; made if it is missing. */
   readonly folder: string;
   /**

@@ -160,6 +160,6 @@ export const VALIDATOR_LAYERS = {
       "validator/worker",
       "validator/session",
     ],
-    packages: ["zod", "@roamhq/wrtc", "libsql", "node:*"],
+    packages: ["zod", "@roamhq/wrtc", "libsql", "ws", "node:*"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;

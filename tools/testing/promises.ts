@@ -28,6 +28,11 @@ const README: readonly Guarded[] = [
     edit("validator/faults/tamper", "if (isWithheld(tampering, effect))", "if (false)"),
   ),
   promise(
+    "validators without a direct path link through the server",
+    "lib/network/links/serverWay",
+    edit("network/links/ways", "asksServer ? [SERVER] : []", "[]"),
+  ),
+  promise(
     "the lab makes validators fail",
     "lib/validator/faults/faultInjector",
     edit("validator/faults/faultInjector", "pause(true);", ";"),

@@ -9,6 +9,7 @@ import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { createClient } from "@/lib/sdk/client";
 import { report } from "@/lib/validator/headless/events";
 import { openHeadless } from "@/lib/validator/headless/headless";
+import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
 const [known, later] = ["dedupWindow", "futureParam"];
 const hexOf = (name: string): string => toHex(new TextEncoder().encode(name));
@@ -43,7 +44,8 @@ test("the SDK and a validator name the parameter that they do not know", async (
   await expect.poll(async () => (await gateway.ask(`/tables/${roomCode}`)).http, { timeout: 30_000 }).toBe(200);
 
   const about = { roomCode, networkId: null, origin: site.origin, name: "late", watch: true };
-  const opened = await openHeadless({ ...about, folder: join(site.home, "late"), fetch: laterFetch });
+  const fetch = Object.assign(laterFetch, { socket: createServerFetch(site).socket });
+  const opened = await openHeadless({ ...about, folder: join(site.home, "late"), fetch });
   if (!opened.ok) throw new Error(opened.error);
   onTestFinished(opened.value.close);
   const events: object[] = [];

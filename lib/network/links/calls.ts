@@ -4,7 +4,7 @@
  */
 import { dropOldest, remember } from "@/lib/base/recent";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import { connect, drop, needsEncrypted, REPLACED } from "./connections";
+import { connect, drop, isDialable, needsEncrypted, REPLACED } from "./connections";
 import { isBanned } from "./dials";
 import { CONNECT_MS } from "./negotiation";
 import {
@@ -135,8 +135,9 @@ function onOffer(set: PeerSet, member: Member, offer: MeshDialMessage): Verdict 
     isEncrypted: isEncryptedBody(body),
   });
   if (connection === undefined) return "no-room";
-  // The offerer has given up these attempts. A live link stays until the new one is live.
-  for (const attempt of earlier) if (!attempt.peerLink.isLive) drop(set, attempt, REPLACED);
+  // The offerer has given up these attempts, except one to which this is the fallback. A live link stays until the new one is live.
+  for (const attempt of earlier)
+    if (!attempt.peerLink.isLive && attempt.generation !== connection.generation + 0.5) drop(set, attempt, REPLACED);
   connection.peerLink.signal("offer", body);
   const early = set.early.get(connectionId);
   set.early.delete(connectionId);
@@ -190,7 +191,7 @@ function onDialRequest(set: PeerSet, member: Member): Verdict {
   const purpose = purposeOf(set, member);
   if (purpose === undefined) return refuse(set, member, () => onDialRequest(set, member));
   // Addresses that come late end an attempt by WebRTC, whose link would stay and cost far more CPU time.
-  if (set.wires?.dialable(set.addresses.get(member.session) ?? "").length && needsEncrypted(set, member))
+  if (isDialable(set, member) && needsEncrypted(set, member))
     for (const attempt of connectionsTo(set, member.session))
       if (!attempt.peerLink.isLive && !set.encrypted.has(attempt.id)) drop(set, attempt, REPLACED);
   const earlier = connectionsTo(set, member.session);

@@ -5,7 +5,7 @@
 import { present } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import type { LinkDownReason } from "@/lib/port/mesh";
-import { failed, failuresOf, held, LIVE_MAX, spend } from "./dials";
+import { failed, held, LIVE_MAX, spend } from "./dials";
 import { slownessOf } from "./heartbeat";
 import { introductionOf } from "./introductions";
 import type { Lane } from "./lanes";
@@ -14,6 +14,8 @@ import {
   type Connection,
   chance,
   connectionsTo,
+  isConnected,
+  isLinked,
   isSeat,
   keyOf,
   type PeerSet,
@@ -28,8 +30,11 @@ import { encryptedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
 import { encryptedLinks, isRelayed, loseWay, onRelayed } from "./ways";
 
-/** A neighbour between two others is needed only as long as these cannot reach each other. Twice the time after each try. */
-const RETRY_FIRST_MS = 60_000;
+/**
+ * A relayed link is needed only while there is no direct one. The first retry comes sooner if WebRTC has not just been tried.
+ * The pause doubles after each retry.
+ */
+const RETRY_MS = { untried: 10_000, tried: 30_000, max: 240_000 };
 /** A link that lived this long resets the failure count of its neighbour. */
 const STABLE_MS = 10_000;
 
@@ -43,14 +48,16 @@ export function connect(
   purpose: Purpose,
   offer?: { readonly id: ConnectionId; readonly generation: number; readonly isEncrypted: boolean },
 ): Connection | undefined {
-  const { deps, dials, connections } = set;
+  const { deps, connections } = set;
   const { self, openData, keys, world, path } = deps;
-  if (connections.size + reservedFrom(set, member) >= LIVE_MAX) return undefined;
-  if (!spend(dials, keyOf(member), standingOf(set, member), world.nowMs())) return undefined;
+  const isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member);
+  // A fallback is part of the WebRTC attempt beside which it is made.
+  const slow = isEncrypted ? withoutFallback(set, member) : undefined;
+  if (slow === undefined && !takeBudget(set, member)) return undefined;
+  if (slow !== undefined) slow.hasFallback = true;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
-  const isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member);
-  const links = isEncrypted ? encryptedLinks(set, member.session, id, skipsWires(set, member)) : deps.links;
+  const links = isEncrypted ? encryptedLinks(set, member, id) : deps.links;
   if (links === null) {
     // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is an encrypted link.
     path.send(member.session, "answer", id, withFeatures(encryptedBody(toHex(world.randomBytes(32)))));
@@ -77,7 +84,8 @@ export function connect(
       ended: (reason) => onEnded(set, reporting(), reason),
     },
   );
-  const generation = offer?.generation ?? ++set.dialled;
+  // If the WebRTC attempt succeeds after all, it replaces its fallback.
+  const generation = slow === undefined ? (offer?.generation ?? ++set.dialled) : slow.generation - 0.5;
   const connection: Connection = {
     id,
     member,
@@ -87,23 +95,50 @@ export function connect(
     madeAtMs: world.nowMs(),
     liveSinceMs: null,
     neededAtMs: world.nowMs(),
-    retryMs: RETRY_FIRST_MS,
+    retryMs: set.pathless.get(member) === "webrtc" ? RETRY_MS.tried : RETRY_MS.untried,
+    hasFallback: false,
     isToldNear: false,
   };
   connections.set(id, connection);
   return connection;
 }
 
-/** Now and then, dials a peer directly to which this side has made a link through a neighbour. */
+function takeBudget(set: PeerSet, member: Member): boolean {
+  if (set.connections.size + reservedFrom(set, member) >= LIVE_MAX) return false;
+  const isRetry = connectionsTo(set, member.session).some((each) => isWellRelayed(set, each));
+  return spend(set.dials, keyOf(member), standingOf(set, member), set.deps.world.nowMs(), isRetry);
+}
+
+const isWellRelayed = (set: PeerSet, connection: Connection): boolean =>
+  connection.peerLink.isLive && connection.peerLink.health === "well" && isRelayed(set, connection);
+
+/** The WebRTC attempt with this peer that is under way, unless it has a fallback already. */
+const withoutFallback = (set: PeerSet, { session }: Member): Connection | undefined =>
+  connectionsTo(set, session).find(
+    ({ id, peerLink, hasFallback }) => !peerLink.isLive && !hasFallback && !set.encrypted.has(id),
+  );
+
+/** Offers an encrypted link beside each WebRTC attempt that finds no path. The attempt goes on. */
+export function fallBack(set: PeerSet): void {
+  for (const each of [...set.connections.values()]) {
+    const { member, peerLink, purpose } = each;
+    if (!peerLink.isOverdue || each !== withoutFallback(set, member) || isLinked(set, member.session)) continue;
+    set.pathless.set(member, "webrtc");
+    connect(set, member, purpose);
+  }
+}
+
+/** Dials one peer directly whose relayed link is due for that. One at a time, because a WebRTC attempt takes much CPU time. */
 export function retryDirectly(set: PeerSet): void {
   const nowMs = set.deps.world.nowMs();
-  for (const each of [...set.connections.values()]) {
+  for (const each of set.connections.values()) {
     const { member, liveSinceMs, retryMs } = each;
     const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isRelayed(set, each);
     if (!isDue || !offers(set.deps.self.session, member.session)) continue;
-    if (set.deps.links === null && !set.wires?.dialable(set.addresses.get(member.session) ?? "").length) continue;
-    each.retryMs = 2 * (nowMs - liveSinceMs);
-    connect(set, member, each.purpose);
+    if (connectionsTo(set, member.session).length > 1 || (set.deps.links === null && !isDialable(set, member)))
+      continue;
+    each.retryMs = nowMs - liveSinceMs + Math.min(nowMs - liveSinceMs, RETRY_MS.max);
+    return void connect(set, member, each.purpose);
   }
 }
 
@@ -114,24 +149,22 @@ export function drop(set: PeerSet, connection: Connection, reason: LinkDownReaso
 }
 
 /**
- * Whether a link that this tab begins does without WebRTC: with a peer that has been introduced or has announced
- * an address that this process dials, and with a seat that WebRTC did not reach. After an attempt that failed the other kind is tried.
+ * Whether a link that this tab begins does without WebRTC. TCP comes first where there is an address to dial, and otherwise
+ * WebRTC. After an attempt that found no path, the other kind is tried.
  */
 export function needsEncrypted(set: PeerSet, member: Member): boolean {
   if (set.deps.links === null || introductionOf(set, member.session) !== undefined) return true;
-  const addresses = set.addresses.get(member.session);
-  if (addresses === undefined || connectionsTo(set, member.session).some((each) => isRelayed(set, each))) return false;
-  const hasFailed = failuresOf(set.dials, keyOf(member)) % 2 === 1;
-  if (set.wires !== null && set.wires.dialable(addresses).length > 0) return !hasFailed;
-  return hasFailed && isSeat(set) && member.seatKey !== null && set.direct.size > 0;
+  // The first release has no encrypted links.
+  if (!set.addresses.has(member.session)) return false;
+  const last = set.pathless.get(member);
+  const isRetry = connectionsTo(set, member.session).some((each) => isWellRelayed(set, each));
+  if (isRetry) return last === "webrtc" && isDialable(set, member);
+  return last === undefined ? isDialable(set, member) : last === "webrtc";
 }
 
-/** Without WebRTC, a seat that TCP has not reached twice is dialled through a neighbour in every second attempt. */
-function skipsWires(set: PeerSet, member: Member): boolean {
-  if (set.deps.links !== null || !isSeat(set) || member.seatKey === null) return false;
-  const failures = failuresOf(set.dials, keyOf(member));
-  return failures > 0 && failures % 2 === 0 && !connectionsTo(set, member.session).some((each) => isRelayed(set, each));
-}
+/** Whether the peer has announced an address that this process dials by TCP. */
+export const isDialable = ({ wires, addresses }: PeerSet, { session }: Member): boolean =>
+  wires !== null && wires.dialable(addresses.get(session) ?? "").length > 0;
 
 export const REPLACED: LinkDownReason = { code: "replaced", detail: "a newer connection replaced this one" };
 
@@ -150,7 +183,10 @@ function onLive(set: PeerSet, connection: Connection): void {
   const isLate = others.some((other) => other.peerLink.isLive && replaces(other, connection));
   if (isLate) return drop(set, connection, REPLACED);
   connection.liveSinceMs = deps.world.nowMs();
-  if (!isRelayed(set, connection)) set.direct.set(connection.member.session, connection);
+  if (!isRelayed(set, connection)) {
+    set.direct.set(connection.member.session, connection);
+    set.pathless.delete(connection.member);
+  }
   set.asked.delete(connection.member.session);
   // The claimed key: who has none of the seats may get one while the link lives.
   const { session, claimedKey: seatKey } = connection.member;
@@ -172,18 +208,22 @@ function onMessage(set: PeerSet, connection: Connection, lane: Lane, bytes: Byte
 }
 
 function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): void {
-  const { deps, dials, connections, encrypted, direct } = set;
+  const { deps, dials, connections, encrypted, direct, pathless } = set;
   const { member, liveSinceMs } = connection;
   const { session, seatKey } = member;
   const nowMs = deps.world.nowMs();
   connections.delete(connection.id);
-  encrypted.delete(connection.id);
+  const kind = encrypted.delete(connection.id) ? "encrypted" : "webrtc";
   if (direct.get(session) === connection) direct.delete(session);
   if (liveSinceMs !== null && nowMs - liveSinceMs >= STABLE_MS) held(dials, keyOf(member));
   const isOurs = reason.code === "replaced" || reason.code === "shutdown";
-  if (!isOurs) failed(dials, keyOf(member), reason.code === "fault", chance(deps.world), nowMs);
+  // An attempt beside a link or another attempt says nothing about whether the peer can be reached.
+  const isFailure = !isOurs && (liveSinceMs !== null || reason.code === "fault" || !isConnected(set, session));
+  const lacksPath = !isOurs && connection.peerLink.lacksPath;
+  const hasUntriedWay = lacksPath && kind === "webrtc" && !pathless.has(member) && set.addresses.has(session);
+  if (lacksPath && direct.get(session)?.peerLink.health !== "well") pathless.set(member, kind);
+  if (isFailure) failed(dials, keyOf(member), reason.code === "fault", chance(deps.world), nowMs);
   if (liveSinceMs !== null) deps.emit({ type: "linkDown", peer: peerOf(connection), reason });
-  else if (!isOurs && !connectionsTo(set, session).some((other) => isRelayed(set, other)))
-    deps.emit({ type: "unreached", session, seatKey, reason });
+  else if (isFailure && !hasUntriedWay) deps.emit({ type: "unreached", session, seatKey, reason });
   if (!direct.has(session)) loseWay(set, session);
 }

@@ -50,13 +50,17 @@ export const createDials = (): Dials => ({
   neighbours: new Map(),
 });
 
-/** Takes one connection out of both budgets that apply, or returns false and takes none. */
-export function spend(dials: Dials, key: string, standing: Standing, nowMs: number): boolean {
+/**
+ * Takes one connection out of both budgets that apply, or returns false and takes none.
+ * @param isOptional the peer has a link already, so half of each budget is left for peers that have none
+ */
+export function spend(dials: Dials, key: string, standing: Standing, nowMs: number, isOptional = false): boolean {
   const budgets: readonly (readonly [TokenBucket, TokenRate])[] = [
     [dials.budgets[standing], standing === "seat" ? SEAT_DIALS : OBSERVER_DIALS],
     [neighbour(dials, key).bucket, NEIGHBOUR_DIALS],
   ];
-  if (!budgets.every(([bucket, rate]) => tokensAt(bucket, rate, nowMs) >= 1)) return false;
+  if (!budgets.every(([bucket, rate]) => tokensAt(bucket, rate, nowMs) >= 1 + (isOptional ? rate.burst / 2 : 0)))
+    return false;
   for (const [bucket, rate] of budgets) spendTokens(bucket, rate, 1, nowMs);
   return true;
 }

@@ -134,6 +134,7 @@ function onSignaling(state: State, event: SignalingEvent): void {
   switch (event.type) {
     case "joined":
       state.deps.onIceServers(event.joined.iceServers);
+      mesh?.onJoined();
       reconcile(state, event.joined.room.members);
       return learnEarly(state);
     case "snapshot":

@@ -4,6 +4,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { createEncryptedLink, type EncryptedLink } from "./encryptedLink";
+import { CONNECT_MS } from "./negotiation";
 import { parseSignal } from "./sdp";
 import { createMemoryTable, elapse, isFullMesh, openSeats, story, type Tab } from "./testing/memoryTable";
 
@@ -39,6 +40,7 @@ describe("two seats that WebRTC does not connect", () => {
   test("are linked directly once that is possible", async () => {
     const { table, tabs } = await parted(3);
     const [ada, ben] = tabs;
+    await elapse(table, CONNECT_MS);
     expect([table.network.living("ada"), table.network.living("ben")]).toEqual([2, 2]);
     await elapse(table, 200_000);
     expect(
@@ -69,12 +71,10 @@ describe("two seats that WebRTC does not connect", () => {
   });
 });
 
-test("a peer without WebRTC ends a WebRTC attempt long before its timeout", async () => {
+test("a peer without WebRTC is linked long before a WebRTC attempt would time out", async () => {
   const table = createMemoryTable(1);
   const tabs = [...openSeats(table, 6), table.open("server", "server", false)];
-  const isRefused = ({ events }: Tab) =>
-    events.some((event) => event.type === "unreached" && event.reason.detail.includes("different link type"));
-  expect(await table.whenReady(() => tabs.some(isRefused), 1_000)).toBe(true);
+  expect(await table.whenReady(() => isFullMesh(tabs), 4_000)).toBe(true);
 });
 
 describe("an encrypted link", () => {

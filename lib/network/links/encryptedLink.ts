@@ -1,7 +1,7 @@
 /**
- * Implements Link without WebRTC, over whatever carries messages to the other end: a TCP connection, or a neighbour that has
- * links with both. The keys travel in the signed offer and answer, and messages are encrypted and numbered, so that nobody
- * between can read or change them; the link ends if one is lost. All ways are asked at once, and the first answer decides.
+ * Implements Link without WebRTC, over whatever carries messages to the other end: a TCP connection, a neighbour that has
+ * links with both, or the server. The keys travel in the signed offer and answer, and messages are encrypted and numbered, so that nobody
+ * between can read or change them; the link ends if one is lost. Of the ways that are asked, the first to answer is taken.
  */
 import { assert } from "@/lib/base/assert";
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -25,7 +25,7 @@ export interface Ways {
   find(): readonly string[];
   /** Returns false if the way is gone, or takes nothing more. The caller reuses the buffer of `message`. */
   send(way: string, message: Bytes): boolean;
-  /** Whether the way leads through a neighbour, which has little room for each link that it relays. */
+  /** Whether the way leads through a neighbour or the server, which have little room for each link. */
   isRelayed(way: string): boolean;
   /** The link has ended. */
   close(): void;

@@ -23,3 +23,11 @@ test("sixteen tabs on a machine that takes seconds to carry a signal make each c
   expect(await table.whenReady(() => isFullMesh(tabs), 60_000)).toBe(true);
   expect(names.map((name) => table.network.made(name))).toEqual(names.map(() => names.length - 1));
 });
+
+test("twenty seats without any direct path are all linked through the server within ten seconds", async () => {
+  const table = createMemoryTable(6);
+  const names = Array.from({ length: 20 }, (_, at) => `seat${at}`);
+  for (const one of names) for (const other of names) table.network.sever(one, other);
+  const tabs = names.map((name) => table.open(name, name));
+  expect(await table.whenReady(() => tabs.every(({ links }) => links.size === 19), 10_000)).toBe(true);
+});

@@ -21,7 +21,15 @@ export interface MeshDeps extends Omit<PeersDeps, "emit" | "onMeshMessage"> {
 export interface Mesh
   extends Pick<
     Peers,
-    "onPresence" | "onLeft" | "onDialMessage" | "setSeats" | "favour" | "mayRead" | "neighbours" | "callContacts"
+    | "onPresence"
+    | "onLeft"
+    | "onJoined"
+    | "onDialMessage"
+    | "setSeats"
+    | "favour"
+    | "mayRead"
+    | "neighbours"
+    | "callContacts"
   > {
   on(handler: (event: MeshEvent) => void): () => void;
   obey(command: NodeToMesh): void;

@@ -9,13 +9,15 @@ import { PULSE_MS } from "@/lib/port/mesh";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import type { Role } from "./handshake";
 import type { Link } from "./ports";
-import { type LinkSignalKind, parseSignal, saysBundles, saysTraffic } from "./sdp";
+import { isEncryptedBody, type LinkSignalKind, parseSignal, saysBundles, saysFallback, saysTraffic } from "./sdp";
 
 /**
  * Timeout of an answer that is sure to come, and from there of an open channel; ICE over bad networks takes several
  * seconds.
  */
 export const CONNECT_MS = 15_000;
+/** From the answer until the next way is tried too. A path that exists is mostly found within a few round trips. */
+export const PATH_MS = 2_000;
 /** Of the time between two ticks so much counts. */
 const TICK_MS_MAX = 2 * PULSE_MS;
 /** Remote candidates beyond this are ignored; a machine with many networks has about 20. */
@@ -41,6 +43,8 @@ export interface Negotiation {
   repeat(): void;
   /** To be called until the channel is open. */
   tick(): void;
+  /** Whether the answer came so long ago that there is probably no path, and the peer takes an offer of another way meanwhile. */
+  isOverdue(): boolean;
   /** SHA-256 of the certificates, as the descriptions gave them. */
   readonly fingerprints: { readonly self: string | null; readonly remote: string | null };
   /** The other side has said that it reads bundles (bundles.ts). */
@@ -58,6 +62,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
   let candidates = 0;
   let readsBundles = false;
   let hearsTraffic = false;
+  let mayFallBack = false;
 
   function repeat(): void {
     if (said === null || (role === "offerer" && fingerprints.remote !== null)) return;
@@ -89,6 +94,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       fingerprints.remote = heard.fingerprint;
       readsBundles = saysBundles(body);
       hearsTraffic = saysTraffic(body);
+      mayFallBack = role === "offerer" && (isEncryptedBody(body) || saysFallback(body));
       waitedMs = 0;
       link().signal(heard);
     },
@@ -102,6 +108,7 @@ export function createNegotiation({ role, isMutual, link, nowMs, signal, failed 
       if (waitedMs >= limitMs) failed("unreachable", `no ${isAnswered ? "connection" : "answer"} within ${limitMs} ms`);
       else if (!isAnswered && said !== null && nowMs() - said.atMs >= ANSWER_MS) repeat();
     },
+    isOverdue: () => mayFallBack && waitedMs >= PATH_MS,
     fingerprints,
     readsBundles: () => readsBundles,
     hearsTraffic: () => hearsTraffic,

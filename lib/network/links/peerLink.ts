@@ -59,6 +59,10 @@ export interface PeerLink {
   tick(direct?: Traffic): void;
   close(): void;
   readonly isLive: boolean;
+  /** The other side has answered, and no path to it was found. It keeps its last value when the link ends. */
+  readonly lacksPath: boolean;
+  /** It has lacked a path for so long that another way should be tried. */
+  readonly isOverdue: boolean;
   /** The worker has the data channel: only the lanes of the pages pass through here. */
   readonly isDirect: boolean;
   readonly readsBundles: Negotiation["readsBundles"];
@@ -89,6 +93,7 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
       signal: events.signal,
       failed: (code, detail) => end(core, code, detail),
     }),
+    hasPath: false,
     bytesIn: 0,
     bytesOut: 0,
   };
@@ -118,6 +123,12 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     get isLive() {
       return core.stage.type === "live";
     },
+    get lacksPath() {
+      return !core.hasPath && core.negotiation.fingerprints.remote !== null;
+    },
+    get isOverdue() {
+      return !core.hasPath && core.negotiation.isOverdue();
+    },
     get health() {
       return core.stage.type === "live" ? healthOf(core, core.stage) : "well";
     },
@@ -136,6 +147,8 @@ interface Core {
   data: DataPath | null;
   readonly negotiation: Negotiation;
   stage: Stage;
+  /** The channel has opened, or the other machine has answered below it. */
+  hasPath: boolean;
   bytesIn: number;
   bytesOut: number;
 }
@@ -153,6 +166,7 @@ const pathOf = ({ data }: Core, mux: Mux, lane: Lane): Pick<Mux, "send" | "consu
 function onOpen(core: Core): void {
   const { stage, negotiation, deps } = core;
   assert(stage.type === "connecting", "a link opens once");
+  core.hasPath = true;
   const { self, remote } = negotiation.fingerprints;
   assert(self !== null && remote !== null, "a link opens after both descriptions");
   const binding = { ...deps, fingerprints: { self, remote } };
@@ -245,7 +259,10 @@ function onLiveFrame(core: Core, { mux, heart }: Stage & { type: "live" }, frame
 function tick(core: Core, direct?: Traffic): void {
   const { stage } = core;
   const nowMs = core.deps.world.nowMs();
-  if (stage.type === "connecting") return core.negotiation.tick();
+  if (stage.type === "connecting") {
+    core.hasPath = core.link.isReached;
+    return core.negotiation.tick();
+  }
   if (stage.type === "proving" && nowMs - stage.sinceMs >= HANDSHAKE_MS)
     return end(core, "handshake", `no handshake proof within ${HANDSHAKE_MS} ms`);
   if (stage.type !== "live") return;

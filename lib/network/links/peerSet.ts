@@ -22,6 +22,7 @@ import type {
   LinkFactory,
   MeshDialMessage,
   MeshEvent,
+  OpenRelay,
   OpenWires,
   SessionKeys,
   SignalPath,
@@ -29,6 +30,7 @@ import type {
   World,
 } from "./ports";
 import { createRoster, type Member, type Roster } from "./roster";
+import { createServerWay, type ServerWay } from "./serverWay";
 import type { Self, Standing } from "./topology";
 
 export interface PeersDeps {
@@ -42,7 +44,8 @@ export interface PeersDeps {
   readonly keys: SessionKeys;
   readonly world: World;
   readonly emit: (event: MeshEvent) => void;
-  /** Absent where there is WebRTC only. */
+  readonly openRelay: OpenRelay;
+  /** Absent in a browser. */
   readonly openWires?: OpenWires;
   /** Needed for introductions, which use wires. */
   readonly greeter?: Greeter;
@@ -59,12 +62,17 @@ export interface PeerSet {
   readonly connections: Map<ConnectionId, Connection>;
   /** The links of those connections that do without WebRTC. */
   readonly encrypted: Map<ConnectionId, EncryptedLink>;
-  /** The newest live connection with each session that does not go through a neighbour. */
+  /** The newest live connection with each session that goes through neither a neighbour nor the server. */
   readonly direct: Map<SessionId, Connection>;
   /** The sessions that understand encrypted links, with their addresses for {@link Wires.dial}; empty if they have none. */
   readonly addresses: Map<SessionId, string>;
-  /** Null where there is WebRTC only. */
+  /** Null in a browser. */
   readonly wires: Wires | null;
+  readonly server: ServerWay;
+  /** The last `serverWay` event, as text. */
+  toldServerWay: string;
+  /** The kind of the last attempt that found no path to a peer, until there is a direct link with that peer. */
+  readonly pathless: WeakMap<Member, "webrtc" | "encrypted">;
   /** The peers to which this process has sent its own addresses, and the links on which it has done so. */
   readonly told: WeakSet<Member | Connection>;
   /** By way, oldest first. */
@@ -109,8 +117,10 @@ export interface Connection {
   liveSinceMs: number | null;
   /** The last pulse at which the table's readers allowed the connection. */
   neededAtMs: number;
-  /** Of a link through a neighbour: how long it stands until WebRTC is tried again. */
+  /** Of a relayed link: its age at which a direct link is tried again. */
   retryMs: number;
+  /** Of a WebRTC attempt: an encrypted link has been offered beside it. */
+  hasFallback: boolean;
   /** The worker knows that it is near. */
   isToldNear: boolean;
 }
@@ -155,6 +165,9 @@ interface EarlyCandidates {
 export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => ({
   deps,
   wires,
+  server: createServerWay(deps.openRelay),
+  toldServerWay: "",
+  pathless: new WeakMap(),
   roster: createRoster(),
   dials: createDials(),
   connections: new Map(),
@@ -192,6 +205,10 @@ export const connectionsTo = ({ connections }: PeerSet, session: SessionId): Con
 export const isConnected = (set: PeerSet, session: SessionId): boolean =>
   connectionsTo(set, session).some((connection) => connection.peerLink.health === "well");
 
+/** Whether there is a live link that is healthy. */
+export const isLinked = (set: PeerSet, session: SessionId): boolean =>
+  connectionsTo(set, session).some(({ peerLink }) => peerLink.isLive && peerLink.health === "well");
+
 export const liveConnections = ({ connections }: PeerSet): Connection[] =>
   [...connections.values()].filter(({ peerLink }) => peerLink.isLive);
 
@@ -228,11 +245,13 @@ export const mayRead = (set: PeerSet, member: Member | undefined): boolean =>
 export const isStranger = (set: PeerSet, member: Member): boolean =>
   !mayRead(set, member) && !set.readers?.former.some((key) => key === member.claimedKey);
 
-/** The connections served to peers of this standing. A newcomer that gets a seat frees its place. */
-export const servedCount = (set: PeerSet, standing: Standing): number =>
-  [...set.connections.values()].filter(
+/** The peers of this standing that are served. A newcomer that gets a seat frees its place. */
+export function servedCount(set: PeerSet, standing: Standing): number {
+  const served = [...set.connections.values()].filter(
     ({ purpose, member }) => purpose === "served" && standingOf(set, member) === standing,
-  ).length;
+  );
+  return new Set(served.map(({ member }) => member.session)).size;
+}
 
 /** 0 ≤ x < 1. */
 export const chance = (world: World): number => new DataView(world.randomBytes(4).buffer).getUint32(0) / 2 ** 32;

@@ -40,8 +40,12 @@ describe("two seats", () => {
           });
         });
       }
+      // If the candidates are lost, a link through the server comes first.
+      const isDirect = () => !ada.events.findLast((event) => event.type === "serverWay")?.sessions.length;
       const isOne = () =>
-        isFullMesh([ada, ben]) && SEAT_NAMES.slice(0, 2).every((name) => table.network.living(name) === 1);
+        isFullMesh([ada, ben]) &&
+        isDirect() &&
+        SEAT_NAMES.slice(0, 2).every((name) => table.network.living(name) === 1);
       await table.time.runUntil(5_000);
       expect({ seed, one: await table.whenReady(isOne, 120_000) }).toEqual({ seed, one: true });
       const [peer] = ada.links.keys();

@@ -10,7 +10,7 @@ import type { LinkDownReason, PeersTraffic, Readers } from "@/lib/port/mesh";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { LinkStats } from "@/lib/trace/linkFacts";
 import { admitUnknownPeer, announceOn, forgetEarly, onDialMessage, poke, tellAddresses, type Verdict } from "./calls";
-import { connect, drop, REPLACED, retryDirectly } from "./connections";
+import { connect, drop, fallBack, REPLACED, retryDirectly } from "./connections";
 import { callContacts, rememberContacts } from "./contacts";
 import { failed, failuresOf, forgive, isDue } from "./dials";
 import {
@@ -27,6 +27,7 @@ import {
   connectionsTo,
   createPeerSet,
   isConnected,
+  isLinked,
   isSeat,
   keyOf,
   liveConnections,
@@ -39,13 +40,15 @@ import { type MeshDialMessage, type MeshPresence, NO_CONNECTION } from "./ports"
 import { dialable, restrict, turnStrangersAway, withProof } from "./readers";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
-import { loseWay } from "./ways";
+import { loseWay, tellServerWay } from "./ways";
 
 export interface Peers {
   /** @param presence verified by the caller */
   onPresence(presence: MeshPresence): void;
   /** The server reports that a session left. This closes no link: the server is not trusted. */
   onLeft(session: SessionId): void;
+  /** The server has taken this session in, perhaps after an outage in which dials have failed. */
+  onJoined(): void;
   /** @param dialMessage addressed to this session and verified by the caller */
   onDialMessage(dialMessage: MeshDialMessage): Verdict;
   /**
@@ -103,6 +106,9 @@ export function createPeers(deps: PeersDeps): Peers {
       settle(set);
     },
     onLeft: (session) => dismiss(set.roster, session),
+    onJoined() {
+      for (const member of set.roster.members.values()) forgive(set.dials, keyOf(member));
+    },
     onDialMessage(dialMessage) {
       if (set.isClosed) return "no-room";
       const verdict = onDialMessage(set, dialMessage);
@@ -139,6 +145,7 @@ export function createPeers(deps: PeersDeps): Peers {
         drop(set, connection, { code: "shutdown", detail: "this tab closed the link" });
       for (const way of [...set.introductions.keys()]) forgetIntroduction(set, way);
       set.wires?.end();
+      set.server.close();
     },
     neighbours: () => [...new Set(wellConnections(set).map(({ member }) => member.session))],
     meshed() {
@@ -172,6 +179,7 @@ function openPeerSet(deps: PeersDeps): PeerSet {
     const linked = event.type === "linkUp" ? set.connections.get(event.peer) : undefined;
     // Each side of a link remembers the other's addresses (contacts.ts). The peer answers with its own.
     if (linked !== undefined && offers(deps.self.session, linked.member.session)) announceOn(set, linked);
+    if (event.type === "linkUp") tellServerWay(set);
     if (event.type === "linkUp" || event.type === "introduced") settle(set);
   };
   const set: PeerSet = createPeerSet({ ...deps, emit, path: withProof(deps.path, deps.proof) }, wires ?? null);
@@ -222,6 +230,9 @@ function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
   for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
   for (const link of [...set.encrypted.values()]) link.tick();
+  fallBack(set);
+  set.server.tick();
+  tellServerWay(set);
   tellNear(set);
   forgetEarly(set);
   turnStrangersAway(set);
@@ -279,9 +290,11 @@ function settle(set: PeerSet): void {
 const sessionsOf = (connections: readonly Connection[]): ReadonlySet<SessionId> =>
   new Set(connections.map(({ member }) => member.session));
 
-const offersUnderWay = ({ deps, connections }: PeerSet): number =>
-  [...connections.values()].filter(
-    ({ member, peerLink }) => !peerLink.isLive && offers(deps.self.session, member.session),
+/** An attempt beside a relayed link, or beside its fallback, keeps no other peer waiting. */
+const offersUnderWay = (set: PeerSet): number =>
+  [...set.connections.values()].filter(
+    ({ member: { session }, peerLink, hasFallback }) =>
+      !peerLink.isLive && !hasFallback && offers(set.deps.self.session, session) && !isLinked(set, session),
   ).length;
 
 /** Whoever has wires too says so at once; at a large table that takes longer. */

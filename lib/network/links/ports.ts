@@ -30,19 +30,28 @@ export interface SignalPath {
 /** Events of the mesh, for the worker and for the page. */
 export type MeshEvent =
   | Exclude<MeshToNode, { type: "sendCredit" | "channel" }>
-  /** A dial failed and will be repeated. The page uses this to suggest ICE servers. */
+  /** A dial found no way, and will be repeated. */
   | {
       readonly type: "unreached";
       readonly session: SessionId;
       readonly seatKey: PublicKey | null;
       readonly reason: LinkDownReason;
     }
+  /** The links through the server have changed, or the reason why its relay cannot be used. */
+  | ({ readonly type: "serverWay" } & ServerWayUse)
   /** P42: a validator has refused a dial because this node is no reader, and no other validator has a link with it. */
   | { readonly type: "turnedAway" }
   /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */
   | { readonly type: "introduced"; readonly presence: Presence }
   /** A signal relayed by a neighbour: unparsed and unverified. */
   | { readonly type: "relayedSignal"; readonly bytes: Bytes };
+
+export interface ServerWayUse {
+  /** The peers whose links go through the server. */
+  readonly sessions: readonly SessionId[];
+  /** Why the relay cannot be used, in whole sentences; null if it works or has not been needed. */
+  readonly fault: string | null;
+}
 
 /** Makes one end of a link. No event is emitted before the call returns. */
 export type LinkFactory = (initiator: boolean, events: LinkEvents) => Link;
@@ -130,6 +139,19 @@ export interface WireEvents {
 }
 
 export type OpenWires = (events: WireEvents) => Wires;
+
+/** Opens a WebSocket to the server's relay; null while the session is not in the room. */
+export type OpenRelay = () => RelaySocket | null;
+
+/** What a browser's WebSocket and that of the `ws` package have in common. */
+export interface RelaySocket {
+  binaryType: string;
+  send(packet: Bytes): void;
+  close(): void;
+  addEventListener(type: "open" | "error", listener: (event: object) => void): void;
+  addEventListener(type: "message", listener: (event: { readonly data: unknown }) => void): void;
+  addEventListener(type: "close", listener: (event: { readonly code: number; readonly reason: string }) => void): void;
+}
 
 /** Signs with this tab's session key, and verifies signatures of others. */
 export interface SessionKeys {

@@ -48,15 +48,18 @@ export const candidateBody = ({ candidate, sdpMid, sdpMLineIndex }: Omit<Candida
 export const encryptedBody = (publicKey: string): string => `sealed ${publicKey}`;
 
 /**
- * Says in an offer or answer that this side understands bundles and encrypted links, and takes traffic for a sign of life.
- * Whoever does not know a line passes over it. That of encrypted links is looked for at the end.
+ * Says in an offer or answer that this side understands bundles and encrypted links, takes traffic for a sign of life, and keeps
+ * a WebRTC attempt when an encrypted link is offered beside it. A peer ignores the lines that it does not know.
+ * That of encrypted links is looked for at the end.
  */
 export const withFeatures = (body: string): string =>
-  isEncryptedBody(body) ? body : body + BUNDLES_LINE + TRAFFIC_LINE + ENCRYPTED_LINE;
+  isEncryptedBody(body) ? body : body + BUNDLES_LINE + TRAFFIC_LINE + FALLBACK_LINE + ENCRYPTED_LINE;
 
 export const saysBundles = (body: string): boolean => body.includes(BUNDLES_LINE);
 
 export const saysTraffic = (body: string): boolean => body.includes(TRAFFIC_LINE);
+
+export const saysFallback = (body: string): boolean => body.includes(FALLBACK_LINE);
 
 export const saysEncrypted = (body: string): boolean => isEncryptedBody(body) || body.endsWith(ENCRYPTED_LINE);
 
@@ -108,6 +111,7 @@ function jsonObject(body: string): Record<string, unknown> | undefined {
 
 const BUNDLES_LINE = "a=x-roundtable-bundles\r\n";
 const TRAFFIC_LINE = "a=x-roundtable-traffic\r\n";
+const FALLBACK_LINE = "a=x-roundtable-fallback\r\n";
 const ENCRYPTED_LINE = "a=x-roundtable-sealed\r\n";
 const ENCRYPTED = /^sealed ([0-9a-f]{64})$/;
 const PRINTABLE_LINES = /^(?:[\x20-\x7e]*\r\n)*$/;

@@ -1,53 +1,74 @@
 /**
- * The ways of encrypted links: TCP, between validators without a browser, and neighbours that have links with both ends. A
- * neighbour passes on what it cannot read, and does so for seats only, because all of them depend on each other.
+ * The ways of encrypted links, in order of preference: TCP, between validators without a browser; a neighbour that has direct
+ * links with both ends; the server (serverWay.ts). A neighbour passes on what it cannot read, and does so for seats only,
+ * because all of them depend on each other.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
-import { createEncryptedLink } from "./encryptedLink";
+import { ROUTE } from "@/lib/network/signaling/relayPacket";
+import { createEncryptedLink, type EncryptedLink, type Ways } from "./encryptedLink";
 import { introductionOf } from "./introductions";
-import { type Connection, isSeat, type PeerSet } from "./peerSet";
+import { type Connection, connectionsTo, isLinked, isSeat, liveConnections, type PeerSet } from "./peerSet";
 import type { ConnectionId, LinkFactory } from "./ports";
+import type { Member } from "./roster";
+import { SERVER } from "./serverWay";
 
-/** The first byte of a message of the `relayed` lane. */
-const ROUTE = {
-  /** To be passed on to the session that is named. */
-  onward: 1,
-  /** Passed on from the session that is named. */
-  arrived: 2,
-  /** The neighbour has no link with the session that is named. */
-  none: 3,
-} as const;
 const SESSION_BYTES = 32;
-/** The route, a session, and the id of the connection between both ends. */
+/** Of a message of the `relayed` lane: the route, a session, and the id of the connection between both ends. */
 const HEADER_BYTES = 1 + SESSION_BYTES + 16;
+/** The neighbours are asked so many times, in about a second, before the server is asked too. */
+const NEIGHBOUR_FINDS = 2;
 
-/** Makes this end of an encrypted link with `to`. */
+/** Makes this end of an encrypted link with `member`. */
 export const encryptedLinks =
-  (set: PeerSet, to: SessionId, id: ConnectionId, prefersNeighbour: boolean): LinkFactory =>
+  (set: PeerSet, member: Member, id: ConnectionId): LinkFactory =>
   (initiator, events) => {
-    const { wires, direct, addresses, deps } = set;
+    const { wires, direct, server, addresses, deps } = set;
+    const to = member.session;
     const header = headerOf(ROUTE.onward, to, id);
-    const ways = {
+    const route = server.route(to, id, () => link);
+    let relayFinds = 0;
+    const ways: Ways = {
       find() {
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
-        const neighbours = [...direct].flatMap(([session, { member }]) => (member.seatKey === null ? [] : [session]));
-        if (prefersNeighbour && neighbours.length > 0) return neighbours;
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
-        return wired.length > 0 ? wired : neighbours;
+        if (!mayRelay(set, member, id)) return wired;
+        const neighbours = neighboursFor(set, member);
+        const asksServer = neighbours.length === 0 || relayFinds++ >= NEIGHBOUR_FINDS;
+        return [...wired, ...neighbours, ...(asksServer ? [SERVER] : [])];
       },
-      send: (way: string, message: Bytes) =>
-        direct.has(way as SessionId)
-          ? say(set, way as SessionId, header, message)
-          : (wires?.send(way, id, message) ?? false),
-      isRelayed: (way: string) => direct.has(way as SessionId),
-      close: () => wires?.close(id),
+      send(way, message) {
+        if (way === SERVER) return route.send(message);
+        if (direct.has(way as SessionId)) return say(set, way as SessionId, header, message);
+        return wires?.send(way, id, message) ?? false;
+      },
+      isRelayed: (way) => isRelay(set, way),
+      close() {
+        route.close();
+        wires?.close(id);
+      },
     };
-    const link = createEncryptedLink(initiator, events, ways, deps.channelHalf(), deps.world);
+    const link: EncryptedLink = createEncryptedLink(initiator, events, ways, deps.channelHalf(), deps.world);
     set.encrypted.set(id, link);
+    // The socket opens while the offer and the answer travel.
+    if (wires === null || !addresses.get(to)) server.prepare();
     return link;
   };
+
+/** A process first gives TCP some time. A link that would only replace another relayed one is not worth making. */
+const mayRelay = (set: PeerSet, member: Member, id: ConnectionId): boolean =>
+  !isLinked(set, member.session) &&
+  (set.wires === null || set.pathless.has(member) || set.connections.get(id)?.peerLink.isOverdue === true);
+
+/** Without a neighbour whose link to this peer has fallen silent, because that neighbour may withhold the messages. */
+function neighboursFor(set: PeerSet, { session, seatKey }: Member): SessionId[] {
+  if (!isSeat(set) || seatKey === null) return [];
+  const silent = connectionsTo(set, session).map((each) => wayOf(set, each));
+  return [...set.direct].flatMap(([neighbour, { member }]) =>
+    member.seatKey === null || neighbour === session || silent.includes(neighbour) ? [] : [neighbour],
+  );
+}
 
 /** A message of the `relayed` lane. What cannot be passed on is said to come back. */
 export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes): void {
@@ -69,9 +90,22 @@ export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes):
   else if (message[0] === ROUTE.none) set.encrypted.get(id)?.lost(from);
 }
 
-/** Whether a link goes through a neighbour. */
-export const isRelayed = ({ encrypted, direct }: PeerSet, { id }: Connection): boolean =>
-  direct.has((encrypted.get(id)?.way ?? "") as SessionId);
+/** Whether a link goes through a neighbour or the server. */
+export const isRelayed = (set: PeerSet, connection: Connection): boolean => isRelay(set, wayOf(set, connection) ?? "");
+
+const isRelay = ({ direct }: PeerSet, way: string): boolean => way === SERVER || direct.has(way as SessionId);
+
+const wayOf = ({ encrypted }: PeerSet, { id }: Connection): string | null => encrypted.get(id)?.way ?? null;
+
+/** Tells the page which links go through the server, if that has changed. */
+export function tellServerWay(set: PeerSet): void {
+  const relayed = liveConnections(set).filter((each) => wayOf(set, each) === SERVER);
+  const [sessions, { fault }] = [relayed.map(({ member }) => member.session), set.server];
+  const told = sessions.join() + (fault ?? "");
+  if (told === set.toldServerWay) return;
+  set.toldServerWay = told;
+  set.deps.emit({ type: "serverWay", sessions, fault });
+}
 
 /** Ends the links that go by a way. */
 export function loseWay(set: PeerSet, way: string): void {

@@ -55,6 +55,8 @@ export interface SignalingClient {
   start(starter: string | null): Promise<Result<void, Problem>>;
   /** Admits a joiner to a table by invitation, after `join`. */
   admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
+  /** The path at which this session reaches the server's relay; null while it is not in the room. */
+  relayPath(): string | null;
   /** Returns how to unsubscribe. */
   on(handler: (event: SignalingEvent) => void): () => void;
   /** Leaves the room and removes all handlers. */
@@ -90,6 +92,7 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
     },
     start: (starter) => present(visit, "a room to start").start(starter),
     admit: (starter, seatKey) => present(visit, "a room to admit to").admit(starter, seatKey),
+    relayPath: () => visit?.relayPath() ?? null,
     on: listeners.add,
     close() {
       listeners.clear();

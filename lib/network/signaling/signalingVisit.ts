@@ -10,6 +10,7 @@ import { recordField } from "./fields";
 import { type Join, type SignalMessage, type SignedAcknowledgement, toJson } from "./messages";
 import type { Presence } from "./presence";
 import type { Problem } from "./problem";
+import { relayPath } from "./relayPacket";
 import { createBackoff } from "./signalingBackoff";
 import { createCalls } from "./signalingCalls";
 import type { Joined, ProblemSubject, SignalingEvent } from "./signalingEvents";
@@ -32,6 +33,7 @@ export interface Visit {
   reportLinks(seats: readonly PublicKey[]): void;
   start(starter: string | null): Promise<Result<void, Problem>>;
   admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
+  relayPath(): string | null;
 }
 
 /** What was set before the first join. */
@@ -67,6 +69,10 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
     reportLinks: state.reporter.report,
     start: (starter) => request(state, { type: "start", ...(starter === null ? {} : { starter }) }),
     admit: (starter, seatKey) => request(state, { type: "admit", starter, seatKey }),
+    relayPath: () =>
+      state.isJoined && state.isOnline !== false && state.stream !== null
+        ? relayPath(presence.room, presence.session, state.stream)
+        : null,
   };
 }
 

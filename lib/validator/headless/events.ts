@@ -193,10 +193,15 @@ function changes(state: TabState, before: TabState): HeadlessEvent[] {
   if (log !== null && log.code !== logWarningOf(before.view)?.code) told.push({ event: "warning", ...log });
   if (state.unlisted !== null && before.unlisted === null)
     told.push({ event: "warning", code: "not-reader", detail: unlistedDetail(state.unlisted.key, self?.purpose) });
+  if (state.serverWay.sessions.length > 0 && before.serverWay.sessions.length === 0)
+    told.push({ event: "warning", code: "through-server", detail: THROUGH_SERVER });
   if (trouble !== null && !isSame(trouble, before.trouble))
     told.push({ event: isFatal(state, trouble) ? "failed" : "warning", code: trouble.code, detail: trouble.detail });
   return told;
 }
+
+const THROUGH_SERVER =
+  "a peer cannot be reached directly, so its link goes through the web server and stops while that server is down";
 
 function unlistedDetail(key: PublicKey | null, purpose: Self["purpose"] | undefined): string {
   const remedy =

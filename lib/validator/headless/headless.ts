@@ -18,6 +18,7 @@ import { withKeyFile } from "./keys/binding";
 import type { KeyPair } from "./keys/keyFile";
 import { nodePlatform } from "./platform";
 import { codeOf } from "./processes";
+import type { ServerFetch } from "./serverFetch";
 import { spawnHere } from "./thread";
 import { loadWebRtc, warningOfSockets } from "./webrtc";
 import { listenForWires, type WireOptions } from "./wires";
@@ -31,7 +32,7 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   /** The server's origin, without a slash at the end. */
   readonly origin: string;
   /** For requests to the server, where they need a password (serverFetch.ts). */
-  readonly fetch?: typeof globalThis.fetch | undefined;
+  readonly fetch?: ServerFetch | undefined;
   /** The data folder; made if it is missing. */
   readonly folder: string;
   /** Called if the disk is too full for the folder's lock. Resolves to whether to try again. */

@@ -100,6 +100,7 @@ async function start(seat: SigningKey | null, wish: Wish = {}) {
           data: null,
         }),
     openData: () => null,
+    openRelay: () => null,
     openWires(events) {
       const wires = open(events);
       return {

@@ -41,6 +41,7 @@ export function nodePlatform(
     origin,
     fetch,
     openStream: createFetchStream({ origin, fetch, after, random: Math.random }),
+    openSocket: serverFetch.socket,
     rtc,
     linkCipher: sodiumCipher,
     ...(openWires !== undefined && { openWires }),

@@ -3,6 +3,8 @@
  * proxy's password, follows a redirect without turning a POST into a GET, and observes Retry-After. An error page of the
  * proxy becomes a problem document, which the signaling client retries.
  */
+import { WebSocket } from "ws";
+import type { RelaySocket } from "@/lib/network/links/ports";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
 
 export interface ServerFetchOptions {
@@ -14,6 +16,11 @@ export interface ServerFetchOptions {
   readonly onRefused?: ((detail: string) => void) | undefined;
 }
 
+export type ServerFetch = typeof globalThis.fetch & {
+  /** Opens a WebSocket to a path of the same server, with the same password. */
+  socket(path: string): RelaySocket;
+};
+
 const REDIRECTS_MAX = 5;
 const REDIRECTS: readonly number[] = [301, 302, 303, 307, 308];
 const PERMANENT: readonly number[] = [301, 308];
@@ -23,7 +30,7 @@ const WAIT_MS_MAX = 5 * 60_000;
 export function createServerFetch(
   { origin, authorization, onRefused }: ServerFetchOptions,
   nowMs = (): number => performance.now(),
-): typeof globalThis.fetch {
+): ServerFetch {
   const given = new URL(origin);
   /** Where the server is, after permanent redirects. */
   let home = given.origin;
@@ -70,12 +77,25 @@ export function createServerFetch(
     return problemResponse(status, detail, waitMs);
   }
 
-  return async (input, init) => {
+  function socket(path: string): RelaySocket {
+    const url = new URL(`${home}${path}`);
+    const headers = authorization !== undefined && isTrusted(url) ? { authorization } : {};
+    // `ws` drops the password when a redirect leads to another host, or from https to http.
+    return new WebSocket(url, {
+      headers,
+      perMessageDeflate: false,
+      followRedirects: true,
+      maxRedirects: REDIRECTS_MAX,
+    });
+  }
+
+  const fetch: typeof globalThis.fetch = async (input, init) => {
     if (held !== null && nowMs() < held.untilMs)
       return problemResponse(held.status, held.detail, Math.ceil(held.untilMs - nowMs()));
     const { pathname, search } = new URL(input instanceof Request ? input.url : input);
     return request(new URL(`${home}${pathname}${search}`), init, 0);
   };
+  return Object.assign(fetch, { socket });
 }
 
 function targetOf({ headers }: Response, from: URL): URL | null {

@@ -253,6 +253,8 @@ export interface Status {
     readonly name: string;
     readonly state: string;
     readonly rttMs: number | null;
+    /** True if there is no direct path, and the server relays the link's encrypted packets. */
+    readonly isThroughServer: boolean;
   }[];
   /** True if the signaling server is reachable. */
   readonly online: boolean;
@@ -363,6 +365,7 @@ function statusOf(state: TabState): Status {
       name: nameOf(seat, session),
       state: link,
       rttMs,
+      isThroughServer: state.serverWay.sessions.some((each) => each === session),
     })),
     online: online === true,
     trouble,

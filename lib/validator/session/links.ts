@@ -1,5 +1,5 @@
 /**
- * Assembles the mesh of a session: WebRTC links, signed dial messages that set them up, and the port that passes bytes to
+ * Assembles the mesh of a session: its links, signed dial messages that set them up, and the port that passes bytes to
  * the worker.
  */
 import type { Bytes } from "@/lib/base/bytes";
@@ -88,6 +88,10 @@ export function createLinks(deps: LinksDeps): TabLinks {
         ? null
         : createDataPath(channel, { nowMs: platform.nowMs, after: platform.after }, events),
     ...(platform.openWires !== undefined && { openWires: platform.openWires }),
+    openRelay() {
+      const path = signaling.relayPath();
+      return path === null ? null : platform.openSocket(path);
+    },
     greeter: {
       greeting() {
         const networkId = deps.networkId();

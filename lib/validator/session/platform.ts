@@ -4,7 +4,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import type { WebRtc } from "@/lib/network/links/link";
-import type { OpenWires } from "@/lib/network/links/ports";
+import type { OpenWires, RelaySocket } from "@/lib/network/links/ports";
 import { browserStreams, createOpenStream, type OpenStream } from "@/lib/network/signaling/signalingStream";
 import type { Port } from "@/lib/port/mesh";
 import type { LinkCipher } from "@/lib/protocol/crypto/encryptedChannel";
@@ -15,6 +15,8 @@ export interface TabPlatform {
   readonly origin: string;
   readonly fetch: typeof globalThis.fetch;
   readonly openStream: OpenStream;
+  /** Opens a WebSocket to a path of the server. */
+  openSocket(path: string): RelaySocket;
   /** Null where the browser has none or it is switched off. */
   readonly rtc: WebRtc | null;
   /** Links without WebRTC, for which a browser has nothing. */
@@ -48,6 +50,7 @@ export const browserPlatform = (page: Window & typeof globalThis, spawn: () => W
   origin: "",
   fetch: page.fetch.bind(page),
   openStream: createOpenStream(browserStreams(page)),
+  openSocket: (path) => new page.WebSocket(page.location.origin.replace(/^http/, "ws") + path),
   rtc: page.RTCPeerConnection === undefined ? null : page,
   subtle: page.crypto?.subtle,
   memory: sessionStorageOf(page),

@@ -7,7 +7,7 @@ import type { Joined, RoomView, SignalingEvent } from "@/lib/network/signaling/s
 import type { ActiveSession } from "./activeSession";
 import { storageWarningIn } from "./storageWarning";
 import type { TabStore } from "./store";
-import { userErrorOf, userErrorOfProblem } from "./userError";
+import { relayFaultWords, userErrorOf, userErrorOfProblem } from "./userError";
 
 /** The part of a session that events of the room read and change. */
 export interface RoomSide extends Pick<ActiveSession, "store" | "networkId" | "hasRefused" | "isFounded" | "refresh"> {
@@ -53,13 +53,17 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
   }
 }
 
-/** Shows and clears errors about links. */
-export function onMesh({ store }: ActiveSession, event: MeshEvent): void {
+/** Notes the use of the server's relay, and shows and clears errors about links. */
+export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent): void {
+  const { trouble, view, serverWay } = store.getState();
+  if (event.type === "serverWay") store.setState({ serverWay: { sessions: event.sessions, fault: event.fault } });
   // A link that comes up after all clears the error that there was none.
-  if (event.type === "linkUp" && OF_LINKS.includes(store.getState().trouble?.code ?? ""))
-    store.setState({ trouble: null });
-  if (event.type !== "unreached" || store.getState().view.peers.length > 0) return;
-  if (event.reason.code === "unreachable") store.setState({ trouble: userErrorOf("no-route", event.reason.detail) });
+  if (event.type === "linkUp" && OF_LINKS.includes(trouble?.code ?? "")) store.setState({ trouble: null });
+  if (event.type !== "unreached" || view.peers.length > 0 || event.reason.code !== "unreachable") return;
+  const error = userErrorOf("no-route", event.reason.detail);
+  if (serverWay.fault === null) return store.setState({ trouble: error });
+  const text = `${relayFaultWords(serverWay.fault)} This tab keeps retrying.`;
+  store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.fault}` } });
 }
 
 const OF_LINKS: readonly string[] = ["no-route", "bad-signature"];

@@ -106,8 +106,8 @@ export function createSession(options: SessionOptions): Session {
 
   async function reopen(wish: Wish): Promise<void> {
     close();
-    const { self, view } = initialState(roomCode, name, networkId);
-    store.setState({ self, view });
+    const { self, view, serverWay } = initialState(roomCode, name, networkId);
+    store.setState({ self, view, serverWay });
     await open(wish);
   }
 

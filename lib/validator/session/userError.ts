@@ -88,7 +88,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   misconfigured: ["The server is misconfigured", "The operator can find the reason in the server log.", "retry"],
   "no-route": [
     "Cannot connect to the other validators",
-    "No direct connection could be made. The other tab may be asleep, for example on a locked phone. Otherwise the usual cause is a firewall, or UDP not reaching the server: try another network, or ask the operator to open UDP port 3478 or set a TURN relay in ICE_SERVERS. After many reloads in a row, peers wait a few seconds before they reconnect. This tab keeps retrying.",
+    "The other tabs do not respond, directly or through the server. They may be asleep, for example on a locked phone. After many reloads in a row, peers wait a few seconds before they reconnect. This tab keeps retrying.",
     "retry",
   ],
   "no-webrtc": [
@@ -209,3 +209,6 @@ const NO_SEAT_NOW: readonly string[] = ["room-full", "room-sealing", "room-seale
 const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"];
 
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
+
+/** @param fault why the server's relay cannot be used, as `TabState.serverWay` has it */
+export const relayFaultWords = (fault: string): string => `There is no direct path. ${fault} Another network may help.`;

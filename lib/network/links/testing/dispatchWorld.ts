@@ -104,6 +104,7 @@ export async function open(world: World, name: string): Promise<Tab> {
       return dial(initiator, events);
     },
     openData: () => null,
+    openRelay: () => null,
     path: dispatch.path,
     keys: { sign: key.sign, verify: verifier.verify },
     channelHalf: async () => createChannelHalf(world.time.randomBytes(32)),

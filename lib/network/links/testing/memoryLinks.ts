@@ -17,6 +17,7 @@ export interface MemoryNetwork {
   crash(name: string): void;
   /** Ends between the two stop for good; new ones connect only after `heal`. */
   sever(one: string, other: string): void;
+  isSevered(one: string, other: string): boolean;
   heal(): void;
   /** Ends ever made by that tab, and those open or on the way. */
   made(name: string): number;
@@ -45,6 +46,7 @@ export function createMemoryNetwork(time: VirtualTime, shape: NetworkShape = FAS
         if (end.far !== null && pairOf(end.host, end.far.host) === pairOf(one, other)) end.isSilent = true;
       }
     },
+    isSevered: (one, other) => network.severed.has(pairOf(one, other)),
     heal: () => network.severed.clear(),
     made: (name) => network.made.get(name) ?? 0,
     living: (name) => endsOf(name).length,

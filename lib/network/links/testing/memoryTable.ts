@@ -21,6 +21,7 @@ import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submit
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { createMemoryNetwork, FAST, type MemoryNetwork, type NetworkShape } from "./memoryLinks";
+import { createMemoryRelay, type MemoryRelay } from "./memoryRelay";
 import { createVirtualTime, type VirtualTime } from "./virtualTime";
 
 export interface Tab {
@@ -48,6 +49,7 @@ export interface Tab {
 export interface MemoryTable {
   readonly time: VirtualTime;
   readonly network: MemoryNetwork;
+  readonly relay: MemoryRelay;
   /** Behaviour of the signaling server; tests change it while it runs. */
   readonly server: Server;
   /** A tab with a fresh session; the same seat name is the same seat key. @param proves names an observer's key */
@@ -75,6 +77,7 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
   const table: Table = {
     time,
     network: createMemoryNetwork(time, shape),
+    relay: createMemoryRelay(time, () => table.server.isUp),
     server: { isUp: true, delayMs: [1, 60], loss: 0, repeats: 0, ...server },
     tabs: new Map(),
     presences: new Map(),
@@ -83,6 +86,7 @@ export function createMemoryTable(seed: number, server: Partial<Server> = {}, sh
   return {
     time,
     network: table.network,
+    relay: table.relay,
     server: table.server,
     open: (name, seat, hasWebRtc = true, hasWires = false, proves) =>
       open(table, name, seat, { hasWebRtc, hasWires, proves }),
@@ -128,6 +132,7 @@ export const seatKeyOf = (seat: string): PublicKey =>
 interface Table {
   readonly time: VirtualTime;
   readonly network: MemoryNetwork;
+  readonly relay: MemoryRelay;
   readonly server: Server;
   readonly tabs: Map<SessionId, Tab>;
   readonly presences: Map<SessionId, MeshPresence>;
@@ -155,6 +160,7 @@ function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasW
     proof: proves === undefined ? undefined : proofOf(seatKeyOf(proves), session as string as PublicKey),
     links: hasWebRtc ? network.host(name) : null,
     openData: () => null,
+    openRelay: () => table.relay.open(session),
     ...(hasWires && { openWires: (events: WireEvents) => openWires(table, name, events, book) }),
     path: {
       send(to, kind, connectionId, body) {
@@ -210,7 +216,7 @@ function open(table: Table, name: string, seat: string | null, { hasWebRtc, hasW
 }
 
 /** The TCP connections of a process whose address book is only written. */
-function openWires({ time, wires }: Table, name: string, events: WireEvents, book: string[]): Wires {
+function openWires({ time, wires, network }: Table, name: string, events: WireEvents, book: string[]): Wires {
   const nothing = (): void => undefined;
   const dial = (address: string): string[] => (wires.has(address) ? [address] : []);
   wires.set(name, events);
@@ -227,7 +233,7 @@ function openWires({ time, wires }: Table, name: string, events: WireEvents, boo
     call: (address) => address,
     send(way, id, message) {
       const copy = message.slice();
-      time.after(1, () => wires.get(way)?.message(id, name, copy));
+      if (!network.isSevered(name, way)) time.after(1, () => wires.get(way)?.message(id, name, copy));
       return true;
     },
     hangUp: nothing,

@@ -72,7 +72,7 @@ test.each(["127.0.0.1", "0.0.0.0"])("on %s a port that is taken is reported, wit
   const { port } = await placeOf("127.0.0.1");
   expect(await listenStun(port, hostname, false, machineWith(["127.0.0.1"]))).toEqual({
     ok: false,
-    error: `No STUN: UDP port ${port} is already in use. Tabs on different networks may fail to connect. Choose another port: STUN_PORT=${port + 1}`,
+    error: `No STUN: UDP port ${port} is already in use. Tabs on different networks will need the relay. Choose another port: STUN_PORT=${port + 1}`,
   });
 });
 

@@ -157,4 +157,4 @@ async function bind(port: number, address: string): Promise<Socket> {
 }
 
 const failureLine = ({ code, message }: NodeJS.ErrnoException, port: number): string =>
-  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is already in use" : `cannot be opened (${message})`}. Tabs on different networks may fail to connect. Choose another port: STUN_PORT=${port < PORT_MAX ? port + 1 : PORT_DEFAULT}`;
+  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is already in use" : `cannot be opened (${message})`}. Tabs on different networks will need the relay. Choose another port: STUN_PORT=${port < PORT_MAX ? port + 1 : PORT_DEFAULT}`;

@@ -1,0 +1,181 @@
+/** Which way a link takes, and when, for peers in virtual time. */
+import { describe, expect, test } from "vitest";
+import type { PeerId } from "@/lib/base/peer";
+import { CONNECT_MS } from "./negotiation";
+import type { ServerWayUse } from "./ports";
+import {
+  createMemoryTable,
+  elapse,
+  isFullMesh,
+  type MemoryTable,
+  openSeats,
+  SEAT_NAMES,
+  story,
+  type Tab,
+} from "./testing/memoryTable";
+
+function isolate({ network }: MemoryTable, names: readonly string[]): void {
+  for (const one of names) for (const other of names) network.sever(one, other);
+}
+
+/** Seats of which no two have a direct path. */
+async function isolated(seed: number, count = 4) {
+  const table = createMemoryTable(seed);
+  isolate(table, SEAT_NAMES);
+  const tabs = openSeats(table, count) as [Tab, Tab, ...Tab[]];
+  expect(await table.whenReady(() => isFullMesh(tabs), 4_000), `seed ${seed}`).toBe(true);
+  return { table, tabs };
+}
+
+const useOf = ({ events }: Tab): ServerWayUse =>
+  events.findLast((event) => event.type === "serverWay") ?? { sessions: [], fault: null };
+const relayedOf = (tabs: readonly Tab[]): number[] => tabs.map((tab) => useOf(tab).sessions.length);
+const complaintsOf = (tabs: readonly Tab[]) =>
+  tabs.flatMap(({ events }) => events.filter(({ type }) => type === "unreached"));
+
+describe("peers without a direct path", () => {
+  test("are linked through the server within four seconds, and report no failure", async () => {
+    for (let seed = 1; seed <= 2; seed++) {
+      const { table, tabs } = await isolated(seed);
+      await elapse(table, 100_000);
+      expect(relayedOf(tabs)).toEqual([3, 3, 3, 3]);
+      expect(tabs.flatMap(story), "the attempts by WebRTC disturb no link").toEqual(Array(12).fill("up"));
+      expect(complaintsOf(tabs)).toEqual([]);
+    }
+  });
+
+  test("exchange a message of several megabytes", async () => {
+    const { table, tabs } = await isolated(1, 2);
+    const [ada, ben] = tabs;
+    const bytes = new Uint8Array(3 * 1024 * 1024).fill(7);
+    ada.mesh.obey({ type: "send", to: [...ada.links.keys()] as PeerId[], priority: "blocks", bytes });
+    const heard = () => ben.events.flatMap((event) => (event.type === "bytes" ? [event.bytes] : []));
+    expect(await table.whenReady(() => heard().length > 0, 30_000)).toBe(true);
+    expect(heard().map((each) => Buffer.compare(each, bytes))).toEqual([0]);
+  });
+
+  test("move to direct links when a path appears, and close their sockets", async () => {
+    const { table, tabs } = await isolated(2);
+    await elapse(table, 1_000_000);
+    table.network.heal();
+    expect(await table.whenReady(() => relayedOf(tabs).every((count) => count === 0), 260_000)).toBe(true);
+    await elapse(table, 35_000);
+    expect([isFullMesh(tabs), table.relay.sockets.size]).toEqual([true, 0]);
+  });
+
+  test("return within seconds after an outage of the server of any length", async () => {
+    for (const outageMs of [2_000, 40_000, 300_000]) {
+      const { table, tabs } = await isolated(outageMs);
+      await elapse(table, 20_000);
+      table.server.isUp = false;
+      table.relay.cut();
+      await elapse(table, outageMs);
+      expect(tabs.map(({ links }) => links.size)).toEqual([0, 0, 0, 0]);
+      table.server.isUp = true;
+      for (const { mesh } of tabs) mesh.onJoined();
+      expect(await table.whenReady(() => isFullMesh(tabs), 8_000), `after ${outageMs} ms`).toBe(true);
+    }
+  });
+
+  test("replace a socket that has died without a sign", async () => {
+    const { table, tabs } = await isolated(3);
+    await elapse(table, 20_000);
+    table.relay.cut(true);
+    expect(await table.whenReady(() => tabs.every((tab) => story(tab).length >= 9) && isFullMesh(tabs), 20_000)).toBe(
+      true,
+    );
+  });
+
+  test("report the server's reason if it does not relay, and are linked once it does", async () => {
+    const table = createMemoryTable(4);
+    isolate(table, SEAT_NAMES);
+    table.relay.refusal = "The relay is off.";
+    const tabs = openSeats(table, 2);
+    await elapse(table, CONNECT_MS - 1_000);
+    expect(complaintsOf(tabs), "while WebRTC is still being tried").toEqual([]);
+    await elapse(table, 5_000);
+    expect(complaintsOf(tabs)).not.toEqual([]);
+    expect(tabs.map((tab) => useOf(tab).fault)).toEqual(Array(2).fill(table.relay.refusal));
+    table.relay.refusal = null;
+    expect(await table.whenReady(() => isFullMesh(tabs), 60_000)).toBe(true);
+    expect(tabs.map((tab) => useOf(tab).fault)).toEqual([null, null]);
+  });
+
+  test("include watchers, and browsers without WebRTC", async () => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const table = createMemoryTable(seed);
+      isolate(table, ["ada", "ben", "watcher"]);
+      const tabs = [...openSeats(table, 2), table.open("plain", "plain", false)];
+      const watcher = table.open("watcher", null);
+      expect(await table.whenReady(() => [...tabs, watcher].every(({ links }) => links.size === 3), 5_000)).toBe(true);
+      expect(complaintsOf([...tabs, watcher])).toEqual([]);
+    }
+  });
+});
+
+describe("the server carries nothing", () => {
+  test("for two seats that a neighbour can link", async () => {
+    const table = createMemoryTable(5);
+    isolate(table, ["ada", "ben", "cai"]);
+    const tabs = openSeats(table, 4);
+    expect(await table.whenReady(() => isFullMesh(tabs), 4_000)).toBe(true);
+    await elapse(table, 40_000);
+    expect([table.relay.forwardedBytes, table.relay.sockets.size]).toEqual([0, 0]);
+  });
+
+  test("for two processes that a third one can link", async () => {
+    const table = createMemoryTable(6);
+    isolate(table, ["ada", "ben"]);
+    const nodes = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, true));
+    expect(await table.whenReady(() => isFullMesh(nodes), 4_000)).toBe(true);
+    expect(table.relay.forwardedBytes).toBe(0);
+  });
+
+  test("for tabs with a direct path, also after a crash or a silent link", async () => {
+    const table = createMemoryTable(7);
+    const tabs = openSeats(table, 2) as [Tab, Tab];
+    await elapse(table, 20_000);
+    tabs[0].toil(100_000);
+    await elapse(table, 130_000);
+    expect(isFullMesh(tabs)).toBe(true);
+    tabs[1].crash();
+    await elapse(table, 60_000);
+    tabs[1] = table.open("ben", "ben");
+    expect(await table.whenReady(() => isFullMesh(tabs), 40_000)).toBe(true);
+    expect(table.relay.opened).toBe(0);
+  });
+
+  test("for a second tab of a machine whose first tab has only a relayed link", async () => {
+    for (let seed = 1; seed <= 4; seed++) {
+      const { table, tabs } = await isolated(seed, 2);
+      const [ada] = tabs;
+      table.network.sever("second", "ben");
+      const second = table.open("second", "second");
+      await elapse(table, 10_000);
+      expect(isFullMesh([...tabs, second])).toBe(true);
+      const everRelayed = ada.events.flatMap((event) => (event.type === "serverWay" ? event.sessions : []));
+      expect(everRelayed).not.toContain(second.session);
+    }
+  });
+});
+
+test("a WebRTC attempt that succeeds late replaces the relayed link that was made beside it", async () => {
+  const table = createMemoryTable(8, { delayOf: ({ kind }) => (kind === "candidate" ? 6_000 : undefined) });
+  const tabs = openSeats(table, 2);
+  await elapse(table, 5_000);
+  expect(relayedOf(tabs)).toEqual([1, 1]);
+  await elapse(table, 3_000);
+  expect([isFullMesh(tabs), ...relayedOf(tabs), table.network.made("ada")]).toEqual([true, 0, 0, 1]);
+});
+
+test("processes that neither TCP nor WebRTC connects are linked through the server, and move to TCP later", async () => {
+  for (const hasWebRtc of [true, false]) {
+    const table = createMemoryTable(9);
+    isolate(table, SEAT_NAMES);
+    const nodes = SEAT_NAMES.slice(0, 4).map((name) => table.open(name, name, hasWebRtc, true));
+    expect(await table.whenReady(() => isFullMesh(nodes), 5_000)).toBe(true);
+    expect(relayedOf(nodes)).toEqual([3, 3, 3, 3]);
+    table.network.heal();
+    expect(await table.whenReady(() => relayedOf(nodes).every((count) => count === 0), 15_000)).toBe(true);
+  }
+});

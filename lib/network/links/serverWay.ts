@@ -1,0 +1,146 @@
+/**
+ * The last way of an encrypted link: a WebSocket to the web server, which forwards packets within the room. The socket is open
+ * only while a link uses it or looks for a way. There are no timers: timeouts are counted in `tick`.
+ */
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { SessionId } from "@/lib/network/signaling/fields";
+import { LINK_BYTES, PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
+import type { EncryptedLink } from "./encryptedLink";
+import type { ConnectionId, OpenRelay, RelaySocket } from "./ports";
+
+/** The name of this way. */
+export const SERVER = "server";
+
+export interface ServerWay {
+  /** Hands the packets of one link to `link`, until the returned route is closed. */
+  route(to: SessionId, id: ConnectionId, link: () => EncryptedLink): Route;
+  /** Opens the socket, unless it is open or has just failed. */
+  prepare(): void;
+  /** Called every PULSE_MS. */
+  tick(): void;
+  close(): void;
+  /** Why the last socket failed, in whole sentences; null if it has not, or if a later socket has carried a packet. */
+  readonly fault: string | null;
+}
+
+interface Route {
+  /** Copies the message. Returns false if the socket is not open. */
+  send(message: Bytes): boolean;
+  close(): void;
+}
+
+/** Unless it was prepared, the socket is opened when a link has looked for a way for about a second. */
+const NEEDED_TICKS = 3;
+/** A failed socket is opened again after one second. */
+const RETRY_TICKS = 2;
+/** Every link gets a response to its pings, so a socket that brings nothing for ten seconds after a packet is dead. */
+const UNANSWERED_TICKS = 20;
+/** A socket that no link needs is closed after half a minute. */
+const IDLE_TICKS = 60;
+/** The relay states its reason for a lasting refusal with a close code from this one on (RFC 6455 §7.4.2). */
+const REFUSAL_CODE_MIN = 4_000;
+const NO_SOCKET = "No WebSocket reaches the server's relay. A proxy on the way may block WebSockets.";
+
+interface State {
+  readonly open: OpenRelay;
+  /** By the peer and the link of the packet's header. */
+  readonly links: Map<string, () => EncryptedLink>;
+  socket: RelaySocket | null;
+  isOpen: boolean;
+  fault: string | null;
+  /** Ticks until the next socket may be opened. */
+  retryTicks: number;
+  /** Ticks since the oldest packet after which nothing has arrived; null if there is no such packet. */
+  unansweredTicks: number | null;
+  neededTicks: number;
+  idleTicks: number;
+}
+
+export function createServerWay(open: OpenRelay): ServerWay {
+  const state: State = {
+    open,
+    links: new Map(),
+    socket: null,
+    isOpen: false,
+    fault: null,
+    retryTicks: 0,
+    unansweredTicks: null,
+    neededTicks: 0,
+    idleTicks: 0,
+  };
+  return {
+    route(to, id, link) {
+      const name = to.slice(0, 2 * PEER_BYTES) + id.slice(0, 2 * LINK_BYTES);
+      const header = concatBytes(Uint8Array.of(ROUTE.onward), fromHex(name));
+      state.links.set(name, link);
+      return {
+        send: (message) => send(state, header, message),
+        close: () => void (state.links.get(name) === link && state.links.delete(name)),
+      };
+    },
+    prepare: () => prepare(state),
+    tick: () => tick(state),
+    close: () => hangUp(state),
+    get fault() {
+      return state.fault;
+    },
+  };
+}
+
+function prepare(state: State): void {
+  if (state.socket !== null || state.retryTicks > 0) return;
+  const socket = state.open();
+  if (socket === null) return;
+  Object.assign(state, { socket, unansweredTicks: 0, idleTicks: 0 });
+  let error: string | undefined;
+  socket.binaryType = "arraybuffer";
+  socket.addEventListener("open", () => {
+    if (state.socket === socket) Object.assign(state, { isOpen: true, unansweredTicks: null });
+  });
+  socket.addEventListener("message", ({ data }) => {
+    if (state.socket === socket && data instanceof ArrayBuffer) receive(state, new Uint8Array(data));
+  });
+  // Only Node says why a handshake has failed.
+  socket.addEventListener("error", (event) => {
+    if ("message" in event && event.message) error = `${NO_SOCKET} (${event.message})`;
+  });
+  socket.addEventListener("close", ({ code, reason }) => {
+    if (state.socket !== socket) return;
+    if (!state.isOpen) state.fault = error ?? NO_SOCKET;
+    else state.fault = code >= REFUSAL_CODE_MIN ? reason : null;
+    hangUp(state);
+  });
+}
+
+function send(state: State, header: Bytes, message: Bytes): boolean {
+  if (!state.isOpen) return false;
+  state.unansweredTicks ??= 0;
+  state.socket?.send(concatBytes(header, message));
+  return true;
+}
+
+function receive(state: State, packet: Bytes): void {
+  state.unansweredTicks = null;
+  state.fault = null;
+  const link = state.links.get(toHex(packet.subarray(1, PACKET_HEADER_BYTES)))?.();
+  if (packet[0] === ROUTE.arrived) link?.receive(SERVER, packet.subarray(PACKET_HEADER_BYTES));
+  else if (packet[0] === ROUTE.none) link?.lost(SERVER);
+}
+
+function tick(state: State): void {
+  state.retryTicks = Math.max(0, state.retryTicks - 1);
+  const isNeeded = [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
+  state.neededTicks = isNeeded ? state.neededTicks + 1 : 0;
+  if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
+  state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
+  const isDead = state.unansweredTicks !== null && ++state.unansweredTicks >= UNANSWERED_TICKS;
+  if (isDead && !state.isOpen) state.fault = NO_SOCKET;
+  if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
+}
+
+/** Closes the socket, and ends the links that use it. */
+function hangUp(state: State): void {
+  state.socket?.close();
+  Object.assign(state, { socket: null, isOpen: false, retryTicks: RETRY_TICKS });
+  for (const link of [...state.links.values()]) link().lost(SERVER);
+}
