@@ -43,9 +43,9 @@ export default async function LandingPage() {
                 <span className="sr-only">Roundtable: </span>Browser tabs that agree on one order of transactions
               </h1>
               <p className="max-w-prose text-pretty text-lg text-muted">
-                See how a Layer-2 sequencer works without a central server. Open a few tabs, and each is a validator.
-                Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your app against
-                a sequencer that fails.
+                See how a Layer-2 sequencer works when no server decides the order. Open a few tabs, and each is a
+                validator. Pause one, and watch the others go on. Use it to learn and teach consensus, or to test your
+                app against a sequencer that fails.
               </p>
             </div>
             <div className="lg:row-start-3">

@@ -6,15 +6,15 @@ import { Badge } from "@/components/ui/badge";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { isSeatNumber } from "@/lib/page/selectors/names";
-import { LINK_WORDS } from "@/lib/page/selectors/seatSummary";
+import { LINK_WORDS, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useSeatSummaries, useView } from "@/lib/page/state/useTab";
 import { Section } from "./rows";
 
 export function PeerList() {
   // Without their part in the round, which changes several times a second.
-  const seats = useSeatSummaries(({ seat, name, signingKey, head, link, rttMs, isPractice }) => {
-    return { seat, name, signingKey, head, link, rttMs, isPractice };
+  const seats = useSeatSummaries(({ seat, name, signingKey, head, link, rttMs, isPractice, isThroughServer }) => {
+    return { seat, name, signingKey, head, link, rttMs, isPractice, isThroughServer };
   });
   const paused = usePausedSeats();
   const [selection, select] = useSelection();
@@ -31,7 +31,7 @@ export function PeerList() {
     >
       <ul className="flex flex-col text-sm">
         {seats.map((summary) => {
-          const { seat, name, signingKey, head, link, rttMs, isPractice } = summary;
+          const { seat, name, signingKey, head, link, rttMs, isPractice, isThroughServer } = summary;
           const isPaused = paused.includes(seat);
           const isSelected = selection?.type === "validator" && selection.seat === seat;
           return (
@@ -46,6 +46,7 @@ export function PeerList() {
                 <Face signingKey={signingKey} head={head} className="size-5" />
                 <span className="min-w-0 truncate font-medium">{name}</span>
                 {isPractice && <Badge>practice</Badge>}
+                {isThroughServer && <span className="truncate text-faint text-xs">{THROUGH_SERVER_WORDS}</span>}
                 <span
                   className={cn(
                     "ml-auto shrink-0 tabular-nums",

@@ -9,7 +9,7 @@ import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { CopyButton } from "@/components/ui/copyButton";
-import { LINK_WORDS, seatSummaries } from "@/lib/page/selectors/seatSummary";
+import { LINK_WORDS, seatSummaries, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useWholeView } from "@/lib/page/state/useTab";
@@ -22,7 +22,7 @@ import { Row, Rows, Section } from "./rows";
 
 export function ValidatorDetails({ seat }: { readonly seat: number }) {
   const view = useWholeView();
-  const serverPresence = useTabState(({ members, online }) => ({ members, online }));
+  const serverPresence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
   const summary = seatSummaries(view, serverPresence)[seat];
   const isPaused = usePausedSeats().includes(seat);
   const counted = view.seats[seat];
@@ -58,6 +58,7 @@ export function ValidatorDetails({ seat }: { readonly seat: number }) {
           <Row name="Last voted for" from={head === null ? "unknown" : "verified"}>
             {head === null ? "no vote received" : <Hash hash={head} />}
           </Row>
+          {summary.isThroughServer && <Row name="Link">{THROUGH_SERVER_WORDS}</Row>}
           <Row name="Round trip">{summary.rttMs === null ? "–" : `${summary.rttMs.toFixed(1)} ms`}</Row>
           {peer !== undefined && <Row name="In, out">{`${kilobytes(peer.bytesIn)}, ${kilobytes(peer.bytesOut)}`}</Row>}
           {counted.blamed !== null && <Row name="Protocol violation">{counted.blamed.detail}</Row>}

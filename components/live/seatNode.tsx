@@ -17,6 +17,7 @@ import {
   type SeatSummary,
   SKIPPED_WORDS,
   seatWords,
+  THROUGH_SERVER_WORDS,
 } from "@/lib/page/selectors/seatSummary";
 import { isCrowd, placeAt, seatSize } from "./ringFrame";
 
@@ -94,6 +95,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         name={summary.name}
         link={link}
         rttMs={summary.rttMs}
+        isThroughServer={summary.isThroughServer}
         isPractice={summary.isPractice}
         isPaused={isPaused}
         isSkipped={summary.isSkipped}
@@ -136,7 +138,7 @@ const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
 
 type SeatLabelProps = Pick<
   SeatSummary,
-  "seat" | "name" | "link" | "rttMs" | "isPractice" | "isSkipped" | "isCommitter" | "isProposer"
+  "seat" | "name" | "link" | "rttMs" | "isThroughServer" | "isPractice" | "isSkipped" | "isCommitter" | "isProposer"
 > & {
   /** Its name is displayed at a crowded table too. */
   readonly isChosen: boolean;
@@ -149,9 +151,11 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
   const isNormal = !isPaused && (link === "linked" || link === "self");
   const state = isPaused
     ? "paused"
-    : link === "linked" && rttMs !== null
-      ? `${Math.round(rttMs)} ms`
-      : LINK_WORDS[link];
+    : link === "linked" && props.isThroughServer
+      ? THROUGH_SERVER_WORDS
+      : link === "linked" && rttMs !== null
+        ? `${Math.round(rttMs)} ms`
+        : LINK_WORDS[link];
   return (
     <span
       aria-hidden
@@ -191,7 +195,7 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
               isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
             )}
           >
-            {isPractice && isNormal ? `practice · ${state}` : state}
+            {isPractice && isNormal && !props.isThroughServer ? `practice · ${state}` : state}
           </span>
         )}
       </span>

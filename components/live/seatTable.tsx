@@ -4,7 +4,7 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { type DataColumn, DataTable } from "@/components/table/dataTable";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
-import { LINK_WORDS, type SeatSummary } from "@/lib/page/selectors/seatSummary";
+import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 
@@ -58,9 +58,10 @@ function Name({ summary: { seat, name, isPractice } }: { readonly summary: SeatS
   );
 }
 
-function Link({ summary: { seat, link, rttMs } }: { readonly summary: SeatSummary }) {
+function Link({ summary: { seat, link, rttMs, isThroughServer } }: { readonly summary: SeatSummary }) {
   if (usePausedSeats().includes(seat)) return "paused";
-  return rttMs === null ? LINK_WORDS[link] : `${LINK_WORDS[link]}, ${Math.round(rttMs)} ms`;
+  const words = link === "linked" && isThroughServer ? THROUGH_SERVER_WORDS : LINK_WORDS[link];
+  return rttMs === null ? words : `${words}, ${Math.round(rttMs)} ms`;
 }
 
 function roleWords({ isCommitter, hasCommitted, isProposer, hasProposed }: SeatSummary): string {

@@ -26,8 +26,8 @@ import { Welcome } from "./welcome";
 export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   const main = useInheritedFocus<HTMLElement>(hadFocus);
   // Does not use the displayed view, which a hidden tab does not update while its validator already works.
-  const state = useTabState(({ room, members, lobbySeats, acknowledged, self, freed, linkage }) => {
-    return { room, members, lobbySeats, acknowledged, self, freed, linkage };
+  const state = useTabState(({ room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay }) => {
+    return { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay };
   });
   const obstacle = useTabState(keptOut);
   const mode = useLiveView((view) => view.mode.type);

@@ -21,6 +21,7 @@ import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
+import { useDismissed } from "@/lib/page/state/notices/useDismissed";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
@@ -47,6 +48,7 @@ const BESIDE_THE_POINT: readonly NoticeKind[] = ["no-quorum", "partitioned", "ob
 
 /** These can stay for a whole visit, so they come after the bars that ask for a decision. */
 const MINOR: readonly NoticeKind[] = [
+  "through-server",
   "plain-http",
   "readable-key",
   "clock-off",
@@ -62,7 +64,7 @@ function TableBars() {
   const isStepping = useIsStepping();
   const isHeld = useDisplayed(({ held }) => held) && !isStepping;
   const request = usePauseRequest();
-  const [dismissed, setDismissed] = useState<readonly NoticeKind[]>([]);
+  const [dismissed, dismiss] = useDismissed();
   const [declined, decline] = useState<string | null>(null);
   const paused = usePausable().flatMap(({ seat, isPaused }) => (isPaused ? [seat] : []));
   const offered = useTabState(openOffer);
@@ -76,7 +78,7 @@ function TableBars() {
   );
   const isMinor = notice !== undefined && MINOR.includes(notice.kind);
   const bar = notice && (request === null || notice.kind !== "paused") && (
-    <NoticeBar key={notice.kind} notice={notice} onDismiss={() => setDismissed([...dismissed, notice.kind])} />
+    <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />
   );
   return (
     <BarStack>

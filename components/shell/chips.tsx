@@ -38,7 +38,7 @@ export function ServerChip() {
   const isLost = useTabState(({ online }) => online === false);
   if (!isLost) return null;
   return (
-    <Tooltip label="The signaling server is unreachable. Validators are connected directly and keep running, but no one new can join.">
+    <Tooltip label="The server is unreachable. Validators with direct links keep running. Links through the server, and new visitors, wait for it.">
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: What a tooltip says must be reachable by keyboard. */}
       <span tabIndex={0} className="flex items-center gap-1.5 font-medium text-sm text-warn">
         <CloudOff className="size-4" aria-hidden />

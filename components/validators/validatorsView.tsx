@@ -24,7 +24,7 @@ const seatId = ({ seat }: SeatRow): string => `${seat}`;
 
 export function ValidatorsView() {
   const view = useThrottledView();
-  const serverPresence = useTabState(({ members, online }) => ({ members, online }));
+  const serverPresence = useTabState(({ members, online, serverWay }) => ({ members, online, serverWay }));
   const voting = useVoting();
   const local = useSessionsHere();
   const [selection] = useSelection();

@@ -6,7 +6,7 @@ import { countOf } from "@/lib/base/words";
 import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries } from "./seatSummary";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "./seatSummary";
 
 export interface SeatRow {
   readonly seat: number;
@@ -47,7 +47,7 @@ export function rosterOf(
       name,
       summary,
       where: whereOf(view, summary, local),
-      status: summary.link === "self" ? SELF_WORDS[view.mode.type] : LINK_WORDS[summary.link],
+      status: statusOf(view, summary),
       role: roleOf(view, summary),
       release: view.agenda.releases[seat]?.replace(/^older$/, "before 1.2.0") ?? null,
       head,
@@ -133,4 +133,9 @@ export function browserWords({ here, n, spare }: Health): string | null {
   return here.online > spare
     ? `${seats}: the table stops if this browser closes`
     : `${seats}: the table continues if this browser closes`;
+}
+
+function statusOf({ mode }: View, { link, isThroughServer }: SeatSummary): string {
+  if (link === "self") return SELF_WORDS[mode.type];
+  return link === "linked" && isThroughServer ? THROUGH_SERVER_WORDS : LINK_WORDS[link];
 }

@@ -18,6 +18,8 @@ export interface SeatSummary {
   readonly signingKey: string;
   readonly link: SeatLink;
   readonly rttMs: number | null;
+  /** The link goes through the server's relay. */
+  readonly isThroughServer: boolean;
   readonly isCommitter: boolean;
   /** Its commitment has arrived and its proof was verified. */
   readonly hasCommitted: boolean;
@@ -61,12 +63,15 @@ export const LINK_WORDS: Readonly<Record<SeatLink, string>> = {
   unknown: "unknown",
 };
 
+export const THROUGH_SERVER_WORDS = "through the server";
+
 export const SKIPPED_WORDS = "its turns are skipped";
 
 /** What a tab knows of the seats besides its view, mostly from the server. */
 export interface ServerPresence {
   readonly members: readonly Presence[];
   readonly online: boolean | null;
+  readonly serverWay?: { readonly sessions: readonly string[] };
   /** The seats that this page can pause. It knows their state before any round shows it. */
   readonly controlled?: readonly { readonly seat: number; readonly isPaused: boolean }[];
 }
@@ -86,6 +91,7 @@ export function seatSummaries(
       signingKey,
       link: linkOf(view, seat, serverPresence),
       rttMs: peer?.rttMs ?? null,
+      isThroughServer: peer !== undefined && serverPresence.serverWay?.sessions.includes(peer.session) === true,
       isCommitter: round?.committer === seat,
       hasCommitted: round?.committer === seat && round.drawn !== null,
       isProposer: round?.drawn?.proposer === seat,
@@ -212,6 +218,7 @@ export function seatWords(summary: SeatSummary): string {
     !isSeatNumber(name, seat) && name,
     isPractice && "practice",
     `${LINK_WORDS[link]}${rtt}`,
+    summary.isThroughServer && THROUGH_SERVER_WORDS,
     ...part,
   ]
     .filter((word) => word !== false)

@@ -110,7 +110,7 @@ describe("the lobby", () => {
     [null, { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) }],
   ])("says who cannot reach whom: %s", (words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
-    expect(unreached?.split(" A tab that was closed")[0] ?? null).toBe(words);
+    expect(unreached?.split(" The tabs keep trying")[0] ?? null).toBe(words);
   });
 
   test("is empty before the server has spoken", () => {

@@ -7,6 +7,7 @@ import { freeName, isGivenName, nameParts } from "@/lib/page/selectors/names";
 import { listWords } from "@/lib/page/selectors/rounds";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import type { TabState } from "@/lib/validator/session/state";
+import { relayFaultWords } from "@/lib/validator/session/userError";
 
 export interface LobbySeat {
   readonly seat: number;
@@ -39,10 +40,13 @@ export interface Lobby {
   readonly unreached: string | null;
 }
 
-type Known = Pick<TabState, "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage">;
+type Known = Pick<
+  TabState,
+  "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "serverWay"
+>;
 
 export function lobbyOf(
-  { room, members, lobbySeats, acknowledged, self, freed, linkage }: Known,
+  { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay }: Known,
   isGuest = false,
 ): Lobby {
   const hasStarted = room?.phase === "sealed";
@@ -83,7 +87,7 @@ export function lobbyOf(
       : isAdmissible
         ? WAITING
         : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, isGuest),
-    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken),
+    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken, serverWay.fault),
   };
 }
 
@@ -161,7 +165,11 @@ function freedWords({ names, reason }: NonNullable<Known["freed"]>): string {
 }
 
 /** Lists each missing connection once, starting with this tab and then the seats that lack the most connections. */
-function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[]): string | null {
+function unreachedWords(
+  { seats, unlinked }: Linkage,
+  taken: readonly Taken[],
+  relayFault: string | null,
+): string | null {
   const whoIs = (seat: number): Taken | undefined => taken.find(({ signingKey }) => signingKey === seats[seat]);
   let pairs = unlinked
     .map((pair) => pair.map(whoIs))
@@ -177,10 +185,10 @@ function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[]): 
     );
     pairs = pairs.filter((pair) => !pair.includes(most));
   }
-  return said.length === 0 ? null : [...said, REMEDY].join(" ");
+  return said.length === 0 ? null : [...said, relayFault === null ? TRYING : relayFaultWords(relayFault)].join(" ");
 }
 
 /** Maximum number of sentences. Further missing connections are listed once these are established. */
 const SAID_MAX = 3;
-const REMEDY =
-  "A tab that was closed frees its seat within a minute. Otherwise the usual cause is a firewall, or UDP not reaching the server. Try another network, or ask the operator to open UDP port 3478 or set a TURN relay in ICE_SERVERS.";
+const TRYING =
+  "The tabs keep trying, directly and through the server. A tab that was closed frees its seat within a minute.";

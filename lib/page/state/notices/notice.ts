@@ -52,6 +52,7 @@ export type NoticeKind =
   | "log-stranded"
   | "not-durable"
   | "signaling-lost"
+  | "through-server"
   | "lobby-lost"
   | "offline"
   | "late-proposer"

@@ -131,7 +131,10 @@ describe("notices", () => {
     expect(noticesOf(stateOf({ view, members: [memberOf(1)] }), true)[0]).toMatchObject({ action: "none" });
     const [split] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(split?.title).toBe("No connection to Cai and Dee: 2 of 4 connected, 3 needed");
-    expect(split?.text).toMatch(/a firewall or a network change\..* ICE_SERVERS/);
+    expect(split?.text).toMatch(/^The server still lists them, and this tab keeps trying/);
+    const serverWay = { sessions: [], fault: "The relay is off." };
+    const [refused] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)], serverWay }));
+    expect(refused?.text).toMatch(/^There is no direct path\. The relay is off\./);
     // Without the server, the tab cannot tell an offline validator from an unreachable one.
     expect(kinds({ view, members: [memberOf(2)], online: false })).toEqual(["no-quorum", "signaling-lost"]);
   });

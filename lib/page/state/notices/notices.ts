@@ -118,14 +118,14 @@ const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | 
       }
     : null;
 
-/** Neither the server nor any peer can be reached, so this tab itself is offline. */
+/** Neither the server nor any peer can be reached. */
 function offlineNotice(state: TabState): Notice | null {
   return isCutOff(state)
     ? {
         kind: "offline",
         tone: "warn",
         title: "This tab is offline",
-        text: `Neither the server nor any validator responds. Check this device's network. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
+        text: `Neither the server nor any validator responds. Either this device has no network, or the server is down and there is no direct link. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
         action: "none",
       }
     : null;
@@ -175,7 +175,7 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
           kind: "signaling-lost",
           tone: "warn",
           title: "The server is unreachable, but the table keeps running",
-          text: "Validators talk to each other directly. Only new visitors have to wait.",
+          text: "Direct links do not need the server. Links through the server, and new visitors, have to wait.",
           action: "none",
         }
       : null,
@@ -190,5 +190,18 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
       : null,
     lateNotice(view),
     ...browserNotices(state),
+    serverWayNotice(state),
   ];
 }
+
+/** The lobby has enough to say. */
+const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>
+  sessions.length === 0 || view.table === null
+    ? null
+    : {
+        kind: "through-server",
+        tone: "plain",
+        title: `${sessions.length < view.peers.length ? "Some of your links go" : "Your links go"} through the server`,
+        text: "There is no direct path, so the server forwards your messages. It cannot read or forge them, but these links stop while it is down.",
+        action: "dismiss",
+      };

@@ -40,7 +40,7 @@ test("validators that seem silent count as missing only when a round has timed o
   ]);
 });
 
-test("a firewall is blamed only after the server would have noticed a closed tab", () => {
+test("a missing peer counts as present only after the server would have noticed a closed tab", () => {
   const store = createTabStore(stateOf(viewOf(linked)));
   const timers: (() => void)[] = [];
   watchLosses(store, (_, run) => {
@@ -51,7 +51,7 @@ test("a firewall is blamed only after the server would have noticed a closed tab
   const [early] = noticesOf(store.getState());
   expect(early).toMatchObject({ action: "links", also: "startOver", text: expect.not.stringContaining("firewall") });
   for (const run of timers) run();
-  expect(noticesOf(store.getState())[0]?.text).toContain("firewall");
+  expect(noticesOf(store.getState())[0]?.text).toContain("The server still lists them");
 });
 
 test("a late tab is not offered a seat while the table has no quorum", () => {

@@ -6,6 +6,7 @@ import { isHere, isShort, type SeatLink } from "@/lib/page/selectors/seatSummary
 import { isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
+import { relayFaultWords } from "@/lib/validator/session/userError";
 import type { Notice } from "./notice";
 
 /** For the parameters, see `noticesOf`. */
@@ -39,7 +40,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       kind: "partitioned",
       tone: "fault",
       title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
-      text: `${hasFreshLoss ? LOSS_WORDS : FIREWALL_WORDS}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
+      text: `${hasFreshLoss ? LOSS_WORDS : unlinkedWords(state)}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
       // A phone that has just been unlocked lacks links for a moment, and shows only the first button.
       ...(mayStartOver && hasFreshLoss ? { action: "links", also: "startOver" } : ways("links")),
     };
@@ -63,8 +64,10 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
 }
 
 const LOSS_WORDS = "Their tabs may be closed, or their network may be down. This tab keeps retrying.";
-const FIREWALL_WORDS =
-  "The server can still reach them, so the likely cause is a firewall or a network change. Try another network, or ask the operator to set a TURN relay in ICE_SERVERS.";
+const unlinkedWords = ({ serverWay: { fault } }: TabState): string =>
+  fault === null
+    ? "The server still lists them, and this tab keeps trying to connect, directly and through the server."
+    : relayFaultWords(fault);
 const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
 const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
 const INVITED_WORDS = "If a validator starts over with a new table, the invitation appears here.";
