@@ -42,7 +42,7 @@ export function createBorrower(server: Server): Borrower {
     const close = (): void => void socket.destroy();
     socket.once("close", () => lender.report(loan.state === "returned" ? "returned" : "closed"));
     socket.on("error", close).setTimeout(server.keepAliveTimeout, close);
-    // The server gets the connection with its next request, because `headersTimeout` would end a new, silent connection.
+    // The server gets the connection with its next request, because it would close a new, silent connection as stuck.
     socket.once("data", (chunk) => {
       // A stopping server has closed only the connections that it knew.
       if (!server.listening) return close();

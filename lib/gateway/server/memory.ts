@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { HttpBindings } from "@hono/node-server";
 import type { Context } from "hono";
 import { type Budget, type BudgetSize, createBudget, FREE, type Lease } from "@/lib/network/http/budget";
+import { type Repeating, repeatAfterReading } from "@/lib/network/http/timeouts";
 
 const KIB = 1024;
 const MIB = KIB * KIB;
@@ -121,11 +122,11 @@ export function pacedBody(reader: Reader, parts: Parts): ReadableStream<Uint8Arr
   const { client, memory, signal } = reader;
   let part: Held | null = null;
   let sent = 0;
-  let stalled: NodeJS.Timeout | undefined;
+  let stalled: Repeating | undefined;
   let isEnded = false;
 
   function drop(): void {
-    clearInterval(stalled);
+    stalled?.stop();
     part?.lease.release();
     stalled = undefined;
     part = null;
@@ -155,7 +156,8 @@ export function pacedBody(reader: Reader, parts: Parts): ReadableStream<Uint8Arr
     const piece = part.bytes.subarray(sent, sent + PIECE_BYTES);
     sent += PIECE_BYTES;
     if (sent >= part.bytes.length) drop();
-    else stalled = stalled?.refresh() ?? setInterval(disconnectIfWanted, memory.stalledMs).unref();
+    else if (stalled === undefined) stalled = repeatAfterReading(memory.stalledMs, disconnectIfWanted);
+    else stalled.restart();
     // The last piece is a copy, because a view in the socket's queue would keep the released part alive.
     controller.enqueue(part === null ? new Uint8Array(piece) : piece);
   }

@@ -12,6 +12,7 @@ import type { EvmHost } from "@/lib/gateway/evm/host";
 import type { ApiRefusal } from "@/lib/gateway/problems";
 import { RPC_COST } from "@/lib/network/http/gatewayDoor";
 import { refuseSocket } from "@/lib/network/http/rawSocket";
+import { repeatAfterReading } from "@/lib/network/http/timeouts";
 import { type AppDeps, faultRefusal } from "./admission";
 import { problemReply } from "./endpoint";
 import { type Caller, clientOf } from "./limits";
@@ -87,11 +88,11 @@ function serve({ limits }: AppDeps, client: WebSocket, caller: Caller, evm: Pick
   }
 
   let isAlive = true;
-  const pinging = setInterval(() => {
+  const pinging = repeatAfterReading(PING_MS, () => {
     if (isAlive) client.ping();
     else client.terminate();
     isAlive = false;
-  }, PING_MS).unref();
+  });
   client.on("pong", () => {
     isAlive = true;
   });
@@ -103,7 +104,7 @@ function serve({ limits }: AppDeps, client: WebSocket, caller: Caller, evm: Pick
   // After a protocol error the library closes the connection itself.
   client.on("error", () => undefined);
   client.on("close", () => {
-    clearInterval(pinging);
+    pinging.stop();
     connection.close();
   });
 }

@@ -9,6 +9,7 @@ import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { originOfAddress } from "@/lib/network/http/reach";
 import { answerClientError } from "@/lib/network/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/network/http/serverOptions";
+import { watchClients } from "@/lib/network/http/timeouts";
 import { afterAccepting } from "./accepting";
 import type { AppDeps } from "./admission";
 import { createApp } from "./app";
@@ -57,11 +58,9 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
   server.on("upgrade", (...handshake) => passesHandshakeBack(...handshake) || void sockets.upgrade(...handshake));
-  server.on("clientError", answerClientError);
+  watchClients(server, answerClientError, STUCK_MS);
   const inTurn = afterAccepting(server);
   deferContinue(server);
-  // Closes connections whose reader has stopped reading; streams are pinged more often than this.
-  server.setTimeout(STUCK_MS);
   server.listen(deps.settings.port, deps.settings.host);
   await once(server, "listening");
   const { address, port } = server.address() as AddressInfo;

@@ -1,7 +1,7 @@
 /**
  * Request bodies, for the web server and the gateway. A body is read completely before its request is queued, so that a
  * slow sender delays no other client. A body that is too long is refused while it arrives. Node enforces the timeout
- * (FRONT_OPTIONS in front.ts).
+ * (serverOptions.ts, timeouts.ts).
  */
 import { IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex, Readable } from "node:stream";

@@ -2,6 +2,7 @@
 import { IncomingMessage, type ServerOptions } from "node:http";
 import { relayRoomIn } from "@/lib/network/signaling/relayPacket";
 import { isRpcSocketUrl } from "./gatewayDoor";
+import { noteArrival } from "./timeouts";
 
 /**
  * Node gives every request with an Upgrade header to the server's `upgrade` listener. Java's HTTP client and curl offer
@@ -14,6 +15,12 @@ class UpgradingOnlySockets extends IncomingMessage {
     return isRpcSocketUrl(url) || relayRoomIn(url) !== null;
   }
   set upgrade(_offered: boolean) {}
+
+  /** The parser pushes null after the request's last byte, also if nothing reads the body. */
+  override push(chunk: unknown, encoding?: BufferEncoding): boolean {
+    if (chunk === null) noteArrival(this.socket);
+    return super.push(chunk, encoding);
+  }
 }
 
 const opensWebSocket = ({ method, headers }: IncomingMessage): boolean =>
@@ -21,6 +28,7 @@ const opensWebSocket = ({ method, headers }: IncomingMessage): boolean =>
 
 /**
  * For `createServer`. Browsers send their headers at once; slow headers are typical of attempts to hold connections.
+ * timeouts.ts decides what happens when a timeout has passed.
  */
 export const FRONT_OPTIONS: ServerOptions = {
   IncomingMessage: UpgradingOnlySockets,

@@ -17,6 +17,7 @@ import { CLIENT_HEADER, forwardedClient, isForGateway, withoutRpcAlias } from "@
 import { FORWARDED } from "@/lib/network/http/lending";
 import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
+import { watchClients } from "@/lib/network/http/timeouts";
 import { ALIVE_PATH, FAULT_BUCKET, kindOf } from "@/lib/network/server/costs";
 import type { Hub } from "@/lib/network/server/hub";
 import { createRelay, type Relay, type RelaySettings } from "@/lib/network/server/relay/relay";
@@ -108,7 +109,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   deps.hub.relay = front.relay;
   // Behind a proxy all connections come from the proxy's address.
   if (!deps.trustsProxy) boundSockets(server, deps.socketsPerAddressMax);
-  server.on("clientError", (fault, socket) => onClientError(front, fault, socket));
+  watchClients(server, (fault, socket) => onClientError(front, fault, socket), deps.stuckMs ?? STUCK_MS);
   server.on("checkExpectation", (request, response) =>
     answerRefusal(
       request,
@@ -118,8 +119,6 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   );
   deferContinue(server);
   server.on("upgrade", front.onUpgrade);
-  // Closes connections whose reader has stopped reading. Event streams are pinged more often than this.
-  server.setTimeout(deps.stuckMs ?? STUCK_MS);
   return (handle) => (request, response) => receive(front, handle, request, response);
 }
 
@@ -214,7 +213,7 @@ function turnAway(front: Front, request: IncomingMessage, response: ServerRespon
 /** Responds to data that is not a valid request. Behind a proxy, the sender is the proxy, so no client is charged. */
 function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Duplex & { remoteAddress?: string }): void {
   const address = addressKey(socket.remoteAddress ?? "");
-  // Only the parser's errors count. Browsers reset connections, and open spare ones that time out.
+  // Only the parser's errors count. Browsers reset connections, and slow networks cause timeouts.
   const isMalformed = fault.code?.startsWith("HPE_") === true;
   const isLate = isMalformed && !front.trustsProxy && !mayErr(front, address);
   answerInTurn(front, { address, socket, isLate }, () => answerClientError(fault, socket));

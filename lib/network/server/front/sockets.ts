@@ -15,10 +15,7 @@ const SOCKETS_MAX = 8_192;
 const SOCKETS_PER_ADDRESS_MAX = 2_048;
 /** How many new connections of one address are read at once: enough for ten browsers. */
 export const NEW_AT_ONCE = 64;
-/**
- * How long a connection counts as new. With NEW_AT_ONCE, this admits about 200 connections a second per address, so the
- * last connection of an address is read before the timeout for its headers.
- */
+/** How long a connection counts as new. With NEW_AT_ONCE, this admits about 200 connections a second per address. */
 const NEW_MS = 300;
 
 /**
