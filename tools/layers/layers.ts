@@ -77,10 +77,10 @@ export const LAYERS = {
     tests: ["network/testing"],
   },
   "lib/network/testing": {
-    what: "free ports, a real Postgres and a relay that fails, for tests",
+    what: "free ports, a shared server, a real Postgres and a relay that fails, for tests",
     program: "page",
     folders: ["network/postgres"],
-    packages: ["pg", "node:*"],
+    packages: ["pg", "vitest", "node:*"],
   },
   "lib/network/server": {
     what: "the web server: its front, the signaling API behind the routes, event streams, limits",

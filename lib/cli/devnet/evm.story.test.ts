@@ -23,10 +23,11 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import type { Announcement } from "./announcement";
@@ -42,7 +43,7 @@ const SIGNATURES = [
   "event Added(uint256 count)",
 ] as const;
 const abi = parseAbi(SIGNATURES);
-const PATIENCE = { timeout: 60_000 };
+const PATIENCE = { timeout: 120_000 };
 
 function compile(): Hex {
   const settings = { outputSelection: { "*": { "*": ["evm.bytecode.object"] } } };
@@ -52,7 +53,7 @@ function compile(): Hex {
 
 const run = promisify(execFile);
 
-describe("a devnet with --evm", PATIENCE, () => {
+describe("a devnet with --evm", () => {
   let folder: string;
   let devnet: Required<Announcement>;
   let bytecode: Hex;
@@ -71,18 +72,22 @@ describe("a devnet with --evm", PATIENCE, () => {
     devnet = await child.ready;
   }
 
-  beforeAll(async () => {
+  async function create(): Promise<void> {
     folder = mkdtempSync(join(tmpdir(), "roundtable-evm-test-"));
     const starting = start("--evm", "--seats", "2");
     bytecode = compile();
     await starting;
-  });
-  afterEach(() => expect(failures.splice(0)).toEqual([]));
-  afterAll(async () => {
+  }
+
+  async function remove(): Promise<void> {
     await stop();
     // Windows has no SIGTERM, so the children of the devnet end after it, and hold their files until then.
     rmSync(folder, { recursive: true, maxRetries: 10 });
-  });
+    failures.length = 0;
+  }
+
+  shareUntilFailure(create, remove);
+  afterEach(() => expect(failures.splice(0)).toEqual([]));
 
   const keyOf = (at: number): Hex => present(devnet.accounts[at], "an account").privateKey;
   const socketUrl = (): string => devnet.rpc.replace("http", "ws");

@@ -2,10 +2,11 @@
 import { once } from "node:events";
 import { request } from "node:http";
 import { json } from "node:stream/consumers";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { controlIn } from "@/lib/base/pasted";
 import { CONTROL_PATH } from "@/lib/network/signaling/devnet";
+import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import {
@@ -35,10 +36,9 @@ async function connect(headers = {}) {
   return { socket, ask };
 }
 
-describe("a sequencer that fails", PATIENCE, () => {
-  beforeAll(() => start("--evm"), PATIENCE.timeout);
-  afterEach(() => call("roundtable_heal"), PATIENCE.timeout);
-  afterAll(stop);
+describe("a sequencer that fails", () => {
+  shareUntilFailure(() => start("--evm"), stop);
+  afterEach(() => call("roundtable_heal"));
 
   test("keeps a payment pending during a stall, and executes it when healed", async () => {
     expect(await call("roundtable_stall")).toEqual({ stall: true });

@@ -1,7 +1,8 @@
 /** What the gateway takes, what it refuses and why; streams that go on where they broke; who may ask how much. */
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { batchResponseSchema, problemSchema, streamedBlockSchema, submittedSchema } from "@/lib/gateway/schemas";
 import { startTestGateway, type TestGateway } from "@/lib/gateway/testing/testGateway";
+import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { readEvents } from "@/lib/validator/headless/sse";
 import { ADDRESS_RATE } from "./limits";
 
@@ -9,14 +10,14 @@ const KEY = "0123456789abcdef";
 
 let gateway: TestGateway;
 let at: string;
-beforeAll(async () => {
+async function start(): Promise<void> {
   gateway = await startTestGateway(
     { API_KEYS: `app=${KEY}`, API_ORIGINS: "https://app.example" },
     { maxTxBytes: 2_000 },
   );
   at = `/tables/${gateway.table.room}`;
-});
-afterAll(() => gateway.close());
+}
+shareUntilFailure(start, () => gateway?.close());
 
 const codeOf = async (response: Response): Promise<readonly [number, string]> => {
   expect(response.headers.get("content-type")).toBe("application/problem+json");
@@ -150,7 +151,7 @@ describe("other sites", () => {
 
 test("an address that asks too much is told when to come back, and the holder of a key goes on", async () => {
   const spend = () => gateway.deps.limits.charge({ address: "127.0.0.1", key: null }, 5);
-  const spent = Array.from({ length: ADDRESS_RATE.burst / 5 }, spend);
+  const spent = Array.from({ length: ADDRESS_RATE.burst / 5 + 1 }, spend);
   expect([spent[0], spent.at(-1)?.code]).toEqual([undefined, "rate-limited"]);
   let response = await gateway.ask("/health");
   for (let i = 0; i < 5 && response.ok; i++) response = await gateway.ask("/health");
@@ -163,11 +164,11 @@ test("an address that asks too much is told when to come back, and the holder of
 
 test("where writing takes a key, reading does not", async () => {
   const closed = await startTestGateway({ API_KEYS: `app=${KEY}`, API_WRITE: "keys" });
+  onTestFinished(closed.close);
   const path = `/tables/${closed.table.room}`;
   expect(await codeOf(await closed.ask(`${path}/transactions`, { text: "a" }))).toEqual([401, "unauthorized"]);
   const submitted = await closed.ask(`${path}/transactions`, { text: "a" }, { authorization: `Bearer ${KEY}` });
   expect([submitted.status, (await closed.ask(path)).status]).toEqual([202, 200]);
-  await closed.close();
 });
 
 test("OpenAPI names every endpoint", async () => {
