@@ -70,6 +70,11 @@ const README: readonly Guarded[] = [
     "envelope: shares are released with the finality vote",
   ),
   promise(
+    "the SDK opens a final envelope",
+    "lib/sdk/sealed/waitForOpening",
+    edit("sdk/sealed/waitForOpening", "if (!opening) throw", "throw"),
+  ),
+  promise(
     "an amendment changes the parameters",
     "lib/protocol/chain/amendment",
     edit("protocol/chain/seatChange", "params: amended.value", "params"),
@@ -88,6 +93,11 @@ const README: readonly Guarded[] = [
     "duplicates are recognized",
     "lib/validator/machine/mempool/window",
     "window: a block may repeat the oldest entry",
+  ),
+  promise(
+    "a gateway recognizes a duplicate in its archive",
+    "lib/gateway/unbounded.story",
+    edit("gateway/duplicates", "known.has(id)", "false"),
   ),
 ];
 
