@@ -3,6 +3,7 @@ import { defineConfig } from "@playwright/test";
 import { launchOptions } from "@/e2e/launch";
 import { bypassProxyForLoopback } from "@/tools/browser/proxy";
 import { freePort } from "@/tools/harness/ports";
+import { WORKERS } from "@/tools/testing/workers";
 
 bypassProxyForLoopback();
 
@@ -24,9 +25,7 @@ export default defineConfig({
     { name: "tabs", testIgnore: ["**/e2e/package/*.spec.ts", "**/*.story.spec.ts", "**/e2e/chaos/**"] },
   ],
   outputDir: "test-results",
-  // A test opens several tabs, each a validator with a worker. A third of the time they wait, so two processors carry three
-  // tests at a time; more starve each other.
-  workers: 3,
+  workers: WORKERS.playwright,
   fullyParallel: true,
   // On a busy machine a test may fail once. It is then listed as flaky, and does not hide the results of the others.
   retries: 1,

@@ -1,12 +1,12 @@
 /** Tests that run in Node.js are next to what they test. A file's name says its tier: see docs/internals/testing.md. */
 import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { defineConfig } from "vitest/config";
 import { bypassProxyForLoopback } from "./tools/browser/proxy.ts";
 import { localImports } from "./tools/testing/localImports.ts";
 import { sourcePaths, TIERS, type Tier, tierOf } from "./tools/testing/tiers.ts";
+import { WORKERS } from "./tools/testing/workers.ts";
 
 bypassProxyForLoopback();
 
@@ -58,8 +58,7 @@ export default defineConfig({
     // Threads would be a tenth faster, but Node 20 aborts the whole process if a thread is ended while it parses HTTP
     // (v8::ToLocalChecked in llhttp).
     pool: "forks",
-    // One more than there are processors: a third of the time a test waits, for other programs or for time to pass.
-    maxWorkers: availableParallelism() + 1,
+    maxWorkers: WORKERS.vitest,
     // These only end a test that hangs. On a slow and busy machine, a test takes ten times as long as on an idle one.
     testTimeout: 240_000,
     hookTimeout: 240_000,

@@ -1,23 +1,26 @@
 /**
  * `npm test`: runs the checks and tests, cheapest first, and stops at the first step that fails. `npm test -- unit types` runs
- * only the named steps. docs/internals/testing.md describes the steps and their time budgets.
+ * only the named steps. docs/internals/testing.md describes the steps, their output and their time budgets.
  */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
+import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { buildWithOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
-import { ROOT, runScript, runTool } from "@/lib/cli/tools";
+import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
 import { findBrowser } from "@/tools/browser/browser";
 import { codeFingerprint } from "@/tools/campaign/progress";
 import { helpText } from "@/tools/help";
 import { affectedTests, changedFiles } from "@/tools/testing/affected";
 import { RELEASE_FILES } from "@/tools/testing/release";
 import { lineOf, type Remark, takeRemarks } from "@/tools/testing/remarks";
+import { countsIn, LIVE_LOG, openStepLog, type StepLog } from "@/tools/testing/stepLog";
 import { sourcePaths, type Tier, tierOf } from "@/tools/testing/tiers";
+import { WORKERS } from "@/tools/testing/workers";
 
 /** Resolves to an exit code. */
-type Run = () => Promise<number>;
+type Run = (log: StepLog) => Promise<number>;
 
 interface Step {
   readonly name: string;
@@ -29,15 +32,33 @@ interface Plan {
   readonly maySkip: boolean;
   /** Records the parts that pass, so that the next run resumes. */
   readonly isRelease: boolean;
+  readonly isVerbose: boolean;
 }
 
-const vitest = (tiers: readonly Tier[], ...args: readonly string[]): Promise<number> =>
-  runTool("vitest", ["run", ...tiers.map((tier) => `--project=${tier}:*`), ...args]);
-const biome = (...args: readonly string[]): Promise<number> =>
-  runTool("@biomejs/biome", ["check", "--error-on-warnings", ...args]);
-const playwright = (...args: readonly string[]): Promise<number> => runTool("@playwright/test", ["test", ...args]);
-/** Runs the second also if the first fails, so that one run shows all failures. */
-const both = async (first: Run, second: Run): Promise<number> => Math.max(await first(), await second());
+const tool =
+  (name: string, ...args: readonly string[]): Run =>
+  (log) =>
+    log.node([toolEntry(name), ...args]);
+const script =
+  (path: string, ...args: readonly string[]): Run =>
+  (log) =>
+    log.node([...programArgs(path), ...args]);
+const vitest = (tiers: readonly Tier[], ...args: readonly string[]): Run =>
+  tool("vitest", "run", ...tiers.map((tier) => `--project=${tier}:*`), ...args);
+const biome = (...args: readonly string[]): Run => tool("@biomejs/biome", "check", "--error-on-warnings", ...args);
+const playwright = (...args: readonly string[]): Run => tool("@playwright/test", "test", ...args);
+/** Runs the later ones also if an earlier one fails, so that one run shows all failures. */
+const inTurn =
+  (...runs: readonly Run[]): Run =>
+  async (log) => {
+    let code = 0;
+    for (const run of runs) code = Math.max(code, await run(log));
+    return code;
+  };
+const sideBySide =
+  (...runs: readonly Run[]): Run =>
+  async (log) =>
+    Math.max(...(await Promise.all(runs.map((run) => run(log)))));
 
 const isSpec = (path: string): boolean => path.endsWith(".spec.ts");
 const exists = (path: string): boolean => existsSync(join(ROOT, path));
@@ -47,58 +68,57 @@ const SAMPLE = "--seeds 8 --changes 8 --windows 2 --envelopes 10 --forgeries 1 -
 const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 /** These do not depend on the machine's speed either. */
 const OLDER_PROGRAMS = ["chaos/olderPrograms", "chaos/tableLife"];
-/** As many as playwright.config.ts runs. */
-const PARALLEL = ["--workers=3", "--fully-parallel"];
-const chaos = (files: readonly string[]): Promise<number> =>
+const PARALLEL = [`--workers=${WORKERS.playwright}`, "--fully-parallel"];
+const chaos = (files: readonly string[]): Run =>
   playwright("--config=playwright.chaos.config.ts", ...PARALLEL, ...files);
 
 /** An up-to-date build is not rebuilt, because a running server may be using it. */
-const BUILD: Step = { name: "build", run: () => buildWithOffers() };
+const BUILD: Step = {
+  name: "build",
+  run: (log) => (isBundleFresh() ? buildWithOffers() : script("tools/commands/build.ts")(log)),
+};
 
 const STEPS: readonly Step[] = [
   { name: "browser", run: announceBrowser },
-  { name: "style", run: () => biome() },
-  { name: "layers", run: () => runScript("tools/commands/layers.ts", ["--check"]) },
+  { name: "style", run: biome() },
+  { name: "layers", run: script("tools/commands/layers.ts", "--check") },
   { name: "types", run: checkTypes },
-  { name: "dead", run: () => runTool("knip", ["--no-config-hints"]) },
-  { name: "unit", run: () => vitest(["fast"]) },
-  { name: "seeds", run: () => runScript("tools/commands/sim.ts", SAMPLE) },
+  { name: "dead", run: tool("knip", "--no-config-hints") },
+  { name: "unit", run: vitest(["fast"]) },
+  { name: "seeds", run: script("tools/commands/sim.ts", ...SAMPLE) },
   BUILD,
   {
     name: "stories",
-    // The tabs mostly wait for rounds, so the other stories run beside them.
-    run: async () => Math.max(...(await Promise.all([vitest(["story"]), playwright("--project=story")]))),
+    run: (WORKERS.stories.isSideBySide ? sideBySide : inTurn)(
+      vitest(["story"], `--maxWorkers=${WORKERS.stories.vitest}`),
+      playwright("--project=story", `--workers=${WORKERS.stories.playwright}`),
+    ),
   },
 ];
 
 /** Steps that run only when they are named. `.ci/run` names `sim` and `system`. */
 const OPTIONAL: readonly Step[] = [
-  { name: "changed", run: () => biome("--no-errors-on-unmatched", ...changedFiles().filter(exists)) },
-  { name: "affected", run: () => vitest(["fast", "slow"], ...affectedTests()) },
-  { name: "sim", run: () => runScript("tools/commands/sim.ts") },
-  { name: "system", run: () => runFiles(mainFiles(), "--grep-invert=@long") },
-  { name: "e2e", run: () => playwright("--grep-invert", "@long") },
-  { name: "package", run: () => playwright("--project=package") },
-  {
-    name: "long",
-    run: () =>
-      both(
-        () => vitest(["slow", "system"], "--tagsFilter", "long"),
-        () => playwright("--grep", "@long"),
-      ),
-  },
+  { name: "changed", run: (log) => biome("--no-errors-on-unmatched", ...changedFiles().filter(exists))(log) },
+  { name: "affected", run: (log) => vitest(["fast", "slow"], ...affectedTests())(log) },
+  { name: "sim", run: script("tools/commands/sim.ts") },
+  { name: "system", run: (log) => testsIn(mainFiles(), "--grep-invert=@long")(log) },
+  { name: "e2e", run: playwright("--grep-invert", "@long") },
+  { name: "package", run: playwright("--project=package") },
+  { name: "long", run: inTurn(vitest(["slow", "system"], "--tagsFilter", "long"), playwright("--grep", "@long")) },
 ];
 
 /** The parts of `.ci/run release`. With `npm test` and `system`, they run every test outside the campaign once. */
 const PARTS: readonly Step[] = [
-  ...Object.entries(RELEASE_FILES).map(([name, files]) => ({ name, run: () => runFiles(files) })),
-  { name: "variants", run: () => runFiles(mainFiles().filter(isSpec), "--grep=@long") },
-  { name: "kills", run: () => chaos(KILLS) },
-  { name: "older", run: () => chaos(OLDER_PROGRAMS) },
+  ...Object.entries(RELEASE_FILES).map(([name, files]) => ({ name, run: testsIn(files) })),
+  { name: "variants", run: (log) => testsIn(mainFiles().filter(isSpec), "--grep=@long")(log) },
+  { name: "kills", run: chaos(KILLS) },
+  { name: "older", run: chaos(OLDER_PROGRAMS) },
 ];
 const NAMED = [...STEPS, ...OPTIONAL, ...PARTS];
 const RELEASE = "release";
 const NO_SKIPS = "--no-skips";
+const VERBOSE = "--verbose";
+const LOGS = ".cache/test-logs";
 /** The published test vectors are not part of the project, so their tests may always be skipped. */
 const NEEDS_VECTORS = /\bvectors\./;
 
@@ -107,23 +127,25 @@ const USAGE = helpText("test", "[STEP ...] [options]", [
   ["STEP", `${namesOf(STEPS)} (default: all of these), ${namesOf(OPTIONAL)}`],
   [`${RELEASE} [PART ...]`, `${namesOf(PARTS)} (default: those that have not passed on this code)`],
   [NO_SKIPS, "fail if a test is skipped, for example because it needs a program that is not installed"],
+  [VERBOSE, `show all output at once, instead of writing it to ${LOGS}`],
 ]);
 
 process.exitCode = await runCommand({ usage: USAGE, read: readPlan, run: test });
 
 function readPlan(args: readonly string[]): Result<Plan, string> {
-  const names = args.filter((arg) => arg !== NO_SKIPS);
-  if (names[0] === RELEASE) return readRelease(names.slice(1));
-  const steps = names.length === 0 ? ok(STEPS) : select(NAMED, names);
-  return steps.ok ? ok({ steps: steps.value, maySkip: !args.includes(NO_SKIPS), isRelease: false }) : steps;
+  const names = args.filter((arg) => arg !== NO_SKIPS && arg !== VERBOSE);
+  const isRelease = names[0] === RELEASE;
+  const steps = isRelease ? readRelease(names.slice(1)) : names.length === 0 ? ok(STEPS) : select(NAMED, names);
+  const maySkip = !isRelease && !args.includes(NO_SKIPS);
+  return steps.ok ? ok({ steps: steps.value, maySkip, isRelease, isVerbose: args.includes(VERBOSE) }) : steps;
 }
 
 /** A part that is named runs even if it has passed. */
-function readRelease(names: readonly string[]): Result<Plan, string> {
+function readRelease(names: readonly string[]): Result<readonly Step[], string> {
   const parts = names.length === 0 ? ok(PARTS.filter((part) => !existsSync(markerOf(part)))) : select(PARTS, names);
   if (!parts.ok) return parts;
   console.log(`Parts to run: ${namesOf(parts.value) || "none, because all have passed on this code"}.`);
-  return ok({ steps: [BUILD, ...parts.value], maySkip: false, isRelease: true });
+  return ok([BUILD, ...parts.value]);
 }
 
 function select(steps: readonly Step[], names: readonly string[]): Result<readonly Step[], string> {
@@ -137,32 +159,42 @@ function markerOf({ name }: Step): string {
   return join(ROOT, ".cache/release", codeFingerprint(ROOT, []), name);
 }
 
-async function test({ steps, maySkip, isRelease }: Plan): Promise<number> {
-  const isListed = ({ type, file }: Remark): boolean => type !== "skipped" || !(maySkip || NEEDS_VECTORS.test(file));
-  const rows: string[] = [];
+async function test(plan: Plan): Promise<number> {
+  const { steps, isRelease } = plan;
   const remarks: Remark[] = [];
-  let code = 0;
+  const finish = (...lines: readonly string[]) => console.log(["", ...remarks.map(lineOf), ...lines].join("\n"));
   takeRemarks(); // A runner that was started directly has left its own.
-  for (const step of steps) {
-    console.log(`\n── ${step.name} ${"─".repeat(Math.max(0, 60 - step.name.length))}`);
-    const startedMs = performance.now();
+  for (const [at, step] of steps.entries()) {
     const marker = isRelease && step !== BUILD ? markerOf(step) : null;
     if (marker !== null) rmSync(marker, { force: true });
-    code = await step.run();
-    const listed = takeRemarks().filter(isListed);
+    const { code, listed } = await runStep(step, plan);
     remarks.push(...listed);
-    if (listed.some(({ type }) => type === "skipped")) code ||= 1;
-    if (marker !== null && code === 0) {
-      mkdirSync(dirname(marker), { recursive: true });
-      writeFileSync(marker, "");
+    if (code !== 0) {
+      finish(`The step ${step.name} failed. Not run: ${namesOf(steps.slice(at + 1)) || "none"}.`);
+      return code;
     }
-    const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    rows.push(`${code === 0 ? "ok  " : "FAIL"}  ${step.name.padEnd(9)} ${seconds.padStart(7)} s`);
-    if (code !== 0) break;
+    if (marker === null) continue;
+    mkdirSync(dirname(marker), { recursive: true });
+    writeFileSync(marker, "");
   }
-  const left = steps.slice(rows.length).map((step) => `–     ${step.name.padEnd(9)} not run`);
-  console.log(["", ...rows, ...left, ...remarks.map(lineOf)].join("\n"));
-  return code;
+  const retried = remarks.filter(({ type }) => type === "retried").length;
+  finish(`All steps passed in ${process.uptime().toFixed(0)} s. Retried tests: ${retried || "none"}.`);
+  return 0;
+}
+
+/** Prints the step's summary. Its whole output comes first if the step has failed, or has retried a test. */
+async function runStep({ name, run }: Step, { maySkip, isVerbose }: Plan) {
+  const startedMs = performance.now();
+  const log = isVerbose ? LIVE_LOG : openStepLog(name, join(ROOT, LOGS, `${name}.log`));
+  const exitCode = await run(log);
+  const output = log.close();
+  const listed = takeRemarks().filter(({ type, file }) => type !== "skipped" || !(maySkip || NEEDS_VECTORS.test(file)));
+  const code = exitCode || Number(listed.some(({ type }) => type === "skipped"));
+  if (exitCode !== 0 || listed.some(({ type }) => type === "retried")) console.log(output);
+  const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
+  console.log(`${code === 0 ? "ok  " : "FAIL"}  ${name.padEnd(9)} ${seconds.padStart(7)} s`);
+  for (const line of countsIn(output)) console.log(`        ${line}`);
+  return { code, listed };
 }
 
 /** All files but those of the release tier. */
@@ -172,18 +204,18 @@ function mainFiles(): readonly string[] {
 }
 
 /** Runs the browser, slow and system tests among the files. A runner that got no file would run all of its tests. */
-function runFiles(files: readonly string[], ...playwrightArgs: readonly string[]): Promise<number> {
+function testsIn(files: readonly string[], ...playwrightArgs: readonly string[]): Run {
   const specs = files.filter(isSpec);
   const tests = files.filter((path) => tierOf(path) === "slow" || tierOf(path) === "system");
-  return both(
-    async () => (specs.length > 0 ? playwright("--project=package", "--project=tabs", ...playwrightArgs, ...specs) : 0),
-    async () => (tests.length > 0 ? vitest(["slow", "system"], ...tests) : 0),
+  return inTurn(
+    ...(specs.length > 0 ? [playwright("--project=package", "--project=tabs", ...playwrightArgs, ...specs)] : []),
+    ...(tests.length > 0 ? [vitest(["slow", "system"], ...tests)] : []),
   );
 }
 
 async function announceBrowser(): Promise<number> {
   try {
-    console.log((await findBrowser()).executablePath);
+    console.log(`Browser: ${(await findBrowser()).executablePath}`);
     return 0;
   } catch (failure) {
     console.error(failure instanceof Error ? failure.message : failure);
@@ -192,11 +224,10 @@ async function announceBrowser(): Promise<number> {
 }
 
 /** Generates the route types, and then checks the three independent TypeScript projects in parallel. */
-async function checkTypes(): Promise<number> {
-  const generated = await runTool("next", ["typegen"]);
+async function checkTypes(log: StepLog): Promise<number> {
+  const generated = await tool("next", "typegen")(log);
   if (generated !== 0) return generated;
   const configs = ["tsconfig.core.json", "tsconfig.worker.json", "tsconfig.json"];
   // Each checker resolves the shared types again, so the default of four wastes time on two CPUs.
-  const codes = await Promise.all(configs.map((config) => runTool("typescript", ["-p", config, "--checkers", "2"])));
-  return Math.max(...codes);
+  return sideBySide(...configs.map((config) => tool("typescript", "-p", config, "--checkers", "2")))(log);
 }

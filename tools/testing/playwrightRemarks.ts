@@ -22,10 +22,10 @@ export default class implements Reporter {
     printTimes(this.times);
     for (const test of this.suite?.allTests() ?? []) {
       const where = { file: relative(ROOT, test.location.file), test: test.title };
-      const error = test.results.at(-1)?.error?.message;
+      const error = test.results.findLast((result) => result.error)?.error?.message;
       if (test.outcome() === "unexpected") addRemarks([{ type: "failed", ...where, error }]);
       if (test.outcome() === "skipped") addRemarks([{ type: "skipped", ...where }]);
-      if (test.outcome() === "flaky") addRemarks([{ type: "retried", ...where }]);
+      if (test.outcome() === "flaky") addRemarks([{ type: "retried", ...where, error }]);
     }
   }
 }

@@ -7,12 +7,12 @@ export interface Remark {
   readonly type: "failed" | "skipped" | "retried";
   readonly file: string;
   readonly test: string;
-  /** A failure's message. */
+  /** The message of the failure, or of a retried test's first attempt. */
   readonly error?: string | undefined;
 }
 
 const FILE = resolve(ROOT, ".cache/test-remarks.ndjson");
-/** `.ci/run` calls several commands, so it collects the retried tests in this file and lists them itself. */
+/** `.ci/run` calls several commands, so it collects the retried tests in this file and lists them again at its end. */
 const RETRIED = process.env.RETRIED_TESTS;
 
 export const lineOf = ({ type, file, test, error }: Remark): string =>
@@ -21,9 +21,10 @@ export const lineOf = ({ type, file, test, error }: Remark): string =>
 export function addRemarks(remarks: readonly Remark[]): void {
   mkdirSync(dirname(FILE), { recursive: true });
   appendFileSync(FILE, "");
-  for (const remark of remarks)
+  for (const remark of remarks) {
     if (RETRIED && remark.type === "retried") appendFileSync(RETRIED, `${lineOf(remark)}\n`);
-    else appendFileSync(FILE, `${JSON.stringify(remark)}\n`);
+    appendFileSync(FILE, `${JSON.stringify(remark)}\n`);
+  }
 }
 
 /** Returns the remarks that were added since the last call. */

@@ -10,7 +10,7 @@ export default class implements Reporter {
     if (state === "skipped") addRemarks([{ type: "skipped", ...where }]);
     if (state === "failed") addRemarks([{ type: "failed", ...where, error: errors.at(-1)?.message }]);
     if (test.diagnostic()?.flaky !== true) return;
-    addRemarks([{ type: "retried", ...where }]);
+    addRemarks([{ type: "retried", ...where, error: errors[0]?.message }]);
     for (const { stack, message } of errors) console.error(`First attempt of ${where.test}: ${stack ?? message}`);
   };
 

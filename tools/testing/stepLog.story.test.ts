@@ -1,0 +1,19 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { countsIn, openStepLog } from "./stepLog";
+
+test("a step's log has both streams of all its programs, and its summary only the runners' counts", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-log-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const log = openStepLog("stories", join(folder, "stories.log"));
+  const codes = [
+    await log.node(["-p", String.raw`"WARN 3 passed by\n\x1b[2m Tests \x1b[22m 7 passed (7)"`]),
+    await log.node(["-e", "console.error('  2 passed (1.5m)'); process.exitCode = 3"]),
+  ];
+  const output = log.close();
+  expect(codes).toEqual([0, 3]);
+  expect(output).toBe("WARN 3 passed by\n Tests  7 passed (7)\n  2 passed (1.5m)\n");
+  expect(countsIn(output)).toEqual(["Tests  7 passed (7)", "2 passed (1.5m)"]);
+});
