@@ -7,6 +7,7 @@
  * requests in another. Both queues are fair between addresses (lanes.ts).
  */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { err } from "@/lib/base/result";
 import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/http/body";
@@ -211,7 +212,7 @@ function turnAway(front: Front, request: IncomingMessage, response: ServerRespon
 }
 
 /** Responds to data that is not a valid request. Behind a proxy, the sender is the proxy, so no client is charged. */
-function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Duplex & { remoteAddress?: string }): void {
+function onClientError(front: Front, fault: NodeJS.ErrnoException, socket: Socket): void {
   const address = addressKey(socket.remoteAddress ?? "");
   // Only the parser's errors count. Browsers reset connections, and slow networks cause timeouts.
   const isMalformed = fault.code?.startsWith("HPE_") === true;
