@@ -1,5 +1,7 @@
 /** How Next builds and serves the page. */
+import { networkInterfaces } from "node:os";
 import type { NextConfig } from "next";
+import { PHASE_DEVELOPMENT_SERVER, PHASE_PRODUCTION_SERVER } from "next/constants";
 import { DATA_POLICY, FILE_POLICY, FRAMED_HEADERS, FRAMED_PATH, SECURITY_HEADERS } from "@/lib/network/http/policy";
 
 const listed = (headers: Readonly<Record<string, string>>) =>
@@ -31,4 +33,21 @@ const config: NextConfig = {
   ],
 };
 
-export default config;
+/** `npm start` uses the configuration that the build has stored, so only Next's own servers reach the server phases. */
+export default function configOf(phase: string): NextConfig {
+  if (phase === PHASE_DEVELOPMENT_SERVER || phase === PHASE_PRODUCTION_SERVER) sayWhatIsMissing();
+  if (phase !== PHASE_DEVELOPMENT_SERVER) return config;
+  // Otherwise Next refuses its scripts to a page at any address but localhost, even at the one that it prints.
+  const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
+  return { ...config, allowedDevOrigins: own };
+}
+
+/** Next loads this file several times, also in child processes, which inherit the variable. */
+function sayWhatIsMissing(): void {
+  if (process.env.ROUNDTABLE_TOLD_OF_START) return;
+  process.env.ROUNDTABLE_TOLD_OF_START = "1";
+  // biome-ignore lint/suspicious/noConsole: Next's servers have no other log.
+  console.warn(
+    "This server has no relay, no STUN and no API for programs, so people on other networks may not connect. `npm start` has all three.",
+  );
+}
