@@ -73,12 +73,13 @@ export default async function LandingPage() {
             </div>
           </div>
         </TableFormProvider>
-        <Programs
-          origin={await ownOrigin()}
-          originForOthers={origins?.[0]}
-          packagePath={packagePath("roundtable")}
-          sdkPath={packagePath("roundtable-sdk")}
-        />
+        <OriginsProvider value={origins}>
+          <Programs
+            origin={await ownOrigin()}
+            packagePath={packagePath("roundtable")}
+            sdkPath={packagePath("roundtable-sdk")}
+          />
+        </OriginsProvider>
       </main>
       <Footer />
     </div>

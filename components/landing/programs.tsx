@@ -1,14 +1,13 @@
 "use client";
 /** How a program uses a table: over HTTP, with the SDK, and as a validator. Each command works as pasted on another machine. */
 import { useSyncExternalStore } from "react";
+import { useOrigins } from "@/components/shell/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import { installCommand, npxCommand } from "@/lib/base/npmCommands";
 
 export interface ProgramsProps {
   /** The origin of the request, as the server sees it. */
   readonly origin: string;
-  /** The origin for other machines, if the page was opened as `localhost`. */
-  readonly originForOthers: string | undefined;
   /** The paths of this server's packages; null on the development server, which offers none. */
   readonly packagePath: string | null;
   readonly sdkPath: string | null;
@@ -57,7 +56,7 @@ export function Programs(props: ProgramsProps) {
     () => window.location.origin,
     () => props.origin,
   );
-  const origin = opened === props.origin ? (props.originForOthers ?? opened) : opened;
+  const origin = useOrigins()?.[0] ?? opened;
   return (
     <section id="program" tabIndex={-1} aria-labelledby="program-title" className="scroll-mt-6 outline-none">
       <h2 id="program-title" className="font-semibold text-xl tracking-tight">

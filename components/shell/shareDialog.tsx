@@ -13,7 +13,8 @@ import { halves } from "@/lib/page/state/joining/roomCode";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { useSelection, useViewId } from "./address";
 import { Guarded } from "./errorBoundary";
-import { useOrigins } from "./origins";
+import { useIsLocal, useOrigins } from "./origins";
+import { PublicAddressField } from "./publicAddressField";
 import { useShell } from "./shellState";
 import { VIEWS } from "./views";
 
@@ -51,7 +52,9 @@ export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) 
   // The link stays as it is while it is displayed, though blocks come.
   const identity = useMemo(() => identityOf({ ...session.store.getState(), networkId }), [networkId, session]);
   const origins = useOrigins();
-  const [chosen, choose] = useState(origins?.[0] ?? window.location.origin);
+  const isLocal = useIsLocal();
+  const [picked, choose] = useState<string>();
+  const chosen = origins?.find((origin) => origin === picked) ?? origins?.[0] ?? window.location.origin;
   return (
     <div className="flex flex-col gap-4">
       <div className={cn("mx-auto aspect-square w-full max-w-[clamp(12rem,42dvh,24rem)]", isLarge && "lg:max-w-none")}>
@@ -62,7 +65,12 @@ export function Invitation({ isLarge = false }: { readonly isLarge?: boolean }) 
       <p className={cn("text-center font-mono font-semibold text-2xl tracking-widest", isLarge && "lg:text-5xl")}>
         {halves(roomCode)}
       </p>
-      {origins !== null && <Reach origins={origins} chosen={chosen} onChoose={choose} />}
+      {isLocal && (
+        <div className="flex flex-wrap items-center justify-center gap-x-3 gap-y-1">
+          {origins !== null && <Reach origins={origins} chosen={chosen} onChoose={choose} />}
+          <PublicAddressField />
+        </div>
+      )}
       <div className="grid grid-cols-2 gap-2">
         <CopyButton text={inviteUrl(chosen, roomCode, identity)} label="Copy the link">
           Copy link
@@ -115,7 +123,7 @@ const Reach = ({ origins, chosen, onChoose }: ReachProps) =>
     </p>
   ) : origins.length === 1 ? (
     <p className="text-center text-muted text-sm">
-      Other devices open <span className="font-mono text-ink">{chosen}</span>
+      Other devices open <span className="font-mono text-ink wrap-anywhere">{chosen}</span>
     </p>
   ) : (
     <label className="flex flex-wrap items-center justify-center gap-2 text-muted text-sm">

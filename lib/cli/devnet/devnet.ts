@@ -8,6 +8,7 @@ import { networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { withoutSecrets } from "@/lib/base/address";
+import { isLoopback } from "@/lib/base/loopback";
 import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
@@ -18,7 +19,6 @@ import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/ser
 import { shellEnded } from "@/lib/cli/server/shell";
 import { messageOf } from "@/lib/evm/rpc/errors";
 import { RPC_ALIAS } from "@/lib/network/http/gatewayDoor";
-import { isLoopback } from "@/lib/network/http/reach";
 import type { Handle } from "@/lib/network/server/front/front";
 import type { Hub } from "@/lib/network/server/hub";
 import { theHub } from "@/lib/network/server/instance";

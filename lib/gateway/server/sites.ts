@@ -3,12 +3,12 @@
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
 import type { IncomingHttpHeaders } from "node:http";
+import { isLoopback } from "@/lib/base/loopback";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import { KEY_HEADER } from "@/lib/network/http/credential";
 import { isRpcUrl } from "@/lib/network/http/gatewayDoor";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
-import { isLoopback } from "@/lib/network/http/reach";
 import type { RequestHead } from "./limits";
 
 type Origins = Settings["origins"];

@@ -3,6 +3,7 @@
  * links, because on another device `localhost` means that device.
  */
 import type { NetworkInterfaceInfo } from "node:os";
+import { isLoopback } from "@/lib/base/loopback";
 
 const EVERY_INTERFACE = "0.0.0.0";
 
@@ -66,6 +67,3 @@ export function originsForOthers(
   // Addresses with a zone (RFC 4007) are not valid in a URL.
   return addresses.map((address) => originOfAddress(address, url.port)).filter((origin) => URL.canParse(origin));
 }
-
-export const isLoopback = (hostname: string): boolean =>
-  /^(localhost|.+\.localhost|(::ffff:)?127(\.\d{1,3}){3}|\[?::1\]?)$/.test(hostname);

@@ -6,10 +6,11 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
+import { isLoopback } from "@/lib/base/loopback";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type BucketSize, createBuckets } from "@/lib/network/http/buckets";
 import { addressKey } from "@/lib/network/http/door";
-import { type Interfaces, isEveryInterface, isLoopback } from "@/lib/network/http/reach";
+import { type Interfaces, isEveryInterface } from "@/lib/network/http/reach";
 import { answerStun } from "./stun";
 
 /** The port registered for STUN. */

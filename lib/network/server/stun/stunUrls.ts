@@ -5,8 +5,9 @@
  */
 import { BlockList, isIPv4 } from "node:net";
 import type { NetworkInterfaceInfo } from "node:os";
+import { isLoopback } from "@/lib/base/loopback";
 import { addressKey } from "@/lib/network/http/door";
-import { type Asked, type Interfaces, isEveryInterface, isLoopback, lanAddresses } from "@/lib/network/http/reach";
+import { type Asked, type Interfaces, isEveryInterface, lanAddresses } from "@/lib/network/http/reach";
 import type { StunPlace } from "./stunSocket";
 
 /** Browsers query every URL for each new link. */
