@@ -40,7 +40,7 @@ const USAGE = helpText(
   [
     ["PORT", "TCP port to listen on (0 to 65535; default 3000)"],
     ["HOSTNAME", "address to listen on (default: all interfaces)"],
-    ["TRUST_PROXY", "set to 1 behind a proxy that sets X-Forwarded-For, -Host and -Proto"],
+    ["TRUST_PROXY", "set to 1 behind a proxy that sets X-Forwarded-For to the client's address"],
     ["HSTS", "value of the Strict-Transport-Security header (default: not sent)"],
     ["L1_URL", "JSON-RPC endpoint from which tabs read the Layer 1 (default: a practice L1)"],
     ["ICE_SERVERS", 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]'],
