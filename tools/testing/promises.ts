@@ -38,6 +38,11 @@ const README: readonly Guarded[] = [
     edit("validator/faults/faultInjector", "pause(true);", ";"),
   ),
   promise(
+    "friends join through a tunnel",
+    "lib/network/server/front/tunnels.story",
+    edit("network/server/front/front", ' || name === "x-forwarded-host"', ""),
+  ),
+  promise(
     "the SDK verifies every block",
     "lib/sdk/client",
     edit("sdk/prover", "await checkSignatures(certificate, set, verifier)", "form"),
