@@ -17,6 +17,7 @@ import {
   isConnected,
   isLinked,
   isSeat,
+  isSound,
   keyOf,
   type PeerSet,
   type Purpose,
@@ -53,7 +54,7 @@ export function connect(
   const isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member);
   // A fallback is part of the WebRTC attempt beside which it is made.
   const slow = isEncrypted ? withoutFallback(set, member) : undefined;
-  if (slow === undefined && !takeBudget(set, member)) return undefined;
+  if (slow === undefined && !takeBudget(set, member, isEncrypted)) return undefined;
   if (slow !== undefined) slow.hasFallback = true;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
@@ -103,14 +104,14 @@ export function connect(
   return connection;
 }
 
-function takeBudget(set: PeerSet, member: Member): boolean {
+function takeBudget(set: PeerSet, member: Member, isEncrypted: boolean): boolean {
   if (set.connections.size + reservedFrom(set, member) >= LIVE_MAX) return false;
-  const isRetry = connectionsTo(set, member.session).some((each) => isWellRelayed(set, each));
-  return spend(set.dials, keyOf(member), standingOf(set, member), set.deps.world.nowMs(), isRetry);
+  const isOptional = !isEncrypted && isRelayedTo(set, member);
+  return spend(set.dials, keyOf(member), standingOf(set, member), set.deps.world.nowMs(), isOptional);
 }
 
-const isWellRelayed = (set: PeerSet, connection: Connection): boolean =>
-  connection.peerLink.isLive && connection.peerLink.health === "well" && isRelayed(set, connection);
+const isRelayedTo = (set: PeerSet, { session }: Member): boolean =>
+  connectionsTo(set, session).some((each) => isSound(each) && isRelayed(set, each));
 
 /** The WebRTC attempt with this peer that is under way, unless it has a fallback already. */
 const withoutFallback = (set: PeerSet, { session }: Member): Connection | undefined =>
@@ -157,8 +158,7 @@ export function needsEncrypted(set: PeerSet, member: Member): boolean {
   // The first release has no encrypted links.
   if (!set.addresses.has(member.session)) return false;
   const last = set.pathless.get(member);
-  const isRetry = connectionsTo(set, member.session).some((each) => isWellRelayed(set, each));
-  if (isRetry) return last === "webrtc" && isDialable(set, member);
+  if (isRelayedTo(set, member)) return last === "webrtc" && isDialable(set, member);
   return last === undefined ? isDialable(set, member) : last === "webrtc";
 }
 

@@ -112,6 +112,7 @@ describe("an encrypted link", () => {
       const ways = {
         find: () => [WAY],
         isRelayed: () => false,
+        isWatched: () => false,
         close: () => undefined,
         send(_: string, message: Bytes) {
           const passed = side.pass(message.slice());

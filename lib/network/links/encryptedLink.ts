@@ -27,6 +27,8 @@ export interface Ways {
   send(way: string, message: Bytes): boolean;
   /** Whether the way leads through a neighbour or the server, which have little room for each link. */
   isRelayed(way: string): boolean;
+  /** Whether the way itself checks that the other machine answers, and is lost if it does not. */
+  isWatched(way: string): boolean;
   /** The link has ended. */
   close(): void;
 }
@@ -87,7 +89,9 @@ export function createEncryptedLink(
     get way() {
       return end.way;
     },
-    isReached: false,
+    get isReached() {
+      return end.way !== null && ways.isWatched(end.way);
+    },
     roundTripMs: null,
     get bufferedBytes() {
       return bufferedBytes(end);

@@ -101,6 +101,8 @@ export interface PeerSet {
   readers: Readers | null;
   /** The dials of strangers that have not been refused yet, oldest first. */
   readonly knocks: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
+  /** The last pulse that the ways of encrypted links have counted. */
+  countedAtMs: number;
   reportedAtMs: number;
   isClosed: boolean;
 }
@@ -165,7 +167,7 @@ interface EarlyCandidates {
 export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => ({
   deps,
   wires,
-  server: createServerWay(deps.openRelay),
+  server: createServerWay(deps.self.session, deps.openRelay),
   toldServerWay: "",
   pathless: new WeakMap(),
   roster: createRoster(),
@@ -188,6 +190,7 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   vouched: new Set(),
   readers: null,
   knocks: new Map(),
+  countedAtMs: Number.NEGATIVE_INFINITY,
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,
 });
@@ -205,9 +208,10 @@ export const connectionsTo = ({ connections }: PeerSet, session: SessionId): Con
 export const isConnected = (set: PeerSet, session: SessionId): boolean =>
   connectionsTo(set, session).some((connection) => connection.peerLink.health === "well");
 
-/** Whether there is a live link that is healthy. */
-export const isLinked = (set: PeerSet, session: SessionId): boolean =>
-  connectionsTo(set, session).some(({ peerLink }) => peerLink.isLive && peerLink.health === "well");
+/** Whether there is a healthy live link. */
+export const isLinked = (set: PeerSet, session: SessionId): boolean => connectionsTo(set, session).some(isSound);
+
+export const isSound = ({ peerLink }: Connection): boolean => peerLink.isLive && peerLink.health === "well";
 
 export const liveConnections = ({ connections }: PeerSet): Connection[] =>
   [...connections.values()].filter(({ peerLink }) => peerLink.isLive);

@@ -40,7 +40,7 @@ import { type MeshDialMessage, type MeshPresence, NO_CONNECTION } from "./ports"
 import { dialable, restrict, turnStrangersAway, withProof } from "./readers";
 import { admit, current, dismiss, type Member } from "./roster";
 import { offers, wanted } from "./topology";
-import { loseWay, tellServerWay } from "./ways";
+import { loseWay, tellServerWay, tickWays } from "./ways";
 
 export interface Peers {
   /** @param presence verified by the caller */
@@ -229,9 +229,8 @@ function welcomeBack(set: PeerSet, session: SessionId): void {
 function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
   for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
-  for (const link of [...set.encrypted.values()]) link.tick();
+  tickWays(set);
   fallBack(set);
-  set.server.tick();
   tellServerWay(set);
   tellNear(set);
   forgetEarly(set);

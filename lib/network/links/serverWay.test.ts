@@ -1,6 +1,7 @@
 /** Which way a link takes, and when, for peers in virtual time. */
 import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
+import { PEER_BYTES } from "@/lib/network/signaling/relayPacket";
 import { CONNECT_MS } from "./negotiation";
 import type { ServerWayUse } from "./ports";
 import {
@@ -55,7 +56,7 @@ describe("peers without a direct path", () => {
   });
 
   test("move to direct links when a path appears, and close their sockets", async () => {
-    const { table, tabs } = await isolated(2);
+    const { table, tabs } = await isolated(2, 2);
     await elapse(table, 1_000_000);
     table.network.heal();
     expect(await table.whenReady(() => relayedOf(tabs).every((count) => count === 0), 260_000)).toBe(true);
@@ -84,6 +85,28 @@ describe("peers without a direct path", () => {
     expect(await table.whenReady(() => tabs.every((tab) => story(tab).length >= 9) && isFullMesh(tabs), 20_000)).toBe(
       true,
     );
+  });
+
+  test.each([0, 1])(
+    "are linked again if only the socket of side %i dies, and its peer does not notice",
+    async (side) => {
+      const { table, tabs } = await isolated(12, 2);
+      await elapse(table, 20_000);
+      table.relay.sockets.set(tabs[side]?.session.slice(0, 2 * PEER_BYTES) ?? "", () => undefined);
+      const isRelinked = () => tabs.every((tab) => story(tab).length >= 3) && isFullMesh(tabs);
+      expect(await table.whenReady(isRelinked, 17_000)).toBe(true);
+    },
+  );
+
+  test("keep their links while a page is busy for twenty seconds, and then gets all its pulses at once", async () => {
+    const { table, tabs } = await isolated(11, 2);
+    const [ada] = tabs;
+    await elapse(table, 20_000);
+    ada.toil(20_000);
+    await elapse(table, 20_000);
+    for (let pulse = 0; pulse < 40; pulse++) ada.mesh.obey({ type: "pulse" });
+    await elapse(table, 5_000);
+    expect(tabs.map(story)).toEqual([["up"], ["up"]]);
   });
 
   test("report the server's reason if it does not relay, and are linked once it does", async () => {

@@ -6,7 +6,7 @@ import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { LINK_BYTES, PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
 import type { EncryptedLink } from "./encryptedLink";
-import type { ConnectionId, OpenRelay, RelaySocket } from "./ports";
+import { type ConnectionId, NO_CONNECTION, type OpenRelay, type RelaySocket } from "./ports";
 
 /** The name of this way. */
 export const SERVER = "server";
@@ -33,7 +33,9 @@ interface Route {
 const NEEDED_TICKS = 3;
 /** A failed socket is opened again after one second. */
 const RETRY_TICKS = 2;
-/** Every link gets a response to its pings, so a socket that brings nothing for ten seconds after a packet is dead. */
+/** If nothing arrives for three seconds after a packet, the peers may just be busy. The session then sends itself a packet. */
+const PROBE_TICKS = 6;
+/** After ten seconds, the socket counts as dead. */
 const UNANSWERED_TICKS = 20;
 /** A socket that no link needs is closed after half a minute. */
 const IDLE_TICKS = 60;
@@ -43,11 +45,14 @@ const NO_SOCKET = "No WebSocket reaches the server's relay. A proxy on the way m
 
 interface State {
   readonly open: OpenRelay;
+  readonly self: SessionId;
   /** By the peer and the link of the packet's header. */
   readonly links: Map<string, () => EncryptedLink>;
   socket: RelaySocket | null;
   isOpen: boolean;
   fault: string | null;
+  /** The peers may not know that the last socket has gone. The next socket tells them, by responding to their packets. */
+  hasLostLinks: boolean;
   /** Ticks until the next socket may be opened. */
   retryTicks: number;
   /** Ticks since the oldest packet after which nothing has arrived; null if there is no such packet. */
@@ -56,13 +61,15 @@ interface State {
   idleTicks: number;
 }
 
-export function createServerWay(open: OpenRelay): ServerWay {
+export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
   const state: State = {
     open,
+    self,
     links: new Map(),
     socket: null,
     isOpen: false,
     fault: null,
+    hasLostLinks: false,
     retryTicks: 0,
     unansweredTicks: null,
     neededTicks: 0,
@@ -70,8 +77,8 @@ export function createServerWay(open: OpenRelay): ServerWay {
   };
   return {
     route(to, id, link) {
-      const name = to.slice(0, 2 * PEER_BYTES) + id.slice(0, 2 * LINK_BYTES);
-      const header = concatBytes(Uint8Array.of(ROUTE.onward), fromHex(name));
+      const name = nameOf(to, id);
+      const header = headerOf(name);
       state.links.set(name, link);
       return {
         send: (message) => send(state, header, message),
@@ -87,11 +94,15 @@ export function createServerWay(open: OpenRelay): ServerWay {
   };
 }
 
+const nameOf = (to: SessionId, id: ConnectionId): string => to.slice(0, 2 * PEER_BYTES) + id.slice(0, 2 * LINK_BYTES);
+
+const headerOf = (name: string): Bytes => concatBytes(Uint8Array.of(ROUTE.onward), fromHex(name));
+
 function prepare(state: State): void {
   if (state.socket !== null || state.retryTicks > 0) return;
   const socket = state.open();
   if (socket === null) return;
-  Object.assign(state, { socket, unansweredTicks: 0, idleTicks: 0 });
+  Object.assign(state, { socket, hasLostLinks: false, unansweredTicks: 0, idleTicks: 0 });
   let error: string | undefined;
   socket.binaryType = "arraybuffer";
   socket.addEventListener("open", () => {
@@ -122,18 +133,23 @@ function send(state: State, header: Bytes, message: Bytes): boolean {
 function receive(state: State, packet: Bytes): void {
   state.unansweredTicks = null;
   state.fault = null;
-  const link = state.links.get(toHex(packet.subarray(1, PACKET_HEADER_BYTES)))?.();
-  if (packet[0] === ROUTE.arrived) link?.receive(SERVER, packet.subarray(PACKET_HEADER_BYTES));
-  else if (packet[0] === ROUTE.none) link?.lost(SERVER);
+  const name = toHex(packet.subarray(1, PACKET_HEADER_BYTES));
+  const link = state.links.get(name)?.();
+  // A packet without a message says that the server has no route, or that the peer does not have this link.
+  if (packet.length === PACKET_HEADER_BYTES) link?.lost(SERVER);
+  else if (link === undefined) state.socket?.send(headerOf(name));
+  else link.receive(SERVER, packet.subarray(PACKET_HEADER_BYTES));
 }
 
 function tick(state: State): void {
   state.retryTicks = Math.max(0, state.retryTicks - 1);
-  const isNeeded = [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
+  const isNeeded = state.hasLostLinks || [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
   state.neededTicks = isNeeded ? state.neededTicks + 1 : 0;
   if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
   state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
   const isDead = state.unansweredTicks !== null && ++state.unansweredTicks >= UNANSWERED_TICKS;
+  if (state.isOpen && state.unansweredTicks === PROBE_TICKS)
+    state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
   if (isDead && !state.isOpen) state.fault = NO_SOCKET;
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
 }
@@ -142,5 +158,7 @@ function tick(state: State): void {
 function hangUp(state: State): void {
   state.socket?.close();
   Object.assign(state, { socket: null, isOpen: false, retryTicks: RETRY_TICKS });
-  for (const link of [...state.links.values()]) link().lost(SERVER);
+  const lost = [...state.links.values()].map((link) => link()).filter(({ way }) => way === SERVER);
+  state.hasLostLinks = lost.length > 0;
+  for (const link of lost) link.lost(SERVER);
 }

@@ -6,6 +6,7 @@
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { ROUTE } from "@/lib/network/signaling/relayPacket";
+import { PULSE_MS } from "@/lib/port/mesh";
 import { createEncryptedLink, type EncryptedLink, type Ways } from "./encryptedLink";
 import { introductionOf } from "./introductions";
 import { type Connection, connectionsTo, isLinked, isSeat, liveConnections, type PeerSet } from "./peerSet";
@@ -44,6 +45,7 @@ export const encryptedLinks =
         return wires?.send(way, id, message) ?? false;
       },
       isRelayed: (way) => isRelay(set, way),
+      isWatched: (way) => way === SERVER,
       close() {
         route.close();
         wires?.close(id);
@@ -96,6 +98,15 @@ export const isRelayed = (set: PeerSet, connection: Connection): boolean => isRe
 const isRelay = ({ direct }: PeerSet, way: string): boolean => way === SERVER || direct.has(way as SessionId);
 
 const wayOf = ({ encrypted }: PeerSet, { id }: Connection): string | null => encrypted.get(id)?.way ?? null;
+
+/** The ways count their timeouts in pulses. A page that was busy gets many pulses at once, and those count as one. */
+export function tickWays(set: PeerSet): void {
+  const nowMs = set.deps.world.nowMs();
+  if (nowMs - set.countedAtMs < PULSE_MS / 2) return;
+  set.countedAtMs = nowMs;
+  for (const link of [...set.encrypted.values()]) link.tick();
+  set.server.tick();
+}
 
 /** Tells the page which links go through the server, if that has changed. */
 export function tellServerWay(set: PeerSet): void {

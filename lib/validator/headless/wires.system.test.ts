@@ -60,6 +60,7 @@ async function createStage(): Promise<Stage> {
         find: () => answering.flatMap((addresses) => wires.dial(addresses, ID)),
         send: (way: string, message: Uint8Array<ArrayBuffer>) => wires.send(way, ID, message),
         isRelayed: () => false,
+        isWatched: () => false,
         close: () => wires.close(ID),
       };
       const link: EncryptedLink = createEncryptedLink(

@@ -12,7 +12,8 @@ export interface MemoryRelay {
   cut(isSilent?: boolean): void;
   /** The reason with which each new socket is closed; null if the relay works. */
   refusal: string | null;
-  readonly sockets: ReadonlyMap<string, unknown>;
+  /** By the start of the session key. */
+  readonly sockets: Map<string, unknown>;
   opened: number;
   forwardedBytes: number;
 }
