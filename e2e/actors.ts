@@ -36,7 +36,7 @@ export interface Network {
 /** The pauses between a tab's attempts to come back double up to 15 s. */
 export const BACK_ONLINE_MS = 60_000;
 /** Messages of a browser that say nothing about us. */
-const HARMLESS = /favicon|net::ERR_|Failed to load resource/;
+const HARMLESS = /favicon|net::ERR_|Failed to load resource|^WebSocket connection to .* failed/;
 
 export const test = base.extend<{ network: Network; workspace: Workspace }>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.

@@ -1,6 +1,7 @@
 /** The table before it starts, for those who are not sure of a seat. */
 import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectRole, expectSameTip, JOIN_MS, test } from "./actors";
+import { withoutRelay } from "./walls";
 
 test("who watches a table that still wants somebody may take the seat", async ({ network }) => {
   const code = await network.room({ seats: 3 });
@@ -34,6 +35,7 @@ test("tabs that cannot reach each other are told so, and their table begins when
   context,
 }) => {
   await context.addInitScript(keepApart);
+  await withoutRelay(context);
   const code = await network.room({ seats: 2 });
   const tabs = [await network.tab(code, "?new"), await network.tab(code, "?new")];
   for (const { page } of tabs) {

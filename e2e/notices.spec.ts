@@ -9,6 +9,7 @@ import type { Mode, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { serveBundle } from "@/tools/browser/served";
 import { type Actor, createNetwork, expectBlocks, expectRole, JOIN_MS, test } from "./actors";
+import { withoutRelay } from "./walls";
 
 /** A link that is cut is noticed, and one that does not come up is given up, some seconds later. */
 const CUT_MS = 45_000;
@@ -107,6 +108,7 @@ function report(view: View): void {
 
 test("who cannot be reached is told from who is not there", { tag: "@long" }, async ({ network, context }) => {
   await context.addInitScript(keepLinks);
+  await withoutRelay(context);
   const [ada, ben, cai, dee] = (await network.open(4)) as [Actor, Actor, Actor, Actor];
   await cut(ben);
   await cut(cai);
@@ -144,12 +146,12 @@ test("without its server a table goes on; a tab without links as well is offline
     await expectNotice(
       ada.page,
       "The server is unreachable, but the table keeps running",
-      "Only new visitors have to wait",
+      "Direct links do not need the server",
       null,
     );
     await expectBlocks(ada, 1);
     await cut(ben);
-    await expectNotice(ben.page, "This tab is offline", "reconnects automatically", null);
+    await expectNotice(ben.page, "Neither the server nor any validator responds", "reconnects automatically", null);
     await expectBlocks(ada, 1);
   } finally {
     await served.stop();

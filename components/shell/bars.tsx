@@ -2,7 +2,7 @@
 /**
  * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
  */
-import { Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
+import { Info, Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
@@ -167,7 +167,7 @@ export function HeldBar() {
 function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly onDismiss: () => void }) {
   const { tone, title, text, action, also } = notice;
   return (
-    <Bar tone={tone} icon={<TriangleAlert />} title={title} text={text}>
+    <Bar tone={tone} icon={notice.kind === "through-server" ? <Info /> : <TriangleAlert />} title={title} text={text}>
       {action === "dismiss" ? (
         <Button size="sm" variant="ghost" onClick={onDismiss}>
           Dismiss

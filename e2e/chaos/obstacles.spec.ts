@@ -22,18 +22,16 @@ import {
 import { givenUp } from "@/e2e/failedRounds";
 import { test } from "@/e2e/ownBrowsers";
 import { expectOneVotePerSlot } from "@/e2e/votes";
+import { withoutRelay, withoutUdp } from "@/e2e/walls";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-test("a seat behind a firewall is told so, and the others go on without it", async ({ network, browser }) => {
+test("a seat that has neither UDP nor WebSockets is told so, and the others go on without it", async ({
+  network,
+  browser,
+}) => {
   const walled = await browser.newContext();
-  // Relays alone, of which there are none: what a network that blocks UDP leaves.
-  await walled.addInitScript(() => {
-    window.RTCPeerConnection = class extends RTCPeerConnection {
-      constructor(configuration?: RTCConfiguration) {
-        super({ ...configuration, iceTransportPolicy: "relay" });
-      }
-    };
-  });
+  await withoutUdp(walled);
+  await withoutRelay(walled);
   const { actors, last: dee } = await threeAndOne(network, async (code) => network.tab(code, "?new", walled));
   expect(await expectTrouble(dee, "no-route")).toMatchObject({ action: "retry" });
   const [ada] = actors as [Actor];

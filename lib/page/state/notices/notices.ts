@@ -124,8 +124,8 @@ function offlineNotice(state: TabState): Notice | null {
     ? {
         kind: "offline",
         tone: "warn",
-        title: "This tab is offline",
-        text: `Neither the server nor any validator responds. Either this device has no network, or the server is down and there is no direct link. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
+        title: "Neither the server nor any validator responds",
+        text: `Either this device is offline, or the server is down and there is no direct link. ${state.view.seat === null ? "The" : "Your seat and your votes are kept, and the"} tab reconnects automatically.`,
         action: "none",
       }
     : null;

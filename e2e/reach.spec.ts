@@ -1,0 +1,52 @@
+/** Links through the server while that server restarts, or does not relay. */
+import { expect, test } from "@playwright/test";
+import { serveBundle } from "@/tools/browser/served";
+import { type Actor, createNetwork, expectFinal, expectOnline, expectSameOrder, JOIN_MS } from "./actors";
+import { expectOneVotePerSlot } from "./votes";
+import { expectRelayed, withoutUdp } from "./walls";
+
+test("relayed validators return by themselves after the server is killed, and lose no transaction", async ({
+  context,
+}) => {
+  let server = await serveBundle(undefined, { STUN_PORT: "0" });
+  try {
+    await withoutUdp(context);
+    const actors = await createNetwork(context, server.url).open(3);
+    const [ada] = actors as [Actor];
+    const before = await ada.submit("before");
+    await expectFinal(ada, before.id);
+
+    await server.kill();
+    await expectOnline(actors, false);
+    await expect(ada.page.getByText(/the server is down and there is no direct link/)).toBeVisible();
+    const meanwhile = await Promise.all(actors.map((actor) => actor.submit(`meanwhile, by ${actor.name}`)));
+    server = await serveBundle(Number(new URL(server.url).port), { STUN_PORT: "0" });
+
+    await expectSameOrder(
+      actors,
+      [before, ...meanwhile].map(({ id }) => id),
+    );
+    for (const actor of actors) await expectRelayed(actor, 2);
+    await expectOneVotePerSlot(actors);
+  } finally {
+    await server.stop();
+  }
+});
+
+test("with RELAY=0, the lobby of two tabs without a path names that cause", async ({ context }) => {
+  const server = await serveBundle(undefined, { STUN_PORT: "0", RELAY: "0" });
+  try {
+    await withoutUdp(context);
+    const network = createNetwork(context, server.url);
+    const code = await network.room({ seats: 2 });
+    for (const { page } of [await network.tab(code, "?new"), await network.tab(code, "?new")])
+      await expect(page.getByRole("main").getByRole("alert")).toContainText(
+        /no connection with .* turned the relay off/,
+        {
+          timeout: JOIN_MS,
+        },
+      );
+  } finally {
+    await server.stop();
+  }
+});
