@@ -6,9 +6,11 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
+const FILE = { close: () => undefined };
+
 test.each([
-  ["NoModificationAllowedError", 500, ["file", "file"]],
-  ["InvalidStateError", 500, ["file", "file"]],
+  ["NoModificationAllowedError", 500, [FILE, FILE]],
+  ["InvalidStateError", 500, [FILE, FILE]],
   ["InvalidStateError", 5_000, { code: "blocked" }],
   ["UnknownError", 500, { code: "failed" }],
   ["NotSupportedError", 5_000, null],
@@ -17,10 +19,10 @@ test.each([
   class Handle {
     async createSyncAccessHandle() {
       if (performance.now() < freeMs) throw new DOMException("", name);
-      return "file";
+      return FILE;
     }
   }
-  const folder = { getFileHandle: async () => new Handle() };
+  const folder = { getFileHandle: async () => new Handle(), removeEntry: async () => undefined };
   vi.stubGlobal("FileSystemFileHandle", Handle);
   vi.stubGlobal("navigator", { storage: { getDirectory: async () => ({ getDirectoryHandle: async () => folder }) } });
   const opened = openBrowserFiles("seat").catch((fault: unknown) => fault);

@@ -24,9 +24,24 @@ export async function openBrowserFiles(seat: string): Promise<JournalFiles | nul
     return [one, await openFile(folder, second)];
   } catch (fault) {
     one?.close();
-    // Outside Apple's systems, WebKit can have the method without its implementation (`IPC::SharedFileHandle::create`).
-    if (fault instanceof StorageError && nameOf(fault.cause) === "NotSupportedError") return null;
+    if (await opensNoFile(folder)) return null;
     throw fault;
+  }
+}
+
+/**
+ * Outside Apple's systems, WebKit can have the method without its implementation (`IPC::SharedFileHandle::create`). Only a new
+ * file shows that, because a file that WebKitGTK 2.50 has refused once counts as open from then on.
+ */
+async function opensNoFile(folder: FileSystemDirectoryHandle): Promise<boolean> {
+  const name = `probe-${crypto.randomUUID()}`;
+  try {
+    (await openFile(folder, name)).close();
+    return false;
+  } catch (fault) {
+    return fault instanceof StorageError && nameOf(fault.cause) === "NotSupportedError";
+  } finally {
+    await folder.removeEntry(name).catch(() => undefined);
   }
 }
 
