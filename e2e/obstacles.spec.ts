@@ -2,6 +2,26 @@ import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectTrouble, JOIN_MS } from "./actors";
 import { test } from "./ownBrowsers";
 
+test("a browser with neither WebRTC nor the relay is told so, and validates when the relay is back", async ({
+  network,
+  browser,
+}) => {
+  const without = await browser.newContext();
+  await without.addInitScript(() => Reflect.deleteProperty(window, "RTCPeerConnection"));
+  let isBlocked = true;
+  await without.routeWebSocket(/\/relay/, (socket) =>
+    isBlocked ? socket.close({ code: 4_000, reason: "The relay is off." }) : void socket.connectToServer(),
+  );
+  const code = await network.room({ seats: 2 });
+  const [ada, ben] = [await network.tab(code, "?new", without), await network.tab(code, "?new")];
+  await expectTrouble(ada, "no-webrtc");
+  await expect(ada.page.getByRole("button", { name: "Open the sandbox" })).toBeVisible();
+  isBlocked = false;
+  for (const tab of [ada, ben]) await expectRole(tab, "validating");
+  expect((await ada.status()).trouble).toBeNull();
+  await without.close();
+});
+
 test("a page that an extension changed before it began works all the same", { tag: "@long" }, async ({
   network,
   page,

@@ -53,20 +53,24 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
   }
 }
 
-/** Notes the use of the server's relay, and shows and clears errors about links. */
-export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent): void {
-  const { trouble, view, serverWay } = store.getState();
+/**
+ * Notes the use of the server's relay, and shows and clears errors about links.
+ * @param needsRelay true in a browser without WebRTC, where another network would not help
+ */
+export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent, needsRelay = false): void {
+  const { trouble, view, serverWay, online } = store.getState();
   if (event.type === "serverWay") store.setState({ serverWay: { sessions: event.sessions, fault: event.fault } });
   // A link that comes up after all clears the error that there was none.
   if (event.type === "linkUp" && OF_LINKS.includes(trouble?.code ?? "")) store.setState({ trouble: null });
   if (event.type !== "unreached" || view.peers.length > 0 || event.reason.code !== "unreachable") return;
   const error = userErrorOf("no-route", event.reason.detail);
   if (serverWay.fault === null) return store.setState({ trouble: error });
+  if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.fault) });
   const text = `${relayFaultWords(serverWay.fault)} This tab keeps retrying.`;
   store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.fault}` } });
 }
 
-const OF_LINKS: readonly string[] = ["no-route", "bad-signature"];
+const OF_LINKS: readonly string[] = ["no-route", "no-webrtc", "bad-signature"];
 
 /**
  * P25: the attempt is over. A tab that missed it, perhaps because it slept, takes its seat again by a new presence. One

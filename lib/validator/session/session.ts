@@ -216,7 +216,8 @@ async function join(
   if (why !== "seat-in-use") rememberSeat(platform.memory, roomCode, why === null ? signingKey : null);
   const overPlainHttp = platform.subtle === undefined;
   store.setState({ self: { session, signingKey, purpose, why, durable, isKeyReadable, overPlainHttp } });
-  links.mesh.on((event) => onMesh(active, event));
+  const needsRelay = platform.rtc === null && platform.openWires === undefined;
+  links.mesh.on((event) => onMesh(active, event, needsRelay));
   signaling.on((event) => {
     void onSignaling(active, event);
     if (isTurnedAway(store.getState(), event)) void on.turnedAway();

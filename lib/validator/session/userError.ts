@@ -93,7 +93,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   "no-webrtc": [
     "This browser cannot connect directly to others",
-    "Validators communicate over WebRTC, which is missing or turned off in this browser. Current versions of Chrome, Edge, Firefox and Safari support it. The sandbox and replays work without it.",
+    "WebRTC is missing or turned off in this browser, and the server's relay is not available. This tab keeps retrying. Current versions of Chrome, Edge, Firefox and Safari have WebRTC. The sandbox and replays work without it.",
     "sandbox",
   ],
   storage: [
