@@ -40,5 +40,6 @@ export const RELEASE_FILES = {
   pages: specs(`accessible bar checkpoint events find incident invitation loading lobby looks misbehave moment notices
     obstacles preferences presenter returning signaling strip views`),
   firefox: specs("firefox"),
+  webkit: specs("webkit"),
   promises: inFolder("tools/testing", "promises"),
 } as const satisfies Record<string, readonly string[]>;
