@@ -3,6 +3,7 @@
  * while its packets wait for their turn (turns.ts). A packet is dropped only if a queue stays full, and the sender is then told
  * that there is no route, which ends its link.
  */
+import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 import { fullBucket, spend, type TokenBucket, tokensAt } from "@/lib/base/tokenBucket";
 import type { Buckets } from "@/lib/network/http/buckets";
@@ -53,9 +54,17 @@ export function createExchange(deps: ExchangeDeps) {
   const { counts } = deps;
   const giveTurns = createTurns<Member>(deps.limits, deps.now, (sender) => forward(deps, sender));
   return {
-    memberOf(place: Pick<Member, "socket" | "room" | "session" | "address">): Member {
+    /** @param wire the connection below the WebSocket */
+    memberOf(place: Pick<Member, "socket" | "room" | "session" | "address">, wire: Duplex): Member {
       const outbox = createOutbox<Member>(
-        (packet, done) => place.socket.send(packet, done),
+        (packet, done) => {
+          // The packets of one turn share a system call.
+          if (wire.writableCorked === 0) {
+            wire.cork();
+            process.nextTick(() => wire.uncork());
+          }
+          place.socket.send(packet, done);
+        },
         (bytes) => {
           place.room.queuedBytes += bytes;
           counts.queuedBytes += bytes;

@@ -47,6 +47,11 @@ interface Ticket {
   readonly stream: StreamKey;
 }
 
+interface Connection {
+  readonly address: string;
+  readonly wire: Duplex;
+}
+
 export type Relay = ReturnType<typeof createRelay>;
 
 interface State extends ExchangeDeps {
@@ -81,7 +86,9 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, address: string) {
       const ticket = await ticketOf(hub, request).catch(unreached);
       if (ticket.ok)
-        server.handleUpgrade(request, socket, head, (client) => admit(state, exchange, client, address, ticket.value));
+        server.handleUpgrade(request, socket, head, (client) =>
+          admit(state, exchange, client, { ...ticket.value, address, wire: socket }),
+        );
       else count(state, ticket.error.code);
       return ticket.ok ? undefined : ticket.error;
     },
@@ -114,9 +121,9 @@ async function ticketOf(hub: Hub, { url = "", headers }: IncomingMessage): Promi
     : err(refuse("unknown-session", `session ${session.value} has not joined the room`));
 }
 
-function admit(state: State, exchange: Exchange, socket: WebSocket, address: string, ticket: Ticket): void {
+function admit(state: State, exchange: Exchange, socket: WebSocket, ticket: Ticket & Connection): void {
   const { rooms, members } = state;
-  const { code, session } = ticket;
+  const { code, session, address } = ticket;
   // After a protocol error the library closes the socket itself.
   socket.on("error", ({ code }: NodeJS.ErrnoException) =>
     count(state, code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH" ? "too-large" : "malformed"),
@@ -127,7 +134,7 @@ function admit(state: State, exchange: Exchange, socket: WebSocket, address: str
   const closing = state.closed ?? limitFor(state, address);
   if (closing !== undefined) return close(state, socket, closing);
   const room = rooms.get(code) ?? { code, members: new Map(), bucket: fullBucket(), queuedBytes: 0 };
-  const member = exchange.memberOf({ socket, room, session, address });
+  const member = exchange.memberOf({ socket, room, session, address }, ticket.wire);
   rooms.set(code, room);
   room.members.set(peerOf(session), member);
   state.counts.sockets = members.set(member, ticket.stream).size;

@@ -2,7 +2,7 @@
  * Decides whose packets the relay forwards next. Rooms take turns, and so do the senders of a room. A turn ends after a fixed
  * cost, and the event loop runs between two turns. While the bucket of a room or of the server is empty, its senders wait.
  */
-import { fullBucket, spend, type TokenBucket, tokensAt } from "@/lib/base/tokenBucket";
+import { fullBucket, spend, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
 import type { RelayLimits } from "./limits";
 
 /** As much as the largest packet, so that senders of small packets get the same share. */
@@ -30,6 +30,8 @@ export function createTurns<S extends Sender>(
   let isDue = false;
   let isRetrying = false;
 
+  const has = (bucket: TokenBucket, rate: TokenRate): boolean => tokensAt(bucket, rate, now()) > 0;
+
   function serve(sender: S): boolean {
     let spent = 0;
     for (let packet = sender.inbox[0]; packet !== undefined && spent < TURN_COST; packet = sender.inbox[0]) {
@@ -43,9 +45,9 @@ export function createTurns<S extends Sender>(
 
   /** Serves the first sender that can proceed, and moves it and its room to the end of the line. */
   function takeTurn(): boolean {
-    if (tokensAt(server, limits.server, now()) <= 0) return false;
+    if (!has(server, limits.server)) return false;
     for (const [room, senders] of waiting) {
-      if (tokensAt(room.bucket, limits.room, now()) <= 0) continue;
+      if (!has(room.bucket, limits.room)) continue;
       for (const sender of senders) {
         if (!serve(sender) && sender.inbox.length > 0) continue;
         senders.delete(sender);
@@ -77,7 +79,11 @@ export function createTurns<S extends Sender>(
   }
 
   return (sender) => {
-    waiting.set(sender.room, (waiting.get(sender.room) ?? new Set<S>()).add(sender));
-    if (!isDue) run();
+    const { room } = sender;
+    // A room in which no sender waits does not have to wait for the turns of other rooms.
+    if (!waiting.has(room) && has(server, limits.server) && has(room.bucket, limits.room)) serve(sender);
+    if (sender.inbox.length === 0) return;
+    waiting.set(room, (waiting.get(room) ?? new Set<S>()).add(sender));
+    runSoon();
   };
 }
