@@ -268,7 +268,7 @@ function onHead(response: ServerResponse, run: () => void): void {
 
 /** The only upgrades are WebSockets: to the relay, and to a table's JSON-RPC endpoint. */
 async function upgrade(front: Front, handshake: Handshake): Promise<void> {
-  const { request, socket, head } = handshake;
+  const { request, socket } = handshake;
   const { gateway } = front.hub;
   socket.on("error", () => socket.destroy());
   const address = identifyClient(front, request);
@@ -278,10 +278,7 @@ async function upgrade(front: Front, handshake: Handshake): Promise<void> {
     return refuseHandshake(socket, refuse("unknown-endpoint", "only a devnet serves /rpc"));
   const paid = front.gate({ url: request.url, address, contentLength: undefined });
   if (!paid.ok) return refuseHandshake(socket, paid.error);
-  if (isForRelay) {
-    const refusal = await front.relay.upgrade(request, socket, head, address);
-    return refusal && refuseHandshake(socket, refusal);
-  }
+  if (isForRelay) return front.relay.upgrade(handshake, address);
   await gateway?.start?.();
   forwardSocket(gateway?.place ?? null, address, handshake);
 }

@@ -24,6 +24,8 @@ export interface Room {
 
 export interface Member {
   readonly socket: WebSocket;
+  /** The connection below the WebSocket. */
+  readonly wire: Duplex;
   readonly room: Room;
   readonly session: SessionId;
   readonly address: string;
@@ -54,8 +56,8 @@ export function createExchange(deps: ExchangeDeps) {
   const { counts } = deps;
   const giveTurns = createTurns<Member>(deps.limits, deps.now, (sender) => forward(deps, sender));
   return {
-    /** @param wire the connection below the WebSocket */
-    memberOf(place: Pick<Member, "socket" | "room" | "session" | "address">, wire: Duplex): Member {
+    memberOf(place: Pick<Member, "socket" | "wire" | "room" | "session" | "address">): Member {
+      const { socket, wire } = place;
       const outbox = createOutbox<Member>(
         (packet, done) => {
           // The packets of one turn share a system call.
@@ -63,7 +65,7 @@ export function createExchange(deps: ExchangeDeps) {
             wire.cork();
             process.nextTick(() => wire.uncork());
           }
-          place.socket.send(packet, done);
+          socket.send(packet, done);
         },
         (bytes) => {
           place.room.queuedBytes += bytes;

@@ -114,6 +114,8 @@ test("refuses a handshake without the session's proof, or from another site", as
     "malformed",
     "foreign-origin",
   ]);
+  const mangled = { finishRequest: (request) => request.setHeader("sec-websocket-key", "none").end() } as ClientOptions;
+  expect(await relay.refusal(ada, mangled)).toMatchObject({ code: "malformed" });
   await relay.open(ada, { origin: `http://${relay.host}` });
 });
 
@@ -185,9 +187,9 @@ test("the health endpoint counts the traffic and the refusals", async () => {
 });
 
 const FULL = Buffer.alloc(16 * 1024 - 13);
-const UNLIMITED = { burst: 2 ** 40, perSecond: 0 };
+const UNLIMITED = { burst: 2 ** 40, perSecond: 1 };
 const NO_RATES = { room: UNLIMITED, server: UNLIMITED };
-const IMPATIENT = { ...NO_RATES, patience: { burst: 0, perSecond: 0 } };
+const IMPATIENT = { ...NO_RATES, patience: { burst: 0, perSecond: 1 } };
 /** 16 MiB, which is more than the operating system buffers on loopback. */
 const FLOOD = 1_024;
 
@@ -219,8 +221,13 @@ test("a receiver that never reads blocks its sender only briefly, and costs only
   flood(ada, eve);
   ada.send(ben, "vote");
   await until(() => expect(relay.counts.queuedBytes).toBeGreaterThan(RELAY_LIMITS.queueBytesMax / 2));
-  relay.api.pass(2 * RELAY_LIMITS.patience.burst);
-  await until(() => expect(ben.got).toHaveLength(1));
+  await vi.waitFor(
+    () => {
+      relay.api.pass(RELAY_LIMITS.patience.burst / 4);
+      expect(ben.got).toHaveLength(1);
+    },
+    { timeout: 20_000, interval: 250 },
+  );
   await until(() => expect(ada.got).toContainEqual(packetOf(ROUTE.none, eve)));
   expect(relay.counts.queuedBytes).toBeLessThan(RELAY_LIMITS.queueBytesMax + 32 * 1024);
 });

@@ -4,11 +4,12 @@
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { type ServerOptions, type WebSocket, WebSocketServer } from "ws";
+import { type ServerOptions, WebSocketServer } from "ws";
 import { err, ok, type Result } from "@/lib/base/result";
 import { fullBucket, takeToken } from "@/lib/base/tokenBucket";
 import { createBuckets } from "@/lib/network/http/buckets";
 import { originFault } from "@/lib/network/http/door";
+import { type Handshake, refuseHandshake } from "@/lib/network/server/front/forwardSocket";
 import type { Hub } from "@/lib/network/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/network/server/rooms/entry";
 import { unknownRoom, unreached } from "@/lib/network/server/rooms/rooms";
@@ -47,10 +48,7 @@ interface Ticket {
   readonly stream: StreamKey;
 }
 
-interface Connection {
-  readonly address: string;
-  readonly wire: Duplex;
-}
+type Connection = Pick<Member, "socket" | "wire" | "address">;
 
 export type Relay = ReturnType<typeof createRelay>;
 
@@ -80,17 +78,18 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     onNoRoute: advice.noRoute,
   };
   const exchange = createExchange(state);
+  function turnAway(wire: Duplex, refusal: Refusal): void {
+    count(state, refusal.code);
+    refuseHandshake(wire, refusal);
+  }
+  server.on("wsClientError", ({ message }, wire) => turnAway(wire, refuse("malformed", message)));
   return {
     counts: state.counts,
-    /** Resolves to a refusal if the caller has to refuse the handshake. */
-    async upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, address: string) {
+    /** @param address the rate-limit key of the client's address */
+    async upgrade({ request, socket: wire, head }: Handshake, address: string): Promise<void> {
       const ticket = await ticketOf(hub, request).catch(unreached);
-      if (ticket.ok)
-        server.handleUpgrade(request, socket, head, (client) =>
-          admit(state, exchange, client, { ...ticket.value, address, wire: socket }),
-        );
-      else count(state, ticket.error.code);
-      return ticket.ok ? undefined : ticket.error;
+      if (!ticket.ok) return turnAway(wire, ticket.error);
+      server.handleUpgrade(request, wire, head, (socket) => admit(state, exchange, { socket, wire, address }, ticket.value));
     },
     noUpgrade: advice.noUpgrade,
     review: (code: RoomCode) => review(state, code),
@@ -121,9 +120,10 @@ async function ticketOf(hub: Hub, { url = "", headers }: IncomingMessage): Promi
     : err(refuse("unknown-session", `session ${session.value} has not joined the room`));
 }
 
-function admit(state: State, exchange: Exchange, socket: WebSocket, ticket: Ticket & Connection): void {
+function admit(state: State, exchange: Exchange, connection: Connection, ticket: Ticket): void {
   const { rooms, members } = state;
-  const { code, session, address } = ticket;
+  const { socket, address } = connection;
+  const { code, session } = ticket;
   // After a protocol error the library closes the socket itself.
   socket.on("error", ({ code }: NodeJS.ErrnoException) =>
     count(state, code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH" ? "too-large" : "malformed"),
@@ -132,9 +132,9 @@ function admit(state: State, exchange: Exchange, socket: WebSocket, ticket: Tick
   if (older !== undefined) end(state, older, "replaced");
   // A browser cannot read a refused handshake, but it can read why an open socket was closed.
   const closing = state.closed ?? limitFor(state, address);
-  if (closing !== undefined) return close(state, socket, closing);
+  if (closing !== undefined) return close(state, connection, closing);
   const room = rooms.get(code) ?? { code, members: new Map(), bucket: fullBucket(), queuedBytes: 0 };
-  const member = exchange.memberOf({ socket, room, session, address }, ticket.wire);
+  const member = exchange.memberOf({ ...connection, room, session });
   rooms.set(code, room);
   room.members.set(peerOf(session), member);
   state.counts.sockets = members.set(member, ticket.stream).size;
@@ -196,20 +196,21 @@ function review(state: State, code: RoomCode): void {
 function end(state: State, member: Member, closing?: Closing): void {
   if (!state.members.delete(member)) return;
   state.counts.sockets--;
-  const { room, outbox, socket } = member;
+  const { room, outbox } = member;
   room.members.delete(peerOf(member.session));
   member.inbox.length = 0;
   for (const sender of outbox.queues.keys()) outbox.drop(sender);
   for (const receiver of room.members.values()) receiver.outbox.drop(member);
-  // The client's close frame may be behind packets that have not been read.
-  socket.resume();
-  if (closing !== undefined) close(state, socket, closing);
+  if (closing !== undefined) close(state, member, closing);
 }
 
-function close(state: State, socket: WebSocket, closing: Closing): void {
+function close(state: State, { socket, wire }: Connection, closing: Closing): void {
   const [code, reason] = CLOSINGS[closing];
   count(state, closing);
   socket.close(code, reason);
+  // No bucket slows this client any more, so its further bytes are discarded without parsing them.
+  wire.removeAllListeners("data").end();
+  socket.resume();
 }
 
 function count({ counts: { refusals } }: State, reason: string): void {

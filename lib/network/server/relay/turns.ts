@@ -70,7 +70,7 @@ export function createTurns<S extends Sender>(
     setTimeout(() => {
       isRetrying = false;
       runSoon();
-    }, RETRY_MS);
+    }, RETRY_MS).unref();
   }
 
   function runSoon(): void {
