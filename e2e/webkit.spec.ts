@@ -1,6 +1,6 @@
 /** A validator in WebKit, the engine of every browser on an iPhone. WebKitGTK has no WebRTC, so its links are relayed. */
 import { writeFile } from "node:fs/promises";
-import { expect } from "@playwright/test";
+import { expect } from "@/lib/playwright/index";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, expectFinal, expectRole, expectSameOrder, JOIN_MS } from "./actors";
 import { EVM, paymentsOn, rpcOf } from "./ethereumNodes";
