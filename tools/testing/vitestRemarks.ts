@@ -9,7 +9,7 @@ export default class implements Reporter {
     const { state, errors = [] } = test.result();
     if (state === "skipped") addRemarks([{ type: "skipped", ...where }]);
     if (state === "failed") addRemarks([{ type: "failed", ...where, error: errors.at(-1)?.message }]);
-    if (test.diagnostic()?.flaky !== true) return;
+    if (test.diagnostic()?.flaky !== true || test.options.fails) return;
     addRemarks([{ type: "retried", ...where, error: errors[0]?.message }]);
     for (const { stack, message } of errors) console.error(`First attempt of ${where.test}: ${stack ?? message}`);
   };
