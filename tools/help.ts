@@ -28,6 +28,7 @@ export const ALL_SUMMARIES = {
   "bench:sealed": "Measures sealed transactions on devnets of 4, 7 and 16 seats.",
   "bench:evm": "Measures the Ethereum chain of a devnet beside anvil.",
   "bench:seats": "Measures how latency and traffic scale with the number of validators.",
+  "bench:relay": "Measures the latency, CPU use and fairness of the server's relay. Requires Linux.",
   "bench:bridge": "Measures deposits and withdrawals on a devnet with a Layer 1.",
   "bench:beside": "Compares tabs and the HTTP API with four CometBFT nodes, also across distant sites. Requires Go.",
   "bench:api": "Measures the HTTP API and the SDK: latency, large transactions, many readers, catch-up and overload.",

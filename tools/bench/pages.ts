@@ -9,6 +9,7 @@ import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
+import { relayTable } from "@/tools/bench/relay/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { degradedTable, seatsTable } from "@/tools/bench/seats/results";
 import { besideTable, headlineTable } from "./beside";
@@ -36,6 +37,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       sealed: captioned(sealedTable, readFigures("sealed")),
       seats: captioned(seatsTable, readFigures("seats")),
       degraded: captioned(degradedTable, readFigures("seats")),
+      relay: captioned(relayTable, readFigures("relay")),
       bridge: captioned(bridgeTable, readFigures("bridge")),
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },

@@ -7,6 +7,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { ApiResults } from "@/tools/bench/api/results";
 import type { EvmResults } from "@/tools/bench/evm/results";
+import type { RelayResults } from "@/tools/bench/relay/results";
 import type { SealedResults } from "@/tools/bench/sealed/results";
 import type { SeatsResults } from "@/tools/bench/seats/results";
 import type { BesideResults } from "./beside";
@@ -26,6 +27,7 @@ export interface Stored {
   readonly evm: EvmResults;
   readonly sealed: SealedResults;
   readonly seats: SeatsResults;
+  readonly relay: RelayResults;
   readonly bridge: BridgeResults;
 }
 

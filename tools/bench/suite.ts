@@ -4,7 +4,7 @@
  * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
  * docs/internals/benchmarks.md.
  */
-export const BENCHMARKS = ["beside", "demo", "api", "evm", "sealed", "seats", "bridge"] as const;
+export const BENCHMARKS = ["beside", "demo", "api", "evm", "sealed", "seats", "relay", "bridge"] as const;
 
 export type Benchmark = (typeof BENCHMARKS)[number];
 
@@ -48,6 +48,7 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
   },
   sealed: { minutes: 2, commands: ["bench:sealed --seconds 3"], smoke: "bench:sealed --seats 4 --seconds 1" },
   seats: { minutes: 1, commands: ["bench:seats --seconds 20"], smoke: "bench:seats --seats 4 --seconds 1" },
+  relay: { minutes: 4, commands: ["bench:relay"], smoke: "bench:relay --seconds 1" },
   bridge: { minutes: 2, commands: ["bench:bridge --times 20"], smoke: "bench:bridge --times 1" },
 };
 

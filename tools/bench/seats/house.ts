@@ -2,6 +2,7 @@
  * The parent's handle on a child process that runs several headless validators (residents.ts). Only one request may be
  * pending at a time.
  */
+import { programArgs } from "@/lib/cli/tools";
 import { startProcess } from "@/tools/harness/process";
 import type { Sends } from "./sends";
 
@@ -16,8 +17,8 @@ export interface Wanted {
   readonly links: Links;
 }
 
-/** The transport between validators: TCP, or WebRTC as between browsers. */
-export type Links = "webrtc" | "tcp";
+/** The transport between validators: TCP, WebRTC as between browsers, or only the server's relay. */
+export type Links = "webrtc" | "tcp" | "server";
 
 export type Asked =
   | { readonly type: "open"; readonly wanted: Wanted }
@@ -60,7 +61,7 @@ export interface House {
 }
 
 export function openHouse(): House {
-  const args = ["--import", "tsx", "tools/bench/seats/residents.ts"];
+  const args = programArgs("tools/bench/seats/residents.ts");
   const residents = startProcess(process.execPath, args, { ipc: true, stdout: "inherit" });
   return {
     async ask(asked) {

@@ -157,7 +157,7 @@ export function compare(chains: readonly Chain[], accepted: readonly string[]): 
   };
 }
 
-async function until(houses: readonly House[], limitMs: number, isSo: (all: Look) => boolean): Promise<Look> {
+export async function until(houses: readonly House[], limitMs: number, isSo: (all: Look) => boolean): Promise<Look> {
   for (const endMs = performance.now() + limitMs; ; await pause(LOOK_MS)) {
     const all = await lookAtAll(houses);
     if (isSo(all)) return all;

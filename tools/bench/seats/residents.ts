@@ -37,13 +37,16 @@ async function loadRtc(): Promise<WebRtc> {
 }
 
 async function open({ origin, room, folder, names, others, links }: Wanted): Promise<void> {
-  rtc ??= await loadRtc();
-  const counted = rtc;
+  const isRelayed = links === "server";
+  async function load() {
+    rtc ??= await loadRtc();
+    return ok(rtc);
+  }
   for (const name of names) {
     const about = { roomCode: room, networkId: null, origin, folder: `${folder}/${name}`, name, watch: false };
     const opened = await openHeadless(
-      about,
-      async () => ok(counted),
+      isRelayed ? { ...about, addresses: { isTcpOnly: true } } : about,
+      load,
       links === "tcp" ? countWires(listenForWires, sends) : async () => ok(null),
     );
     if (!opened.ok) throw new Error(opened.error);
@@ -62,7 +65,7 @@ async function open({ origin, room, folder, names, others, links }: Wanted): Pro
       if (event.type === "certified" && event.certificate.type === "nullify") resident.failedRounds++;
     });
     await session.start();
-    await untilLinked(others);
+    if (!isRelayed) await untilLinked(others);
   }
 }
 
