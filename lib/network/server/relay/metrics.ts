@@ -1,6 +1,6 @@
 /** What the relay counts, for `/api/health`. */
 
-export const RELAY_METRICS = {
+const RELAY_METRICS = {
   sockets: ["roundtable_relay_sockets", "gauge", "Open sockets"],
   queuedBytes: ["roundtable_relay_queued_bytes", "gauge", "Memory of the packets that wait for their receivers"],
   bytes: ["roundtable_relay_bytes_total", "counter", "Bytes forwarded, without the headers of WebSocket and TCP"],
