@@ -48,10 +48,6 @@ export const programArgs = (path: string, root = ROOT): readonly [launcher: stri
   resolve(root, path),
 ];
 
-/** Runs one of our own programs with its output shown. Resolves to the exit code. */
-export const runScript = (path: string, args: readonly string[] = []): Promise<number> =>
-  run(process.execPath, [...programArgs(path), ...args]);
-
 /**
  * Resolves to the exit code; a child that was ended by a signal or never started counts as 1. SIGTERM is passed on to
  * the child; an interrupt at the terminal reaches both processes anyway.
