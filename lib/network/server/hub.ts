@@ -25,7 +25,7 @@ import { createStreams, type Streams } from "@/lib/network/server/streams/stream
 import type { StunPlace } from "@/lib/network/server/stun/stunSocket";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
 import { type ServerEvent, serverEventSchema } from "@/lib/network/signaling/events";
-import { STREAM_SESSIONS_MAX, type StreamId } from "@/lib/network/signaling/fields";
+import { type RoomCode, STREAM_SESSIONS_MAX, type StreamId } from "@/lib/network/signaling/fields";
 import type { IceServers } from "@/lib/network/signaling/ice";
 import { toJson } from "@/lib/network/signaling/messages";
 import type { Poll } from "@/lib/network/signaling/polls";
