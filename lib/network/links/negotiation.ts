@@ -17,7 +17,7 @@ import { isEncryptedBody, type LinkSignalKind, parseSignal, saysBundles, saysFal
  */
 export const CONNECT_MS = 15_000;
 /** From the answer until the next way is tried too. A path that exists is mostly found within a few round trips. */
-export const PATH_MS = 2_000;
+const PATH_MS = 2_000;
 /** Of the time between two ticks so much counts. */
 const TICK_MS_MAX = 2 * PULSE_MS;
 /** Remote candidates beyond this are ignored; a machine with many networks has about 20. */
