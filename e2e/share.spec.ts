@@ -37,9 +37,9 @@ test("a host on loopback gives the lobby a tunnel's address, which outlasts a re
 test("behind a tunnel that rewrites headers and holds streams back, the host sees a guest", async ({
   page,
   browser,
-  baseURL = "",
+  baseURL,
 }) => {
-  const tunnel = await openTunnel(baseURL, { holdsBack: true, rewrites: ["host", "origin"] });
+  const tunnel = await openTunnel(String(baseURL), { holdsBack: true, rewrites: ["host", "origin"] });
   const guest = await browser.newPage();
   try {
     await startTable(page, tunnel.origin);
