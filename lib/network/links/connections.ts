@@ -58,7 +58,8 @@ export function connect(
   if (slow !== undefined) slow.hasFallback = true;
   const id = offer?.id ?? toHex(world.randomBytes(16));
   const role = offer === undefined ? "offerer" : "answerer";
-  const links = isEncrypted ? encryptedLinks(set, member, id) : deps.links;
+  const isPatient = slow !== undefined || (deps.links === null && !isDialable(set, member));
+  const links = isEncrypted ? encryptedLinks(set, member, id, isPatient) : deps.links;
   if (links === null) {
     // An answer of the wrong type ends the peer's WebRTC attempt at once, and its next attempt is an encrypted link.
     path.send(member.session, "answer", id, withFeatures(encryptedBody(toHex(world.randomBytes(32)))));
@@ -98,6 +99,7 @@ export function connect(
     neededAtMs: world.nowMs(),
     retryMs: set.pathless.get(member) === "webrtc" ? RETRY_MS.tried : RETRY_MS.untried,
     hasFallback: false,
+    beside: slow,
     isToldNear: false,
   };
   connections.set(id, connection);
@@ -105,7 +107,9 @@ export function connect(
 }
 
 function takeBudget(set: PeerSet, member: Member, isEncrypted: boolean): boolean {
-  if (set.connections.size + reservedFrom(set, member) >= LIVE_MAX) return false;
+  // A WebRTC attempt and its fallback take one place.
+  const places = [...set.connections.values()].filter(({ beside }) => !beside || !set.connections.has(beside.id));
+  if (places.length + reservedFrom(set, member) >= LIVE_MAX) return false;
   const isOptional = !isEncrypted && isRelayedTo(set, member);
   return spend(set.dials, keyOf(member), standingOf(set, member), set.deps.world.nowMs(), isOptional);
 }
@@ -209,7 +213,7 @@ function onMessage(set: PeerSet, connection: Connection, lane: Lane, bytes: Byte
 
 function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): void {
   const { deps, dials, connections, encrypted, direct, pathless } = set;
-  const { member, liveSinceMs } = connection;
+  const { member, liveSinceMs, beside } = connection;
   const { session, seatKey } = member;
   const nowMs = deps.world.nowMs();
   connections.delete(connection.id);
@@ -219,10 +223,15 @@ function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): 
   const isOurs = reason.code === "replaced" || reason.code === "shutdown";
   // An attempt beside a link or another attempt says nothing about whether the peer can be reached.
   const isFailure = !isOurs && (liveSinceMs !== null || reason.code === "fault" || !isConnected(set, session));
-  const lacksPath = !isOurs && connection.peerLink.lacksPath;
+  const lacksPath = !isOurs && beside === undefined && connection.peerLink.lacksPath;
   const hasUntriedWay = lacksPath && kind === "webrtc" && !pathless.has(member) && set.addresses.has(session);
   if (lacksPath && direct.get(session)?.peerLink.health !== "well") pathless.set(member, kind);
-  if (isFailure) failed(dials, keyOf(member), reason.code === "fault", chance(deps.world), nowMs);
+  // The backoff starts after WebRTC has had its turn too, so that a relay that never works does not halve WebRTC's attempts.
+  const isWebRtcNext = lacksPath && kind === "encrypted" && !needsEncrypted(set, member);
+  const isFault = reason.code === "fault";
+  if (isFault || (isFailure && !isWebRtcNext)) failed(dials, keyOf(member), isFault, chance(deps.world), nowMs);
+  // While the WebRTC attempt goes on, no other dial would replace a fallback that was lost.
+  if (beside !== undefined && liveSinceMs !== null && !isFault) beside.hasFallback = false;
   if (liveSinceMs !== null) deps.emit({ type: "linkDown", peer: peerOf(connection), reason });
   else if (isFailure && !hasUntriedWay) deps.emit({ type: "unreached", session, seatKey, reason });
   if (!direct.has(session)) loseWay(set, session);

@@ -113,6 +113,7 @@ describe("an encrypted link", () => {
         find: () => [WAY],
         isRelayed: () => false,
         isWatched: () => false,
+        isPatient: false,
         close: () => undefined,
         send(_: string, message: Bytes) {
           const passed = side.pass(message.slice());

@@ -23,6 +23,8 @@ import {
 export interface Ways {
   /** Those that may lead there. */
   find(): readonly string[];
+  /** Whether to look for a way until the attempt times out, because no attempt of another kind waits for its turn. */
+  readonly isPatient: boolean;
   /** Returns false if the way is gone, or takes nothing more. The caller reuses the buffer of `message`. */
   send(way: string, message: Bytes): boolean;
   /** Whether the way leads through a neighbour or the server, which have little room for each link. */
@@ -48,7 +50,7 @@ const KIND = { find: 1, found: 2, encrypted: 3 } as const;
 /** The first byte of the plaintext. */
 const CONTENT = { frame: 1, read: 2, end: 3 } as const;
 
-/** Ticks in which a way must be found: five seconds, since the other end may be busy. */
+/** Ticks in which a way must be found, unless the ways are patient: five seconds, since the other end may be busy. */
 const FIND_TICKS = 10;
 const NOTHING = new Uint8Array(0);
 /** Not imported as a value, because a page loads the cipher only when it needs it. */
@@ -116,7 +118,7 @@ export function createEncryptedLink(
     },
     tick() {
       if (!initiator || end.channel === null || end.way !== null) return;
-      if (++end.ticks >= FIND_TICKS) fail(end, "there is no route to the peer");
+      if (++end.ticks >= FIND_TICKS && !ways.isPatient) fail(end, "there is no route to the peer");
       else find(end, end.channel);
     },
     close: () => shut(end),

@@ -123,6 +123,8 @@ export interface Connection {
   retryMs: number;
   /** Of a WebRTC attempt: an encrypted link has been offered beside it. */
   hasFallback: boolean;
+  /** Of such a fallback: that WebRTC attempt. */
+  readonly beside: Connection | undefined;
   /** The worker knows that it is near. */
   isToldNear: boolean;
 }

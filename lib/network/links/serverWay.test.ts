@@ -1,7 +1,9 @@
 /** Which way a link takes, and when, for peers in virtual time. */
 import { describe, expect, test } from "vitest";
+import { concatBytes, fromHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
-import { PEER_BYTES } from "@/lib/network/signaling/relayPacket";
+import type { SessionId } from "@/lib/network/signaling/fields";
+import { PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
 import { CONNECT_MS } from "./negotiation";
 import type { ServerWayUse } from "./ports";
 import {
@@ -76,6 +78,48 @@ describe("peers without a direct path", () => {
       for (const { mesh } of tabs) mesh.onJoined();
       expect(await table.whenReady(() => isFullMesh(tabs), 8_000), `after ${outageMs} ms`).toBe(true);
     }
+  });
+
+  test("return at once if their links are lost while the first WebRTC attempts still go on", async () => {
+    const { table, tabs } = await isolated(13, 2);
+    table.relay.cut();
+    await elapse(table, 100);
+    expect(await table.whenReady(() => isFullMesh(tabs), 4_000)).toBe(true);
+  });
+
+  test("are linked as soon as a busy server has opened their sockets", async () => {
+    const table = createMemoryTable(14);
+    isolate(table, SEAT_NAMES);
+    table.relay.openingMs = 11_000;
+    const tabs = openSeats(table, 2);
+    expect(await table.whenReady(() => isFullMesh(tabs), 15_000)).toBe(true);
+  });
+
+  test("try WebRTC after each backoff if the server does not relay", async () => {
+    const table = createMemoryTable(15);
+    isolate(table, SEAT_NAMES);
+    table.relay.refusal = "The relay is off.";
+    openSeats(table, 2);
+    await elapse(table, 200_000);
+    const before = table.network.made("ada");
+    await elapse(table, 450_000);
+    // Two backoffs for each WebRTC attempt would leave room for seven.
+    expect(table.network.made("ada") - before).toBeGreaterThanOrEqual(9);
+  });
+
+  test("respond to only a part of a stranger's flood, and keep their links", async () => {
+    const { table, tabs } = await isolated(16, 2);
+    const stranger = table.relay.open("5".repeat(64) as SessionId);
+    let responses = 0;
+    stranger?.addEventListener("message", () => responses++);
+    const packet = concatBytes(
+      Uint8Array.of(ROUTE.onward),
+      fromHex(tabs[0].session).slice(0, PEER_BYTES),
+      new Uint8Array(5),
+    );
+    for (let count = 0; count < 1_000; count++) stranger?.send(packet.slice());
+    await elapse(table, 2_000);
+    expect([responses, ...tabs.map(story)]).toEqual([128, ["up"], ["up"]]);
   });
 
   test("replace a socket that has died without a sign", async () => {

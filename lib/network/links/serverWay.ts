@@ -37,6 +37,10 @@ const RETRY_TICKS = 2;
 const PROBE_TICKS = 6;
 /** After ten seconds, the socket counts as dead. */
 const UNANSWERED_TICKS = 20;
+/** A socket may take half a minute to open, because a busy server would be just as slow with the next one. */
+const OPENING_TICKS = 60;
+/** Responses in one tick to packets of unknown links: two for each seat. A stranger's flood must not fill this session's socket. */
+const RESPONSES_MAX = 128;
 /** A socket that no link needs is closed after half a minute. */
 const IDLE_TICKS = 60;
 /** The relay states its reason for a lasting refusal with a close code from this one on (RFC 6455 §7.4.2). */
@@ -59,6 +63,8 @@ interface State {
   unansweredTicks: number | null;
   neededTicks: number;
   idleTicks: number;
+  /** Packets of unknown links since the last tick. */
+  responses: number;
 }
 
 export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
@@ -74,6 +80,7 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
     unansweredTicks: null,
     neededTicks: 0,
     idleTicks: 0,
+    responses: 0,
   };
   return {
     route(to, id, link) {
@@ -137,20 +144,21 @@ function receive(state: State, packet: Bytes): void {
   const link = state.links.get(name)?.();
   // A packet without a message says that the server has no route, or that the peer does not have this link.
   if (packet.length === PACKET_HEADER_BYTES) link?.lost(SERVER);
-  else if (link === undefined) state.socket?.send(headerOf(name));
-  else link.receive(SERVER, packet.subarray(PACKET_HEADER_BYTES));
+  else if (link !== undefined) link.receive(SERVER, packet.subarray(PACKET_HEADER_BYTES));
+  else if (state.responses++ < RESPONSES_MAX) state.socket?.send(headerOf(name));
 }
 
 function tick(state: State): void {
+  state.responses = 0;
   state.retryTicks = Math.max(0, state.retryTicks - 1);
   const isNeeded = state.hasLostLinks || [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
   state.neededTicks = isNeeded ? state.neededTicks + 1 : 0;
   if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
   state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
-  const isDead = state.unansweredTicks !== null && ++state.unansweredTicks >= UNANSWERED_TICKS;
-  if (state.isOpen && state.unansweredTicks === PROBE_TICKS)
-    state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
-  if (isDead && !state.isOpen) state.fault = NO_SOCKET;
+  const waitedTicks = state.unansweredTicks === null ? 0 : ++state.unansweredTicks;
+  const isDead = waitedTicks >= (state.isOpen ? UNANSWERED_TICKS : OPENING_TICKS);
+  if (state.isOpen && waitedTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
+  if (!state.isOpen && waitedTicks >= UNANSWERED_TICKS) state.fault = NO_SOCKET;
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
 }
 

@@ -22,7 +22,7 @@ const NEIGHBOUR_FINDS = 2;
 
 /** Makes this end of an encrypted link with `member`. */
 export const encryptedLinks =
-  (set: PeerSet, member: Member, id: ConnectionId): LinkFactory =>
+  (set: PeerSet, member: Member, id: ConnectionId, isPatient: boolean): LinkFactory =>
   (initiator, events) => {
     const { wires, direct, server, addresses, deps } = set;
     const to = member.session;
@@ -39,6 +39,7 @@ export const encryptedLinks =
         const asksServer = neighbours.length === 0 || relayFinds++ >= NEIGHBOUR_FINDS;
         return [...wired, ...neighbours, ...(asksServer ? [SERVER] : [])];
       },
+      isPatient,
       send(way, message) {
         if (way === SERVER) return route.send(message);
         if (direct.has(way as SessionId)) return say(set, way as SessionId, header, message);

@@ -61,6 +61,7 @@ async function createStage(): Promise<Stage> {
         send: (way: string, message: Uint8Array<ArrayBuffer>) => wires.send(way, ID, message),
         isRelayed: () => false,
         isWatched: () => false,
+        isPatient: false,
         close: () => wires.close(ID),
       };
       const link: EncryptedLink = createEncryptedLink(

@@ -12,6 +12,8 @@ export interface MemoryRelay {
   cut(isSilent?: boolean): void;
   /** The reason with which each new socket is closed; null if the relay works. */
   refusal: string | null;
+  /** How long a new socket takes to open. */
+  openingMs: number;
   /** By the start of the session key. */
   readonly sockets: Map<string, unknown>;
   opened: number;
@@ -42,9 +44,11 @@ export function createMemoryRelay(time: VirtualTime, isUp: () => boolean): Memor
     const tell: Tell = (type, event = {}) => void time.after(LATENCY_MS, () => listeners.get(type)?.(event as never));
     const onArrival = (run: () => void) => void time.after(LATENCY_MS, () => sockets.get(peer) === tell && run());
     relay.opened++;
-    tell("open");
-    if (relay.refusal === null) sockets.set(peer, tell);
-    else time.after(1, () => tell("close", { code: 4_000, reason: relay.refusal }));
+    time.after(relay.openingMs, () => {
+      tell("open");
+      if (relay.refusal === null) sockets.set(peer, tell);
+      else tell("close", { code: 4_000, reason: relay.refusal });
+    });
     return {
       binaryType: "blob",
       addEventListener: (type: string, listener: (event: never) => void) => void listeners.set(type, listener),
@@ -60,6 +64,7 @@ export function createMemoryRelay(time: VirtualTime, isUp: () => boolean): Memor
       sockets.clear();
     },
     refusal: null,
+    openingMs: 0,
     sockets,
     opened: 0,
     forwardedBytes: 0,
