@@ -3,6 +3,7 @@
  * only while a link uses it or looks for a way. There are no timers: timeouts are counted in `tick`.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { doubled } from "@/lib/base/doubled";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { LINK_BYTES, PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
 import type { EncryptedLink } from "./encryptedLink";
@@ -31,8 +32,9 @@ interface Route {
 
 /** Unless it was prepared, the socket is opened when a link has looked for a way for about a second. */
 const NEEDED_TICKS = 3;
-/** A failed socket is opened again after one second. */
+/** The next socket is opened after one second, and after up to eight if sockets keep failing. */
 const RETRY_TICKS = 2;
+const RETRY_TICKS_MAX = 16;
 /** If nothing arrives for three seconds after a packet, the peers may just be busy. The session then sends itself a packet. */
 const PROBE_TICKS = 6;
 /** After ten seconds, the socket counts as dead. */
@@ -43,8 +45,8 @@ const OPENING_TICKS = 60;
 const RESPONSES_MAX = 128;
 /** A socket that no link needs is closed after half a minute. */
 const IDLE_TICKS = 60;
-/** The relay states its reason for a lasting refusal with a close code from this one on (RFC 6455 §7.4.2). */
-const REFUSAL_CODE_MIN = 4_000;
+/** The close codes of lasting refusals: the relay is off, the address has used its budget, the server is full. */
+const REFUSALS: readonly number[] = [4_000, 4_001, 4_002];
 const NO_SOCKET = "No WebSocket reaches the server's relay. A proxy on the way may block WebSockets.";
 
 interface State {
@@ -59,6 +61,8 @@ interface State {
   hasLostLinks: boolean;
   /** Ticks until the next socket may be opened. */
   retryTicks: number;
+  /** Sockets that have failed since the last packet arrived. */
+  failures: number;
   /** Ticks since the oldest packet after which nothing has arrived; null if there is no such packet. */
   unansweredTicks: number | null;
   neededTicks: number;
@@ -77,6 +81,7 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
     fault: null,
     hasLostLinks: false,
     retryTicks: 0,
+    failures: 0,
     unansweredTicks: null,
     neededTicks: 0,
     idleTicks: 0,
@@ -125,7 +130,7 @@ function prepare(state: State): void {
   socket.addEventListener("close", ({ code, reason }) => {
     if (state.socket !== socket) return;
     if (!state.isOpen) state.fault = error ?? NO_SOCKET;
-    else state.fault = code >= REFUSAL_CODE_MIN ? reason : null;
+    else state.fault = REFUSALS.includes(code) ? reason : null;
     hangUp(state);
   });
 }
@@ -140,6 +145,7 @@ function send(state: State, header: Bytes, message: Bytes): boolean {
 function receive(state: State, packet: Bytes): void {
   state.unansweredTicks = null;
   state.fault = null;
+  state.failures = 0;
   const name = toHex(packet.subarray(1, PACKET_HEADER_BYTES));
   const link = state.links.get(name)?.();
   // A packet without a message says that the server has no route, or that the peer does not have this link.
@@ -165,7 +171,8 @@ function tick(state: State): void {
 /** Closes the socket, and ends the links that use it. */
 function hangUp(state: State): void {
   state.socket?.close();
-  Object.assign(state, { socket: null, isOpen: false, retryTicks: RETRY_TICKS });
+  const retryTicks = doubled(RETRY_TICKS, RETRY_TICKS_MAX, state.fault === null ? 0 : state.failures++);
+  Object.assign(state, { socket: null, isOpen: false, retryTicks });
   const lost = [...state.links.values()].map((link) => link()).filter(({ way }) => way === SERVER);
   state.hasLostLinks = lost.length > 0;
   for (const link of lost) link.lost(SERVER);
