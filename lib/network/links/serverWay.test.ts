@@ -1,9 +1,10 @@
 /** Which way a link takes, and when, for peers in virtual time. */
 import { describe, expect, test } from "vitest";
-import { concatBytes, fromHex } from "@/lib/base/bytes";
+import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { SessionId } from "@/lib/network/signaling/fields";
 import { PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
+import { decodeFrame } from "./frames";
 import { CONNECT_MS } from "./negotiation";
 import type { ServerWayUse } from "./ports";
 import {
@@ -246,3 +247,26 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
     expect(await table.whenReady(() => relayedOf(nodes).every((count) => count === 0), 15_000)).toBe(true);
   }
 });
+
+test.each([false, true])(
+  "a neighbour that spoils the links that it relays is avoided (processes: %s)",
+  async (hasWires) => {
+    const table = createMemoryTable(17);
+    isolate(table, ["ada", "ben"]);
+    const { host } = table.network;
+    table.network.host = (name) => (initiator, events) => {
+      const data = (frame: Bytes): void => {
+        const decoded = decodeFrame(frame);
+        // Only the packets that find a way are short enough to pass unchanged.
+        const isSpoilt =
+          name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "relayed";
+        if (isSpoilt && frame.length > 100) frame.fill(0, -16);
+        events.data(frame);
+      };
+      return host(name)(initiator, { ...events, data });
+    };
+    const tabs = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, hasWires && name !== "cai"));
+    expect(await table.whenReady(() => isFullMesh(tabs), 25_000)).toBe(true);
+    expect(relayedOf(tabs)).toEqual([1, 1, 0]);
+  },
+);

@@ -20,6 +20,8 @@ export interface ServerWay {
   /** Called every PULSE_MS. */
   tick(): void;
   close(): void;
+  /** Whether the socket is open, or is opening and has not failed before. */
+  readonly isUsable: boolean;
   /** Why the last socket failed, in whole sentences; null if it has not, or if a later socket has carried a packet. */
   readonly fault: string | null;
 }
@@ -100,6 +102,9 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
     prepare: () => prepare(state),
     tick: () => tick(state),
     close: () => hangUp(state),
+    get isUsable() {
+      return state.isOpen || (state.socket !== null && state.fault === null);
+    },
     get fault() {
       return state.fault;
     },

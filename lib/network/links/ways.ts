@@ -19,6 +19,8 @@ const SESSION_BYTES = 32;
 const HEADER_BYTES = 1 + SESSION_BYTES + 16;
 /** The neighbours are asked so many times, in about a second, before the server is asked too. */
 const NEIGHBOUR_FINDS = 2;
+/** If the server comes first, it is asked so many times before the neighbours, because both sockets may have to open. */
+const SERVER_FINDS = 5;
 
 /** Makes this end of an encrypted link with `member`. */
 export const encryptedLinks =
@@ -29,14 +31,20 @@ export const encryptedLinks =
     const header = headerOf(ROUTE.onward, to, id);
     const route = server.route(to, id, () => link);
     let relayFinds = 0;
+    // A faulty neighbour could otherwise answer first in every attempt, and then spoil the link.
+    const isServerFirst =
+      set.askedNeighbours.has(member) && !connectionsTo(set, to).some((each) => each.peerLink.isLive);
     const ways: Ways = {
       find() {
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
         if (!mayRelay(set, member, id)) return wired;
-        const neighbours = neighboursFor(set, member);
-        const asksServer = neighbours.length === 0 || relayFinds++ >= NEIGHBOUR_FINDS;
+        const finds = relayFinds++;
+        const waitsForServer = isServerFirst && server.isUsable && finds < SERVER_FINDS;
+        const neighbours = waitsForServer ? [] : neighboursFor(set, member);
+        if (neighbours.length > 0) set.askedNeighbours.add(member);
+        const asksServer = neighbours.length === 0 || finds >= NEIGHBOUR_FINDS;
         return [...wired, ...neighbours, ...(asksServer ? [SERVER] : [])];
       },
       isPatient,
@@ -55,7 +63,7 @@ export const encryptedLinks =
     const link: EncryptedLink = createEncryptedLink(initiator, events, ways, deps.channelHalf(), deps.world);
     set.encrypted.set(id, link);
     // The socket opens while the offer and the answer travel.
-    if (wires === null || !addresses.get(to)) server.prepare();
+    if (wires === null || !addresses.get(to) || isServerFirst) server.prepare();
     return link;
   };
 
