@@ -89,7 +89,9 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     async upgrade({ request, socket: wire, head }: Handshake, address: string): Promise<void> {
       const ticket = await ticketOf(hub, request).catch(unreached);
       if (!ticket.ok) return turnAway(wire, ticket.error);
-      server.handleUpgrade(request, wire, head, (socket) => admit(state, exchange, { socket, wire, address }, ticket.value));
+      server.handleUpgrade(request, wire, head, (socket) =>
+        admit(state, exchange, { socket, wire, address }, ticket.value),
+      );
     },
     noUpgrade: advice.noUpgrade,
     review: (code: RoomCode) => review(state, code),
