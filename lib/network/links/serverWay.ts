@@ -37,10 +37,10 @@ const NEEDED_TICKS = 3;
 /** The next socket is opened after one second, and after up to eight if sockets keep failing. */
 const RETRY_TICKS = 2;
 const RETRY_TICKS_MAX = 16;
-/** If nothing arrives for three seconds after a packet, the peers may just be busy. The session then sends itself a packet. */
+/** If nothing arrives for three seconds, the peers may just be busy. The session then sends itself a packet. */
 const PROBE_TICKS = 6;
 /** After ten seconds, the socket counts as dead. */
-const UNANSWERED_TICKS = 20;
+const SILENT_TICKS = 20;
 /** A socket may take half a minute to open, because a busy server would be just as slow with the next one. */
 const OPENING_TICKS = 60;
 /** Responses in one tick to packets of unknown links: two for each seat. A stranger's flood must not fill this session's socket. */
@@ -65,8 +65,8 @@ interface State {
   retryTicks: number;
   /** Sockets that have failed since the last packet arrived. */
   failures: number;
-  /** Ticks since the oldest packet after which nothing has arrived; null if there is no such packet. */
-  unansweredTicks: number | null;
+  /** Ticks for which the socket has been opening, or has been needed and has received nothing. */
+  silentTicks: number;
   neededTicks: number;
   idleTicks: number;
   /** Packets of unknown links since the last tick. */
@@ -84,7 +84,7 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
     hasLostLinks: false,
     retryTicks: 0,
     failures: 0,
-    unansweredTicks: null,
+    silentTicks: 0,
     neededTicks: 0,
     idleTicks: 0,
     responses: 0,
@@ -119,11 +119,11 @@ function prepare(state: State): void {
   if (state.socket !== null || state.retryTicks > 0) return;
   const socket = state.open();
   if (socket === null) return;
-  Object.assign(state, { socket, hasLostLinks: false, unansweredTicks: 0, idleTicks: 0 });
+  Object.assign(state, { socket, hasLostLinks: false, silentTicks: 0, idleTicks: 0 });
   let error: string | undefined;
   socket.binaryType = "arraybuffer";
   socket.addEventListener("open", () => {
-    if (state.socket === socket) Object.assign(state, { isOpen: true, unansweredTicks: null });
+    if (state.socket === socket) Object.assign(state, { isOpen: true, silentTicks: 0 });
   });
   socket.addEventListener("message", ({ data }) => {
     if (state.socket === socket && data instanceof ArrayBuffer) receive(state, new Uint8Array(data));
@@ -142,13 +142,12 @@ function prepare(state: State): void {
 
 function send(state: State, header: Bytes, message: Bytes): boolean {
   if (!state.isOpen) return false;
-  state.unansweredTicks ??= 0;
   state.socket?.send(concatBytes(header, message));
   return true;
 }
 
 function receive(state: State, packet: Bytes): void {
-  state.unansweredTicks = null;
+  state.silentTicks = 0;
   state.fault = null;
   state.failures = 0;
   const name = toHex(packet.subarray(1, PACKET_HEADER_BYTES));
@@ -166,10 +165,12 @@ function tick(state: State): void {
   state.neededTicks = isNeeded ? state.neededTicks + 1 : 0;
   if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
   state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
-  const waitedTicks = state.unansweredTicks === null ? 0 : ++state.unansweredTicks;
-  const isDead = waitedTicks >= (state.isOpen ? UNANSWERED_TICKS : OPENING_TICKS);
-  if (state.isOpen && waitedTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
-  if (!state.isOpen && waitedTicks >= UNANSWERED_TICKS) state.fault = NO_SOCKET;
+  // The silence counts even if this session has sent nothing, because an answerer only waits until the offerer finds it.
+  state.silentTicks = isNeeded || !state.isOpen ? state.silentTicks + 1 : 0;
+  const { silentTicks } = state;
+  const isDead = silentTicks >= (state.isOpen ? SILENT_TICKS : OPENING_TICKS);
+  if (state.isOpen && silentTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
+  if (!state.isOpen && silentTicks >= SILENT_TICKS) state.fault = NO_SOCKET;
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
 }
 
