@@ -26,8 +26,7 @@ export function HealthLine({ health, hasServer }: HealthLineProps) {
       </h2>
       <p className="mt-1 text-muted text-sm">
         {browser ?? "This browser does not report how many of the validators run in it."}
-        {!hasServer &&
-          " The signaling server is unreachable, so the state of seats without a link to this tab is unknown."}
+        {!hasServer && " The server is unreachable, so the state of seats without a link to this tab is unknown."}
       </p>
     </div>
   );

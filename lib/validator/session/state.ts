@@ -56,6 +56,8 @@ export interface TabState {
   readonly returning: number;
   /** True while the server may still list a validator whose tab has closed without a goodbye. */
   readonly hasFreshLoss: boolean;
+  /** True for a while after the server responds again, because the other tabs have yet to notice that. */
+  readonly isServerJustBack: boolean;
   /** A validator's offer of a new table, with the validator's name and the table's room code. */
   readonly offer: { readonly by: string; readonly code: string; readonly issuedAtMs: number } | null;
 }
@@ -126,6 +128,7 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   practice: 0,
   returning: 0,
   hasFreshLoss: false,
+  isServerJustBack: false,
   offer: null,
 });
 

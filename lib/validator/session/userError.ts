@@ -66,7 +66,7 @@ const WORDS: Readonly<Record<string, Words>> = {
   ],
   unreachable: [
     "The server cannot be reached",
-    "Connected validators keep running without the server, but joining requires it. This tab keeps retrying.",
+    "Direct links keep working. Joining, and links through the server, have to wait. This tab keeps retrying.",
     "retry",
   ],
   "rate-limited": ["Too many requests from this address", "Wait a moment, then try again.", "retry"],
@@ -92,7 +92,7 @@ const WORDS: Readonly<Record<string, Words>> = {
     "retry",
   ],
   "no-webrtc": [
-    "This browser cannot connect directly to others",
+    "This browser cannot connect to the other validators",
     "WebRTC is missing or turned off in this browser, and the server's relay is not available. This tab keeps retrying. Current versions of Chrome, Edge, Firefox and Safari have WebRTC. The sandbox and replays work without it.",
     "sandbox",
   ],
@@ -211,4 +211,5 @@ const GONE: readonly string[] = ["unknown-room", "room-closed", "wrong-network"]
 export const userErrorOfProblem = ({ code, detail }: Problem): UserError => userErrorOf(code, detail);
 
 /** @param fault why the server's relay cannot be used, as `TabState.serverWay` has it */
-export const relayFaultWords = (fault: string): string => `There is no direct path. ${fault} Another network may help.`;
+export const relayFaultWords = (fault: string): string =>
+  `There is no direct path so far. ${fault} Another network may help.`;

@@ -134,7 +134,7 @@ describe("notices", () => {
     expect(split?.text).toMatch(/^The server still lists them, and this tab keeps trying/);
     const serverWay = { sessions: [], fault: "The relay is off." };
     const [refused] = noticesOf(stateOf({ view, members: [memberOf(1), memberOf(2), memberOf(3)], serverWay }));
-    expect(refused?.text).toMatch(/^There is no direct path\. The relay is off\./);
+    expect(refused?.text).toMatch(/^There is no direct path so far\. The relay is off\./);
     // Without the server, the tab cannot tell an offline validator from an unreachable one.
     expect(kinds({ view, members: [memberOf(2)], online: false })).toEqual(["no-quorum", "signaling-lost"]);
   });

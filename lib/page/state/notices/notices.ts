@@ -76,10 +76,12 @@ function errorNotice(state: TabState): Notice | null {
   if (trouble === null || left || isPassing(state)) return null;
   const isToldByName = view.table === null && (linkage?.unlinked.length ?? 0) > 0;
   if (trouble.code === "no-route" && (view.peers.length > 0 || online === false || isToldByName)) return null;
-  // The validator that did not answer may have closed its tab.
-  if (trouble.code === "no-route" && view.table !== null && (state.hasFreshLoss || !linksOf(state).some(isListed)))
-    return null;
-  // The "signaling-lost" notice covers this case, and also says that the table keeps running.
+  // The other tabs may not have noticed yet that the server is back.
+  if (trouble.code === "no-route" && state.isServerJustBack) return null;
+  // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
+  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.fault === null);
+  if (trouble.code === "no-route" && view.table !== null && (isInDoubt || !linksOf(state).some(isListed))) return null;
+  // The "signaling-lost" notice covers this case, and also says whether the table keeps running.
   if (trouble.code === "unreachable" && view.peers.length > 0) return null;
   const { title, text, action } = trouble;
   return { kind: "trouble", tone: "fail", title, text, action };
@@ -174,7 +176,7 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
       ? {
           kind: "signaling-lost",
           tone: "warn",
-          title: "The server is unreachable, but the table keeps running",
+          title: `The server is unreachable${runsWithoutServer(state) ? ", but the table keeps running" : ""}`,
           text: "Direct links do not need the server. Links through the server, and new visitors, have to wait.",
           action: "none",
         }
@@ -193,6 +195,9 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
     serverWayNotice(state),
   ];
 }
+
+const runsWithoutServer = (state: TabState): boolean =>
+  state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
 
 /** The lobby has enough to say. */
 const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>

@@ -7,6 +7,7 @@ import { counted, entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
+import { userErrorOf } from "@/lib/validator/session/userError";
 import { leaveWords } from "./leaving";
 import { watchLosses } from "./lossWatch";
 import { noticesOf } from "./notices";
@@ -52,6 +53,40 @@ test("a missing peer counts as present only after the server would have noticed 
   expect(early).toMatchObject({ action: "links", also: "startOver", text: expect.not.stringContaining("firewall") });
   for (const run of timers) run();
   expect(noticesOf(store.getState())[0]?.text).toContain("The server still lists them");
+});
+
+test("tabs get time to return to a server that was down, before the page shows an error or offers a new table", () => {
+  const store = createTabStore(stateOf(viewOf([entered()]), { online: false }));
+  const timers: (() => void)[] = [];
+  watchLosses(store, (_, run) => {
+    timers.push(run);
+    return () => undefined;
+  });
+  store.setState({ online: true, trouble: userErrorOf("no-route", "got x") });
+  expect(noticesOf(store.getState())).toEqual([
+    expect.objectContaining({
+      tone: "warn",
+      action: "links",
+      text: expect.stringMatching(/^The server responds again/),
+    }),
+  ]);
+  for (const run of timers) run();
+  expect(noticesOf(store.getState())).toMatchObject([{ tone: "fail" }, { action: "startOver" }]);
+});
+
+test("a relay that refuses this tab is named as soon as the links are lost", () => {
+  const serverWay = { sessions: [], fault: "The allowance is used up." };
+  const [notice] = noticesOf(stateOf(viewOf([entered()]), { serverWay, hasFreshLoss: true }));
+  expect(notice?.text).toMatch(/The allowance is used up\..* may be closed/);
+  const watching = { serverWay, hasFreshLoss: true, trouble: userErrorOf("no-route", "got x") };
+  expect(noticesOf(stateOf(viewOf([entered()], { seat: null }), watching))[0]?.kind).toBe("trouble");
+});
+
+test("a tab whose links go through the server is not told that the table runs without the server", () => {
+  const titleWith = (...sessions: TabState["serverWay"]["sessions"]) =>
+    noticesOf(stateOf(viewOf(linked), { online: false, serverWay: { sessions, fault: null } }))[0]?.title;
+  expect(titleWith()).toBe("The server is unreachable, but the table keeps running");
+  expect(titleWith(memberOf(1).session)).toBe("The server is unreachable");
 });
 
 test("a late tab is not offered a seat while the table has no quorum", () => {

@@ -30,6 +30,8 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       action: "resumeAll",
     };
   }
+  if (state.isServerJustBack && state.online === true)
+    return { kind: "no-quorum", tone: "warn", title, text: `${BACK_WORDS} ${WAITING_WORDS}`, action: "links" };
   const named = (wanted: SeatLink) => links.flatMap((link, seat) => (link === wanted ? [seatName(view, seat)] : []));
   const [unlinked, silent] = [named("reported"), named("suspect")];
   const mayStartOver = !inSandbox && view.seat !== null && state.online === true;
@@ -40,7 +42,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       kind: "partitioned",
       tone: "fault",
       title: `No connection to ${listWords(unlinked)}: ${links.filter(isHere).length} of ${table.n} connected, ${table.q} needed`,
-      text: `${hasFreshLoss ? LOSS_WORDS : unlinkedWords(state)}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
+      text: `${unlinkedWords(state)}${mayStartOver ? ` ${OVER_WORDS}` : ""}`,
       // A phone that has just been unlocked lacks links for a moment, and shows only the first button.
       ...(mayStartOver && hasFreshLoss ? { action: "links", also: "startOver" } : ways("links")),
     };
@@ -63,11 +65,15 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   };
 }
 
+function unlinkedWords({ serverWay: { fault }, hasFreshLoss }: TabState): string {
+  if (fault === null) return hasFreshLoss ? LOSS_WORDS : LISTED_WORDS;
+  return `${relayFaultWords(fault)}${hasFreshLoss ? " Or their tabs may be closed." : ""}`;
+}
+
+const BACK_WORDS = "The server responds again, and links through it return within half a minute.";
 const LOSS_WORDS = "Their tabs may be closed, or their network may be down. This tab keeps retrying.";
-const unlinkedWords = ({ serverWay: { fault } }: TabState): string =>
-  fault === null
-    ? "The server still lists them, and this tab keeps trying to connect, directly and through the server."
-    : relayFaultWords(fault);
+const LISTED_WORDS =
+  "The server still lists them, and this tab keeps trying to connect, directly and through the server.";
 const WAITING_WORDS = "Nothing is lost: transactions stay in the mempool until there is a quorum again.";
 const SANDBOX_WORDS = "The other validators return when the clock runs, or when you heal their faults.";
 const INVITED_WORDS = "If a validator starts over with a new table, the invitation appears here.";
