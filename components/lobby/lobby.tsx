@@ -26,9 +26,7 @@ import { Welcome } from "./welcome";
 export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   const main = useInheritedFocus<HTMLElement>(hadFocus);
   // Does not use the displayed view, which a hidden tab does not update while its validator already works.
-  const state = useTabState(({ room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay }) => {
-    return { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay };
-  });
+  const state = useTabState(lobbyPartOf);
   const obstacle = useTabState(keptOut);
   const mode = useLiveView((view) => view.mode.type);
   const role = useLobbyRole();
@@ -103,7 +101,7 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
           </aside>
           <aside
             aria-label="Invite validators"
-            className="mx-auto w-full max-w-lg content-center px-5 py-6 lg:order-first lg:w-[max(20rem,min(40vw,100dvh-15rem))] lg:max-w-none lg:overflow-y-auto lg:pr-2 lg:pl-8"
+            className="mx-auto w-full max-w-lg content-center px-5 py-6 lg:order-first lg:w-[max(20rem,min(40vw,100dvh-16.5rem))] lg:max-w-none lg:overflow-y-auto lg:pr-2 lg:pl-8"
           >
             <Invitation isLarge />
           </aside>
@@ -111,6 +109,11 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
       )}
     </main>
   );
+}
+
+function lobbyPartOf(state: TabState) {
+  const { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay, online, trouble } = state;
+  return { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay, online, trouble };
 }
 
 /** Whether an observer may still take a free seat. */

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
+import { userErrorOf } from "@/lib/validator/session/userError";
 import { distinctName, lobbyOf, practiceWords } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);
@@ -111,6 +112,17 @@ describe("the lobby", () => {
   ])("says who cannot reach whom: %s", (words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
     expect(unreached?.split(" The tabs keep trying")[0] ?? null).toBe(words);
+  });
+
+  test("gives only advice that can help", () => {
+    const serverWay = { sessions: [], fault: "The relay is off." };
+    const wordsOf = (changes: Partial<TabState>) =>
+      lobbyOf(stateOf({ linkage: linkageOf([0, 1]), serverWay, ...changes })).unreached;
+    expect(wordsOf({})).toMatch(/The relay is off\. Another network may help\. A tab that was closed/);
+    expect(wordsOf({ trouble: userErrorOf("no-webrtc", "") })).toBe(
+      "Ada has no connection with Ben. The relay is off.",
+    );
+    expect(wordsOf({ online: false })).toBe("Ada has no connection with Ben.");
   });
 
   test("is empty before the server has spoken", () => {

@@ -42,11 +42,11 @@ export interface Lobby {
 
 type Known = Pick<
   TabState,
-  "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "serverWay"
+  "room" | "members" | "lobbySeats" | "acknowledged" | "self" | "freed" | "linkage" | "serverWay" | "online" | "trouble"
 >;
 
 export function lobbyOf(
-  { room, members, lobbySeats, acknowledged, self, freed, linkage, serverWay }: Known,
+  { room, members, lobbySeats, acknowledged, self, freed, linkage, ...ways }: Known,
   isGuest = false,
 ): Lobby {
   const hasStarted = room?.phase === "sealed";
@@ -87,7 +87,7 @@ export function lobbyOf(
       : isAdmissible
         ? WAITING
         : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, isGuest),
-    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken, serverWay.fault),
+    unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken, remedyOf(ways)),
   };
 }
 
@@ -165,11 +165,7 @@ function freedWords({ names, reason }: NonNullable<Known["freed"]>): string {
 }
 
 /** Lists each missing connection once, starting with this tab and then the seats that lack the most connections. */
-function unreachedWords(
-  { seats, unlinked }: Linkage,
-  taken: readonly Taken[],
-  relayFault: string | null,
-): string | null {
+function unreachedWords({ seats, unlinked }: Linkage, taken: readonly Taken[], remedy: string): string | null {
   const whoIs = (seat: number): Taken | undefined => taken.find(({ signingKey }) => signingKey === seats[seat]);
   let pairs = unlinked
     .map((pair) => pair.map(whoIs))
@@ -185,10 +181,16 @@ function unreachedWords(
     );
     pairs = pairs.filter((pair) => !pair.includes(most));
   }
-  return said.length === 0 ? null : [...said, relayFault === null ? TRYING : relayFaultWords(relayFault)].join(" ");
+  return said.length === 0 ? null : [...said, remedy].join(" ").trim();
+}
+
+function remedyOf({ serverWay: { fault }, online, trouble }: Pick<Known, "serverWay" | "online" | "trouble">): string {
+  // In these two cases, a notice says what to do.
+  if (online === false) return "";
+  if (trouble?.code === "no-webrtc") return fault ?? "";
+  return `${fault === null ? TRYING : relayFaultWords(fault)} A tab that was closed frees its seat within a minute.`;
 }
 
 /** Maximum number of sentences. Further missing connections are listed once these are established. */
 const SAID_MAX = 3;
-const TRYING =
-  "The tabs keep trying, directly and through the server. A tab that was closed frees its seat within a minute.";
+const TRYING = "The tabs keep trying, directly and through the server. If this lasts, the other page may say why.";
