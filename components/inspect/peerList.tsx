@@ -46,7 +46,7 @@ export function PeerList() {
                 <Face signingKey={signingKey} head={head} className="size-5" />
                 <span className="min-w-0 truncate font-medium">{name}</span>
                 {isPractice && <Badge>practice</Badge>}
-                {isThroughServer && <span className="truncate text-faint text-xs">{THROUGH_SERVER_WORDS}</span>}
+                {isThroughServer && <span className="flex-1 truncate text-faint text-xs">{THROUGH_SERVER_WORDS}</span>}
                 <span
                   className={cn(
                     "ml-auto shrink-0 tabular-nums",

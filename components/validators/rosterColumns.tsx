@@ -13,7 +13,7 @@ import { cn } from "@/components/ui/cn";
 import { Popover } from "@/components/ui/popover";
 import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
-import type { SeatLink } from "@/lib/page/selectors/seatSummary";
+import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useView } from "@/lib/page/state/useTab";
 
@@ -117,7 +117,12 @@ function Status({ row: { seat, status, summary } }: { readonly row: SeatRow }) {
       ) : (
         <Tick of={FROM_SERVER.includes(summary.link) ? "reported" : "verified"} className="size-3" />
       )}
-      {status}
+      {/* On a phone, the end of this long status would lie beyond the screen. */}
+      <span
+        className={cn(status === THROUGH_SERVER_WORDS && "max-sm:w-18 max-sm:whitespace-normal max-sm:leading-tight")}
+      >
+        {status}
+      </span>
     </span>
   );
 }
