@@ -143,15 +143,23 @@ describe("peers without a direct path", () => {
     },
   );
 
-  test.each([0, 1])("are linked if the socket of side %i has died before it carried a packet", async (side) => {
-    const table = createMemoryTable(18, { delayMs: [200, 200] });
-    isolate(table, SEAT_NAMES);
-    const tabs = openSeats(table, 2);
-    const peer = tabs[side]?.session.slice(0, 2 * PEER_BYTES) ?? "";
-    expect(await table.whenReady(() => table.relay.sockets.has(peer), 5_000)).toBe(true);
-    table.relay.sockets.delete(peer);
-    expect(await table.whenReady(() => isFullMesh(tabs), 15_000)).toBe(true);
-  });
+  test.each([
+    [0, true],
+    [1, true],
+    [0, false],
+    [1, false],
+  ])(
+    "are linked if the socket of side %i has died before it carried a packet (WebRTC: %s)",
+    async (side, hasWebRtc) => {
+      const table = createMemoryTable(18, { delayMs: [200, 200] });
+      isolate(table, SEAT_NAMES);
+      const tabs = [table.open("ada", "ada"), table.open("ben", "ben", hasWebRtc)];
+      const peer = tabs[side]?.session.slice(0, 2 * PEER_BYTES) ?? "";
+      expect(await table.whenReady(() => table.relay.sockets.has(peer), 5_000)).toBe(true);
+      table.relay.sockets.delete(peer);
+      expect(await table.whenReady(() => isFullMesh(tabs), 20_000)).toBe(true);
+    },
+  );
 
   test("keep their links while a page is busy for twenty seconds, and then gets all its pulses at once", async () => {
     const { table, tabs } = await isolated(11, 2);

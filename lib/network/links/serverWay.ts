@@ -65,7 +65,7 @@ interface State {
   retryTicks: number;
   /** Sockets that have failed since the last packet arrived. */
   failures: number;
-  /** Ticks for which the socket has been opening, or has been needed and has received nothing. */
+  /** Ticks for which the socket has been opening, or has been needed or probed and has received nothing. */
   silentTicks: number;
   neededTicks: number;
   idleTicks: number;
@@ -166,7 +166,7 @@ function tick(state: State): void {
   if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
   state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
   // The silence counts even if this session has sent nothing, because an answerer only waits until the offerer finds it.
-  state.silentTicks = isNeeded || !state.isOpen ? state.silentTicks + 1 : 0;
+  if (isNeeded || !state.isOpen || state.silentTicks >= PROBE_TICKS) state.silentTicks++;
   const { silentTicks } = state;
   const isDead = silentTicks >= (state.isOpen ? SILENT_TICKS : OPENING_TICKS);
   if (state.isOpen && silentTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
