@@ -66,6 +66,8 @@ function isUsersOwn(origin: string): boolean {
 }
 
 /** Whether this server delivered the page, also behind a tunnel that rewrites headers (lib/network/http/door.ts). */
-const isOwn = (origin: string, headers: IncomingHttpHeaders): boolean =>
-  headers["sec-fetch-site"] === "same-origin" ||
-  (URL.canParse(origin) && [headers["x-forwarded-host"], headers.host].includes(new URL(origin).host));
+function isOwn(origin: string, headers: IncomingHttpHeaders): boolean {
+  const site = headers["sec-fetch-site"];
+  if (site !== undefined) return site === "same-origin";
+  return URL.canParse(origin) && [headers["x-forwarded-host"], headers.host].includes(new URL(origin).host);
+}

@@ -60,8 +60,8 @@ export async function readBytes(request: ApiRequest, limit: number): Promise<Res
 /**
  * Refuses requests from pages of other sites, which could act on behalf of their visitors (CSRF). A browser's
  * Sec-Fetch-Site (https://www.w3.org/TR/fetch-metadata/) decides, because it stays true when a tunnel rewrites Host or
- * Origin. Browsers omit it over plain http and in WebSocket handshakes, and then Origin decides. Programs send neither
- * header and are accepted.
+ * Origin. Browsers omit it over plain http, and Chromium also in WebSocket handshakes. Origin then decides. Programs send
+ * neither header and are accepted.
  */
 export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refusal | undefined {
   const origin = request.headers.get("origin");

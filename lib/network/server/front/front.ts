@@ -142,7 +142,8 @@ async function receive(front: Front, handle: Handle, request: IncomingMessage, r
   const paid = fault === undefined ? front.gate({ url, address, contentLength }) : err(fault);
   if (!paid.ok) return turnAway(front, request, response, paid.error);
   if (isForPrograms) return toGateway(front.hub, address, request, response);
-  if (relayRoomIn(url) !== null) return turnAway(front, request, response, front.relay.noUpgrade());
+  // The fault is a proxy's, so it does not count against the address, which would then get no pages.
+  if (relayRoomIn(url) !== null) return answerRefusal(request, response, front.relay.noUpgrade());
   if (front.answerFile?.(request, response)) return;
   if (!isForApi(url) && !admitPageRequest(request, response)) return;
   headers[CHARGED_HEADER] = receiptOf(front.hub.pass, paid.value);
@@ -195,8 +196,6 @@ function identifyClient({ trustsProxy, hub }: Front, { headers, socket }: Incomi
     else headers[name] = value;
   }
   if (isProxied && headers["x-forwarded-for"] === undefined) headers.forwarded = UNKNOWN_CLIENT;
-  // A tunnel may rewrite its own origin to this server's local one, and leave Host as it is.
-  if (isProxied && headers.origin === `http://localhost:${socket.localPort}`) headers.origin = `http://${headers.host}`;
   headers["x-forwarded-for"] ??= forwardedClient(headers, hub.gateway?.place?.pass) ?? socket.remoteAddress ?? "";
   delete headers[CLIENT_HEADER];
   return addressOf({ headers });

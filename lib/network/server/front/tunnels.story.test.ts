@@ -4,10 +4,12 @@ import { createServer, request } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { WebSocket } from "ws";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { createRoutes } from "@/lib/network/server/routes";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
+import { relayPath } from "@/lib/network/signaling/relayPacket";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { openTunnel, type TunnelOptions } from "@/lib/network/testing/tunnel";
 import { answerApi } from "./api";
@@ -20,6 +22,7 @@ vi.mock("node:os", async (original) => ({
 }));
 
 const PUBLIC = { host: "table.example", origin: "https://table.example" };
+const OWN_PAGE = { ...PUBLIC, "sec-fetch-site": "same-origin" };
 
 async function serve(trustsProxy: boolean, options: TunnelOptions) {
   const { hub, room } = startServer();
@@ -53,21 +56,38 @@ describe.each([false, true])("with trustsProxy %s", (trustsProxy) => {
     "behind a tunnel that rewrites $rewrites, links are public, other sites are refused, and the LAN stays hidden",
     async ({ rewrites }) => {
       const { local, tunnel, code } = await serve(trustsProxy, { rewrites });
-      // Without Sec-Fetch-Site, as in a WebSocket handshake.
-      expect(await post(`${tunnel}/api/rooms`, PUBLIC)).toMatchObject({
+      expect(await post(`${tunnel}/api/rooms`, OWN_PAGE)).toMatchObject({
         url: expect.stringMatching(/^https:\/\/table\.example\/r\//),
       });
       for (const origin of ["https://other.example", "http://localhost:1"])
         expect(await post(`${tunnel}/api/rooms`, { ...PUBLIC, origin })).toMatchObject({ code: "foreign-origin" });
 
+      const [guest, host] = [await createPerson("Guest"), await createPerson("Host")];
       const join = async (origin: string, headers: Record<string, string>, stream: number) => {
-        const presence = await (await createPerson(`Guest ${stream}`)).presence(code);
+        const presence = await (origin === local ? host : guest).presence(code);
         return post(`${origin}/api/rooms/${code}/join`, headers, { stream: streamId(stream), presence });
       };
-      expect(await join(tunnel, PUBLIC, 1)).toMatchObject({ iceServers: [{ urls: ["stun:table.example:3478"] }] });
+      expect(await join(tunnel, OWN_PAGE, 1)).toMatchObject({ iceServers: [{ urls: ["stun:table.example:3478"] }] });
       expect(await join(local, {}, 2)).toMatchObject({ iceServers: [{ urls: [`stun:${LAN}:3478`] }] });
+
+      // Chromium sends no Sec-Fetch-Site in a WebSocket handshake.
+      const url = tunnel + relayPath(code, guest.session, streamId(1));
+      await once(new WebSocket(url, { headers: PUBLIC }), "open");
+      const warn = vi.spyOn(console, "warn").mockReturnValue();
+      onTestFinished(() => warn.mockRestore());
+      const foreign = new WebSocket(url, { headers: { ...PUBLIC, origin: "http://localhost:1" } });
+      await expect(once(foreign, "open")).rejects.toThrow("403");
     },
   );
+});
+
+test("behind a proxy, a page on the visitor's localhost stays foreign, also if it has the server's port", async () => {
+  const { local, tunnel } = await serve(true, {});
+  const origin = `http://localhost:${new URL(local).port}`;
+  expect(await post(`${tunnel}/api/rooms`, { ...PUBLIC, origin })).toMatchObject({
+    code: "foreign-origin",
+    detail: expect.stringContaining(origin),
+  });
 });
 
 test("a poll passes a tunnel that holds responses back", async () => {

@@ -4,6 +4,7 @@ import { PACKET_BYTES_MAX } from "@/lib/network/signaling/relayPacket";
 
 export const CLOSINGS = {
   stopping: [1001, "The server is stopping."],
+  moved: [1001, "The room's relay has moved to another server."],
   malformed: [1002, "The server's relay got a malformed packet."],
   text: [1003, "The server's relay got text, but it forwards only binary packets."],
   "too-many-frames": [1008, "The server's relay got too many pings or fragments."],

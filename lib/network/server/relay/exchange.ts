@@ -16,7 +16,7 @@ import { createTurns } from "./turns";
 
 export interface Room {
   readonly code: RoomCode;
-  /** By the start of the session key, in hexadecimal. */
+  /** By the start of the session key, in hexadecimal. The newest socket comes last. */
   readonly members: Map<string, Member>;
   readonly bucket: TokenBucket;
   queuedBytes: number;
@@ -29,6 +29,8 @@ export interface Member {
   readonly room: Room;
   readonly session: SessionId;
   readonly address: string;
+  readonly isProxied: boolean;
+  readonly openedAtMs: number;
   readonly inbox: Buffer[];
   readonly outbox: Outbox<Member>;
   readonly patience: TokenBucket;
@@ -56,7 +58,7 @@ export function createExchange(deps: ExchangeDeps) {
   const { counts } = deps;
   const giveTurns = createTurns<Member>(deps.limits, deps.now, (sender) => forward(deps, sender));
   return {
-    memberOf(place: Pick<Member, "socket" | "wire" | "room" | "session" | "address">): Member {
+    memberOf(place: Pick<Member, "socket" | "wire" | "room" | "session" | "address" | "isProxied">): Member {
       const { socket, wire } = place;
       const outbox = createOutbox<Member>(
         (packet, done) => {
@@ -72,7 +74,15 @@ export function createExchange(deps: ExchangeDeps) {
           counts.queuedBytes += bytes;
         },
       );
-      return { ...place, inbox: [], outbox, patience: fullBucket(), blockedAtMs: null, notBeforeMs: 0 };
+      return {
+        ...place,
+        openedAtMs: deps.now(),
+        inbox: [],
+        outbox,
+        patience: fullBucket(),
+        blockedAtMs: null,
+        notBeforeMs: 0,
+      };
     },
     /** @param packet has a header with the route `onward` */
     receive(sender: Member, packet: Buffer): void {

@@ -1,5 +1,5 @@
 /** The relay behind the real front, on loopback. The hub's clock stands still unless a test moves it. */
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
@@ -8,7 +8,9 @@ import { type ClientOptions, WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { err, ok } from "@/lib/base/result";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
+import { FAULT_BUCKET } from "@/lib/network/server/costs";
 import { createFront } from "@/lib/network/server/front/front";
+import type { RelayNews } from "@/lib/network/server/hub";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { PACKET_BYTES_MAX, ROUTE, relayPath } from "@/lib/network/signaling/relayPacket";
@@ -22,8 +24,9 @@ interface Joined {
   readonly stream: StreamId;
 }
 
-async function startRelay(limits: Partial<RelayLimits> = {}, isOn = true) {
+async function startRelay(limits: Partial<RelayLimits> = {}, isOn = true, relayNews?: RelayNews) {
   const api = startServer();
+  Object.assign(api.hub, { relayNews });
   const http = createServer(FRONT_OPTIONS);
   const receive = createFront(http, { hub: api.hub, trustsProxy: true, relaying: { isOn, limits } })(
     async (_, response) => void response.end("page"),
@@ -74,6 +77,13 @@ async function startRelay(limits: Partial<RelayLimits> = {}, isOn = true) {
 
 const packetOf = (route: number, { session }: Joined, body: string | Buffer = ""): Buffer =>
   Buffer.concat([Buffer.of(route), Buffer.from(session.slice(0, 16), "hex"), Buffer.from("link"), Buffer.from(body)]);
+
+function spyOnWarnings() {
+  const warn = vi.spyOn(console, "warn").mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  return warn;
+}
+
 const until = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
 
 test("forwards packets in order, and names their sender", async () => {
@@ -98,6 +108,7 @@ test("has no route to a member of another room, or to a member without a socket"
 });
 
 test("refuses a handshake without the session's proof, or from another site", async () => {
+  const warn = spyOnWarnings();
   const relay = await startRelay();
   const [ada, ben] = [await relay.join(await relay.room()), await relay.join(await relay.room())];
   const refusals = await Promise.all([
@@ -114,6 +125,7 @@ test("refuses a handshake without the session's proof, or from another site", as
     "malformed",
     "foreign-origin",
   ]);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining("must set X-Forwarded-Host")]]);
   const mangled = { finishRequest: (request) => request.setHeader("sec-websocket-key", "none").end() } as ClientOptions;
   expect(await relay.refusal(ada, mangled)).toMatchObject({ code: "malformed" });
   await relay.open(ada, { origin: `http://${relay.host}` });
@@ -160,16 +172,46 @@ test("with RELAY=0, a socket opens only to be told why it closes", async () => {
   expect(readRelay("off")).toEqual(err('RELAY: got "off", want 0 (off) or 1 (on)'));
 });
 
-test("an ordinary request to the relay's path names the proxy's mistake, which is logged once", async () => {
-  const warn = vi.spyOn(console, "warn").mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
+test("if a proxy drops Upgrade, the log and the metrics say so, and visitors whose tabs retry still get pages", async () => {
+  const warn = spyOnWarnings();
   const relay = await startRelay();
   const { code, session, stream } = await relay.join(await relay.room());
-  for (const _ of [1, 2]) {
+  const retries = FAULT_BUCKET.burst + 1;
+  for (let retry = 0; retry < retries; retry++) {
     const response = await fetch(`http://${relay.host}${relayPath(code, session, stream)}`);
     expect(await response.json()).toMatchObject({ status: 400, detail: expect.stringContaining("headers Upgrade") });
   }
   expect(warn.mock.calls).toEqual([[expect.stringContaining("headers Upgrade")]]);
+  expect(relay.counts.refusals).toEqual({ "no-upgrade": retries });
+  expect(await (await fetch(`http://${relay.host}/`)).text()).toBe("page");
+});
+
+test("of two servers with sockets of one room, the one with the older sockets closes them, and warns the second time", async () => {
+  const warn = spyOnWarnings();
+  const news = new EventEmitter();
+  const relay = await startRelay({}, true, {
+    tell: (text) => void news.emit("told", text),
+    listen: (hear) => void news.on("heard", hear),
+  });
+  const [code, other] = [await relay.room(), await relay.room()];
+  const balanced = { headers: { "x-forwarded-proto": "https" } };
+  const [ada, cy] = [await relay.member(code, balanced), await relay.member(other, balanced)];
+  relay.api.pass(2_000);
+  const gateway = await relay.member(code);
+  const told = once(news, "told");
+  news.emit("heard", `elsewhere ${code} 3000`);
+  expect(await told).toEqual([`${relay.api.hub.boot} ${code} 2000`]);
+  expect(relay.counts.sockets).toBe(3);
+
+  news.emit("heard", `elsewhere ${code} 1000`);
+  expect(await ada.closed).toEqual(CLOSINGS.moved);
+  expect(warn).not.toHaveBeenCalled();
+
+  await relay.open(ada, balanced);
+  news.emit("heard", `elsewhere ${code} 0`);
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(`room ${code} have relay sockets at different servers`)]]);
+  expect(relay.counts).toMatchObject({ sockets: 3, refusals: { moved: 1 } });
+  for (const { socket } of [cy, gateway]) expect(socket.readyState).toBe(WebSocket.OPEN);
 });
 
 test("the health endpoint counts the traffic and the refusals", async () => {

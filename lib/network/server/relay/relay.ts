@@ -2,7 +2,7 @@
  * The relay: one WebSocket for each session that has no other way to a peer. This file admits sockets and ends them, and
  * exchange.ts forwards their packets. Packets stay in this process, also where several servers share their rooms.
  */
-import type { IncomingMessage } from "node:http";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { type ServerOptions, WebSocketServer } from "ws";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -21,6 +21,7 @@ import { createExchange, type Exchange, type ExchangeDeps, type Member, peerOf, 
 import { RELAY_LIMITS, type RelayLimits } from "./limits";
 import { noCounts } from "./metrics";
 import { createProxyAdvice } from "./proxyAdvice";
+import { watchSplits } from "./splits";
 
 const SOCKET_OPTIONS = {
   noServer: true,
@@ -48,7 +49,7 @@ interface Ticket {
   readonly stream: StreamKey;
 }
 
-type Connection = Pick<Member, "socket" | "wire" | "address">;
+type Connection = Pick<Member, "socket" | "wire" | "address" | "isProxied">;
 
 export type Relay = ReturnType<typeof createRelay>;
 
@@ -64,7 +65,20 @@ interface State extends ExchangeDeps {
 export function createRelay(hub: Hub, settings: RelaySettings) {
   const limits = { ...RELAY_LIMITS, ...settings.limits };
   const server = new WebSocketServer(SOCKET_OPTIONS);
-  const advice = createProxyAdvice(hub, (code) => Boolean(state.rooms.get(code)?.members.size));
+  const advice = createProxyAdvice(hub.now);
+  // The server's own gateway does not pass the load balancer, so its socket says nothing about the balancer's choice.
+  const balanced = (code: RoomCode): Member[] =>
+    [...(state.rooms.get(code)?.members.values() ?? [])].filter((member) => member.isProxied);
+  const onNoRoute = watchSplits(hub, {
+    newestAgeMs(code) {
+      const newest = balanced(code).at(-1);
+      return newest === undefined ? null : hub.now() - newest.openedAtMs;
+    },
+    move(code) {
+      for (const member of balanced(code)) end(state, member, "moved");
+    },
+    onLastingSplit: advice.split,
+  });
   const state: State = {
     hub,
     limits,
@@ -75,7 +89,7 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     closed: settings.isOn ? undefined : "off",
     now: hub.now,
     onSpent: (member) => end(state, member, "budget"),
-    onNoRoute: advice.noRoute,
+    onNoRoute,
   };
   const exchange = createExchange(state);
   function turnAway(wire: Duplex, refusal: Refusal): void {
@@ -89,11 +103,19 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     async upgrade({ request, socket: wire, head }: Handshake, address: string): Promise<void> {
       const ticket = await ticketOf(hub, request).catch(unreached);
       if (!ticket.ok) return turnAway(wire, ticket.error);
+      const foreign = handshakeOriginFault(request);
+      if (foreign !== undefined) {
+        advice.foreignOrigin();
+        return turnAway(wire, foreign);
+      }
       server.handleUpgrade(request, wire, head, (socket) =>
-        admit(state, exchange, { socket, wire, address }, ticket.value),
+        admit(state, exchange, { socket, wire, address, isProxied: isProxied(request.headers) }, ticket.value),
       );
     },
-    noUpgrade: advice.noUpgrade,
+    noUpgrade(): Refusal {
+      count(state, "no-upgrade");
+      return advice.noUpgrade();
+    },
     review: (code: RoomCode) => review(state, code),
     stop(): void {
       state.closed = "stopping";
@@ -102,13 +124,8 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
   };
 }
 
-/** Checks a handshake as `POST signal` checks a message: the origin, and that the session has joined with this stream. */
-async function ticketOf(hub: Hub, { url = "", headers }: IncomingMessage): Promise<Result<Ticket, Refusal>> {
-  const foreign = originFault({
-    url: `http://${headers.host ?? "table.invalid"}/`,
-    headers: { get: (name) => (headers[name] as string | undefined) ?? null },
-  });
-  if (foreign !== undefined) return err(foreign);
+/** Checks that the session has joined with this stream, as `POST signal` does. */
+async function ticketOf(hub: Hub, { url = "" }: IncomingMessage): Promise<Result<Ticket, Refusal>> {
   const query = new URLSearchParams(url.split("?")[1]);
   const [session, id] = [parse(sessionField, query.get("session")), parse(streamField, query.get("stream"))];
   if (!session.ok || !id.ok)
@@ -121,6 +138,19 @@ async function ticketOf(hub: Hub, { url = "", headers }: IncomingMessage): Promi
     ? err(refuse("foreign-session", `session ${session.value} has joined through another event stream`))
     : err(refuse("unknown-session", `session ${session.value} has not joined the room`));
 }
+
+/** A tunnel may rewrite its own origin to the server's local one, and a handshake may lack the Sec-Fetch-Site that would show it. */
+function handshakeOriginFault({ headers, socket }: IncomingMessage): Refusal | undefined {
+  const isRewritten = isProxied(headers) && headers.origin === `http://localhost:${socket.localPort}`;
+  const said: IncomingHttpHeaders = isRewritten ? { ...headers, origin: undefined } : headers;
+  return originFault({
+    url: `http://${headers.host ?? "table.invalid"}/`,
+    headers: { get: (name) => (said[name] as string | undefined) ?? null },
+  });
+}
+
+const isProxied = (headers: IncomingHttpHeaders): boolean =>
+  (headers["x-forwarded-host"] ?? headers["x-forwarded-proto"]) !== undefined;
 
 function admit(state: State, exchange: Exchange, connection: Connection, ticket: Ticket): void {
   const { rooms, members } = state;

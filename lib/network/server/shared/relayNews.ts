@@ -1,4 +1,4 @@
-/** Short notices between the relays of several servers (relay/proxyAdvice.ts). Packets never pass through the database. */
+/** Short notices between the relays of several servers (relay/splits.ts). Packets never pass through the database. */
 import { sql } from "kysely";
 import type { RelayNews } from "@/lib/network/server/hub";
 import type { Database } from "./tables";

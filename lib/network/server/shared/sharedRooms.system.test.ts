@@ -1,9 +1,9 @@
 /** Two servers over one real database: what one of them answers, the other knows. Real people sign. */
 import pg from "pg";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
 import { createMoments } from "@/lib/network/server/moments/moments";
-import { createProxyAdvice } from "@/lib/network/server/relay/proxyAdvice";
+import { watchSplits } from "@/lib/network/server/relay/splits";
 import { keyOf } from "@/lib/network/server/rooms/entry";
 import { createRoutes } from "@/lib/network/server/routes";
 import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
@@ -85,20 +85,18 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
       (it: { problem: { code: string } }) => it.problem.code,
     );
 
-  test("a relay logs that a room is split only if another server has no route in that room", async () => {
-    const warn = vi.spyOn(console, "warn").mockReturnValue();
-    onTestFinished(() => warn.mockRestore());
-    const first = createProxyAdvice(one.hub, () => true);
-    createProxyAdvice(two.hub, (room) => room === "SP11T000");
-    first.noRoute("0PEN1NG0");
-    // A server may not be listening yet, so the notice is repeated.
+  test("a relay gives up a room only if another server has no route in that room", async () => {
+    const move = vi.fn();
+    const deps = { move, onLastingSplit() {} };
+    watchSplits(two.hub, { ...deps, newestAgeMs: (room) => (room === "SP11T000" ? 60_000 : null) });
+    // A server may not be listening yet, so the notices are repeated.
     await vi.waitFor(() => {
-      createProxyAdvice(one.hub, () => true).noRoute("SP11T000");
-      expect(warn).toHaveBeenCalled();
+      const noRoute = watchSplits(one.hub, { ...deps, newestAgeMs: () => 0 });
+      noRoute("0PEN1NG0");
+      noRoute("SP11T000");
+      expect(move).toHaveBeenCalled();
     }, SOON);
-    expect(warn.mock.calls).toEqual([
-      [expect.stringContaining("room SP11T000 have relay sockets at different servers")],
-    ]);
+    expect(move.mock.calls).toEqual([["SP11T000"]]);
   });
 
   test("a room is made, joined, heard and left by whichever server answers", async () => {

@@ -1,0 +1,15 @@
+/** Which pages count as the server's own, behind a proxy that rewrites Host to the server's local address. */
+import { expect, test } from "vitest";
+import { siteRefusal } from "./sites";
+
+const PROXIED = { host: "localhost:3000", "x-forwarded-host": "table.example" };
+
+test.each([
+  ["https://table.example", undefined, undefined],
+  ["http://localhost:3000", "same-origin", undefined],
+  ["http://localhost:3000", "cross-site", "foreign-origin"],
+  ["https://other.example", undefined, "foreign-origin"],
+])("the origin %s with Sec-Fetch-Site %s gets the refusal %s", (origin, site, code) => {
+  const headers = { ...PROXIED, origin, "sec-fetch-site": site };
+  expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
+});

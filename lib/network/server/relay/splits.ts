@@ -1,0 +1,41 @@
+/**
+ * Reunites a room whose sockets are at several servers. While a server restarts, the load balancer sends its rooms to another
+ * server, and afterwards it sends only new sockets back. The newest socket shows the balancer's current choice, so the other
+ * servers close their sockets of that room, and the clients reconnect. If the room splits again, the balancer is at fault.
+ */
+import { createBuckets } from "@/lib/network/http/buckets";
+import type { Hub } from "@/lib/network/server/hub";
+import type { RoomCode } from "@/lib/network/signaling/fields";
+
+/** Both for each room. */
+const ANNOUNCEMENTS = { burst: 1, perSecond: 1 / 10, keysMax: 10_000 };
+const MOVES = { burst: 1, perSecond: 1 / 300, keysMax: 10_000 };
+
+export interface SplitsDeps {
+  /** The age of the room's newest socket that the balancer has sent to this server; null if there is none. */
+  newestAgeMs(room: RoomCode): number | null;
+  /** Closes those sockets of the room. */
+  move(room: RoomCode): void;
+  onLastingSplit(room: RoomCode): void;
+}
+
+/** @returns a function to call when a packet has no route. Its receiver may be at another server, or still be connecting. */
+export function watchSplits({ boot, now, relayNews }: Hub, deps: SplitsDeps): (room: RoomCode) => void {
+  const [announcements, moves] = [createBuckets(ANNOUNCEMENTS), createBuckets(MOVES)];
+
+  function announce(room: RoomCode): void {
+    if (relayNews === undefined || announcements.take(room, 1, now()) > 0) return;
+    const ageMs = deps.newestAgeMs(room);
+    if (ageMs !== null) relayNews.tell(`${boot} ${room} ${ageMs}`);
+  }
+
+  relayNews?.listen((news) => {
+    const [from, room = "", theirAgeMs] = news.split(" ");
+    const ourAgeMs = deps.newestAgeMs(room);
+    if (from === boot || ourAgeMs === null) return;
+    if (ourAgeMs < Number(theirAgeMs)) announce(room);
+    else if (moves.take(room, 1, now()) === 0) deps.move(room);
+    else deps.onLastingSplit(room);
+  });
+  return announce;
+}
