@@ -32,10 +32,10 @@ import { offers } from "./topology";
 import { encryptedLinks, isRelayed, loseWay, onRelayed } from "./ways";
 
 /**
- * A relayed link is needed only while there is no direct one. The first retry comes sooner if WebRTC has not just been tried.
- * The pause doubles after each retry.
+ * When a direct link is tried again in place of a relayed one. The first retry leaves a new table time to start, and the pause
+ * doubles after each. Retries with different peers are `apart`, because a WebRTC attempt takes much CPU time.
  */
-const RETRY_MS = { untried: 10_000, tried: 30_000, max: 240_000 };
+const RETRY_MS = { first: 30_000, max: 240_000, apart: 3_000 };
 /** A link that lived this long resets the failure count of its neighbour. */
 const STABLE_MS = 10_000;
 
@@ -97,7 +97,7 @@ export function connect(
     madeAtMs: world.nowMs(),
     liveSinceMs: null,
     neededAtMs: world.nowMs(),
-    retryMs: set.pathless.get(member) === "webrtc" ? RETRY_MS.tried : RETRY_MS.untried,
+    retryMs: RETRY_MS.first,
     hasFallback: false,
     beside: slow,
     isToldNear: false,
@@ -133,9 +133,10 @@ export function fallBack(set: PeerSet): void {
   }
 }
 
-/** Dials one peer directly whose relayed link is due for that. One at a time, because a WebRTC attempt takes much CPU time. */
+/** Dials one peer directly whose relayed link is due for that. */
 export function retryDirectly(set: PeerSet): void {
   const nowMs = set.deps.world.nowMs();
+  if (nowMs - set.retriedAtMs < RETRY_MS.apart) return;
   for (const each of set.connections.values()) {
     const { member, liveSinceMs, retryMs } = each;
     const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isRelayed(set, each);
@@ -143,6 +144,7 @@ export function retryDirectly(set: PeerSet): void {
     if (connectionsTo(set, member.session).length > 1 || (set.deps.links === null && !isDialable(set, member)))
       continue;
     each.retryMs = nowMs - liveSinceMs + Math.min(nowMs - liveSinceMs, RETRY_MS.max);
+    set.retriedAtMs = nowMs;
     return void connect(set, member, each.purpose);
   }
 }
@@ -162,7 +164,7 @@ export function needsEncrypted(set: PeerSet, member: Member): boolean {
   // The first release has no encrypted links.
   if (!set.addresses.has(member.session)) return false;
   const last = set.pathless.get(member);
-  if (isRelayedTo(set, member)) return last === "webrtc" && isDialable(set, member);
+  if (isRelayedTo(set, member)) return last !== "encrypted" && isDialable(set, member);
   return last === undefined ? isDialable(set, member) : last === "webrtc";
 }
 

@@ -105,6 +105,8 @@ export interface PeerSet {
   readonly knocks: Map<Member, { readonly sinceMs: number; readonly retry: () => void }>;
   /** The last pulse that the ways of encrypted links have counted. */
   countedAtMs: number;
+  /** When a direct link was last tried in place of a relayed one. */
+  retriedAtMs: number;
   reportedAtMs: number;
   isClosed: boolean;
 }
@@ -196,6 +198,7 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   readers: null,
   knocks: new Map(),
   countedAtMs: Number.NEGATIVE_INFINITY,
+  retriedAtMs: Number.NEGATIVE_INFINITY,
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,
 });

@@ -262,7 +262,8 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
     expect(await table.whenReady(() => isFullMesh(nodes), 5_000)).toBe(true);
     expect(relayedOf(nodes)).toEqual([3, 3, 3, 3]);
     table.network.heal();
-    expect(await table.whenReady(() => relayedOf(nodes).every((count) => count === 0), 15_000)).toBe(true);
+    expect(await table.whenReady(() => relayedOf(nodes).every((count) => count === 0), 40_000)).toBe(true);
+    expect(SEAT_NAMES.map(table.network.made), "attempts by WebRTC").toEqual(SEAT_NAMES.map(() => 0));
   }
 });
 
