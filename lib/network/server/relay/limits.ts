@@ -17,7 +17,8 @@ export const RELAY_LIMITS = {
   totalBytesMax: 64 * MIB,
   /** What a packet costs in the two buckets below, beside its size. So they limit both bytes and packets. */
   packetCost: KIB,
-  room: { burst: 8 * MIB, perSecond: 8 * MIB },
+  /** A burst is forwarded at full speed, and delays other rooms. This one has room for one vote from each of 30 seats to each. */
+  room: { burst: MIB, perSecond: 4 * MIB },
   server: { burst: 24 * MIB, perSecond: 24 * MIB },
   /** The bytes that an address may send. */
   address: { burst: HOUR_BYTES, perSecond: HOUR_BYTES / 3_600, keysMax: 10_000 },
