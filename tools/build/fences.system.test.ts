@@ -135,8 +135,8 @@ describe("the table", () => {
     expect(named.filter((name) => name === "lib" || name.startsWith("bridge/"))).toEqual([]);
   });
 
-  /** The packages that several folders may import: the schema library, three for SQL, two for Ethereum, and WebSockets. */
-  const SHARED = ["zod", "kysely", "pg", "libsql", "ox", "viem", "ws"];
+  /** The packages that several folders may import: the schema library, three for SQL, two for Ethereum, WebSockets, and Vitest for test support. */
+  const SHARED = ["zod", "kysely", "pg", "libsql", "ox", "viem", "ws", "vitest"];
 
   test("gives each package one home among the folders", () => {
     const homes = layers
