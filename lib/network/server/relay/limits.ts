@@ -1,4 +1,4 @@
-/** The relay's limits. Anybody can create a room, so the relay must not become a free pipe or starve other tables. */
+/** The relay's limits. Any client can create a room, so the relay must not become a free pipe or starve other tables. */
 import { err, ok, type Result } from "@/lib/base/result";
 
 const KIB = 1024;
