@@ -296,11 +296,16 @@ const offersUnderWay = (set: PeerSet): number =>
       !peerLink.isLive && !hasFallback && offers(set.deps.self.session, session) && !isLinked(set, session),
   ).length;
 
-/** Whoever has wires too says so at once; at a large table that takes longer. */
-function mayHaveWires(set: PeerSet, { session }: Member): boolean {
+/**
+ * True while this process waits for the peer's addresses. A process announces them at once, but the processes of a large table
+ * may share a busy machine, which WebRTC attempts between them would slow down further. A seat in a tab ends the wait with its
+ * own dial request.
+ */
+function mayHaveWires(set: PeerSet, { session, seatKey }: Member): boolean {
   const { wires, missing, addresses, roster, deps } = set;
   if (introductionOf(set, session) !== undefined) return false;
-  const waitMs = WIRES_FIRST_MS * Math.ceil(roster.members.size / OFFERS_AT_ONCE);
+  const turns = Math.ceil(roster.members.size / OFFERS_AT_ONCE);
+  const waitMs = turns > 1 && isSeat(set) && seatKey !== null ? ASKED_MS : WIRES_FIRST_MS * turns;
   return wires !== null && !addresses.has(session) && deps.world.nowMs() - (missing.get(session) ?? 0) < waitMs;
 }
 
