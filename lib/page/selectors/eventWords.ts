@@ -1,5 +1,7 @@
 /** The text of an event of the trace: one line, the same in every list. */
+
 import { countOf } from "@/lib/base/words";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { changesBetween } from "@/lib/trace/paramChanges";
 import type { TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -30,12 +32,12 @@ export interface EventLine {
 
 /** P10. */
 export const REASON_WORDS: Readonly<Record<number, string>> = {
-  1: "no commitment",
-  2: "no proposal",
-  3: "invalid proposal",
-  4: "transactions missing",
-  5: "no quorum",
-  6: "followed the others",
+  [REASON.noCommitment]: "no commitment",
+  [REASON.noProposal]: "no proposal",
+  [REASON.invalidProposal]: "invalid proposal",
+  [REASON.bodyMissing]: "transactions missing",
+  [REASON.noQuorum]: "no quorum",
+  [REASON.followed]: "followed the others",
 };
 
 const ENTERED = {

@@ -4,6 +4,7 @@
  */
 
 import { countOf } from "@/lib/base/words";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
@@ -170,7 +171,7 @@ function skipping(view: View, round: RoundView): string {
 
 function why(view: View, round: RoundView): string {
   const { reason, words } = failureOf(view, round);
-  return reason === 6 ? "" : `: ${words}`;
+  return reason === REASON.followed ? "" : `: ${words}`;
 }
 
 const named = (view: View, seat: number): Part => ({ seat, name: seatName(view, seat) });

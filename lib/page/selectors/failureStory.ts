@@ -1,5 +1,7 @@
 /** Explains a failed round to a first visitor, in the terms of the whitepaper's three edge cases. */
+
 import { countOf } from "@/lib/base/words";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
 import { atStart } from "./names";
@@ -55,17 +57,17 @@ export function causeOf(view: View, round: RoundView): string {
   const proposer = round.drawn && seatName(view, round.drawn.proposer);
   const drew = `The VRF commitment of ${committer} drew ${proposer === null ? "a proposer" : `${proposer} to propose`}`;
   switch (failureOf(view, round).reason) {
-    case 1:
+    case REASON.noCommitment:
       return proposer === null
         ? `${committer} was the committer, but its VRF commitment did not arrive, so no proposer was drawn.`
         : `${committer} was the committer, but its VRF commitment did not arrive in time.`;
-    case 2:
+    case REASON.noProposal:
       return `${drew}, but no block arrived${round.proposal === null ? "" : " in time"}.`;
-    case 3:
+    case REASON.invalidProposal:
       return `${drew}, but its block was invalid.`;
-    case 4:
+    case REASON.bodyMissing:
       return `${drew}, but the block's transactions did not arrive.`;
-    case 5:
+    case REASON.noQuorum:
       return `${proposer ?? "A validator"} proposed a block, but ${signatureWords(view, round)}`;
     default:
       return "This tab has only seen that the other validators gave the round up.";

@@ -1,5 +1,7 @@
 /** Wording and tallies of rounds: why one failed, how its votes stand, and when its phase may change. */
+
 import { countOf } from "@/lib/base/words";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, type Phase } from "@/lib/trace/phase";
 import type { RoundView, Silence, View, VoteView } from "@/lib/trace/view";
 import { calledIn } from "./names";
@@ -68,8 +70,8 @@ function someNames(view: View, seats: readonly number[]): string {
   return listWords(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
 }
 
-/** P10's reasons, the most informative first. Reason 6, following others, is left out. */
-const REASONS = [1, 2, 3, 4, 5] as const;
+/** P10's reasons, the most informative first, without that of following others. */
+export const REASONS = Object.values(REASON).filter((reason) => reason !== REASON.followed);
 
 export interface Failure {
   readonly reason: number;
@@ -83,27 +85,31 @@ export interface Failure {
 export function failureOf(now: View, round: RoundView & { readonly height?: number }): Failure {
   const view = round.height === undefined ? now : asOf(now, round.height);
   if (round.skipped !== undefined)
-    return { reason: round.drawn === null ? 1 : 2, words: skipWords(view, round.skipped), seat: round.skipped.seat };
+    return {
+      reason: round.drawn === null ? REASON.noCommitment : REASON.noProposal,
+      words: skipWords(view, round.skipped),
+      seat: round.skipped.seat,
+    };
   const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
-  const reason = REASONS[counts.indexOf(Math.max(...counts))] ?? 5;
+  const reason = REASONS[counts.indexOf(Math.max(...counts))] ?? REASON.noQuorum;
   const proposer = round.drawn?.proposer ?? null;
   const by = (seat: number | null) => (seat === null ? "the drawn seat" : seatName(view, seat));
   // P11: an attested round ends without being nullified, and the next one carries its block on.
   if (round.certificates.attest && !round.certificates.nullify)
     return {
-      reason: 5,
+      reason: REASON.noQuorum,
       words: tooFew(round.finality, view.table?.q ?? 0, "finality vote"),
       seat: null,
     };
-  if (Math.max(...counts) === 0) return { reason: 6, words: "the others had skipped it", seat: null };
+  if (Math.max(...counts) === 0) return { reason: REASON.followed, words: "the others had skipped it", seat: null };
   switch (reason) {
-    case 1:
+    case REASON.noCommitment:
       return { reason, words: `no commitment from ${by(round.committer)}`, seat: round.committer };
-    case 2:
+    case REASON.noProposal:
       return { reason, words: `no proposal from ${by(proposer)}`, seat: proposer };
-    case 3:
+    case REASON.invalidProposal:
       return { reason, words: `an invalid proposal from ${by(proposer)}`, seat: proposer };
-    case 4:
+    case REASON.bodyMissing:
       return { reason, words: "the block's transactions were missing", seat: proposer };
     default:
       return { reason, words: tooFew(round.attested, view.table?.q ?? 0, "signature"), seat: null };

@@ -1,4 +1,5 @@
 /** The Rounds grid: what this tab saw each validator do in each recent round. An empty cell means only that it saw nothing. */
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
@@ -132,8 +133,8 @@ function marksOf({ seen, block, round }: Source, seat: number, blamedFor: number
   const proposer = seen?.proposal?.proposer ?? (isCarried ? undefined : block?.proposer);
   const marks: readonly (Mark | false)[] = [
     seen?.committer === seat && seen.drawn !== null && "commit",
-    blamedFor === 1 && seen?.drawn === null && "noCommit",
-    proposer === seat ? "propose" : blamedFor === 2 && "noProposal",
+    blamedFor === REASON.noCommitment && seen?.drawn === null && "noCommit",
+    proposer === seat ? "propose" : blamedFor === REASON.noProposal && "noProposal",
     isIn(seen?.attested) && "attest",
     (isIn(seen?.finality) || block?.signers?.includes(seat) === true) && "finality",
     isIn(seen?.nullified) && "skip",

@@ -2,13 +2,15 @@
  * Explains why a round failed: from the votes that nullified it back to the message that was missing or refused, and
  * the seat that owed it. It uses the trace of one tab, so it says what this tab knows.
  */
+
 import { countOf, withSeat } from "@/lib/base/words";
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { REASON } from "@/lib/protocol/chain/votes";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { REASON_WORDS } from "./eventWords";
 import { atStart, calledIn } from "./names";
-import { listWords } from "./rounds";
+import { listWords, REASONS } from "./rounds";
 import { createSeatFaults } from "./seatFaults";
 
 export interface Why {
@@ -105,7 +107,7 @@ function notFinal(seen: RoundEvents, table: View["table"]): Why {
   const name: Name = (seat) => calledIn(table?.validators, seat);
   const { votedFinal, proposed } = seen;
   return {
-    reason: 5,
+    reason: REASON.noQuorum,
     seat: null,
     short: "attested, not final in time",
     steps: [
@@ -117,18 +119,19 @@ function notFinal(seen: RoundEvents, table: View["table"]): Why {
   };
 }
 
-/** The reason that most seats signed; 6 only if all of them followed others. */
+/** The reason that most seats signed; `followed` only if all of them followed others. */
 function reasonOf(votes: readonly Of<"counted">[]): number {
-  const counts = [1, 2, 3, 4, 5].map((reason) => votes.filter((vote) => vote.reason === reason).length);
+  const counts = REASONS.map((reason) => votes.filter((vote) => vote.reason === reason).length);
   const most = Math.max(...counts);
-  return most === 0 ? 6 : counts.indexOf(most) + 1;
+  return (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
 }
 
 /** P5, P7: the committer if its commitment was missing, the drawn seat for everything after the draw. */
 function seatOf(reason: number, { drawn, proposed }: RoundEvents, committer: number | null): number | null {
-  if (reason === 1) return committer;
-  if (reason === 2 || reason === 3 || reason === 4) return drawn?.proposer ?? proposed?.proposer ?? null;
-  return null;
+  if (reason === REASON.noCommitment) return committer;
+  return reason === REASON.noQuorum || reason === REASON.followed
+    ? null
+    : (drawn?.proposer ?? proposed?.proposer ?? null);
 }
 
 type Name = (seat: number) => string;
@@ -158,19 +161,19 @@ function cause(reason: number, seat: number | null, seen: RoundEvents, name: Nam
     return [{ text, seq: seen.skipped.seq }];
   }
   switch (reason) {
-    case 1:
+    case REASON.noCommitment:
       return [missing(`No commitment from ${who} arrived ${within}.`)];
-    case 2:
+    case REASON.noProposal:
       return [missing(`No proposal from ${who} arrived ${within}.`)];
-    case 3:
+    case REASON.invalidProposal:
       return [
         seen.refused === undefined
           ? missing(`Others refused the proposal of ${who}.`)
           : { text: `The proposal of ${who} was refused: ${seen.refused.detail}.`, seq: seen.refused.seq },
       ];
-    case 4:
+    case REASON.bodyMissing:
       return [missing(`Transactions of the block that ${who} proposed did not arrive ${within}.`)];
-    case 5:
+    case REASON.noQuorum:
       return [shortOf("attestation", seen.attested, name, table, seen.proposed)];
     default:
       return [missing("This tab only learned that other validators had skipped the round.")];

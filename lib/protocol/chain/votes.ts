@@ -54,14 +54,28 @@ export type SlotMessage = Proposal | Vote;
 export type SignedMessage = Commitment | SlotMessage;
 export type Unsigned<M extends SignedMessage> = M extends SignedMessage ? Omit<M, "signature"> : never;
 
-/** P10: why a seat nullified a round. It is signed, but ignored when votes are counted or compared. */
+/**
+ * P10: why a validator nullified a round. The reason is signed, but ignored when votes are counted or compared. The whitepaper's
+ * three edge cases are `noCommitment`, `noProposal` and `noQuorum`.
+ */
+export const REASON = {
+  noCommitment: 1,
+  noProposal: 2,
+  invalidProposal: 3,
+  bodyMissing: 4,
+  noQuorum: 5,
+  /** f + 1 other validators had voted to nullify the round. */
+  followed: 6,
+} as const;
+
+/** The names of the reasons in logs and metrics. */
 export const NULLIFY_REASONS = {
-  1: "no-commitment",
-  2: "no-proposal",
-  3: "invalid-proposal",
-  4: "body-missing",
-  5: "no-quorum",
-  6: "followed",
+  [REASON.noCommitment]: "no-commitment",
+  [REASON.noProposal]: "no-proposal",
+  [REASON.invalidProposal]: "invalid-proposal",
+  [REASON.bodyMissing]: "body-missing",
+  [REASON.noQuorum]: "no-quorum",
+  [REASON.followed]: "followed",
 } as const;
 export type NullifyReason = keyof typeof NULLIFY_REASONS;
 

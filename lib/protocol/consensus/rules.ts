@@ -7,7 +7,7 @@ import { type Certificate, certificateKey } from "@/lib/protocol/chain/certifica
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { BlockId, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
-import { type NullifyReason, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
+import { type NullifyReason, REASON, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
 import { awaitsAnswers, isValid } from "./blocks";
 import { deadlineMs } from "./clock";
 import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
@@ -200,7 +200,7 @@ function nullify(context: StepContext, seat: Seat, at: RoundState): boolean {
   if (at.mine.resolved !== null) return false;
   const skips = isSkipping(context.table, context.state);
   if (!(phase.deadlinePassed || skips || isGivenUp(context, at))) return false;
-  const reason = phase.deadlinePassed || skips ? reasonOf(context) : 6;
+  const reason = phase.deadlinePassed || skips ? reasonOf(context) : REASON.followed;
   noteObjection(context, at);
   draftMine(context, round).resolved = "nullify";
   persist(context, { type: "nullify", height, round, seat, reason }, []);
@@ -233,12 +233,12 @@ const isGivenUp = ({ table }: StepContext, { nullifications }: RoundState): bool
 
 function reasonOf(context: StepContext): NullifyReason {
   const { commitment, proposal, mine } = currentRound(context);
-  if (mine.attested) return 5;
+  if (mine.attested) return REASON.noQuorum;
   if (proposal !== null) {
     const verdict = context.state.current.blocks.get(proposal.proposal.blockId)?.verdict;
-    return verdict === "checking" ? 4 : 3;
+    return verdict === "checking" ? REASON.bodyMissing : REASON.invalidProposal;
   }
-  return commitment === null ? 1 : 2;
+  return commitment === null ? REASON.noCommitment : REASON.noProposal;
 }
 
 /** P5. */

@@ -3,11 +3,13 @@
  * so a validator that is down costs one deadline, and then one message delay for each of its turns. Marks are local, and
  * no draw or validity check depends on them.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { emptyRound, type PeerState, type SilentMark, type State } from "./state";
 import { currentRound, draftState, note, type StepContext } from "./stepContext";
 
@@ -41,7 +43,7 @@ export function markSilent(context: StepContext): void {
   if (nullified === null || seat === null || seat === state.seat) return;
   if (nullifications[seat] !== null || state.silent.some((mark) => mark.seat === seat)) return;
   // An observer is not linked with every committer, and may only have missed the commitment.
-  if (state.seat === null && commitment === null && nullified.reasons.includes(2)) return;
+  if (state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal)) return;
   for (const peer of state.peers.values())
     if (peer.seat === seat && peer.straggling && now.monotonicMs < peer.straggling.untilMs) return;
   const { height, round } = state.current;

@@ -1,5 +1,7 @@
 /** Seats that send certificates which are invalid or outdated. */
+
 import type { Seat } from "@/lib/protocol/chain/ids";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { type Act, type Behaviour, entersRound, type Liar, seats, unknownBlock } from "./behaviour";
 
 export const staleCertificate: Behaviour = {
@@ -43,7 +45,7 @@ function certificate(
       to: seats(liar),
       unsigned:
         draw < 0.3
-          ? { ...slot, type: "nullify", reason: 1 }
+          ? { ...slot, type: "nullify", reason: REASON.noCommitment }
           : { ...slot, type: draw < 0.6 ? "attest" : "finality", blockId },
       as: { type: "certificate", signers: signersOf(table, core.seat) },
     },

@@ -2,9 +2,11 @@
  * Seats that send one message to half of their peers and a contradicting one to the rest. Both together are evidence
  * (P18), except for commitments: only one can verify, so the other is refused (P5).
  */
+
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import type { Commitment, SignedMessage, Unsigned, Vote } from "@/lib/protocol/chain/votes";
+import { REASON } from "@/lib/protocol/chain/votes";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import {
   type Act,
@@ -30,7 +32,7 @@ export const equivocateFinality = twoVotes("votes for the finality of two blocks
 
 /** The pair that P10 forbids: each half counts this seat for its side. */
 export const nullifyAndFinality = twoVotes("nullifies a round and votes for finality in it", (vote, { node }) => {
-  if (vote.type === "finality") return { ...slotOf(vote), type: "nullify", reason: 5 };
+  if (vote.type === "finality") return { ...slotOf(vote), type: "nullify", reason: REASON.noQuorum };
   const [blockId] = node.core.current.blocks.keys();
   return vote.type === "nullify" && blockId !== undefined ? { ...slotOf(vote), type: "finality", blockId } : null;
 });

@@ -1,8 +1,10 @@
 /**
  * Seats that waste the others' memory and traffic or accuse them falsely: floods, forged evidence, altered messages.
  */
+
 import { idOf, type TxId } from "@/lib/protocol/chain/ids";
 import type { SlotMessage, Vote } from "@/lib/protocol/chain/votes";
+import { REASON } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { type Behaviour, entersRound, type Forge, type Liar, seats, unknownBlock } from "./behaviour";
 
@@ -23,7 +25,9 @@ export const floodFuture: Behaviour = {
         type: "forge",
         to,
         unsigned:
-          i % 2 === 0 ? { ...slot, type: "nullify", reason: 1 } : { ...slot, type: "attest", blockId: unknownBlock(i) },
+          i % 2 === 0
+            ? { ...slot, type: "nullify", reason: REASON.noCommitment }
+            : { ...slot, type: "attest", blockId: unknownBlock(i) },
         as: { type: "plain" },
       };
     });
