@@ -275,7 +275,17 @@ export const seatsSchema = z
 
 const vote = z.looseObject({ type: z.string(), height, round: count, seat: count, signature: hex(64) }).openapi("Vote");
 export const evidenceSchema = z
-  .object({ evidence: z.array(z.object({ first: vote, second: vote })) })
+  .object({
+    evidence: z.array(
+      z.object({
+        first: vote,
+        second: vote,
+        signingKey: hex(32)
+          .nullable()
+          .describe("The key that signed both messages. `seat` is its number at that height."),
+      }),
+    ),
+  })
   .openapi("EvidenceList");
 
 /** The request body for one transaction. */

@@ -5,7 +5,7 @@
 
 import type { Bytes } from "@/lib/base/bytes";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
-import type { Evidence } from "@/lib/protocol/chain/evidence";
+import type { Accusation } from "@/lib/protocol/chain/evidence";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
@@ -279,7 +279,7 @@ export type NodeResponse =
    * here.
    */
   | { readonly type: "recording"; readonly lines: readonly string[]; readonly until: number }
-  | { readonly type: "evidence"; readonly evidence: readonly Evidence[] }
+  | { readonly type: "evidence"; readonly evidence: readonly Accusation[] }
   | { readonly type: "seatSteps"; readonly steps: readonly SeatStep[] }
   | { readonly type: "request"; readonly agenda: AgendaView }
   | { readonly type: "retract"; readonly agenda: AgendaView }

@@ -6,7 +6,7 @@ import { type Bytes, isHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { err, type Result } from "@/lib/base/result";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { agenda } from "./agenda";
 import type { FaultFact, HealedWhy } from "./fault";
@@ -40,6 +40,7 @@ import {
   blockId,
   bothIds,
   halt,
+  hash,
   mode,
   params,
   pastSets,
@@ -250,7 +251,7 @@ const PEER_EVENTS = {
   /** A peer exceeded its rate limit, and what is above it waits (P23). Reported once for each flood. */
   limited: peer,
   /** Two signed values in one slot (P18). */
-  accused: { ...slot, seat },
+  accused: { ...slot, seat, signingKey: maybe(hash as Shape<PublicKey>) },
   /** This leader has let this round time out, so its rounds are skipped until `heardAgain` (P44). */
   silent: { ...slot, seat },
   heardAgain: { seat },
@@ -270,7 +271,8 @@ export const EVENT_TYPES: readonly string[] = Object.keys(EVENTS);
 export type RoundFact = UnionOf<typeof ROUND_EVENTS>;
 /** An event without its number, time and cause. */
 export type TraceFact =
-  | Exclude<Declared, Seated | Sets | Missing>
+  | Exclude<Declared, Seated | Sets | Missing | Accused>
+  | (Omit<Accused, "signingKey"> & { readonly signingKey?: PublicKey | undefined })
   | (Omit<Missing, "pruned"> & { readonly pruned?: boolean | undefined })
   | (Omit<Seated, Optional> & Readonly<Partial<Record<Optional, Params>>>)
   | (Omit<Sets, "sealedFrom"> & { readonly sealedFrom?: number | undefined });
@@ -279,6 +281,7 @@ type Declared = UnionOf<typeof EVENTS>;
 type Optional = "params" | "paramsBefore";
 type Seated = Extract<Declared, { type: "seated" }>;
 type Missing = Extract<Declared, { type: "missing" }>;
+type Accused = Extract<Declared, { type: "accused" }>;
 type Sets = Extract<Declared, { type: "sets" }>;
 export type TraceEvent = TraceBase & TraceFact;
 

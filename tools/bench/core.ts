@@ -83,7 +83,7 @@ function decide(heights: number): readonly Core[] {
 
 function begin(seat: Seat): Core {
   const durable = { seat, voteFloor: 0, tip: genesisTip(table), tipCertificate: null, restarted: false };
-  const nothing = { slots: [], certificates: [], blocks: [], accused: [], poolWaiting: 1 };
+  const nothing = { slots: [], certificates: [], blocks: [], poolWaiting: 1 };
   const { state } = restore({ ...durable, ...nothing }, NOW, table);
   // Any input makes the core act in the first round.
   return { seat, first: state, state, inputs: [{ type: "pool", waiting: 1 }], taken: [] };

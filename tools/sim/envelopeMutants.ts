@@ -99,7 +99,9 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: a block is kept although a quorum has answered",
-    edits: [edit("validator/machine/sealing/rules/answerLanes", "whole.length < tableAt(node, height).q", "whole")],
+    edits: [
+      edit("validator/machine/sealing/rules/answerLanes", "whole.length < finalTableAt(node, height).q", "whole"),
+    ],
   },
   {
     name: "envelope: an anchor discards a block that needs an answer",
@@ -137,7 +139,7 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: answers to future blocks are taken",
-    edits: [edit(LANES, " || height > tip + AHEAD_HEIGHTS", "")],
+    edits: [edit("validator/machine/sealing/rules/peerAnswers", ": tableAt(node, answer.height)", ": node.table")],
   },
   {
     name: "envelope: other transactions wait behind a flood of envelopes",

@@ -85,4 +85,20 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     ],
     hunt: "changes",
   },
+  {
+    name: "evidence checked by a guessed set",
+    edits: [edit("validator/machine/state/sets", "return isKnown ?", "return isKnown || height > 0 ?")],
+    hunt: "changes",
+  },
+  {
+    name: "evidence reported against the next owner of a seat",
+    edits: [
+      edit(
+        "validator/machine/evidence",
+        "finalTableAt(node, height).validators[",
+        "finalTableAt(node, Infinity).validators[",
+      ),
+    ],
+    hunt: "changes",
+  },
 ];

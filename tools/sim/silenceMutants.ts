@@ -7,7 +7,7 @@ const ORACLE = "lab/simulator/oracle/silence";
 export const SILENCE_MUTANTS: readonly Mutant[] = [
   {
     name: "silent mark never cleared",
-    edits: [edit(SILENT, "  draftState(context).silent = silent.filter((each) => each !== mark);\n", "")],
+    edits: [edit(SILENT, "  changeBySeat(context, { silent: silent.filter((each) => each !== mark) });\n", "")],
   },
   {
     name: "silent mark cleared by a validator that may not vote",

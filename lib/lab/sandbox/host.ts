@@ -2,6 +2,7 @@
  * Serves one page: advances the simulated table at the speed the page chooses, carries out its commands and answers its
  * questions. The clock and the port are parameters.
  */
+
 import { present, unreachable } from "@/lib/base/assert";
 import { finalsIn } from "@/lib/lab/simulator/hosts/finals";
 import { EVENTS_PER_RESPONSE_MAX, type NodeResponse, type Question } from "@/lib/port/port";
@@ -13,6 +14,7 @@ import {
   type Submitted,
   type ToSandbox,
 } from "@/lib/port/sandbox";
+import { withSigners } from "@/lib/validator/machine/evidence";
 import { bootImageOf } from "@/lib/validator/storage/tables";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
@@ -185,7 +187,9 @@ function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Q
         : { type: "blocks", blocks: finalsIn(host, question.from, count, BLOCKS_BYTES) };
     }
     case "evidence":
-      return host === undefined ? NOT_HERE : { type: "evidence", evidence: bootImageOf(host.disk).evidence };
+      return host?.node
+        ? { type: "evidence", evidence: withSigners(host.node, bootImageOf(host.disk).evidence) }
+        : NOT_HERE;
     case "trace": {
       const events = past.filter(({ seq }) => seq >= question.fromSeq).slice(0, EVENTS_PER_RESPONSE_MAX);
       return { type: "trace", events, base };

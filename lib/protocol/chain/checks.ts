@@ -34,11 +34,13 @@ export interface Checks {
 
 const NOTHING_TO_CHECK: Checks = { signatures: [], vrf: null, known: null };
 
+export const UNKNOWN_SET = ignore("future", "got a message by validators that are not known here yet");
+
 /** What the receiver already knows, so that nothing is verified twice (P23). */
 export interface CheckContext {
   readonly table: ChainConfig;
-  /** The configuration with the set that decides a height, as far as it is known (P30). */
-  tableAt(height: Height): ChainConfig;
+  /** The configuration with the set that decides a height (P30). */
+  tableAt(height: Height): ChainConfig | "unknown";
   /** The current height. Commitments and proposals can only be checked here, where the seed is known. */
   readonly height: Height;
   readonly seed: Seed;
@@ -78,14 +80,25 @@ export function checksOf(
     case "proposal":
       return bundleChecks(message.bundle, context);
     case "vote":
-      return signatures([message.vote], context);
+      return signatures([message.vote], withGuess(context, message.vote.height));
     case "certificate":
-      return certificateChecks([message.certificate], context);
+      return certificateChecks([message.certificate], withGuess(context, message.certificate.height));
     case "status":
-      return statusChecks(message.status, context);
+      return statusChecks(message.status, withGuess(context, message.status.height));
     case "evidence":
       return signatures([message.evidence.first, message.evidence.second], context);
   }
+}
+
+/**
+ * P33: lets the present set stand in for an unknown one. A check that passes then shows only that these keys have signed at a
+ * later height. That starts a sync, or proves that this validator has lost memory if the key is its own (P17). The core neither
+ * counts nor forwards such a message, and a check that fails is no fault.
+ */
+function withGuess(context: CheckContext, height: Height): CheckContext {
+  const { table, tableAt } = context;
+  if (tableAt(height) !== "unknown") return context;
+  return { ...context, tableAt: (at) => (tableAt(at) === "unknown" ? table : tableAt(at)) };
 }
 
 /** Call only after all `checks` have passed. `beta` is the VRF output, or null if `checks.vrf` is null. */
@@ -136,7 +149,7 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
     return err(reject("malformed", "got the commitment of another round"));
   // Of later heights the host only admits proposals signed by our own seat. The signature alone proves lost memory
   // (P17).
-  if (height > context.height) return signatures([proposal], context);
+  if (height > context.height) return signatures([proposal], withGuess(context, height));
   const ids = idsFault(header, bundle.txIds);
   if (ids !== undefined) return err(ids);
   const led = commitmentChecks(commitment, context);
@@ -164,7 +177,9 @@ function statusChecks(status: Status, context: CheckContext): Result<Checks, Rej
 function certificateChecks(certificates: readonly Certificate[], context: CheckContext): Result<Checks, Rejection> {
   const votes: SignedMessage[] = [];
   for (const certificate of certificates) {
-    const fault = certificateFault(certificate, context.tableAt(certificate.height));
+    const table = context.tableAt(certificate.height);
+    if (table === "unknown") return err(UNKNOWN_SET);
+    const fault = certificateFault(certificate, table);
     if (fault !== undefined) return err(reject("bad-certificate", fault));
     if (context.holds(certificate)) continue;
     for (const vote of votesIn(certificate)) if (!isSameVote(context.counted(vote), vote)) votes.push(vote);
@@ -183,6 +198,7 @@ function signatures(messages: readonly SignedMessage[], { tableAt }: CheckContex
   const checks: SignatureCheck[] = [];
   for (const message of messages) {
     const table = tableAt(message.height);
+    if (table === "unknown") return err(UNKNOWN_SET);
     if (message.seat >= table.n)
       return err(reject("unknown-seat", `got seat ${message.seat}, want a seat below ${table.n}`));
     checks.push(signatureCheck(message, table));

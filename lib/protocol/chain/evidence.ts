@@ -1,14 +1,21 @@
 /**
  * P18: equivocation, that is two different signed values by one seat in one slot. Evidence contains both messages, so
- * anyone who knows the genesis can check it. A correct seat never produces any, because its store refuses the second
+ * anyone who knows the validator set can check it. A correct seat never produces any, because its store refuses the second
  * write (P16).
  */
+
 import { refine, struct } from "./codec";
+import type { PublicKey } from "./ids";
 import { type SlotMessage, sameValue, slotMessagePart, slotOf } from "./votes";
 
 export interface Evidence {
   readonly first: SlotMessage;
   readonly second: SlotMessage;
+}
+
+export interface Accusation extends Evidence {
+  /** The key that has signed both messages; null if no validator that had the seat has signed them. */
+  readonly signingKey: PublicKey | null;
 }
 
 /** Why two messages are no evidence, or undefined if they are. Signatures are checked elsewhere. */

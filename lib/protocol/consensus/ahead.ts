@@ -3,7 +3,9 @@
  * finality votes, and not after them. It holds only if the next height begins with the seed that it was made for: else a
  * new one is made then.
  */
+
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import type { Seed } from "@/lib/protocol/chain/ids";
 import type { CheckedCommitment } from "@/lib/protocol/chain/messages";
 import type { FinalityVote } from "@/lib/protocol/chain/votes";
 import { takeCommitment } from "./proposal";
@@ -24,17 +26,21 @@ export function commitAhead(context: StepContext, { height, seat, blockId }: Fin
 
 /** The height has begun that a commitment was made for. */
 export function takeAhead(context: StepContext): void {
-  const { ahead, tip, current } = context.state;
+  const { ahead, current } = context.state;
   if (ahead?.height !== current.height || ahead.commitment === null) return;
   draftState(context).ahead = null;
-  if (ahead.seed === tip.seed) takeCommitment(context, ahead.commitment);
+  if (holds(context, ahead.seed, ahead.commitment)) takeCommitment(context, ahead.commitment);
 }
+
+/** P28: another block of the same round has the same seed, but may have changed the set, and so the committer or its number. */
+const holds = ({ state, table }: StepContext, seed: Seed, { height, seat }: CheckedCommitment): boolean =>
+  seed === state.tip.seed && seat === state.seat && seat === committerOf(table, height, 0);
 
 /** Returns false if the commitment that was proved is not to be sent, because another block became final meanwhile. */
 export function onProvedAhead(context: StepContext, commitment: CheckedCommitment): boolean {
-  const { ahead, tip, current } = context.state;
+  const { ahead, current } = context.state;
   if (ahead?.height !== commitment.height || ahead.commitment !== null || commitment.round !== 0) return true;
   const isAhead = ahead.height > current.height;
   draftState(context).ahead = isAhead ? { ...ahead, commitment } : null;
-  return isAhead || ahead.seed === tip.seed;
+  return isAhead || holds(context, ahead.seed, commitment);
 }

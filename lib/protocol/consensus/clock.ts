@@ -8,7 +8,7 @@ import type { Round } from "@/lib/protocol/chain/ids";
 import type { Timer, TimerKind } from "./effect";
 import { awaitedLeader, isSkipping } from "./silent";
 import { isLarge } from "./spread";
-import type { HeightState, State } from "./state";
+import type { BySeat, HeightState, State } from "./state";
 
 /** Idle mode, which slows down the production of empty blocks, begins after about this long with only empty blocks. */
 const IDLE_AFTER_MS = 60_000;
@@ -75,7 +75,7 @@ export const heightsUntilIdle = ({ params }: ChainConfig): number =>
  */
 const ENOUGH = 0.75;
 
-export type Pace = Pick<HeightState, "baseStep" | "slowLeaders">;
+export type Pace = Pick<HeightState, "baseStep"> & Pick<BySeat, "slowLeaders">;
 export const FIRST_PACE: Pace = { baseStep: 0, slowLeaders: null };
 
 /**
@@ -84,15 +84,16 @@ export const FIRST_PACE: Pace = { baseStep: 0, slowLeaders: null };
  * its round until just before the deadline, and each doubling would let it delay the next round for longer. A series of
  * slow rounds with a leader in common therefore raises the exponent only once.
  */
-export function nextPace(table: ChainConfig, decided: HeightState, of: Round, isEmpty: boolean, nowMs: number): Pace {
+export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: boolean, nowMs: number): Pace {
+  const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
   if (baseStep === 0) return FIRST_PACE;
-  if (baseStep <= exponent || table.f === 0) return { baseStep, slowLeaders: decided.slowLeaders };
+  if (baseStep <= exponent || table.f === 0) return { baseStep, slowLeaders: bySeat.slowLeaders };
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
   const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
-  if (decided.slowLeaders === null) return { baseStep, slowLeaders: leaders };
-  const slowLeaders = decided.slowLeaders.filter((seat) => leaders.includes(seat));
+  if (bySeat.slowLeaders === null) return { baseStep, slowLeaders: leaders };
+  const slowLeaders = bySeat.slowLeaders.filter((seat) => leaders.includes(seat));
   return { baseStep: slowLeaders.length > 0 ? exponent : baseStep, slowLeaders };
 }
 

@@ -139,8 +139,6 @@ export type Note =
       readonly code: string;
       readonly detail: string;
     }
-  /** P18: evidence against a seat of which enough is kept already: it is only counted. */
-  | { readonly type: "accused"; readonly seat: Seat; readonly height: Height; readonly round: Round }
   /** P44: this leader has let this round time out, and is skipped from now on. */
   | { readonly type: "silent"; readonly height: Height; readonly round: Round; readonly seat: Seat }
   /** P44: the nullification certificate that follows ends this silent leader's round early. */

@@ -7,7 +7,6 @@ import { reject } from "@/lib/protocol/chain/rejection";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import type { SlotMessage, Vote } from "@/lib/protocol/chain/votes";
 import type { Effect } from "./effect";
-import { EVIDENCE_PER_SEAT_MAX } from "./state";
 import {
   attestation,
   attested,
@@ -20,7 +19,7 @@ import {
   status,
   tipAfter,
 } from "./testing/testMessages";
-import { broadcasts, createTestSeat, type TestSeat, votesAsked } from "./testing/testSeat";
+import { createTestSeat, type TestSeat, votesAsked } from "./testing/testSeat";
 
 const table = sampleTable(4, { clearingMs: 0 });
 const [A, B] = [block(table, 3, { round: 0 }), block(table, 3, { round: 0 }, { name: "other" })];
@@ -29,7 +28,6 @@ const LIAR = 2;
 
 const accused = (effects: readonly Effect[]): Evidence[] =>
   effects.flatMap((effect) => (effect.type === "evidence" ? [effect.evidence] : []));
-const told = (effects: readonly Effect[]) => broadcasts(effects).filter(({ type }) => type === "evidence");
 const evidenceMessage = (first: SlotMessage, second: SlotMessage): ConsensusMessage => ({
   type: "evidence",
   evidence: { first, second },
@@ -41,14 +39,12 @@ describe("P18: two values of one seat in one slot", () => {
     ["two finality votes", finalityVote(LIAR, A.blockId, { round: 0 }), finalityVote(LIAR, B.blockId, { round: 0 })],
     ["nullify, then finality", nullifyVote(LIAR, { round: 0 }), finalityVote(LIAR, B.blockId, { round: 0 })],
     ["finality, then nullify", finalityVote(LIAR, B.blockId, { round: 0 }), nullifyVote(LIAR, { round: 0 })],
-  ])("are evidence, kept and told to everybody once: %s", (_, first, second) => {
+  ])("are evidence: %s", (_, first, second) => {
     const seat = createTestSeat({ seat: 1 });
     expect(accused(seat.hear(0, first))).toEqual([]);
     const effects = seat.hear(3, second);
     expect(accused(effects)).toHaveLength(1);
     expect(Object.values(accused(effects)[0] ?? {})).toEqual(expect.arrayContaining([first, second]));
-    expect(told(effects)).toHaveLength(1);
-    expect(accused(seat.hear(0, second))).toEqual([]);
   });
 
   test("are seen in proposals of the drawn seat", () => {
@@ -77,57 +73,6 @@ describe("P18: two values of one seat in one slot", () => {
       seat.hear(0, vote);
     const { nullifications, finalities } = seat.state.current.rounds.get(0) ?? {};
     expect([nullifications?.[LIAR]?.type, finalities?.[LIAR]?.type]).toEqual(["nullify", "finality"]);
-  });
-
-  test("are one accusation per height, and sixteen per seat", () => {
-    const seat = createTestSeat({ seat: 1 });
-    const accuseAt = (height: number) =>
-      accused(
-        seat.hearMessage(
-          0,
-          evidenceMessage(
-            attestation(LIAR, A.blockId, { round: 0, height }),
-            attestation(LIAR, B.blockId, { round: 0, height }),
-          ),
-        ),
-      ).length;
-    expect([accuseAt(1), accuseAt(1)]).toEqual([1, 0]);
-    for (let height = 2; height <= EVIDENCE_PER_SEAT_MAX; height++) expect(accuseAt(height)).toBe(1);
-    expect(accuseAt(EVIDENCE_PER_SEAT_MAX + 1)).toBe(0);
-    const other = evidenceMessage(attestation(0, A.blockId, { round: 0 }), attestation(0, B.blockId, { round: 0 }));
-    expect(accused(seat.hearMessage(3, other))).toHaveLength(1);
-  });
-
-  test("beyond the sixteen are counted once per height, and neither kept nor told to the others", () => {
-    const durable = Array.from({ length: EVIDENCE_PER_SEAT_MAX }, (_, height) => `${LIAR}/${height + 1}`);
-    const seat = createTestSeat({ seat: 1, accused: durable });
-    const effectsAt = (height: number) =>
-      seat.hearMessage(
-        0,
-        evidenceMessage(
-          attestation(LIAR, A.blockId, { round: 2, height }),
-          attestation(LIAR, B.blockId, { round: 2, height }),
-        ),
-      );
-    const counted = { type: "note", note: { type: "accused", seat: LIAR, height: 17, round: 2 } };
-    expect([effectsAt(17), effectsAt(17), effectsAt(18).length]).toEqual([[counted], [], 1]);
-    expect(seat.state.accused.size).toBe(EVIDENCE_PER_SEAT_MAX);
-  });
-
-  test("P34: of former owners take no place from the present one, and sixteen in all", () => {
-    const durable = Array.from({ length: EVIDENCE_PER_SEAT_MAX }, (_, height) => `${LIAR}/${height + 1}`);
-    const seat = createTestSeat({ seat: 1, accused: durable, from: 100 });
-    const accuseAt = (height: number) => {
-      const [one, other] = [A, B].map(({ blockId }) => attestation(LIAR, blockId, { round: 0, height }));
-      return accused(seat.hearMessage(0, evidenceMessage(one as Vote, other as Vote))).length;
-    };
-    expect([accuseAt(99), accuseAt(100)]).toEqual([0, 1]);
-  });
-
-  test("are not told again after a restart", () => {
-    const seat = createTestSeat({ seat: 1, accused: [`${LIAR}/1`] });
-    seat.hear(0, nullifyVote(LIAR, { round: 0 }));
-    expect(accused(seat.hear(0, finalityVote(LIAR, A.blockId, { round: 0 })))).toEqual([]);
   });
 });
 

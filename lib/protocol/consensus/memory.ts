@@ -11,7 +11,7 @@ import { type SlotMessage, sameValue, slotOf } from "@/lib/protocol/chain/votes"
 import { revivalAt } from "./revival";
 import type { State } from "./state";
 import { broadcastStatus } from "./status";
-import { draftState, emit, note, type StepContext } from "./stepContext";
+import { changeBySeat, draftState, emit, note, type StepContext } from "./stepContext";
 
 /** How far the new vote floor is above the highest final height that the others report (P17). */
 const FORGOTTEN_HEIGHTS = 3;
@@ -74,7 +74,8 @@ export function enterAmnesia(context: StepContext): void {
     emit(context, { type: "standDown", reason: "memory-lost" });
     return;
   }
-  draftState(context).mode = { type: "amnesiac", heights: new Map(), raising: false };
+  draftState(context).mode = { type: "amnesiac", raising: false };
+  changeBySeat(context, { reported: new Map() });
   note(context, { type: "amnesia", heard: 0, needed: q });
   broadcastStatus(context);
 }
@@ -84,22 +85,22 @@ export const isRecovering = ({ height, voteFloor }: Status): boolean => voteFloo
 
 /** The Status of a seat: counts towards the end of listening, or towards the recovery from lost memory. */
 export function noteFinalHeight(context: StepContext, seat: Seat, status: Status): void {
-  const { mode } = context.state;
-  if (mode.type === "listening") countListened(context, new Set(mode.heard).add(seat));
-  else if (mode.type === "amnesiac" && !mode.raising && !isRecovering(status)) {
-    const highest = Math.max(status.height - 1, mode.heights.get(seat) ?? 0);
-    collectFinalHeight(context, new Map(mode.heights).set(seat, highest));
-  }
+  const { mode, bySeat } = context.state;
+  const isCollecting = mode.type === "amnesiac" && !mode.raising && !isRecovering(status);
+  if (mode.type !== "listening" && !isCollecting) return;
+  const reported = new Map(bySeat.reported).set(seat, Math.max(status.height - 1, bySeat.reported.get(seat) ?? 0));
+  changeBySeat(context, { reported });
+  if (isCollecting) collectFinalHeight(context, reported);
+  else countListened(context, reported.size);
 }
 
 /** Among f + 1 others is a correct one, whose Status can be relied on. */
 export const listenersNeeded = ({ n, f }: StepContext["table"]): number => Math.min(f + 1, n - 1);
 
-function countListened(context: StepContext, heard: ReadonlySet<Seat>): void {
+function countListened(context: StepContext, heard: number): void {
   const needed = listenersNeeded(context.table);
-  if (heard.size >= needed) return endListening(context);
-  draftState(context).mode = { type: "listening", heard };
-  note(context, { type: "listening", heard: heard.size, needed });
+  if (heard >= needed) return endListening(context);
+  note(context, { type: "listening", heard, needed });
 }
 
 /** Starts to vote, and repeats the own votes of this height. */
@@ -115,7 +116,7 @@ export function endListening(context: StepContext): void {
 function collectFinalHeight(context: StepContext, heights: ReadonlyMap<Seat, Height>): void {
   const { q } = context.table;
   const raising = heights.size >= q;
-  draftState(context).mode = { type: "amnesiac", heights, raising };
+  draftState(context).mode = { type: "amnesiac", raising };
   note(context, { type: "amnesia", heard: heights.size, needed: q });
   if (!raising) return;
   const voteFloor = Math.max(context.state.voteFloor, ...heights.values()) + FORGOTTEN_HEIGHTS;

@@ -11,7 +11,7 @@ import { heightsUntilIdle } from "./clock";
 import type { Instant } from "./input";
 import { listenersNeeded } from "./memory";
 import { emptyHeight, enterRound, schedule } from "./rounds";
-import type { State } from "./state";
+import { NOTHING_BY_SEAT, type State } from "./state";
 import type { StepResult } from "./step";
 import { beginStep, draftHeight, draftMine, draftRound, note, type StepContext } from "./stepContext";
 import { countVote, takeCertificate } from "./tally";
@@ -25,7 +25,6 @@ export interface Durable {
   readonly slots: readonly SlotMessage[];
   readonly certificates: readonly Certificate[];
   readonly blocks: readonly { readonly blockId: BlockId; readonly header: Header; readonly txIds: readonly TxId[] }[];
-  readonly accused: readonly string[];
   readonly poolWaiting: number;
   /** False if the chain was started by this process: then the seat votes at once, without listening first. */
   readonly restarted: boolean;
@@ -43,7 +42,7 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
   const listening = (durable.restarted || mustHearOthers) && durable.seat !== null && listenersNeeded(table) > 0;
   const state: State = {
     seat: durable.seat,
-    mode: listening ? { type: "listening", heard: new Set() } : { type: "active" },
+    mode: listening ? { type: "listening" } : { type: "active" },
     voteFloor: Math.max(durable.voteFloor, height),
     tip: durable.tip,
     tipCertificate: durable.tipCertificate,
@@ -55,10 +54,8 @@ export function restore(durable: Durable, now: Instant, table: ChainConfig): Ste
     restFrom: height + heightsUntilIdle(table),
     peers: new Map(),
     heardMs: now.monotonicMs,
-    silent: [],
+    bySeat: NOTHING_BY_SEAT,
     alwaysSkips: durable.alwaysSkips ?? false,
-    accused: new Set(durable.accused),
-    accusedAt: new Map(),
     ...(durable.revival !== undefined && durable.revival.height >= table.from && { revival: durable.revival }),
   };
   const context = beginStep(state, now, table);

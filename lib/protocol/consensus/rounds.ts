@@ -14,7 +14,6 @@ import {
   idleMs,
   isLeaderless,
   nextPace,
-  type Pace,
   timerFor,
 } from "./clock";
 import { isCollected, judgeCollector } from "./collect";
@@ -24,7 +23,16 @@ import { markSilent } from "./silent";
 import { isToTell } from "./spread";
 import { freshPhase, type HeightState } from "./state";
 import { broadcastStatus, sendStatus, spreadStatus } from "./status";
-import { currentRound, draftHeight, draftPhase, draftState, emit, note, type StepContext } from "./stepContext";
+import {
+  changeBySeat,
+  currentRound,
+  draftHeight,
+  draftPhase,
+  draftState,
+  emit,
+  note,
+  type StepContext,
+} from "./stepContext";
 import { countNear } from "./tally";
 
 export function enterRound(context: StepContext, round: Round, cause: EntryCause): void {
@@ -103,27 +111,30 @@ export function enterHeight(
   const pace =
     decision === null
       ? FIRST_PACE
-      : nextPace(context.table, current, decision.certificate.round, isEmpty, context.now.monotonicMs);
-  if (decision !== null) judgeCollector(context);
+      : nextPace(context.table, context.state, decision.certificate.round, isEmpty, context.now.monotonicMs);
+  // After a change of the set, the decided height's seat numbers say nothing about the peers.
+  const isByPeers = decision !== null && sameSeats;
+  if (isByPeers) judgeCollector(context);
+  if (sameSeats && pace.slowLeaders !== context.state.bySeat.slowLeaders)
+    changeBySeat(context, { slowLeaders: pace.slowLeaders });
   const next = draftState(context);
   next.tip = tip;
   next.tipCertificate = certificate;
   next.voteFloor = Math.max(next.voteFloor, tip.height + 1);
-  next.current = emptyHeight(tip.height + 1, current.entry, pace);
+  next.current = emptyHeight(tip.height + 1, current.entry, pace.baseStep);
   beginRound(context, 0, "decided");
   takeAhead(context);
-  if (decision !== null) tellStragglers(context, current, sameSeats);
+  if (isByPeers) tellStragglers(context, current);
   else broadcastStatus(context);
 }
 
 /**
  * P13: a seat that has voted in this round decides by the votes of all others, as this one did. So Status, with the
  * certificate, goes only to the rest: to observers, and to seats that are late or may not vote, unless the proposer has
- * told them (P35). An observer sees too few votes to know which seats are late, so it tells only other observers. After a
- * change of the validator set, Status goes to every peer. An observer that has had links to all validators during this
+ * told them (P35). An observer sees too few votes to know which seats are late, so it tells only other observers. An observer that has had links to all validators during this
  * height also gets the votes, so only one validator tells it.
  */
-function tellStragglers(context: StepContext, { decision, rounds, height }: HeightState, sameSeats: boolean): void {
+function tellStragglers(context: StepContext, { decision, rounds, height }: HeightState): void {
   const { certificate } = present(decision, "the decision of a height that votes ended");
   const at = present(rounds.get(certificate.round), "the round of the decision");
   const isLate = (seat: Seat): boolean =>
@@ -134,17 +145,16 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
   const isOwnTurn = height % context.table.n === context.state.seat;
   for (const [peer, { seat, linkedAt }] of context.state.peers) {
     const isTold = seat === null ? linkedAt !== height || isOwnTurn : isLate(seat) && isToTell(context, seat, height);
-    if (isTold || !sameSeats) sendStatus(context, peer);
+    if (isTold) sendStatus(context, peer);
   }
 }
 
-export const emptyHeight = (height: Height, entry: number, pace: Pace = FIRST_PACE): HeightState => ({
+export const emptyHeight = (height: Height, entry: number, baseStep = 0): HeightState => ({
   height,
   round: 0,
   entry,
   enteredAtMs: 0,
-  baseStep: pace.baseStep,
-  slowLeaders: pace.slowLeaders,
+  baseStep,
   leaderless: 0,
   phase: freshPhase(false, false),
   rounds: new Map(),

@@ -1,6 +1,6 @@
 /**
- * P28: another set of validators decides the next height. Seats are numbers, so whatever the core knows by seat is either
- * renumbered here or collected anew.
+ * P28: another set of validators decides the next height. Seats are numbers, so the core forgets whatever it knows by seat, and
+ * gets the new numbers of its peers from the host, which knows their keys.
  */
 
 import type { PeerId } from "@/lib/base/peer";
@@ -8,7 +8,7 @@ import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { Seating } from "./input";
 import { enterAmnesia, isAwaitingFloor } from "./memory";
 import { checkOwnVotes } from "./rounds";
-import type { PeerState } from "./state";
+import { NOTHING_BY_SEAT, type PeerState } from "./state";
 import { draftState, emit, note, type StepContext } from "./stepContext";
 
 /** P17: also checks the new tip's certificate for a forgotten vote. A validator that stands down for it takes no new seat. */
@@ -30,8 +30,7 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
   const next = draftState(context);
   next.seat = seat;
   next.peers = renumbered;
-  next.accusedAt = new Map();
-  next.silent = [];
+  next.bySeat = NOTHING_BY_SEAT;
   if (state.revival !== undefined) next.revival = undefined;
   if (seat === null) {
     if (state.seat !== null) emit(context, { type: "standDown", reason: "replaced" }); // P32
@@ -44,9 +43,7 @@ function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating):
     if (mayHaveVoted && state.mode.type !== "stopped") return enterAmnesia(context);
     return note(context, { type: "voting" });
   }
-  // What others have said counts by seat, so it is asked for again (P17).
-  if (state.mode.type === "listening") draftState(context).mode = { type: "listening", heard: new Set() };
-  if (state.mode.type === "amnesiac")
-    draftState(context).mode = { type: "amnesiac", heights: new Map(), raising: false };
+  // P17: the recovery starts again, with the heights of the new set.
+  if (state.mode.type === "amnesiac") draftState(context).mode = { type: "amnesiac", raising: false };
   else if (state.mode.type !== "stopped" && mustRecover) enterAmnesia(context);
 }

@@ -32,7 +32,7 @@ function afterFailure(options: TestSeatOptions = {}): TestSeat {
 const jumpTo = (seat: TestSeat, round: number): readonly Effect[] =>
   seat.hear(2, nullified(OTHERS, { round: round - 1 }));
 
-const marked = ({ state }: TestSeat): number[] => state.silent.map(({ seat }) => seat);
+const marked = ({ state }: TestSeat): number[] => state.bySeat.silent.map(({ seat }) => seat);
 
 const notes = (effects: readonly Effect[]): string[] =>
   effects.flatMap((effect) =>

@@ -11,7 +11,7 @@ import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { emptyRound, type PeerState, type SilentMark, type State } from "./state";
-import { currentRound, draftState, note, type StepContext } from "./stepContext";
+import { changeBySeat, currentRound, draftState, note, type StepContext } from "./stepContext";
 
 /** The committer of the current round, and then its proposer; null once the round has a block. */
 export function awaitedLeader(table: ChainConfig, { current }: State): Seat | null {
@@ -22,7 +22,8 @@ export function awaitedLeader(table: ChainConfig, { current }: State): Seat | nu
 
 /** The awaited leader's mark, unless the current round is one that always has its whole deadline. */
 function awaitedMark(table: ChainConfig, state: State): SilentMark | undefined {
-  const { silent, current } = state;
+  const { current } = state;
+  const { silent } = state.bySeat;
   if (silent.length === 0 || current.phase.resting || current.round >= SKIPPED_ROUNDS_MAX) return undefined;
   const leader = awaitedLeader(table, state);
   return silent.find(({ seat }) => seat === leader);
@@ -41,14 +42,14 @@ export function markSilent(context: StepContext): void {
   const { nullified, nullifications, commitment } = currentRound(context);
   const seat = awaitedLeader(table, state);
   if (nullified === null || seat === null || seat === state.seat) return;
-  if (nullifications[seat] !== null || state.silent.some((mark) => mark.seat === seat)) return;
+  if (nullifications[seat] !== null || state.bySeat.silent.some((mark) => mark.seat === seat)) return;
   // An observer is not linked with every committer, and may only have missed the commitment.
   if (state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal)) return;
   for (const peer of state.peers.values())
     if (peer.seat === seat && peer.straggling && now.monotonicMs < peer.straggling.untilMs) return;
   const { height, round } = state.current;
   const mark = { seat, height, round, isTraced: skips(table, state) };
-  draftState(context).silent = [...state.silent, mark];
+  changeBySeat(context, { silent: [...state.bySeat.silent, mark] });
   if (mark.isTraced) note(context, { type: "silent", height, round, seat });
 }
 
@@ -63,18 +64,23 @@ export function noteSkipped(context: StepContext, deadlineMs: number): void {
   if (mark === undefined || now.monotonicMs - enteredAtMs >= deadlineMs / 2) return;
   const { seat } = mark;
   if (!mark.isTraced) {
-    draftState(context).silent = state.silent.map((each) => (each === mark ? { ...mark, isTraced: true } : each));
+    changeMark(context, mark, { isTraced: true });
     note(context, { type: "silent", height: mark.height, round: mark.round, seat });
   }
   note(context, { type: "skipped", height, round, seat });
 }
 
+export function changeMark(context: StepContext, mark: SilentMark, change: Partial<SilentMark>): void {
+  const silent = context.state.bySeat.silent.map((each) => (each === mark ? { ...mark, ...change } : each));
+  changeBySeat(context, { silent });
+}
+
 /** Call for a vote or a commitment of this seat. */
 export function clearSilent(context: StepContext, seat: Seat): void {
-  const { silent } = context.state;
+  const { silent } = context.state.bySeat;
   const mark = silent.find((each) => each.seat === seat);
   if (mark === undefined) return;
-  draftState(context).silent = silent.filter((each) => each !== mark);
+  changeBySeat(context, { silent: silent.filter((each) => each !== mark) });
   if (mark.isTraced) note(context, { type: "heardAgain", seat });
 }
 

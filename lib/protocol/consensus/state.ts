@@ -37,14 +37,9 @@ export interface State {
   readonly peers: ReadonlyMap<PeerId, PeerState>;
   /** When this seat last sent a vote to everybody (P35). */
   readonly heardMs: number;
-  /** P44: the leaders that have let a round time out, and have not been heard since. */
-  readonly silent: readonly SilentMark[];
+  readonly bySeat: BySeat;
   /** P44: the host wants silent leaders skipped also at a table with a clearing phase. */
   readonly alwaysSkips: boolean;
-  /** Seats against which there is evidence, as "seat/height" (P18). */
-  readonly accused: ReadonlySet<string>;
-  /** P18: for seats with more evidence than is kept, the last height that was counted. */
-  readonly accusedAt: ReadonlyMap<Seat, Height>;
   /** P43: the newest revival that this seat has promised under the present set. */
   readonly revival?: Revival | undefined;
   /** P17: `seat` is null only because this validator has lost memory at a table that is too small to recover. */
@@ -53,6 +48,18 @@ export interface State {
   readonly hasSecondSigner?: boolean | undefined;
 }
 
+/** What the core knows by seat number beyond one height. A change of the validator set replaces this object (P28). */
+export interface BySeat {
+  /** P44: the leaders that have let a round time out, and have not been heard since. */
+  readonly silent: readonly SilentMark[];
+  /** P14: the seats that led every slow round which has raised the exponent since it was 0; null if none has. */
+  readonly slowLeaders: readonly Seat[] | null;
+  /** P17: the final heights that the others have reported since this validator began to listen or to recover. */
+  readonly reported: ReadonlyMap<Seat, Height>;
+}
+
+export const NOTHING_BY_SEAT: BySeat = { silent: [], slowLeaders: null, reported: new Map() };
+
 /**
  * `listening`: after a restart, waits for the Status of others before it votes (P17). `amnesiac`: own votes may have
  * been lost; collects the final heights of others to find one from which voting is safe (P17). `stopped`: saw a fork
@@ -60,8 +67,8 @@ export interface State {
  */
 export type Mode =
   | { readonly type: "active" }
-  | { readonly type: "listening"; readonly heard: ReadonlySet<Seat> }
-  | { readonly type: "amnesiac"; readonly heights: ReadonlyMap<Seat, Height>; readonly raising: boolean }
+  | { readonly type: "listening" }
+  | { readonly type: "amnesiac"; readonly raising: boolean }
   | { readonly type: "stopped" };
 
 export interface CommitmentAhead {
@@ -80,8 +87,6 @@ export interface HeightState {
   readonly enteredAtMs: number;
   /** P14: the exponent with which the deadlines of this height start. */
   readonly baseStep: number;
-  /** P14: the seats that led every slow round which has raised the exponent since it was 0; null if none has. */
-  readonly slowLeaders: readonly Seat[] | null;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
   readonly phase: RoundPhase;
@@ -189,8 +194,6 @@ export interface PeerState {
 export const STATUS_RESPONSES_PER_SECOND_MAX = 2;
 /** P23: votes are tallied up to this many rounds ahead, which bounds the memory that a height takes. */
 export const FUTURE_ROUNDS_MAX = 16;
-/** P18: pieces of evidence kept per seat. */
-export const EVIDENCE_PER_SEAT_MAX = 16;
 
 /** A round of which nothing is known. Immutable, so there is one for each table. */
 export function emptyRound(table: ChainConfig): RoundState {

@@ -7,7 +7,15 @@ import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Effect, Note } from "./effect";
 import type { Instant } from "./input";
-import { emptyRound, type HeightState, type OwnRound, type RoundPhase, type RoundState, type State } from "./state";
+import {
+  type BySeat,
+  emptyRound,
+  type HeightState,
+  type OwnRound,
+  type RoundPhase,
+  type RoundState,
+  type State,
+} from "./state";
 
 export interface StepContext {
   state: State;
@@ -43,6 +51,11 @@ export const currentRound = (context: StepContext): RoundState => roundOf(contex
 export function draftState(context: StepContext): Draft<State> {
   context.isDecisive = true;
   return copiedState(context);
+}
+
+export function changeBySeat(context: StepContext, change: Partial<BySeat>): void {
+  const { silent, slowLeaders, reported } = context.state.bySeat;
+  draftState(context).bySeat = { silent, slowLeaders, reported, ...change };
 }
 
 export function draftHeight(context: StepContext): Draft<HeightState> {
@@ -117,10 +130,8 @@ const copyOfState = (state: State): Draft<State> => ({
   restFrom: state.restFrom,
   peers: state.peers,
   heardMs: state.heardMs,
-  silent: state.silent,
+  bySeat: state.bySeat,
   alwaysSkips: state.alwaysSkips,
-  accused: state.accused,
-  accusedAt: state.accusedAt,
   revival: state.revival,
   hasLostSeat: state.hasLostSeat,
   hasSecondSigner: state.hasSecondSigner,
@@ -132,7 +143,6 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
   entry: current.entry,
   enteredAtMs: current.enteredAtMs,
   baseStep: current.baseStep,
-  slowLeaders: current.slowLeaders,
   leaderless: current.leaderless,
   phase: current.phase,
   rounds: current.rounds,

@@ -5,7 +5,7 @@
 import { assert } from "@/lib/base/assert";
 import { type Certificate, certificateFrom, votesIn } from "@/lib/protocol/chain/certificate";
 import { type Evidence, evidenceOf } from "@/lib/protocol/chain/evidence";
-import type { Height, Round } from "@/lib/protocol/chain/ids";
+import type { Round } from "@/lib/protocol/chain/ids";
 import { type SlotMessage, sameValue, type Vote } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
 import { deadlineMs } from "./clock";
@@ -13,18 +13,8 @@ import { sendCertificate } from "./collect";
 import { haltIfForked } from "./fork";
 import { failsDoubleSignCheck } from "./memory";
 import { clearSilent, noteSkipped } from "./silent";
-import { EVIDENCE_PER_SEAT_MAX, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
-import {
-  type Draft,
-  draftHeight,
-  draftRound,
-  draftState,
-  draftVotes,
-  emit,
-  note,
-  roundOf,
-  type StepContext,
-} from "./stepContext";
+import { FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
+import { type Draft, draftHeight, draftRound, draftVotes, emit, note, roundOf, type StepContext } from "./stepContext";
 
 /** Counts a vote of the current height, or sets it aside if its round is too far ahead (P23). */
 export function countVote(context: StepContext, vote: Vote): void {
@@ -136,34 +126,8 @@ function hold(round: Draft<RoundState>, certificate: Certificate): void {
   }
 }
 
-/**
- * P18: stores and broadcasts the first evidence per seat and height, up to a maximum for each seat of the present set; the
- * rest is counted.
- */
-export function accuse(context: StepContext, evidence: Evidence): void {
-  const { seat, height } = evidence.first;
-  const key = `${seat}/${height}`;
-  const { accused } = context.state;
-  if (accused.has(key)) return;
-  // What is known of former owners takes no place from the present one, and has as many places in all (P34).
-  const isPast = (at: Height): boolean => at < context.table.from;
-  const ofOwner = [...accused].filter((other) => {
-    const [of, at] = other.split("/").map(Number);
-    return of === seat && isPast(at as number) === isPast(height);
-  });
-  if (ofOwner.length >= EVIDENCE_PER_SEAT_MAX) return countBeyond(context, evidence.first);
-  draftState(context).accused = new Set(accused).add(key);
-  emit(context, { type: "evidence", evidence });
-  emit(context, { type: "broadcast", message: { type: "evidence", evidence } });
-}
-
-/** P23: heights only rise, so the last one per seat is enough to count each height once. */
-function countBeyond(context: StepContext, { seat, height, round }: SlotMessage): void {
-  const { accusedAt } = context.state;
-  if (height <= (accusedAt.get(seat) ?? 0)) return;
-  draftState(context).accusedAt = new Map(accusedAt).set(seat, height);
-  note(context, { type: "accused", seat, height, round });
-}
+/** P18: the host keeps and forwards evidence, because only the host knows the validators of earlier heights. */
+export const accuse = (context: StepContext, evidence: Evidence): void => emit(context, { type: "evidence", evidence });
 
 /**
  * The counted vote in the same slot that this one contradicts, if any; nullify and finality votes share a slot (P16).

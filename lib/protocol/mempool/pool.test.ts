@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { TxId } from "@/lib/protocol/chain/ids";
+import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import {
@@ -135,10 +135,10 @@ describe("P19: the pool", () => {
     expect([poolSize(pool), ownIds(pool), pooledTx(pool, idOf("b"))]).toEqual([0, [], undefined]);
   });
 
-  test("has a lane of each seat, and of each link to an observer", () => {
-    const guest = (place: number) => ({ seat: null, guestLane: `guest ${place}` }) as const;
-    const seated = { seat: 63, guestLane: "guest 1" } as const;
-    expect([laneOf(seated), laneOf(guest(3)), laneOf(undefined)]).toEqual(["seat 63", "guest 3", "guest 0"]);
+  test("has a lane of each validator, and of each link to an observer", () => {
+    const guest = (place: number) => ({ seat: null, key: null, guestLane: `guest ${place}` }) as const;
+    const seated = { seat: 63, key: "ab" as PublicKey, guestLane: "guest 1" } as const;
+    expect([laneOf(seated), laneOf(guest(3)), laneOf(undefined)]).toEqual(["seat ab", "guest 3", "guest 0"]);
     expect(freeGuestLane([guest(0), seated, guest(2)])).toBe("guest 1");
     // Eight observers and sixteen newcomers.
     expect(freeGuestLane(Array.from({ length: 23 }, (_, place) => guest(place)))).toBe("guest 23");

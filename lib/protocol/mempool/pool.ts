@@ -14,7 +14,8 @@ import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 
-export type LaneId = "own" | GuestLane | AnswerLane | `seat ${Seat}`;
+/** A validator's lane is named by its signing key, so that it does not pass to the next owner of the seat. */
+export type LaneId = "own" | GuestLane | AnswerLane | `seat ${string}`;
 export type AnswerLane = `answers ${PublicKey}`;
 export type GuestLane = `guest ${number}`;
 
@@ -24,13 +25,14 @@ const GUEST_LANES = 24;
 /** Of a neighbour, what decides where the transactions wait that it brings. */
 interface Bringer {
   readonly seat: Seat | null;
+  readonly key: PublicKey | null;
   /** Its lane as long as it has no seat. */
   readonly guestLane: GuestLane;
 }
 
 /** Transactions of whoever has left meanwhile wait with those of the first observer. */
 export const laneOf = (peer: Bringer | undefined): Exclude<LaneId, "own"> =>
-  peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.seat}`;
+  peer === undefined ? "guest 0" : peer.seat === null ? peer.guestLane : `seat ${peer.key}`;
 
 /**
  * The first lane that no other observer has, with all that waits there: an accepted transaction outlives the link that

@@ -24,6 +24,7 @@ import { ASK_RATE } from "@/lib/validator/machine/state/seatingState";
 import { tableAt } from "@/lib/validator/machine/state/sets";
 import { AHEAD_PER_PEER_MAX, type Neighbour, type NodeState } from "@/lib/validator/machine/state/state";
 import { isRequested } from "@/lib/validator/machine/sync/messages";
+import { isAccused } from "./evidence";
 
 /**
  * What to do with a message:
@@ -64,10 +65,8 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return admitSigned(node, from, message, message.vote);
     case "certificate":
       return admitCertificate(node, from, message.certificate);
-    case "evidence": {
-      const { seat, height } = message.evidence.first;
-      return node.core.accused.has(`${seat}/${height}`) ? KNOWN : "verify";
-    }
+    case "evidence":
+      return admitEvidence(node, peer, message);
     case "ask":
       return admitAsk(node, peer, message.change, nowMs);
     case "approval":
@@ -111,17 +110,30 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
  * P23, P31: admits a seat request (a request to join or leave the validator set) if the request is new, refers to the
  * current validator set, and is within the peer's rate limit.
  */
-function admitAsk({ table, seating }: NodeState, peer: Neighbour, change: SeatChange, nowMs: number): Admission {
+function admitAsk({ table, bySeat }: NodeState, peer: Neighbour, change: SeatChange, nowMs: number): Admission {
   if (change.before !== table.setHash) return LATE;
-  if (seating.asks.has(changeIdOf(table.networkId, change))) return KNOWN;
+  if (bySeat.asks.has(changeIdOf(table.networkId, change))) return KNOWN;
   const bucket = isAskedBy(peer, change) ? peer.ownAsks : peer.asks;
   return takeToken(bucket, ASK_RATE, nowMs) ? "verify" : TOO_MANY;
 }
 
-function admitApproval({ seating }: NodeState, { id, approval }: WireMessage & { type: "approval" }): Admission {
-  const open = seating.asks.get(id) ?? motionChangeOf(seating, id);
+function admitApproval(
+  { seating, bySeat }: NodeState,
+  { id, approval }: WireMessage & { type: "approval" },
+): Admission {
+  const open = bySeat.asks.get(id) ?? motionChangeOf(seating, id);
   if (open === undefined) return UNWANTED_APPROVAL;
   return isNewApproval(open, approval) ? "verify" : KNOWN;
+}
+
+/** P18: a node that is behind keeps evidence until it knows who had that seat, because no peer sends the evidence again. */
+function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & { type: "evidence" }): Admission {
+  const { seat, height } = message.evidence.first;
+  const table = tableAt(node, height);
+  if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
+  if (peer.ahead.length >= AHEAD_PER_PEER_MAX) return EARLY;
+  peer.ahead.push(message);
+  return WAITS;
 }
 
 function admitSigned(node: NodeState, from: PeerId, message: ConsensusMessage, signed: SignedMessage): Admission {
@@ -149,6 +161,17 @@ function admitSigned(node: NodeState, from: PeerId, message: ConsensusMessage, s
  */
 export const isMadeAhead = (message: WireMessage): boolean =>
   message.type === "commitment" && message.commitment.round === 0;
+
+/**
+ * P33: true if an honest peer can have sent this message by a former validator set, so that a failed check is no fault. An early
+ * commitment may follow a block that kept the set, and did not become final. Release 1.4.0 and earlier forward evidence for a
+ * future height if it holds under the present set.
+ */
+export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean {
+  const { from } = node.table;
+  if (message.type === "commitment") return isMadeAhead(message) && from > 1 && message.commitment.height === from;
+  return message.type === "evidence" && message.evidence.first.height >= (node.sets[1]?.from ?? Infinity);
+}
 
 /** Buffers a message for the next height, in arrival order. The buffer of each peer is bounded (P23). */
 function holdAhead(node: NodeState, from: PeerId, height: number, message: WireMessage): Admission {
@@ -235,8 +258,6 @@ function heightOf(message: WireMessage): Height | null {
       return message.vote.height;
     case "proposal":
       return message.bundle.proposal.height;
-    case "evidence":
-      return message.evidence.first.height;
     default:
       return null;
   }

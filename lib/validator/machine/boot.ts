@@ -1,6 +1,7 @@
 /** P17: the stored data and settings from which a validator's state is built, for a new chain or after a restart. */
 
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
+import type { Accusation } from "@/lib/protocol/chain/evidence";
 import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { isReserved } from "@/lib/protocol/chain/reserved";
@@ -24,6 +25,7 @@ import type { Log } from "@/lib/validator/machine/state/log";
 import { createNodeState, type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import type { ChainImage } from "@/lib/validator/records/image";
 import { drive, translate } from "./drive";
+import { restoreEvidence, suspectsOf } from "./evidence";
 import { FEATURES } from "./features";
 
 export interface Boot {
@@ -53,6 +55,8 @@ export interface Boot {
   readonly isOfKeyFile?: boolean;
   /** P44: skip silent leaders also at a table with a clearing phase. */
   readonly alwaysSkips?: boolean;
+  /** P18: the image's evidence with its verified signers. Default: each signer had the seat at the evidence's height. */
+  readonly evidence?: readonly Accusation[];
 }
 
 /** Returns the validator set that the genesis defines. */
@@ -82,7 +86,6 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
       slots: image.slots,
       certificates: image.certificates,
       blocks: current,
-      accused: image.evidence.map(({ first }) => `${first.seat}/${first.height}`),
       // The mempool is not loaded yet. The `pool` input below reports its real size.
       poolWaiting: 0,
       restarted,
@@ -99,6 +102,10 @@ export function bootNode(boot: Boot, now: Instant): { node: NodeState; effects: 
     restored.state,
     log,
     now.monotonicMs,
+  );
+  restoreEvidence(
+    node,
+    boot.evidence ?? image.evidence.map((it) => ({ ...it, signingKey: suspectsOf(node, it)[0] ?? null })),
   );
   node.submitter = boot.submitter ?? null;
   if (isOfKeyFile && !image.intact) node.seating.mayHaveVoted = true;

@@ -18,6 +18,7 @@ import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
 import { hear, noteVoter } from "@/lib/validator/machine/requests/absence";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { decideBlock } from "@/lib/validator/machine/sync/finalize";
+import { onEvidence } from "./evidence";
 
 /** Processes the queued inputs until the queue is empty. Processing an input may queue more inputs. */
 export function drive(context: Context): void {
@@ -63,12 +64,8 @@ export function translate(context: Context, effect: Effect): void {
     case "serveDecision":
       out.push({ type: "serveCertificate", to: effect.peer, height: effect.height });
       return;
-    case "evidence": {
-      const { seat, height, round } = effect.evidence.first;
-      out.push({ type: "write", batch: { evidence: [effect.evidence] }, vote: null, purpose: { type: "nothing" } });
-      trace(context, { type: "accused", seat, height, round });
-      return;
-    }
+    case "evidence":
+      return onEvidence(context, effect.evidence);
     case "raiseFloor": {
       const { voteFloor } = effect;
       // P17: the mark stays if a change of the set is being written, because the recovery starts again in the new set.

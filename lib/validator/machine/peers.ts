@@ -118,8 +118,9 @@ export function heardStatus({ node, now }: Context, from: PeerId, status: Status
   peer.height = status.height;
   if (peer.seat === null) return;
   hear(node, peer.seat, now.monotonicMs);
-  const { mayHaveVoted, reported } = node.seating;
-  if (mayHaveVoted && !isRecovering(status) && !reported.has(peer.seat)) reported.set(peer.seat, status.height);
+  const { reported } = node.bySeat;
+  if (node.seating.mayHaveVoted && !isRecovering(status) && !reported.has(peer.seat))
+    reported.set(peer.seat, status.height);
 }
 
 /** P33: the peer claims that this height is final, and the node cannot verify that yet. */

@@ -4,11 +4,14 @@
  * omitted. Link and clock events, and events before the recording, cannot be checked; the result says which events
  * were.
  */
+
 import { canonicalText } from "@/lib/base/plainText";
 import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { SignatureCheck, SignedMessage } from "@/lib/protocol/chain/votes";
 import type { TraceEvent, TraceFact } from "@/lib/trace/trace";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { factOf, haltedFact } from "./describe";
 import type { Step } from "./recorder";
@@ -178,15 +181,18 @@ function factsOf(node: NodeState, { effects, now }: Step): TraceFact[] {
 }
 
 /** The signature checks that prove the accusations made in this step. */
-function* accusationsIn({ table }: NodeState, { effects }: Step): Generator<readonly SignatureCheck[] | null> {
-  const signedBy = (messages: readonly SignedMessage[]) =>
+function* accusationsIn(node: NodeState, { effects }: Step): Generator<readonly SignatureCheck[] | null> {
+  const signedBy = (messages: readonly SignedMessage[], table: ChainConfig) =>
     messages.every(({ seat }) => seat < table.n) ? signatureChecks(messages, table) : null;
   for (const effect of effects) {
     if (effect.type === "write")
-      for (const { first, second } of effect.batch.evidence ?? []) yield signedBy([first, second]);
+      for (const { first, second } of effect.batch.evidence ?? [])
+        yield signedBy([first, second], finalTableAt(node, first.height));
     if (effect.type !== "halt") continue;
-    for (const certificate of effect.certificates)
-      yield certificateFault(certificate, table) === undefined ? signedBy(votesIn(certificate)) : null;
+    for (const certificate of effect.certificates) {
+      const table = finalTableAt(node, certificate.height);
+      yield certificateFault(certificate, table) === undefined ? signedBy(votesIn(certificate), table) : null;
+    }
   }
 }
 

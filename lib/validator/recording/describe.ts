@@ -63,8 +63,8 @@ export function factOf(node: NodeState, note: Exclude<NodeNote, { type: "pooled"
   }
 }
 
-const standInsOf = ({ seating }: NodeState): readonly StandInView[] =>
-  [...seating.asks.values()].flatMap(({ change, approvals }) => {
+const standInsOf = ({ seating, bySeat }: NodeState): readonly StandInView[] =>
+  [...bySeat.asks.values()].flatMap(({ change, approvals }) => {
     if (change.type === "remove") return [];
     const { name, signingKey } = change.newcomer;
     const given = [...approvals.values()].map(({ seat, vouched }) => ({ seat, vouched }));

@@ -14,7 +14,7 @@ import { createOpener } from "@/lib/protocol/envelope/opener";
 import { NOBLE_PRIMITIVES } from "@/lib/protocol/envelope/primitives";
 import { addToPool } from "@/lib/protocol/mempool/pool";
 import { hasAnswered } from "@/lib/validator/machine/state/answeringState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
 import { replayRecording, writeRecording } from "@/lib/validator/recording/replay";
 import { createTestNetwork, finalHeight, type TestHost, type TestNetwork } from "./testing/testNetwork";
@@ -78,7 +78,7 @@ async function opened(): Promise<string[]> {
     const isWanted = (_: unknown, at: number) =>
       isAnswer(network.table.params, present(block.body[at], "a transaction"));
     opener.addAnswers(block.header.height, block.txIds.filter(isWanted), block.body.filter(isWanted));
-    opener.addBlock(block, tableAt(host(0).runner.node, block.header.height));
+    opener.addBlock(block, finalTableAt(host(0).runner.node, block.header.height));
   }
   return opener
     .take()

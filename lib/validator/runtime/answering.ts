@@ -19,7 +19,7 @@ import {
 import { checkEnvelopes } from "@/lib/protocol/envelope/envelope";
 import type { Primitives } from "@/lib/protocol/envelope/types";
 import type { AnsweringEffect, AnsweringInput } from "@/lib/validator/machine/state/answeringState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { Sets } from "@/lib/validator/machine/sync/proof";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { type BlockStore, type Procedure, wait } from "@/lib/validator/storage/procedure";
@@ -45,7 +45,7 @@ function* answerEnvelopes(answerer: Answerer, effect: Effect<"answerEnvelopes">)
   const { height, blockId, seat, txIds } = effect;
   const envelopes = effect.envelopes ?? (yield* storedEnvelopes(answerer, effect));
   if (envelopes === null) return { type: "envelopesAnswered", height, answers: null };
-  const table = tableAt(answerer.sets, height);
+  const table = finalTableAt(answerer.sets, height);
   const entries: AnswerEntry[] = [];
   const { primitives, vrfSecret } = answerer;
   for (let from = 0; from < envelopes.length; ) {
@@ -123,7 +123,7 @@ function* searchBlock(
   search: Search,
   { header, blockId, txIds, body }: FinalBlock,
 ): Procedure<void> {
-  const { params } = tableAt(answerer.sets, header.height);
+  const { params } = finalTableAt(answerer.sets, header.height);
   const envelopes = new Set<TxId>();
   for (const [at, txId] of txIds.entries()) {
     const tx = body?.[at];
@@ -143,7 +143,7 @@ function countAnswer({ sets, primitives }: Answerer, search: Search, answer: Ans
   const { height, blockId, seat, entries } = answer;
   const open = search.open.get(height);
   if (open?.blockId !== blockId || search.seats.get(height) !== seat || search.forgeries >= FORGERIES_MAX) return;
-  const { networkId, validators } = tableAt(sets, height);
+  const { networkId, validators } = finalTableAt(sets, height);
   const key = validators[seat]?.signingKey;
   if (key === undefined || !entries.some(({ txId }) => open.txIds.has(txId))) return;
   if (primitives.verify(answerCheck(networkId, key, answer))) for (const { txId } of entries) open.txIds.delete(txId);

@@ -7,7 +7,7 @@
 import type { PeerId } from "@/lib/base/peer";
 import { ok } from "@/lib/base/result";
 import type { Priority } from "@/lib/port/mesh";
-import { checksOf, mintVerified } from "@/lib/protocol/chain/checks";
+import { checksOf, mintVerified, UNKNOWN_SET } from "@/lib/protocol/chain/checks";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
@@ -19,6 +19,7 @@ import {
   claimedHeight,
   isMadeAhead,
   MADE_FOR_ANOTHER,
+  mayBeOfFormerSet,
   pastCertificate,
   WAITS,
 } from "@/lib/validator/machine/admit";
@@ -28,7 +29,7 @@ import { halt, type Received, type ValidatorRuntime } from "./validatorRuntime";
 
 const BAD_SIGNATURE = reject("bad-signature", "got a message whose signature or proof does not verify");
 
-const UNKNOWN_SET = ignore("future", "got a message by validators that are not known here yet");
+const FORMER_SET = ignore("stale", "got a message that its sender may have checked by a former validator set");
 
 const isFault = ({ action }: Rejection): boolean => action === "reject";
 
@@ -130,14 +131,17 @@ async function verify(
   // A malformed message is a fault under any validator set.
   if (!checks.ok && claimed !== null && checks.error.code !== "malformed")
     return doubt(runtime, peer, message, size, claimed);
+  const isExcused = mayBeOfFormerSet(deps.node, message);
+  if (!checks.ok && isExcused) return refuse(runtime, peer, message, size, FORMER_SET, null);
   if (!checks.ok) return refuse(runtime, peer, message, size, checks.error, isFault(checks.error) ? false : null);
   const checked = await deps.messageVerifier.check(checks.value);
   // Other peers were served during the check, so this peer's time slice starts again.
   allowances.served(peer);
   if (!runtime.alive) return;
-  // If the set has changed during the check, the seats of a later height may have other keys.
-  const isUnproven = checked === null || deps.node.table !== context.table;
-  if (isUnproven && claimed !== null) return doubt(runtime, peer, message, size, claimed);
+  // The set has changed during the check, so the message's seats may have other keys.
+  if (deps.node.table !== context.table) return reconsider(runtime, peer, message);
+  if (checked === null && claimed !== null) return doubt(runtime, peer, message, size, claimed);
+  if (checked === null && isExcused) return refuse(runtime, peer, message, size, FORMER_SET, null);
   if (checked === null) {
     const isSigned = isMadeAhead(message) && (await deps.messageVerifier.verifyAll(checks.value.signatures));
     return refuse(runtime, peer, message, size, isSigned ? MADE_FOR_ANOTHER : BAD_SIGNATURE, false);

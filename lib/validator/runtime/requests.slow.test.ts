@@ -120,9 +120,7 @@ test.each([
     const request = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
     for (const { runner } of present) expect(runner.request(request)).toBeUndefined();
     await advance(present);
-    expect(present.flatMap(({ blamed, stops, runner }) => [...blamed, ...stops, ...runner.node.core.accused])).toEqual(
-      [],
-    );
+    expect(present.flatMap(({ blamed, stops, runner }) => [...blamed, ...stops, ...runner.node.accused])).toEqual([]);
     expect([agenda(0).stuck, agenda(0).requests]).toEqual([null, []]);
   },
 );

@@ -9,7 +9,7 @@ import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import { genesisCodec } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
-import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -39,8 +39,6 @@ export interface Tables {
   readonly tip: TipMark | null;
   /** `damaged`: the slot is filled, but its record is not readable. */
   slot(slot: Slot): SlotMessage | "damaged" | undefined;
-  /** The heights at which double-signing of the seat is stored. */
-  accusedAt(seat: Seat): readonly Height[];
 
   fillSlot(message: SlotMessage): void;
   /** Also deletes the slots below the floor. */
@@ -72,6 +70,7 @@ export interface Tables {
   dropFromPool(ids: readonly TxId[]): void;
   markExpired(ids: readonly TxId[]): void;
   markUnconfirmed(height: Height): void;
+  /** Replaces the evidence of the same seat and height. The state machine limits the evidence for each validator (P18). */
   accuse(evidence: Evidence): void;
   /** Keeps a change that an anchor skipped, and the set that follows it. */
   keepStep(step: SeatStep): void;
@@ -96,7 +95,7 @@ export function applyBatch(tables: Tables, batch: WriteBatch): WriteResult {
   if (batch.pool !== undefined && batch.pool.length > 0) tables.keepInPool(batch.pool);
   if (batch.dropFromPool !== undefined) tables.dropFromPool(batch.dropFromPool);
   if (batch.expired !== undefined) tables.markExpired(batch.expired);
-  for (const evidence of batch.evidence ?? []) keepEvidence(tables, evidence);
+  for (const evidence of batch.evidence ?? []) tables.accuse(evidence);
   if (final !== undefined) {
     const [first] = final.blocks;
     if (final.anchor && first !== undefined) tables.restart(anchorOf(first, final.skipped), final.skipped ?? NO_IDS);
@@ -135,14 +134,6 @@ function getOrPut(tables: Tables, message: SlotMessage): SlotMessage | null {
   if (held !== undefined) return held;
   tables.fillSlot(message);
   return message;
-}
-
-/** P18: one proof is enough for a seat and height. */
-function keepEvidence(tables: Tables, evidence: Evidence): void {
-  const { seat, height } = evidence.first;
-  const heights = tables.accusedAt(seat);
-  if (heights.includes(height) || heights.length >= EVIDENCE_PER_SEAT_MAX) return;
-  tables.accuse(evidence);
 }
 
 function refuse(tables: Tables, batch: WriteBatch): void {

@@ -3,7 +3,7 @@
  * is read as the value that allows least.
  */
 import type { Bytes } from "@/lib/base/bytes";
-import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
@@ -11,7 +11,7 @@ import type { Span } from "@/lib/validator/records/blocks";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import type { Change, Reader, TableName } from "./engine";
 import { readSetChanges, type SetChange } from "./keptMark";
-import { numberKey, numberOf, only, onwards, SETS, slotKey, within } from "./keys";
+import { numberOf, only, onwards, SETS, slotKey, within } from "./keys";
 import { readMissing } from "./reads";
 import {
   attemptRecord,
@@ -35,7 +35,6 @@ export interface ReadSet {
   readonly slots: ReadonlyMap<string, SlotMessage | "damaged">;
   readonly certificates: readonly string[];
   readonly candidates: readonly string[];
-  readonly accused: ReadonlyMap<Seat, readonly Height[]>;
   readonly tipHeight: Height;
   readonly missing: Span | null;
   /** Read only for an anchor. */
@@ -110,24 +109,19 @@ export async function loadReadSet(
   const asks = (part: keyof WriteBatch): boolean => batches.some((batch) => batch[part] !== undefined);
   const isFinal = asks("final");
   const slotKeys = batches.flatMap(({ slots = [] }) => slots.map((message) => slotKey(slotOf(message))));
-  const seats = new Set(batches.flatMap(({ evidence = [] }) => evidence.map(({ first }) => first.seat)));
   const isAnchored = batches.some(({ final }) => final?.anchor);
-  const [voteFloor, promise, signedGenesis, slots, certificates, candidates, accused, lastBlock, missing] =
-    await Promise.all([
-      asks("slots") || asks("voteFloor") ? readFloor(reader) : 0,
-      asks("promisedAttempt") || asks("signedGenesis") ? readPromise(reader) : -1,
-      asks("signedGenesis") ? readSignedGenesis(reader) : null,
-      Promise.all(
-        slotKeys.map(async (key) => [key, open("slots", key, slotRecord, await reader.get("slots", key))] as const),
-      ),
-      isFinal || asks("certificates") ? reader.keys("certificates", onwards(decided)) : [],
-      isFinal || asks("candidates") ? reader.keys("candidates", onwards(decided)) : [],
-      seats.size === 0
-        ? []
-        : Promise.all([...seats].map(async (seat) => [seat, await accusedAt(reader, seat)] as const)),
-      isFinal && !isAlone ? reader.lastKey("blocks", onwards(decided)) : undefined,
-      isAnchored || batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
-    ]);
+  const [voteFloor, promise, signedGenesis, slots, certificates, candidates, lastBlock, missing] = await Promise.all([
+    asks("slots") || asks("voteFloor") ? readFloor(reader) : 0,
+    asks("promisedAttempt") || asks("signedGenesis") ? readPromise(reader) : -1,
+    asks("signedGenesis") ? readSignedGenesis(reader) : null,
+    Promise.all(
+      slotKeys.map(async (key) => [key, open("slots", key, slotRecord, await reader.get("slots", key))] as const),
+    ),
+    isFinal || asks("certificates") ? reader.keys("certificates", onwards(decided)) : [],
+    isFinal || asks("candidates") ? reader.keys("candidates", onwards(decided)) : [],
+    isFinal && !isAlone ? reader.lastKey("blocks", onwards(decided)) : undefined,
+    isAnchored || batches.some(({ final }) => final?.skipped !== undefined) ? readMissing(reader) : null,
+  ]);
   return {
     voteFloor,
     promisedAttempt: usablePromise(promise),
@@ -135,7 +129,6 @@ export async function loadReadSet(
     slots: new Map(slots.flatMap(([key, message]) => (message === undefined ? [] : [[key, message] as const]))),
     certificates,
     candidates,
-    accused: new Map(accused),
     tipHeight: lastBlock === undefined ? decided : numberOf(lastBlock),
     missing,
     setChanges: isAnchored ? await readSetChanges(reader) : [],
@@ -152,8 +145,3 @@ async function readMends(reader: Reader): Promise<Change[]> {
     ...(promise === "damaged" ? [put("marks", "promised", attemptRecord, DAMAGED_PROMISE + 1)] : []),
   ];
 }
-
-const accusedAt = async (reader: Reader, seat: Seat): Promise<Height[]> => {
-  const keys = await reader.keys("evidence", within(numberKey(seat)));
-  return keys.map((key) => numberOf(key.slice(key.indexOf("/") + 1)));
-};

@@ -9,7 +9,7 @@ import type { Bytes } from "@/lib/base/bytes";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Header } from "@/lib/protocol/chain/header";
-import type { Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -256,7 +256,6 @@ function actOn(tables: MemoryTables): Tables {
       return blocks.at(-1) ?? null;
     },
     slot: (slot) => slots.get(slotKey(slot)) ?? (damaged.has(slotKey(slot)) ? "damaged" : undefined),
-    accusedAt: (seat) => accusedAt(evidence, seat),
     fillSlot: (message) => slots.set(slotKey(slotOf(message)), message),
     lowerFloor: (voteFloor) => Object.assign(tables, { voteFloor }),
     markRevival: (revival) => Object.assign(tables, { revival }),
@@ -342,6 +341,3 @@ const keyOf = ({ header, blockId }: TipMark): string => blockKey(header.height, 
 function putFirst<K, V>(map: Map<K, V>, key: K, value: V): void {
   if (!map.has(key)) map.set(key, value);
 }
-
-const accusedAt = (evidence: ReadonlyMap<string, Evidence>, seat: Seat): Height[] =>
-  [...evidence.values()].filter(({ first }) => first.seat === seat).map(({ first }) => first.height);

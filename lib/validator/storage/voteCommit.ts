@@ -61,7 +61,6 @@ const NOTHING: ReadSet = {
   slots: new Map(),
   certificates: [],
   candidates: [],
-  accused: new Map(),
   tipHeight: 0,
   missing: null,
   setChanges: [],

@@ -2,7 +2,7 @@
  * The write set of a transaction: apply.ts applies batches to it, and it collects the changes for the engine. So a
  * group of batches costs one round of reads (readSet.ts) and one commit.
  */
-import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
 import { type Slot, type SlotMessage, slotOf } from "@/lib/protocol/chain/votes";
 import { ALL_KEPT, type Candidate, type FinalBlock, type Kept, type Span } from "@/lib/validator/records/blocks";
@@ -76,7 +76,6 @@ export function createWriteSet(reads: ReadSet, tip: TipMark | null, pool: PoolWr
     slots: new Map(reads.slots),
     certificates: new Set(reads.certificates),
     candidates: new Set(reads.candidates),
-    accused: new Map(reads.accused),
     missing: reads.missing,
   };
   return Object.assign(writes, { tables: tablesOf(writes, reads, tip) });
@@ -94,12 +93,11 @@ interface OpenWriteSet {
   /** Keys of records. */
   readonly certificates: Set<string>;
   readonly candidates: Set<string>;
-  readonly accused: Map<Seat, readonly Height[]>;
   missing: Span | null;
 }
 
 function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Tables {
-  const { changes, certificates, candidates, accused } = writes;
+  const { changes, certificates, candidates } = writes;
   let hasFloor = reads.voteFloor !== "damaged";
   function setFloor(height: Height): void {
     tables.voteFloor = height;
@@ -113,7 +111,6 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     tip,
     // Without the floor it is unknown which slots were filled before and deleted since.
     slot: (slot: Slot) => (hasFloor ? writes.slots.get(slotKey(slot)) : "damaged"),
-    accusedAt: (seat) => accused.get(seat) ?? [],
     fillSlot(message) {
       const key = slotKey(slotOf(message));
       writes.slots.set(key, message);
@@ -172,7 +169,6 @@ function tablesOf(writes: OpenWriteSet, reads: ReadSet, tip: TipMark | null): Ta
     markUnconfirmed: (height) => changes.push(put("marks", "unconfirmed", heightRecord, height)),
     accuse(evidence) {
       const { seat, height } = evidence.first;
-      accused.set(seat, [...(accused.get(seat) ?? []), height]);
       changes.push(put("evidence", evidenceKey(seat, height), evidenceRecord, evidence));
     },
     keepStep: (step) => changes.push(...putStep(step)),

@@ -12,7 +12,8 @@ import { dutiesOf } from "./duties";
 test("evidence follows its validator to another seat, and a key that has left the set counts as replaced", () => {
   const { node } = createTestNode({ params: { awayMs: 0 } });
   const { validators } = node.table;
-  node.core = { ...node.core, accused: new Set(["1/1", "3/1"]) };
+  for (const seat of [1, 3])
+    node.accused.set(present(validators[seat], "a validator").signingKey, { heights: new Set([1]), countedAt: 0 });
   expect(dutiesOf(node)).toEqual({ answersLateBlocks: 0, isReplaced: false, accused: [1, 3], waits: [] });
   const set = { from: 2, seats: [0, 3, 2].map((seat) => present(validators[seat], "a validator")) };
   node.sets.push(set);
@@ -64,7 +65,7 @@ test("a validator that leaves says that it waits for the transactions that it ha
   const awaited = [txIdOf(node.table.networkId, tx)] as const;
   addToPool(node.pool, "own", awaited[0], tx);
   node.seating.leaving = { successor: null };
-  node.seating.asks.set(id, { id, change, consent: NO_CONSENT, approvals: new Map(), awaited });
+  node.bySeat.asks.set(id, { id, change, consent: NO_CONSENT, approvals: new Map(), awaited });
   expect(dutiesOf(node).waits).toEqual([
     "Changes of the seats wait: 1 transaction that this validator has accepted must be final first.",
   ]);

@@ -5,7 +5,6 @@ import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { canVoteUnseated, handoverObstacle } from "@/lib/validator/machine/execution/handover";
 import { FEATURES } from "@/lib/validator/machine/features";
-import { tableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { whyNotPruning } from "@/lib/validator/machine/sync/prune";
 
@@ -19,7 +18,7 @@ export function dutiesOf(node: NodeState): Duties {
   return {
     answersLateBlocks: open.reduce((most, height) => Math.max(most, core.tip.height - height), 0),
     isReplaced,
-    accused: [...new Set([...core.accused].flatMap((accusation) => accusedSeat(node, accusation) ?? []))],
+    accused: [...node.accused.keys()].flatMap((key) => seatOf(table, key) ?? []),
     // A former validator that is shut out has no vote to give, and may never see the handover.
     handover: isReplaced && !canVoteUnseated(node, signingKey) ? undefined : handoverObstacle(node, leaver),
     waits: [...whyNotPruning({ node, features: FEATURES }), ...(core.seat === null ? [] : seatWaits(node, leaver))],
@@ -30,10 +29,3 @@ const seatWaits = (node: NodeState, leaver: Seat | null): string[] =>
   FEATURES.flatMap(({ obstacleTo }) => obstacleTo?.(node, leaver) ?? []).map(
     ({ reason }) => `Changes of the seats wait: ${reason}.`,
   );
-
-/** The current seat of the validator that "seat/height" accuses; null if that validator has left. */
-function accusedSeat(node: NodeState, accusation: string): Seat | null {
-  const [seat = 0, height = 1] = accusation.split("/").map(Number);
-  const signer = tableAt(node, height).validators[seat];
-  return signer === undefined ? null : seatOf(node.table, signer.signingKey);
-}

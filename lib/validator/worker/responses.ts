@@ -10,6 +10,7 @@ import { wireOf } from "@/lib/protocol/wire/codec";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
+import { withSigners } from "@/lib/validator/machine/evidence";
 import { EXPIRED } from "@/lib/validator/machine/mempool/window";
 import { acceptedSize, isStranded, STRANDED } from "@/lib/validator/machine/state/logRoom";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -146,7 +147,7 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
       return { type: "bytes", bytes: message === null ? null : wireOf(runner.node.table).encode(message) };
     }
     case "evidence":
-      return { type: "evidence", evidence: (await store.boot()).evidence };
+      return { type: "evidence", evidence: withSigners(runner.node, (await store.boot()).evidence) };
     case "seatSteps":
       return { type: "seatSteps", steps: await seatSteps(store, runner.node.sets, question.from) };
     case "request":

@@ -21,6 +21,7 @@ import { createExecutorPort } from "@/lib/validator/runtime/executorPort";
 import type { MessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import { readLog } from "@/lib/validator/runtime/readLog";
 import { createRunner, type Runner } from "@/lib/validator/runtime/runner";
+import { verifyStoredEvidence } from "@/lib/validator/runtime/storedEvidence";
 import type { Clock } from "@/lib/validator/runtime/timers";
 import type { Link, RunnerDeps, Stop } from "@/lib/validator/runtime/validatorRuntime";
 import type { BootImage, Store } from "@/lib/validator/storage/store";
@@ -98,6 +99,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     isOfKeyFile: deps.isOfKeyFile,
     alwaysSkips: deps.alwaysSkips ?? false,
     submitter: deps.submitter,
+    evidence: await verifyStoredEvidence(table, image, messageVerifier),
     newcomer: newcomer as Validator | null,
   };
   const retention = retentionOf(deps.keep);

@@ -47,7 +47,7 @@ test("a distant validator that was cut off once proposes again, although the nea
     for (const endMs = world.nowMs + ms; world.nowMs < endMs; advance(world, world.nowMs + 40, () => undefined))
       watch.submit(world.nowMs, near);
   };
-  const marked = (): number[] => near.node?.core.silent.map(({ seat }) => seat) ?? [];
+  const marked = (): number[] => near.node?.core.bySeat.silent.map(({ seat }) => seat) ?? [];
   load(WARM_MS);
   for (const seat of [0, 1, 2]) world.cut.add(`${seat}>3`).add(`3>${seat}`);
   load(2_500);

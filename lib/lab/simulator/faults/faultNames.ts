@@ -134,6 +134,8 @@ export const FAULT_NAMES = [
   "false standing",
   "repeated messages",
   "replayed approvals",
+  "message across a change",
+  "liar gives up its seat",
   "false stamp",
   "hidden amendment",
   "lost store",

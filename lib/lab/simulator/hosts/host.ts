@@ -6,6 +6,7 @@
 
 import { AssertionError, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import { lieAcrossChange } from "@/lib/lab/simulator/faults/acrossChange";
 import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
 import { withEnvelopeLies } from "@/lib/lab/simulator/faults/envelopeLies";
 import { crashAndReturn, crashAroundWrite, restartNode, stop } from "@/lib/lab/simulator/faults/failures";
@@ -102,9 +103,11 @@ export function boot(world: World, host: Host): void {
 export function dispatch(world: World, host: Host, input: NodeInput): readonly NodeEffect[] {
   const { node } = host;
   if (node === null) return [];
+  const { table } = node;
   const witnessed = observe.before(world, host, input);
   const effects = host.liar ? handleAsLiar(world, host, input) : handle(node, input, instantOf(world, host));
   if (host.node !== null) noteSeat(world, host, host.node);
+  if (host.liar) lieAcrossChange(world, host, table, effects);
   perform(world, host, effects);
   observe.after(world, host, input, witnessed, effects);
   recordHandled(world, host);

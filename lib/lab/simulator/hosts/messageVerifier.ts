@@ -23,9 +23,16 @@ import {
   type Unsigned,
 } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import { admit, checkContextOf, claimedHeight, isMadeAhead, pastCertificate } from "@/lib/validator/machine/admit";
+import {
+  admit,
+  checkContextOf,
+  claimedHeight,
+  isMadeAhead,
+  mayBeOfFormerSet,
+  pastCertificate,
+} from "@/lib/validator/machine/admit";
 import type { NodeEffect, NodeInput } from "@/lib/validator/machine/state/effect";
-import { isByFormerOwners, tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt, isByFormerOwners } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { finalIn } from "./finals";
 
@@ -48,11 +55,12 @@ export function received(world: World, host: Host, from: PeerId, message: WireMe
   // P33: a later validator set may have signed the message. That is not a fault, only a reason to request blocks.
   const claimed = claimedHeight(node, message);
   if (!checks.ok && claimed !== null) return doubt(world, from, claimed);
-  if (!checks.ok) return checks.error.action === "reject" ? refuse(world, host, from, checks.error) : null;
+  const blame = (rejection: Rejection): null =>
+    mayBeOfFormerSet(node, message) ? null : refuse(world, host, from, rejection);
+  if (!checks.ok) return checks.error.action === "reject" ? blame(checks.error) : null;
   const { verify, verifyVrf } = cryptoOf(world.dials.tier);
   const { signatures, vrf } = checks.value;
-  if (!signatures.every(verify))
-    return claimed === null ? refuse(world, host, from, BAD_SIGNATURE) : doubt(world, from, claimed);
+  if (!signatures.every(verify)) return claimed === null ? blame(BAD_SIGNATURE) : doubt(world, from, claimed);
   const beta = vrf === null ? null : verifyVrf(vrf);
   if (vrf !== null && beta === null) {
     if (!isMadeAhead(message)) return refuse(world, host, from, BAD_SIGNATURE);
@@ -78,7 +86,7 @@ function contradicted(
   const block = finalIn(host, height);
   if (block === null || block.certificate === null || block.blockId === blockId) return null;
   const { certificate, certified } = block;
-  const table = tableAt(node, height);
+  const table = finalTableAt(node, height);
   if (certified) return certificate;
   const holds =
     certificate.blockId === block.blockId &&

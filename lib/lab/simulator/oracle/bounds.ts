@@ -29,7 +29,7 @@ export function judgeBounds(world: World, host: Host): void {
   // Each round can add the blocks of one proposal and two certificates. A restart adds the blocks read from disk.
   check("blocks of a height", current.blocks.size, 3 * (current.rounds.size + 1));
   check("own messages of a height", current.own.length, 3 * (current.round + 1));
-  check("accusations", core.accused.size, KEPT_ACCUSATIONS * n);
+  for (const { heights } of node.accused.values()) check("accusations of one key", heights.size, KEPT_ACCUSATIONS);
   check("neighbours of the core", core.peers.size, world.hosts.length);
   check("blocks being assembled", node.assembly.blocks.size, current.blocks.size + 1);
   check(

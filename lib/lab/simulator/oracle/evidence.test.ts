@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { play } from "@/lib/lab/simulator/run";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { judgeKnowledge } from "./evidence";
 
@@ -11,7 +12,7 @@ test("S9: evidence must reach every host, unless its only holder has left for go
   play(world);
   const accuser = present(world.hosts[0], "a host");
   const node = present(accuser.node, "a running node");
-  node.core = { ...node.core, accused: new Set(["2/1"]) };
+  node.accused.set(signerOf(2).publicKey, { heights: new Set([1]), countedAt: 0 });
   world.oracle.accusations.set("2/1", -1_000);
   expect(() => judgeKnowledge(world)).toThrow("host 1 has never heard of the accusation 2/1");
   accuser.node = null;

@@ -3,19 +3,22 @@
  * conflicting signed messages, a host that receives both creates evidence, and after healing all hosts have that
  * evidence.
  */
+
 import type { PeerId } from "@/lib/base/peer";
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
+import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
-import type { Seat } from "@/lib/protocol/chain/ids";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
-import { faultyAt } from "./setBooks";
+import type { NodeNote } from "@/lib/validator/machine/state/effect";
+import { faultyAt, keyAt } from "./setBooks";
 import { fail, hostBook } from "./state";
 
-/** The number of accusations per seat that a validator keeps (P18). */
-const KEPT_PER_SEAT = 16;
+/** The number of accusations per key that a validator keeps (P18). */
+const KEPT_PER_KEY = 16;
 /** Broken links are noticed and replaced within this time. */
 const LINKING_MS = 200;
 
@@ -45,6 +48,14 @@ export function judgeAccusation(world: World, host: Host, { first, second }: Evi
     oracle.accusations.set(`${seat}/${height}`, world.nowMs);
 }
 
+/** S6: the event that the page and the log show names a faulty key, and the seat that this key has now. */
+export function judgeNamed(world: World, host: Host, { seat, signingKey }: NodeNote & { type: "accused" }): void {
+  const key = keyIndexOf(signingKey);
+  const isFaulty = ((world.oracle.faulty >> key) & 1) === 1;
+  if (!isFaulty || keyAt(world, host.node?.table.from ?? 1, seat) !== key)
+    fail("S6", `host ${host.index} reports that key ${key} in seat ${seat} has signed twice`);
+}
+
 /** Whether all links are up and have exchanged a hello after healing. */
 const isLinked = ({ nowMs, oracle, dials }: World): boolean =>
   oracle.healedAt !== null && nowMs > oracle.healedAt.atMs + 3 * dials.network.healedDelayMs + LINKING_MS;
@@ -68,18 +79,23 @@ export function noteHeard({ oracle }: World, host: Host, message: WireMessage): 
 }
 
 /** S9: a host that received a contradiction has made evidence. */
-export function judgeVigilance({ oracle }: World, host: Host): void {
-  const book = oracle.hosts.get(host.index);
+export function judgeVigilance(world: World, host: Host): void {
+  const book = world.oracle.hosts.get(host.index);
   if (book === undefined || book.conflicts.size === 0 || host.node === null) return;
-  const { accused } = host.node.core;
   for (const seat of book.conflicts)
-    if (!accused.has(`${seat}/${book.height}`) && keptOf(accused, seat) < KEPT_PER_SEAT)
+    if (isMissing(world, host, seat, book.height))
       fail("S9", `host ${host.index} heard seat ${seat} contradict itself at height ${book.height} and says nothing`);
   book.conflicts.clear();
 }
 
-const keptOf = (accused: ReadonlySet<string>, seat: Seat): number =>
-  [...accused].filter((key) => key.startsWith(`${seat}/`)).length;
+const keptOf = (world: World, { node }: Host, seat: Seat, height: Height): ReadonlySet<Height> | undefined =>
+  node?.accused.get(signerOf(keyAt(world, height, seat) ?? 0).publicKey)?.heights;
+
+/** A host checks evidence only once it knows the validators of that height (P33). */
+function isMissing(world: World, host: Host, seat: Seat, height: Height): boolean {
+  const kept = keptOf(world, host, seat, height) ?? new Set();
+  return (host.node?.core.current.height ?? 0) >= height && !kept.has(height) && kept.size < KEPT_PER_KEY;
+}
 
 /**
  * S9: evidence made after healing has reached all correct hosts at the end, if any of them has it. An accuser that leaves
@@ -90,12 +106,10 @@ export function judgeKnowledge(world: World): void {
   for (const [key, atMs] of world.oracle.accusations) {
     if (atMs > world.nowMs - slackMs) continue;
     const correct = world.hosts.filter(isCorrect);
-    if (!correct.some(({ node }) => node?.core.accused.has(key))) continue;
-    for (const host of correct) {
-      const accused = host.node?.core.accused;
-      if (accused === undefined || accused.has(key)) continue;
-      if (keptOf(accused, Number(key.split("/")[0])) < KEPT_PER_SEAT)
+    const [seat = 0, height = 0] = key.split("/").map(Number);
+    if (!correct.some((host) => keptOf(world, host, seat, height)?.has(height))) continue;
+    for (const host of correct)
+      if (isMissing(world, host, seat, height))
         fail("S9", `host ${host.index} has never heard of the accusation ${key}`);
-    }
   }
 }

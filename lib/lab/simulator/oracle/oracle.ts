@@ -19,7 +19,7 @@ import { judgeBounds } from "./bounds";
 import { judgeCertificate } from "./certificates";
 import { judgeDisks, judgeFinal, judgeFound } from "./chain";
 import { judgeAnswered, judgeSecrecy } from "./envelopes";
-import { judgeAccusation, judgeBlame, judgeKnowledge, judgeVigilance, noteHeard } from "./evidence";
+import { judgeAccusation, judgeBlame, judgeKnowledge, judgeNamed, judgeVigilance, noteHeard } from "./evidence";
 import { judgeLogs, judgeSkipped } from "./history";
 import { judgeDecision, judgeEntry, judgeNullified, noteChange } from "./liveness";
 import { judgeLog } from "./log";
@@ -195,6 +195,7 @@ function onNote(world: World, host: Host, note: NodeNote): void {
   if (note.type === "entered") judgeEntry(world, host, note);
   else if (note.type === "proposed") hostBook(world.oracle, host.index).proposed.add(note.round);
   else if (note.type === "pooled") notePooled(world, host, note.ids);
+  else if (note.type === "accused") judgeNamed(world, host, note);
   else if (note.type === "refused") judgeRefusal(world, host, note);
   else if (note.type === "expired" && isCorrect(host)) judgeExpired(world, host, note.ids);
   else if (note.type === "unsendable" && isCorrect(host)) judgeUnsendable(world, host, note.ids);

@@ -63,11 +63,11 @@ export function judgeApproval(world: World, host: Host, { purpose }: Signing): v
   const { node } = host;
   if (purpose.type !== "approval" || node === null) return;
   const ofMotion = motionChangeOf(node.seating, purpose.id);
-  if (ofMotion !== undefined && !node.seating.asks.has(purpose.id)) {
+  if (ofMotion !== undefined && !node.bySeat.asks.has(purpose.id)) {
     world.oracle.grounds.set(`${purpose.id}/${purpose.seat}`, "motion");
     return judgeMotion(world, host, ofMotion.change);
   }
-  const change = node.seating.asks.get(purpose.id)?.change;
+  const change = node.bySeat.asks.get(purpose.id)?.change;
   if (change === undefined) return fail("S14", `host ${host.index} approves a change that it does not know`);
   const set = setAt(world.oracle, node.core.tip.height + 1);
   const owner = change.type === "add" ? null : (set.keys[change.seat] ?? null);

@@ -126,10 +126,10 @@ export function skippedLeader(world: World, host: Host): Seat | null {
 export function judgeSilence(world: World, host: Host): void {
   const core = host.node?.core;
   const { marks } = hostBook(world.oracle, host.index).silence;
-  if (core === undefined || marks.size + core.silent.length === 0) return;
+  if (core === undefined || marks.size + core.bySeat.silent.length === 0) return;
   const { height, round, rounds, decision } = core.current;
   if (!skips(world, host, height)) return;
-  const seats = core.silent.map(({ seat }) => seat);
+  const seats = core.bySeat.silent.map(({ seat }) => seat);
   if (seats.length !== marks.size || seats.some((seat) => !marks.has(seat)))
     fail("L19", `host ${host.index} skips seats [${seats}], but seats [${[...marks]}] are silent`);
   const isVoting = core.seat !== null && core.mode.type === "active" && core.voteFloor <= height && !core.revival;

@@ -53,11 +53,11 @@ const shownParams = (params: Params): Params =>
 /** The host's mode, after it was paused or resumed. */
 export function recordMode(world: World, host: Host): void {
   if (host.node === null) return;
-  const { mode } = host.node.core;
+  const { mode, bySeat } = host.node.core;
   if (host.paused !== null) recordFact(world, host, { type: "mode", mode: { type: "paused" } });
   else if (mode.type === "listening") {
     const needed = listenersNeeded(host.node.table);
-    recordFact(world, host, { type: "mode", mode: { type: "listening", heard: mode.heard.size, needed } });
+    recordFact(world, host, { type: "mode", mode: { type: "listening", heard: bySeat.reported.size, needed } });
   } else recordFact(world, host, { type: "mode", mode: { type: "validating" } });
 }
 

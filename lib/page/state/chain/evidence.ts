@@ -4,7 +4,9 @@ import { type SlotMessage, signedBytes, slotOf } from "@/lib/protocol/chain/vote
 import type { Session } from "@/lib/validator/session/session";
 
 export interface EvidenceSheet {
+  /** The signer's number at that height. */
   readonly seat: number;
+  readonly signingKey: string;
   readonly height: number;
   readonly round: number;
   /** Kind of the slot: propose, attest or resolve (P16). */
@@ -20,12 +22,16 @@ interface Signed {
   readonly signature: string;
 }
 
-/** @throws NodeError if there is no table */
+/**
+ * @param seat in the present set
+ * @throws NodeError if there is no table
+ */
 export async function evidenceSheets(session: Session, seat: number): Promise<readonly EvidenceSheet[]> {
   const { evidence } = await session.node().ask({ type: "evidence" });
-  const networkId = session.store.getState().view.table?.networkId;
+  const { networkId, validators } = session.store.getState().view.table ?? {};
+  const signingKey = validators?.[seat]?.signingKey ?? "";
   return evidence
-    .filter(({ first }) => first.seat === seat)
+    .filter((accusation) => accusation.signingKey === signingKey)
     .map(({ first, second }) => {
       const { height, round, kind } = slotOf(first);
       const signed = [first, second].map((message) => ({
@@ -34,10 +40,10 @@ export async function evidenceSheets(session: Session, seat: number): Promise<re
         bytes: networkId === undefined ? "" : toHex(signedBytes(networkId, message)),
         signature: toHex(message.signature),
       }));
-      return { seat, height, round, kind, signed };
+      return { seat: first.seat, signingKey, height, round, kind, signed };
     });
 }
 
-/** An evidence file: both Ed25519 signatures can be verified over their bytes with the seat's key from the genesis. */
+/** An evidence file: both Ed25519 signatures can be verified over their bytes with `signingKey`. */
 export const evidenceFile = (networkId: string, sheets: readonly EvidenceSheet[]): string =>
   JSON.stringify({ format: "roundtable evidence", version: 1, networkId, evidence: sheets }, null, 1);

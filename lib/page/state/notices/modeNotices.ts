@@ -1,5 +1,6 @@
 /** Notices for a validator that is not validating: halted, stopped, paused, listening or observing. */
 
+import { asOf } from "@/lib/page/selectors/pastSeats";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import type { Mode } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -52,7 +53,8 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
 }
 
 function haltedNotice(view: View): Notice {
-  const liars = view.halt?.liars.map((seat) => seatName(view, seat)) ?? [];
+  const { height = 0, liars: seats = [] } = view.halt ?? {};
+  const liars = seats.map((seat) => seatName(asOf(view, height), seat));
   return {
     kind: "halted",
     tone: "fail",

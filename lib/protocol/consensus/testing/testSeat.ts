@@ -159,7 +159,6 @@ const freshStart = (table: ChainConfig): Durable => ({
   slots: [],
   certificates: [],
   blocks: [],
-  accused: [],
   poolWaiting: 0,
   restarted: false,
 });

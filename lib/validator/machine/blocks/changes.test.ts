@@ -104,7 +104,7 @@ describe("P31: fake seat requests", () => {
     return { type: "ask", change: { type: "replace", ...about, seat: 0, newcomer }, consent: NO_CONSENT } as const;
   };
   const isHeld = ({ node }: TestNode, change: SeatChange): boolean =>
-    node.seating.asks.has(changeIdOf(table.networkId, change));
+    node.bySeat.asks.has(changeIdOf(table.networkId, change));
   function withEve(): TestNode {
     const node = linked();
     node.dispatch({ type: "peerUp", peer: peerOf(EVE), seat: null, key: keyOf("eve") });
@@ -116,7 +116,7 @@ describe("P31: fake seat requests", () => {
     const node = withEve();
     node.hear(EVE, askOf("eve"));
     for (let i = 0; i < 5 * ASKS_MAX; i++) node.hear(STRANGER, askOf(`made up ${i}`));
-    const { asks, knownSince } = node.node.seating;
+    const [{ asks }, { knownSince }] = [node.node.bySeat, node.node.seating];
     expect([isHeld(node, askOf("eve").change), asks.size, knownSince.size]).toEqual([true, ASKS_MAX, 2 * ASKS_MAX]);
     expect([...knownSince.keys()][0]).toContain(keyOf("eve"));
   });

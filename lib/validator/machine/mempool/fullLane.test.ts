@@ -1,10 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { addToPool, createPool, LANE_LIMITS, removeFromPool, roomIn } from "@/lib/protocol/mempool/pool";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+
+const LANE = `seat ${sampleTable(4).validators[2]?.signingKey}` as const;
 
 const { table } = createTestNode();
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
@@ -13,13 +15,13 @@ test("P23: a lane computes its free space from the number and the size of its tr
   const pool = createPool();
   const { txs, bytes } = LANE_LIMITS.other;
   const fill = (names: string) => {
-    for (const name of names) addToPool(pool, "seat 2", hashOf(name), txOf(name, bytes / 4));
+    for (const name of names) addToPool(pool, LANE, hashOf(name), txOf(name, bytes / 4));
   };
-  expect(roomIn(pool, "seat 2")).toBe(txs);
+  expect(roomIn(pool, LANE)).toBe(txs);
   fill("ab");
-  expect(roomIn(pool, "seat 2")).toBe(2);
+  expect(roomIn(pool, LANE)).toBe(2);
   fill("cd");
-  expect([roomIn(pool, "seat 2"), roomIn(pool, "guest 0")]).toEqual([0, txs]);
+  expect([roomIn(pool, LANE), roomIn(pool, "guest 0")]).toEqual([0, txs]);
 });
 
 describe("P23: a transaction that does not fit into a peer's lane", () => {
@@ -33,7 +35,7 @@ describe("P23: a transaction that does not fit into a peer's lane", () => {
     const node = createTestNode();
     for (const other of [2, 3]) node.link(other);
     let i = 0;
-    while (addToPool(node.node.pool, "seat 2", idIn(table, ofSeat2(i)), ofSeat2(i)) === "added") i++;
+    while (addToPool(node.node.pool, LANE, idIn(table, ofSeat2(i)), ofSeat2(i)) === "added") i++;
     return { node, last: idIn(table, ofSeat2(i - 1)) };
   }
 
@@ -55,8 +57,8 @@ describe("P23: a transaction that does not fit into a peer's lane", () => {
     const { node, last } = withFullLane();
     removeFromPool(node.node.pool, [last]);
     const small = ofSeat2(-1, 20);
-    addToPool(node.node.pool, "seat 2", idIn(table, small), small);
-    for (let i = 0; i < 2_000; i++) addToPool(node.node.pool, "seat 2", hashOf(`small ${i}`), small);
+    addToPool(node.node.pool, LANE, idIn(table, small), small);
+    for (let i = 0; i < 2_000; i++) addToPool(node.node.pool, LANE, hashOf(`small ${i}`), small);
     const large = [ofSeat2(-2, 64_000), ofSeat2(-3, 64_000)];
     const ids = [...large.map((tx) => idIn(table, tx)), hashOf<TxId>("another")];
     expect(wanted(node, ids)).toEqual(ids);

@@ -30,10 +30,10 @@ const FORGED = reject("bad-signature", "got a change of the validator set whose 
  * decision or for more than f approvals, so that faulty validators cannot make it refuse.
  */
 export function submitterRefusal(node: NodeState): Rejection | undefined {
-  const { table, core, seating } = node;
+  const { table, core, bySeat } = node;
   if (table.params.submitters === undefined || hasListedKey(node)) return undefined;
   if (!maySubmit(node)) return NOT_SUBMITTER;
-  for (const { change, approvals, awaited } of seating.asks.values()) {
+  for (const { change, approvals, awaited } of bySeat.asks.values()) {
     if (change.type === "add" || change.seat !== core.seat || change.until <= core.tip.height) continue;
     if (awaited !== undefined || approvals.size > table.f) return LEAVING;
   }

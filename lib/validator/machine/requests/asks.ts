@@ -21,7 +21,8 @@ export const keysOf = ({ signingKey, vrfKey }: Validator): string => `${signingK
 
 /** Stores a new seat request. If the list is full, first evicts the lowest-priority request (the oldest, on a tie). */
 export function keepAsk(node: NodeState, ask: SeatRequest): void {
-  const { asks, knownSince } = node.seating;
+  const { asks } = node.bySeat;
+  const { knownSince } = node.seating;
   if (asks.size >= ASKS_MAX) {
     const [least] = [...asks.values()].sort((a, b) => priorityOf(node, a) - priorityOf(node, b));
     if (least !== undefined) asks.delete(least.id);
@@ -36,8 +37,8 @@ export function keepAsk(node: NodeState, ask: SeatRequest): void {
 }
 
 /** Returns all newcomers that have requested a seat, in the order of their requests. */
-export const newcomersOf = ({ seating }: NodeState): readonly Validator[] =>
-  [...seating.asks.values()].flatMap(({ change }) => (change.type === "remove" ? [] : [change.newcomer]));
+export const newcomersOf = ({ bySeat }: NodeState): readonly Validator[] =>
+  [...bySeat.asks.values()].flatMap(({ change }) => (change.type === "remove" ? [] : [change.newcomer]));
 
 const isLinked = ({ peers }: NodeState, { signingKey }: Validator): boolean =>
   [...peers.values()].some(({ key }) => key === signingKey);

@@ -7,7 +7,7 @@ import { changeIdOf, changeIn, type TableChange } from "@/lib/protocol/chain/sea
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { type Decision, replaces, sharesSubject } from "@/lib/protocol/chain/subjects";
 import { noteRequests, requestIdOf, requestsOf } from "@/lib/validator/machine/state/requestState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request } from "@/lib/validator/records/requests";
 import { retractRevival } from "./reviving";
@@ -67,7 +67,7 @@ export function endOvertaken(node: NodeState, since: Height): void {
 function soleChangeSince(node: NodeState, since: Height): TableChange | null {
   const { lastFinal, table } = node;
   const change = lastFinal?.header.height === table.from - 1 ? changeIn(lastFinal.body[0])?.change : undefined;
-  return change?.before === tableAt(node, since).setHash ? change : null;
+  return change?.before === finalTableAt(node, since).setHash ? change : null;
 }
 
 /**
@@ -75,7 +75,7 @@ function soleChangeSince(node: NodeState, since: Height): TableChange | null {
  * ends if any amendment has changed one of its parameters or lists.
  */
 export function endAmendedSubjects(node: NodeState): void {
-  const history = node.sets.map(({ from }) => tableAt(node, from).params);
+  const history = node.sets.map(({ from }) => finalTableAt(node, from).params);
   for (const [id, { motion }] of node.seating.requests.motions) {
     if (motion.type !== "amend") continue;
     if (history.some((after, at) => changesSubject(history[at - 1] ?? after, after, motion.amendment)))

@@ -4,7 +4,7 @@ import { countOf } from "@/lib/base/words";
 import { isOwn } from "@/lib/protocol/mempool/pool";
 import { reportUnsendable } from "@/lib/validator/machine/mempool/submitters";
 import type { Context, Feature, Handled } from "@/lib/validator/machine/state/context";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import { noteVoter } from "./absence";
 import { endOvertaken } from "./ending";
 import { greetReaders, pumpRequests } from "./requests";
@@ -14,12 +14,12 @@ import { tellHeight } from "./standIn";
 export const SEAT_REQUESTS: Feature = {
   onFinal({ node, now }, { synced }, { height, signers }) {
     node.seating.decidedMs = now.monotonicMs;
-    if (!synced) for (const seat of signers) noteVoter(node, tableAt(node, height), seat);
+    if (!synced) for (const seat of signers) noteVoter(node, finalTableAt(node, height), seat);
   },
   onSetChanged: renewSeating,
   onHandled: [reviewAfterBlock],
-  obstacleTo({ seating, core, pool }, leaver) {
-    const awaited = leaver === core.seat ? [...seating.asks.values()].flatMap((ask) => ask.awaited ?? []) : [];
+  obstacleTo({ bySeat, core, pool }, leaver) {
+    const awaited = leaver === core.seat ? [...bySeat.asks.values()].flatMap((ask) => ask.awaited ?? []) : [];
     const count = new Set(awaited.filter((id) => isOwn(pool, id))).size;
     const reason = `${countOf(count, "transaction")} that this validator has accepted must be final first`;
     return count > 0 ? { reason, stopsApproval: false } : undefined;

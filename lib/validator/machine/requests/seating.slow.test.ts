@@ -24,7 +24,7 @@ const hostAt = (of: TestNetwork, index: number): TestHost => present(of.hosts[in
 const keyOf = ({ keys }: TestHost): PublicKey => toHex(keys.signing.publicKey) as PublicKey;
 const namesAt = ({ runner }: TestHost): string[] => runner.node.table.validators.map(({ name }) => name);
 const isKnown = (at: TestHost, newcomer: TestHost): boolean =>
-  [...at.runner.node.seating.asks.values()].some(
+  [...at.runner.node.bySeat.asks.values()].some(
     ({ change }) => change.type !== "remove" && change.newcomer.signingKey === keyOf(newcomer),
   );
 

@@ -59,7 +59,7 @@ const AWAY_SHOWN_MS = 90_000;
 /** Stores a seat request whose signature has been verified, and forwards it to the other peers if it is new. */
 export function onAsk(context: Context, from: PeerId | null, message: Extract<SeatMessage, { type: "ask" }>): void {
   const { node } = context;
-  const { asks } = node.seating;
+  const { asks } = node.bySeat;
   const { change, consent } = message;
   const id = changeIdOf(node.table.networkId, change);
   if (asks.has(id)) return;
@@ -94,8 +94,8 @@ const isOfSame = (a: SeatChange, b: SeatChange): boolean =>
     : a.newcomer.signingKey === b.newcomer.signingKey;
 
 export function onApproval(context: Context, from: PeerId | null, id: ChangeId, approval: Approval): void {
-  const { seating } = context.node;
-  const [ask, ofMotion] = [seating.asks.get(id), motionChangeOf(seating, id)];
+  const { seating, bySeat } = context.node;
+  const [ask, ofMotion] = [bySeat.asks.get(id), motionChangeOf(seating, id)];
   // P41: the validators that have a motion are linked to each other, so they pass on none of its approvals.
   if (ofMotion !== undefined && approval.vouched && isNewApproval(ofMotion, approval)) {
     ofMotion.approvals.set(approval.seat, approval);
@@ -116,7 +116,7 @@ export function reviewAsks(context: Context): void {
   const { node, out } = context;
   // A validator set change can alter whether the connected peers form a quorum, even if no link has changed.
   updateAbsenceWatch(node, context.now.monotonicMs);
-  for (const ask of node.seating.asks.values()) {
+  for (const ask of node.bySeat.asks.values()) {
     const kind = approvalKindFor(context, ask);
     if (kind === null || node.core.seat === null) continue;
     const unsigned = { seat: node.core.seat, vouched: kind === "vouched" };
@@ -126,7 +126,7 @@ export function reviewAsks(context: Context): void {
   renewRemoval(context);
   // If the table replaces absent validators (`awayMs` is set), keep the timer running even with no pending request.
   // The absence check treats a long gap between inputs as a paused process, and the timer prevents such gaps.
-  const isIdle = node.seating.asks.size === 0 && !node.table.params.awayMs && requestsOf(node.seating).length === 0;
+  const isIdle = node.bySeat.asks.size === 0 && !node.table.params.awayMs && requestsOf(node.seating).length === 0;
   if (node.seating.timerScheduled || isIdle) return;
   node.seating.timerScheduled = true;
   out.push({ type: "schedule", timer: { type: "seating" }, delayMs: LOOK_MS });
@@ -137,9 +137,9 @@ export function reviewAsks(context: Context): void {
  * the peer connected later, or because it was still using an earlier validator set.
  */
 export function repeatAsks(context: Context): void {
-  const { seating } = context.node;
+  const { seating, bySeat } = context.node;
   const to = neighbours(context);
-  for (const ask of seating.asks.values()) {
+  for (const ask of bySeat.asks.values()) {
     const { id, change, consent } = ask;
     if (seating.own?.id === id) sendTo(context, to, { type: "ask", change, consent });
     repeatApproval(context, ask, to);
@@ -287,15 +287,12 @@ function inviteAgain(context: Context, change: SeatChange): void {
 }
 
 /**
- * Resets the state after a validator set change. Drops all seat requests and invitations. A vouch for one seat follows
- * that seat's validator to its new number, and ends when that validator has left.
+ * Call after a validator set change. A vouch for one seat follows that seat's validator to its new number, and ends when that
+ * validator has left.
  */
 export function renewSeating({ node, now }: Context, before: ChainConfig): void {
   const { seating, table } = node;
   renewAbsence(node, before, now.monotonicMs);
-  seating.reported.clear();
-  seating.asks.clear();
-  seating.invitations.clear();
   for (const [key, scope] of seating.vouches) {
     const seat = scopeAfter(scope, before, table);
     if (seat === null) seating.vouches.delete(key);

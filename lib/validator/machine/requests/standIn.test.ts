@@ -107,7 +107,7 @@ test.each([
 ])("P36: a key file's newcomer clears its mark and asks only if it is proven new: %s", (_, heights, isProven) => {
   const node = newcomer();
   node.seating.mayHaveVoted = true;
-  for (const [seat, height] of heights.entries()) node.seating.reported.set(seat, height);
+  for (const [seat, height] of heights.entries()) node.bySeat.reported.set(seat, height);
   const out: NodeEffect[] = [];
   renewOwnAsk({ node, now: { monotonicMs: 1_000, wallMs: 1_000 }, out, queue: [], features: FEATURES });
   expect(out).toMatchObject(isProven ? [{ batch: { forgot: false } }, { type: "signSeating" }] : []);
@@ -121,7 +121,7 @@ test("P36: the height of a validator that has lost memory itself does not prove 
     link(seat);
     hear(seat, { type: "status", status: status({ height: 1, voteFloor }) });
   }
-  expect([...node.seating.reported.keys()]).toEqual([2]);
+  expect([...node.bySeat.reported.keys()]).toEqual([2]);
 });
 
 test("P29: a leaving validator does not pool a change that a faulty proposer has already made final without effect", () => {

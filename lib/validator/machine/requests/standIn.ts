@@ -72,7 +72,7 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
   const { node } = context;
   const inviter = node.peers.get(from)?.seat ?? null;
   if (inviter === null || !isStandingIn(node) || seat > node.table.n) return;
-  node.seating.invitations.set(inviter, seat);
+  node.bySeat.invitations.set(inviter, seat);
   renewOwnAsk(context);
 }
 
@@ -85,7 +85,7 @@ export function renewOwnAsk(context: Context): void {
   const { seating, table, core } = node;
   const { own, bucket } = seating;
   if (own?.id && own.txId !== null && !isChangePending(node, own.txId)) {
-    const ask = seating.asks.get(own.id);
+    const ask = node.bySeat.asks.get(own.id);
     if (ask !== undefined) submitOwn(context, ask);
   }
   if (!isStandingIn(node) || isBehind(node) || core.tip.height === 0) return;
@@ -114,7 +114,7 @@ function wantedSeat(node: NodeState, nowMs: number): Seat {
   const { seating, table } = node;
   const own = seating.own?.before === table.setHash ? seating.own : null;
   if (own !== null && isChangePending(node, own.txId)) return own.seat;
-  const invited = [...seating.invitations.values()];
+  const invited = [...node.bySeat.invitations.values()];
   const invitersOf = (seat: Seat): number => invited.filter((each) => each === seat).length;
   const [favourite] = invited.toSorted((a, b) => invitersOf(b) - invitersOf(a));
   if (favourite !== undefined && invitersOf(favourite) > table.f) return favourite;
@@ -169,7 +169,7 @@ export function submitOwn(context: Context, ask: SeatRequest): void {
 function provesUnseated({ node, out }: Context): boolean {
   const { seating, table, core } = node;
   if (!seating.mayHaveVoted) return true;
-  if ([...seating.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
+  if ([...node.bySeat.reported.values()].filter((height) => height <= core.tip.height).length < table.q) return false;
   // A change that is being written may seat this key.
   if (node.writing !== null) return false;
   seating.mayHaveVoted = false;

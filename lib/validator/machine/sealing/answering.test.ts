@@ -193,7 +193,7 @@ describe("P7, P38: a pending change", () => {
     const change = ADDITION;
     const id = changeIdOf(table.networkId, change);
     const ask = { id, change, consent, approvals: new Map(approvals.map((approval) => [approval.seat, approval])) };
-    node.node.seating.asks.set(id, ask);
+    node.node.bySeat.asks.set(id, ask);
     deliver(node, 0, envelope(1), envelope(2), envelope(3), CHANGE);
     expect(built(draw(node))).toEqual([CHANGE]);
   });

@@ -23,7 +23,7 @@ import {
 import type { AnsweringInput } from "@/lib/validator/machine/state/answeringState";
 import { type Context, type StoredBlock, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";
@@ -47,7 +47,7 @@ export function restoreAnswering({ node, out }: Context): void {
 export function oweBelowAnchor({ node }: Pick<Context, "node">, anchor: Height, tip: Height): void {
   if (!mayAnswer(node)) return;
   for (let height = firstAnswerable(tip); height < anchor; height++)
-    if (tableAt(node, height).params.sealedMax && seatAt(node, node.signingKey, height) !== null)
+    if (finalTableAt(node, height).params.sealedMax && seatAt(node, node.signingKey, height) !== null)
       node.answering.lostHeight = height;
 }
 
@@ -55,7 +55,7 @@ function markUnseen(node: NodeState, from: Height, until: Height) {
   const seats = [];
   for (let height = Math.max(from, node.kept.height); height < until; height++) {
     const seat = seatAt(node, node.signingKey, height);
-    if (seat === null || !tableAt(node, height).params.sealedMax) continue;
+    if (seat === null || !finalTableAt(node, height).params.sealedMax) continue;
     node.answering.unseen.add(height);
     seats.push({ height, seat });
   }
@@ -92,7 +92,7 @@ function owe(node: NodeState, { blockId, header, txIds: all, body }: StoredBlock
   if (body === null) return;
   const txIds: TxId[] = [];
   const envelopes: Transaction[] = [];
-  const { params } = tableAt(node, header.height);
+  const { params } = finalTableAt(node, header.height);
   body.forEach((tx, at) => {
     if (!isEnvelope(params, tx)) return;
     txIds.push(present(all[at], "the ID of an envelope"));

@@ -56,7 +56,7 @@ interface Sizing {
   readonly core: Pick<State, "current">;
   readonly isBacklogged: boolean;
   blockTxsMax: number;
-  slowBlocks: readonly SlowBlock[];
+  readonly bySeat: { slowBlocks: readonly SlowBlock[] };
 }
 
 export const firstSize = ({ params, n }: ChainConfig): number =>
@@ -90,7 +90,7 @@ export function adaptSize(node: Sizing, header: Header, round: Round, nowMs: num
   const size = sizeAfter(table, blockTxsMax, header.txCount, nowMs - enteredAtMs);
   if (size >= blockTxsMax) {
     node.blockTxsMax = size;
-    if (header.txCount >= blockTxsMax) node.slowBlocks = [];
+    if (header.txCount >= blockTxsMax) node.bySeat.slowBlocks = [];
   } else if (node.isBacklogged) {
     const proposer = rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
     shrink(node, { leaders: [proposer, committerOf(table, header.height, round)], fitting: size });
@@ -98,7 +98,7 @@ export function adaptSize(node: Sizing, header: Header, round: Round, nowMs: num
 }
 
 function shrink(node: Sizing, slow: SlowBlock): void {
-  const blocks = [...node.slowBlocks, slow].slice(-SLOW_BLOCKS_MAX);
+  const blocks = [...node.bySeat.slowBlocks, slow].slice(-SLOW_BLOCKS_MAX);
   const fitting = node.table.f === 0 ? slow.fitting : fittingWithoutAnyOne(blocks);
   const isConfirmed = fitting < node.blockTxsMax;
   if (isConfirmed) node.blockTxsMax = fitting;
@@ -108,7 +108,7 @@ function shrink(node: Sizing, slow: SlowBlock): void {
   // After lowering the limit to the measured capacity (`fitting`), keep only the newest entry in `slowBlocks`. If the
   // list were emptied, the next slow block would be its first entry, so one faulty leader could trigger the division by
   // `GROWTH` again.
-  node.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blockTxsMax }] : blocks;
+  node.bySeat.slowBlocks = isConfirmed ? [{ ...slow, fitting: node.blockTxsMax }] : blocks;
 }
 
 /**

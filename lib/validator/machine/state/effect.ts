@@ -264,6 +264,14 @@ export type NodeNote =
   | { readonly type: "expired"; readonly ids: readonly TxId[] }
   /** The peers no longer take these accepted transactions, because this node may not submit any more (P19). */
   | { readonly type: "unsendable"; readonly ids: readonly TxId[] }
+  /** P18: this validator has signed twice. `seat` is its number in the present set. */
+  | {
+      readonly type: "accused";
+      readonly seat: Seat;
+      readonly signingKey: PublicKey;
+      readonly height: Height;
+      readonly round: Round;
+    }
   /** A new validator set takes effect at height `from` (P28). */
   | { readonly type: "seated"; readonly from: Height }
   /** Tells the UI to refresh its lists of seat requests, approvals and absent validators (P31). */

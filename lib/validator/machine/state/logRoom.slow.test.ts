@@ -54,7 +54,7 @@ test("a peer that ignores its share strands a transaction, which is reported, an
   expect(leaver.tracer.view.transactions).toMatchObject([{ id, status: STRANDED }]);
   expect(warningAt(leaver)).toBe("log-stranded");
 
-  await until(() => hosts.every(({ runner }) => runner.node.seating.asks.size > 0));
+  await until(() => hosts.every(({ runner }) => runner.node.bySeat.asks.size > 0));
   for (const { runner } of hosts.slice(1, 4)) runner.vouch(keyOf(eve), "handover");
   leaver.runner.handOver(keyOf(eve));
   await until(() => eve.runner.node.core.seat === 0);

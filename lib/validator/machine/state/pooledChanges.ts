@@ -21,19 +21,19 @@ export const pooledChanges = ({ pool }: NodeState, height: Height): Pooled[] =>
   changesAmong(takeFromPool(pool, EVERYTHING, height));
 
 /** True if this validator has verified a quorum of approvals for some change. Only then is the whole mempool worth searching. */
-export const hasQuorumForChange = ({ seating, table }: NodeState): boolean =>
-  [...seating.asks.values(), ...motionChangesOf(seating)].some(({ approvals }) => approvals.size >= table.q);
+export const hasQuorumForChange = ({ seating, bySeat, table }: NodeState): boolean =>
+  [...bySeat.asks.values(), ...motionChangesOf(seating)].some(({ approvals }) => approvals.size >= table.q);
 
 export const changesAmong = (pooled: readonly Pooled[]): Pooled[] =>
   pooled.filter(({ tx }) => tx.namespace === CHANGES_NAMESPACE);
 
 /** True if this validator has already verified a quorum of the change's approvals (P31), which rules out a forgery. */
 export function isApprovedHere(node: NodeState, { tx }: Pooled): boolean {
-  const { table, seating } = node;
-  const approved = seating.asks.size + seating.requests.motions.size > 0 ? changeIn(tx) : null;
+  const { table, seating, bySeat } = node;
+  const approved = bySeat.asks.size + seating.requests.motions.size > 0 ? changeIn(tx) : null;
   if (approved === null || !isQuorum(table, approved.approvals)) return false;
   const id = changeIdOf(table.networkId, approved.change);
-  const open = motionChangeOf(seating, id) ?? seating.asks.get(id);
+  const open = motionChangeOf(seating, id) ?? bySeat.asks.get(id);
   if (open === undefined || !equalBytes(open.consent, approved.consent)) return false;
   return approved.approvals.every(({ seat, vouched, signature }) => {
     const held = open.approvals.get(seat);

@@ -1,6 +1,6 @@
 /**
- * P31: the state for validator set changes. It holds the seat requests, the newcomers that the user trusts, and the
- * time of the last message from each validator.
+ * P31: the state for validator set changes. It holds the newcomers that the user trusts, and the time of the last
+ * message from each validator. bySeat.ts has the seat requests.
  */
 
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
@@ -10,8 +10,6 @@ import type { SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 import { createRequests, type OpenChange, type Requests } from "./requestState";
 
 export interface SeatingState {
-  /** Pending seat requests, oldest first: one per newcomer, at most {@link ASKS_MAX}. */
-  readonly asks: Map<ChangeId, SeatRequest>;
   /** The height at which this node first saw each newcomer's keys. */
   readonly knownSince: Map<string, Height>;
   /** The newcomers that this node's user has vouched for, by signing key, each with the scope of its latest vouch. */
@@ -32,8 +30,6 @@ export interface SeatingState {
   awakeMs: number;
   /** This node's own seat request. */
   own: OwnAsk | null;
-  /** The latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
-  readonly invitations: Map<Seat, Seat>;
   /** The rate limiter for this node's own seat requests. */
   readonly bucket: TokenBucket;
   /** The rate limiter for the seat requests that this node passes on, from all peers together. */
@@ -41,8 +37,6 @@ export interface SeatingState {
   timerScheduled: boolean;
   /** P36: set if this node's keys may have voted with another store, so that a seat it gets may not be new to them. */
   mayHaveVoted?: boolean;
-  /** P36: while `mayHaveVoted` is set, the height that each validator of the present set has first reported in this run. */
-  readonly reported: Map<Seat, Height>;
   readonly requests: Requests;
 }
 
@@ -85,9 +79,7 @@ export const LAG_MAX = 8;
 export const ASK_HEIGHTS_MAX = 256;
 
 export const createSeatingState = (nowMs: number): SeatingState => ({
-  reported: new Map(),
   requests: createRequests(VERSION),
-  asks: new Map(),
   knownSince: new Map(),
   vouches: new Map(),
   leaving: null,
@@ -97,7 +89,6 @@ export const createSeatingState = (nowMs: number): SeatingState => ({
   decidedMs: nowMs,
   awakeMs: nowMs,
   own: null,
-  invitations: new Map(),
   bucket: fullBucket(),
   relayed: fullBucket(),
   timerScheduled: false,

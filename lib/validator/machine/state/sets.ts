@@ -4,7 +4,7 @@ import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { remember } from "@/lib/base/recent";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { type ChainConfig, seatOf, withSet } from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, isChanging, seatOf, withSet } from "@/lib/protocol/chain/genesis";
 import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { type PendingChange, pendingChange } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -12,14 +12,21 @@ import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import type { Seating } from "@/lib/protocol/consensus/input";
 import { canRecover } from "@/lib/protocol/consensus/memory";
 import type { Assembled } from "@/lib/protocol/gossip/assembly";
+import { createBySeat } from "./bySeat";
 import type { Context } from "./context";
 import type { NodeState } from "./state";
 
 /**
- * Returns the table's configuration, including the validator set, at a given height. For a future height, returns the
- * current configuration.
+ * Returns the configuration with the validator set that decides a height. Use this function for every height that a peer names.
+ * The set is unknown until the block before that height is final here, because any block can change the set.
  */
-export function tableAt({ table, sets }: Pick<NodeState, "table" | "sets">, height: Height): ChainConfig {
+export function tableAt(node: NodeState, height: Height): ChainConfig | "unknown" {
+  const isKnown = height <= node.core.current.height || !isChanging(node.table);
+  return isKnown ? finalTableAt(node, height) : "unknown";
+}
+
+/** The same for a height whose block, or whose parent, the caller holds as final. */
+export function finalTableAt({ table, sets }: Pick<NodeState, "table" | "sets">, height: Height): ChainConfig {
   if (height >= table.from) return table;
   const set = present(
     sets.findLast(({ from }) => from <= height),
@@ -82,6 +89,7 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
   const hasStoodDown = hadSeat && node.core.seat === null;
   node.table = withSet(node.table, set);
   node.sets.push(set);
+  node.bySeat = createBySeat();
   node.changes.clear();
   const seatIn = (key: PublicKey | null): Seat | null => (key === null ? null : seatOf(node.table, key));
   const peers = new Map<PeerId, Seat | null>();
@@ -89,7 +97,7 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
     peer.seat = seatIn(peer.key);
     peers.set(id, peer.seat);
   }
-  const seatAtTip = node.signingKey === null ? null : seatOf(tableAt(node, tipHeight), node.signingKey);
+  const seatAtTip = node.signingKey === null ? null : seatOf(finalTableAt(node, tipHeight), node.signingKey);
   return {
     seat: hasStoodDown ? null : seatIn(node.signingKey),
     seatAtTip,
@@ -112,7 +120,7 @@ export function isByFormerOwners(node: NodeState, certificate: FinalityCertifica
 
 /** P34: true if more than f signers of the certificate are current validators, so that at least one signer is honest. */
 export function hasHonestSigner(node: NodeState, { height, signers }: FinalityCertificate): boolean {
-  const { validators } = tableAt(node, height);
+  const { validators } = finalTableAt(node, height);
   const sitting = signers.filter(
     (seat) => seatOf(node.table, present(validators[seat], "a signer").signingKey) !== null,
   );

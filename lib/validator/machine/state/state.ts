@@ -29,7 +29,8 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { Kept } from "@/lib/validator/records/blocks";
 import { type Admission, createAdmission } from "./admissionState";
 import { type Answering, createAnswering } from "./answeringState";
-import { firstSize, type SlowBlock } from "./blockSize";
+import { firstSize } from "./blockSize";
+import { type BySeat, createBySeat } from "./bySeat";
 import { createExecution, type Execution } from "./executionState";
 import { createHistory, type History } from "./historyState";
 import { createJoining, type Joining, type Retention } from "./joinState";
@@ -42,6 +43,7 @@ export interface NodeState {
   table: ChainConfig;
   /** Every validator set so far, starting with the genesis set. */
   readonly sets: ValidatorSet[];
+  bySeat: BySeat;
   readonly signedGenesis: SignedGenesis;
   /** The signing key of this validator or newcomer; null for an observer. */
   readonly signingKey: PublicKey | null;
@@ -132,11 +134,6 @@ export interface NodeState {
    */
   blockTxsMax: number;
   /**
-   * The blocks that took too long to finalize, oldest first. The list is cleared when a block at the size limit is
-   * finalized in time (blockSize.ts).
-   */
-  slowBlocks: readonly SlowBlock[];
-  /**
    * True if the mempool was not empty when this height began. The duration of the height then includes no wait for
    * transactions, so it can be used to adapt the block size limit.
    */
@@ -151,6 +148,8 @@ export interface NodeState {
   readonly changes: Map<TxId, "checking" | "valid" | "invalid">;
   /** P40: the last height for which this node has seen an amendment with valid approvals; 0 if there is none. */
   amendingAt: Height;
+  /** P18: by signing key, the heights of the stored evidence, and the last height whose evidence was only counted. */
+  readonly accused: Map<PublicKey, { readonly heights: Set<Height>; countedAt: Height }>;
   readonly seating: SeatingState;
   readonly answering: Answering;
   /** Present on a table with state certificates. */
@@ -291,6 +290,7 @@ export function createNodeState(
   return {
     ...about,
     ancestry: about.checkpoint && about.checkpoint.height > core.tip.height ? createAncestry(about.checkpoint) : null,
+    bySeat: createBySeat(),
     submitter: null,
     core,
     log,
@@ -327,12 +327,12 @@ export function createNodeState(
     recentIds: new Map(),
     storageFull: false,
     blockTxsMax: firstSize(about.table),
-    slowBlocks: [],
     isBacklogged: false,
     latenessMs: 0,
     gathering: null,
     changes: new Map(),
     amendingAt: 0,
+    accused: new Map(),
     seating: createSeatingState(nowMs),
     answering: createAnswering(),
     ...(hasStateCertificates(about.table.params.evm) && { execution: createExecution(core, nowMs) }),

@@ -21,7 +21,7 @@ import { ancestorAt, ancestryFault } from "@/lib/protocol/sync/ancestry";
 import type { AnchorStart, CertifiedHeader } from "@/lib/protocol/wire/message";
 import { isBelowCheckpoint, type OpenedAnchor } from "@/lib/validator/machine/state/joinState";
 import { growLog, openLog } from "@/lib/validator/machine/state/log";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 export interface Checked {
@@ -32,7 +32,7 @@ export interface Checked {
 /** The configuration that decides `height`, according to the node's own sets and then to the peer's `steps`. */
 function tableWith(node: NodeState, steps: readonly SeatStep[], height: Height): ChainConfig {
   const step = steps.findLast(({ header }) => header.height < height);
-  return step === undefined ? tableAt(node, height) : withSet(node.table, setOfStep(step));
+  return step === undefined ? finalTableAt(node, height) : withSet(node.table, setOfStep(step));
 }
 
 /**

@@ -9,7 +9,7 @@ import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
 import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult, Job, Task } from "@/lib/validator/machine/state/historyState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { Span } from "@/lib/validator/records/blocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
 import { pruneLostBlocks } from "./prune";
@@ -75,7 +75,7 @@ export function nextBackfill(context: Context): Task | null {
   const { until } = missing;
   if (now.monotonicMs >= backfill.upwardsUntilMs) {
     // A requested range of blocks must not cross a validator set change (P30).
-    const setFrom = tableAt(node, until - 1).from;
+    const setFrom = finalTableAt(node, until - 1).from;
     const from = Math.max(missing.from, setFrom, until - Math.min(count, RANGE_BLOCKS_MAX - beyond));
     return { type: "newest", from, until, count: until - from + beyond };
   }

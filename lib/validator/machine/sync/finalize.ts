@@ -20,6 +20,7 @@ import { resolve } from "@/lib/protocol/mempool/early";
 import { removeFromPool } from "@/lib/protocol/mempool/pool";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import { ageGoal } from "@/lib/protocol/sync/sync";
+import type { WireMessage } from "@/lib/protocol/wire/message";
 import { settleSubmissions } from "@/lib/validator/machine/mempool/admission";
 import { releaseEarly, requestOrphans } from "@/lib/validator/machine/mempool/arrivals";
 import { expiredAtAnchor, expirePending, forgetExpired } from "@/lib/validator/machine/mempool/window";
@@ -191,7 +192,7 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   );
   for (const { onFinal } of features) onFinal?.(context, writing, certificate);
   if (set !== null) settleSet(context, before, steps, certificate);
-  reconsider(context);
+  reconsider(context, tip);
 }
 
 function settleSet(context: Context, before: ChainConfig, steps: Writing["steps"], last: FinalityCertificate): void {
@@ -233,10 +234,12 @@ function forgetHeight({ node }: Context): void {
 }
 
 /** Passes the messages that arrived early, and were buffered for this height, back to the runtime for processing. */
-function reconsider({ node, out }: Context): void {
+function reconsider({ node, out }: Context, tip: Tip): void {
+  const isDue = (message: WireMessage): boolean =>
+    message.type !== "evidence" || message.evidence.first.height <= tip.height + 1;
   for (const [from, peer] of node.peers) {
     const held = peer.ahead;
-    peer.ahead = [];
-    for (const message of held) out.push({ type: "reconsider", from, message });
+    peer.ahead = held.filter((message) => !isDue(message));
+    for (const message of held) if (isDue(message)) out.push({ type: "reconsider", from, message });
   }
 }

@@ -12,7 +12,7 @@ import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { ancestorAt } from "@/lib/protocol/sync/ancestry";
 import type { Range } from "@/lib/protocol/wire/message";
 import type { Inspected, Task } from "@/lib/validator/machine/state/historyState";
-import { hasHonestSigner, tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt, hasHonestSigner } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { certificateChecks, lastBefore } from "./proof";
@@ -71,7 +71,7 @@ function isAuthentic(node: NodeState, block: FinalBlock): boolean {
   const known = ancestorAt(node.ancestry, header.height);
   if (known !== null) return known === blockId;
   // Below the kept blocks only the set changes remain. Such a block serves only to lead a client to the next set.
-  if (header.height < node.kept.height) return header.seatsAfter === tableAt(node, header.height + 1).setHash;
+  if (header.height < node.kept.height) return header.seatsAfter === finalTableAt(node, header.height + 1).setHash;
   return certificate !== null && certificateChecks(block, node) !== null && hasHonestSigner(node, certificate);
 }
 

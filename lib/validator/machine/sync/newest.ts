@@ -22,6 +22,8 @@ export function examineNewest({ node, out }: Context, peer: PeerId, { from, bloc
     ({ header }, i) => header.height === from + i && (i === 0 || header.parentId === headers[i - 1]?.blockId),
   );
   if (!last || !certificate || !isChain || certificate.blockId !== last.blockId) return;
+  // P33: these validators have decided the blocks only if the last header still names their set.
+  if (last.header.seatsAfter !== node.table.setHash) return;
   if (certificate.height !== last.header.height || certificateFault(certificate, node.table) !== undefined) return;
   node.newest = { peer, from, headers, certificate };
   out.push({ type: "verifyRange", peer, from, checks: signatureChecks(votesIn(certificate), node.table) });

@@ -3,7 +3,7 @@ import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 
@@ -43,6 +43,6 @@ export function certificateChecks(
   sets: Sets,
 ): readonly SignatureCheck[] | null {
   if (certificate === null || certificate.blockId !== blockId || certificate.height !== header.height) return null;
-  const table = tableAt(sets, header.height);
+  const table = finalTableAt(sets, header.height);
   return certificateFault(certificate, table) === undefined ? signatureChecks(votesIn(certificate), table) : null;
 }

@@ -54,7 +54,11 @@ export function writeNaive(naive: Naive, batch: WriteBatch): WriteResult | "conf
   naive.certificates = withFirst(naive.certificates, batch.certificates, nameOf);
   naive.candidates = withFirst(naive.candidates, batch.candidates, ({ blockId }) => blockId);
   naive.pool = withFirst(naive.pool, batch.pool, ({ id }) => id);
-  naive.evidence = withFirst(naive.evidence, batch.evidence, ({ first }) => `${first.seat}/${first.height}`);
+  naive.evidence = withFirst(
+    (batch.evidence ?? []).toReversed(),
+    naive.evidence,
+    ({ first }) => `${first.seat}/${first.height}`,
+  );
   if (batch.final?.set !== undefined) naive.sets.push(batch.final.set);
   for (const block of batch.final?.blocks ?? []) {
     const known = naive.candidates.find(({ blockId }) => blockId === block.blockId)?.body;

@@ -3,7 +3,6 @@
 import type { Evidence } from "@/lib/protocol/chain/evidence";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { PoolEntry } from "@/lib/validator/records/writes";
-import { EVIDENCE_PER_SEAT_MAX } from "@/lib/validator/storage/apply";
 import { beforeAndAfterCrash, check } from "./check";
 import { same } from "./expect";
 import { attestation, finalOf, sampleBlock, samplePoolEntry } from "./samples";
@@ -41,13 +40,16 @@ export const poolChecks = [
     same((await (await crash()).boot()).pool, [samplePoolEntry("b")], "the pool");
   }),
 
-  check("keeps the first evidence of a seat and height, and a bounded number a seat", async ({ store, crash }) => {
-    await store.write({ evidence: [evidence(1, 5, "b"), evidence(1, 5, "c")] });
-    await store.write({ evidence: [evidence(1, 5, "d"), evidence(2, 5)] });
-    same((await store.boot()).evidence, [evidence(1, 5, "b"), evidence(2, 5)], "one a height");
-    const many = Array.from({ length: EVIDENCE_PER_SEAT_MAX + 4 }, (_, height) => evidence(3, height));
-    for (const pair of many) await store.write({ evidence: [pair] });
-    const kept = (await (await crash()).boot()).evidence.filter(({ first }) => first.seat === 3);
-    same(kept, many.slice(0, EVIDENCE_PER_SEAT_MAX), "16 a seat");
-  }),
+  check(
+    "keeps the latest evidence of a seat and height, for any number of the seat's owners",
+    async ({ store, crash }) => {
+      await store.write({ evidence: [evidence(1, 5, "b"), evidence(1, 5, "c")] });
+      await store.write({ evidence: [evidence(1, 5, "d"), evidence(2, 5)] });
+      same((await store.boot()).evidence, [evidence(1, 5, "d"), evidence(2, 5)], "one a height");
+      const many = Array.from({ length: 20 }, (_, height) => evidence(3, height));
+      for (const pair of many) await store.write({ evidence: [pair] });
+      const kept = (await (await crash()).boot()).evidence.filter(({ first }) => first.seat === 3);
+      same(kept, many, "all heights");
+    },
+  ),
 ];

@@ -6,12 +6,10 @@ import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Answer, entriesPerAnswer } from "@/lib/protocol/envelope/answer";
 import { type Added, addToPool } from "@/lib/protocol/mempool/pool";
 import type { RecentBlock } from "@/lib/validator/machine/state/answeringState";
-import { tableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 
-/** A node takes answers to blocks that are this far above its tip, because the sender may have finalized them first. */
-const AHEAD_HEIGHTS = 16;
 /** A validator may sign its answers again after a restart, and some browsers randomize signatures. */
 const COPIES_MAX = 2;
 
@@ -20,7 +18,7 @@ export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - AN
 
 /** The seat of this key in the set that decides a height; null if it has none there. */
 export const seatAt = (node: NodeState, key: PublicKey | null, height: Height): Seat | null =>
-  key === null ? null : seatOf(tableAt(node, height), key);
+  key === null ? null : seatOf(finalTableAt(node, height), key);
 
 /**
  * True if this validator may have voted after a block whose answers still count at the table's height `head`. It may then be
@@ -45,7 +43,7 @@ export function recentBlock({ answering: { recent } }: NodeState, height: Height
 export function hasRoomFor(node: NodeState, signer: PublicKey, id: TxId, { height, entries }: Answer): boolean {
   const { params } = node.table;
   const tip = node.core.tip.height;
-  if (height < firstAnswerable(tip) || height > tip + AHEAD_HEIGHTS) return false;
+  if (height < firstAnswerable(tip)) return false;
   const block = node.answering.recent.get(height);
   const envelopes = block?.envelopes ?? params.sealedMax ?? 0;
   const taken = block?.answers.get(signer);
@@ -88,7 +86,7 @@ export function firstUnresolved(node: NodeState): Height {
     const whole = [...answers.values()].filter(
       (ids) => answersEach !== null && [...ids].filter(isFinal).length >= answersEach,
     );
-    if (whole.length < tableAt(node, height).q) first = height;
+    if (whole.length < finalTableAt(node, height).q) first = height;
   }
   return first;
 }

@@ -34,7 +34,9 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   if (peer === undefined || node.pool.laneOf.has(id)) return null;
   const answer = answerIn(tx);
   if (answer === null) return null;
-  const signer = answer.height < 1 ? undefined : tableAt(node, answer.height).validators[answer.seat]?.signingKey;
+  // The sender repeats an answer that comes too early.
+  const table = answer.height < 1 ? "unknown" : tableAt(node, answer.height);
+  const signer = table === "unknown" ? undefined : table.validators[answer.seat]?.signingKey;
   if (signer === undefined || (peer.seat === null && peer.key !== signer)) return null;
   if (!hasRoomFor(node, signer, id, answer)) return null;
   return { id, tx, signer, check: answerCheck(node.table.networkId, signer, answer) };

@@ -1,0 +1,25 @@
+/**
+ * P28: what the state machine knows by seat number. A change of the validator set replaces this object (sets.ts). Whatever must
+ * outlive a set names a signing key or the set's hash instead.
+ */
+import type { ChangeId, Height, Seat } from "@/lib/protocol/chain/ids";
+import type { SlowBlock } from "./blockSize";
+import type { SeatRequest } from "./seatingState";
+
+export interface BySeat {
+  /** P31: pending seat requests with their approvals, oldest first: one per newcomer, at most `ASKS_MAX`. */
+  readonly asks: Map<ChangeId, SeatRequest>;
+  /** P31: the latest invitation from each validator: maps the inviter's seat to the seat that it offers. */
+  readonly invitations: Map<Seat, Seat>;
+  /** P36: while `mayHaveVoted` is set, the height that each validator has first reported in this run. */
+  readonly reported: Map<Seat, Height>;
+  /** The blocks that took too long to finalize, oldest first, since a full block was finalized in time (blockSize.ts). */
+  slowBlocks: readonly SlowBlock[];
+}
+
+export const createBySeat = (): BySeat => ({
+  asks: new Map(),
+  invitations: new Map(),
+  reported: new Map(),
+  slowBlocks: [],
+});
