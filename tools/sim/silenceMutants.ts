@@ -11,19 +11,19 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent mark cleared by a validator that may not vote",
-    edits: [edit("protocol/consensus/answerStatus", "if (!isRecovering(status)) noteLag", "noteLag")],
+    edits: [edit("protocol/consensus/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
   },
-  // The next two are flaws in the rule, so they are also planted in the oracle's marks. Only L20 can find them.
+  // Only L20 can find the next two. The first is a flaw in the rule, so it is also planted in the oracle's marks.
   {
     name: "distant validator stays silent",
     edits: [
-      edit(SILENT, "if (peer.seat === null) return;", "return;"),
+      edit(SILENT, "height <= LAG_MAX) clearSilent", "height < -Infinity) clearSilent"),
       edit(ORACLE, "if (seat === null || voteFloor > height) return;", "return;"),
     ],
   },
   {
-    name: "slow validator is marked as silent again",
-    edits: [edit(SILENT, "max: 120", "max: 0"), edit(ORACLE, "WAITED_ROUNDS_MAX = 120", "WAITED_ROUNDS_MAX = 0")],
+    name: "silent validator gets no Status",
+    edits: [edit("protocol/consensus/status", "if (seat === mark.seat) sendStatus", "if (seat === -1) sendStatus")],
   },
   {
     name: "leader skipped without a silent mark",

@@ -31,6 +31,15 @@ const becomesFinal = (seat: TestSeat, block: BuiltBlock): readonly Effect[] =>
   });
 
 describe("P5: the first committer of the next height", () => {
+  test("P28: drops its commitment if another block of the same round has given it another seat", () => {
+    const seat = createTestSeat({ seat: 1 });
+    votedFinal(seat);
+    seat.dispatch({ type: "proved", commitment: next });
+    const seating = { seat: 2, seatAtTip: 1, peers: new Map() };
+    seat.dispatch({ type: "decided", tip: tipAfter(made), certificate: null, seating });
+    expect(seat.state.current.rounds.get(0)?.commitment ?? null).toBeNull();
+  });
+
   test("commits as soon as it has said its finality vote", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(proofs(votedFinal(seat))).toEqual([proofFor(made)]);

@@ -28,7 +28,7 @@ export function onStatus(context: StepContext, from: PeerId, status: Status): vo
   learnIdleFrom(context, status);
   const peer = context.state.peers.get(from);
   if (peer === undefined) return;
-  if (!isRecovering(status)) noteLag(context, from, peer, status.height);
+  if (peer.seat !== null && !isRecovering(status)) noteLag(context, peer.seat, status.height);
   // A height counts only with its certificate; height 1 needs none.
   if (peer.seat !== null && (status.tipCertificate !== null || status.height === 1))
     noteFinalHeight(context, peer.seat, status);

@@ -22,7 +22,7 @@ import { failsDoubleSignCheck } from "./memory";
 import { markSilent } from "./silent";
 import { isToTell } from "./spread";
 import { freshPhase, type HeightState } from "./state";
-import { broadcastStatus, sendStatus, spreadStatus } from "./status";
+import { broadcastStatus, sendStatus, spreadStatus, tellSilent } from "./status";
 import {
   changeBySeat,
   currentRound,
@@ -147,6 +147,7 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
     const isTold = seat === null ? linkedAt !== height || isOwnTurn : isLate(seat) && isToTell(context, seat, height);
     if (isTold) sendStatus(context, peer);
   }
+  tellSilent(context);
 }
 
 export const emptyHeight = (height: Height, entry: number, baseStep = 0): HeightState => ({

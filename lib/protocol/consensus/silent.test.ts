@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { Effect } from "./effect";
+import { followsBySync } from "./silent";
 import {
   attestation,
   block,
@@ -8,11 +9,10 @@ import {
   finalityVote,
   nullified,
   nullifyVote,
-  peerOf,
   proposal,
   status,
 } from "./testing/testMessages";
-import { createTestSeat, type TestSeat, type TestSeatOptions, votesAsked } from "./testing/testSeat";
+import { createTestSeat, sentTo, type TestSeat, type TestSeatOptions, votesAsked } from "./testing/testSeat";
 
 const N = 7;
 /** At height 1, seat r mod 7 commits in round r. */
@@ -95,50 +95,46 @@ describe("P44: a Status", () => {
   /** Seat 0 commits in round 0 of this height too. */
   const HEIGHT = 1 + 100 * N;
 
-  /** Seat 1 at that height. It has heard Status messages of seat 0 that were so many heights behind. */
-  function afterLags(...lags: number[]): TestSeat {
-    const seat = createTestSeat({ seat: 1, n: N });
-    seat.dispatch({ type: "decided", tip: { ...seat.state.tip, height: HEIGHT - 1 }, certificate: null });
-    for (const lag of lags) report(seat, lag);
+  /** Seat 1 at that height, after it has marked seat 0. */
+  function withMark(options: TestSeatOptions = {}): TestSeat {
+    const seat = createTestSeat({ seat: 1, n: N, ...options });
+    reach(seat, HEIGHT);
+    seat.hear(2, nullified(OTHERS, { height: HEIGHT, round: 0 }));
     return seat;
   }
-  const report = (seat: TestSeat, lag: number, voteFloor = 1) =>
-    seat.hear(SILENT, status({ height: HEIGHT - lag, voteFloor }));
-  function failRound(seat: TestSeat): number[] {
-    seat.hear(2, nullified(OTHERS, { height: HEIGHT, round: 0 }));
-    return marked(seat);
-  }
+  const reach = (seat: TestSeat, height: number) =>
+    seat.dispatch({ type: "decided", tip: { ...seat.state.tip, height: height - 1 }, certificate: null });
 
   test.each([
-    ["clears the mark of a validator that follows the chain", [], 16, 1, []],
-    ["clears the mark of a validator that falls behind", [100], 117, 1, []],
-    ["leaves the mark of a validator that returns far behind", [], 17, 1, [SILENT]],
-    ["leaves the mark of a validator that catches up", [300, 100], 116, 1, [SILENT]],
-    ["leaves the mark of a validator that may not vote", [], 0, HEIGHT + 1, [SILENT]],
-  ])("%s", (_, before, lag, voteFloor, expected) => {
-    const seat = afterLags(...before);
-    expect(failRound(seat)).toEqual([SILENT]);
-    report(seat, lag, voteFloor);
+    ["clears the mark of a validator that follows the chain", 16, 1, []],
+    ["leaves the mark of a validator that is far behind", 17, 1, [SILENT]],
+    ["leaves the mark of a validator that may not vote", 0, HEIGHT + 1, [SILENT]],
+  ])("%s", (_, lag, voteFloor, expected) => {
+    const seat = withMark();
+    expect(marked(seat)).toEqual([SILENT]);
+    seat.hear(SILENT, status({ height: HEIGHT - lag, voteFloor }));
     expect(marked(seat)).toEqual(expected);
   });
 
-  test.each([
-    [20, 10],
-    [600, 120],
-  ])("that has lost %i heights prevents a mark for %i round lengths, even if it is repeated", (lag, rounds) => {
-    const marks = [rounds - 1, rounds].map((waited) => {
-      const seat = afterLags(0, lag);
-      seat.wait(waited * seat.table.params.roundMs);
-      report(seat, lag);
-      return failRound(seat);
+  test("replaces live traffic once the mark is five heights old, and goes out once in half of roundMs", () => {
+    const seat = withMark();
+    const isBySync = [4, 5].map((heights) => {
+      reach(seat, HEIGHT + heights);
+      return followsBySync(seat.table, seat.state, SILENT);
     });
-    expect(marks).toEqual([[], [SILENT]]);
+    expect(isBySync).toEqual([false, true]);
+    const told = [6, 7, 8, 9].map((heights) => {
+      seat.wait(seat.table.params.roundMs / 4);
+      return sentTo(reach(seat, HEIGHT + heights), SILENT).map(({ type }) => type);
+    });
+    expect(told).toEqual([[], ["status"], [], ["status"]]);
+    expect(sentTo(seat.fire("half"), SILENT)).toMatchObject([{ type: "status" }]);
   });
 
-  test("prevents no mark once its sender has caught up, or its link has closed", () => {
-    const gone = afterLags(0, 100);
-    gone.dispatch({ type: "peerDown", peer: peerOf(SILENT) });
-    expect([afterLags(0, 100, 1), gone].map(failRound)).toEqual([[SILENT], [SILENT]]);
+  test("never replaces live traffic at a host that does not skip", () => {
+    const seat = withMark({ params: { clearingMs: 200 } });
+    reach(seat, HEIGHT + 100);
+    expect([marked(seat), followsBySync(seat.table, seat.state, SILENT)]).toEqual([[SILENT], false]);
   });
 
   test("leaves the mark of a validator that has found a second signer, and only observes (P16)", () => {
@@ -149,13 +145,6 @@ describe("P44: a Status", () => {
     expect(sent).toMatchObject([{ type: "status" }]);
     for (const message of sent) if (message.type === "status") seat.hear(SILENT, message.status);
     expect(marked(seat)).toEqual([SILENT]);
-  });
-
-  test("protects no other seat, and lengthens no deadline", () => {
-    const seat = afterLags();
-    for (const lag of [0, 600]) seat.hear(3, status({ height: HEIGHT - lag }));
-    expect(failRound(seat)).toEqual([SILENT]);
-    expect(seat.pending("deadline")?.delayMs).toBe(seat.table.params.roundMs);
   });
 });
 

@@ -4,14 +4,13 @@
  * no draw or validity check depends on them.
  */
 
-import type { PeerId } from "@/lib/base/peer";
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { REASON } from "@/lib/protocol/chain/votes";
-import { emptyRound, type PeerState, type SilentMark, type State } from "./state";
-import { changeBySeat, currentRound, draftState, note, type StepContext } from "./stepContext";
+import { emptyRound, type SilentMark, type State } from "./state";
+import { changeBySeat, currentRound, note, type StepContext } from "./stepContext";
 
 /** The committer of the current round, and then its proposer; null once the round has a block. */
 export function awaitedLeader(table: ChainConfig, { current }: State): Seat | null {
@@ -45,10 +44,8 @@ export function markSilent(context: StepContext): void {
   if (nullifications[seat] !== null || state.bySeat.silent.some((mark) => mark.seat === seat)) return;
   // An observer is not linked with every committer, and may only have missed the commitment.
   if (state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal)) return;
-  for (const peer of state.peers.values())
-    if (peer.seat === seat && peer.straggling && now.monotonicMs < peer.straggling.untilMs) return;
   const { height, round } = state.current;
-  const mark = { seat, height, round, isTraced: skips(table, state) };
+  const mark = { seat, height, round, isTraced: skips(table, state), toldMs: now.monotonicMs };
   changeBySeat(context, { silent: [...state.bySeat.silent, mark] });
   if (mark.isTraced) note(context, { type: "silent", height, round, seat });
 }
@@ -86,27 +83,24 @@ export function clearSilent(context: StepContext, seat: Seat): void {
 
 /** A validator that is at most this many heights behind follows the chain. */
 const LAG_MAX = 16;
-/**
- * An overloaded validator sends hardly any Status until it has read its backlog. One Status therefore protects it for this many
- * times `roundMs` for each height that it has lost.
- */
-const WAITED_ROUNDS = { perHeight: 0.5, max: 120 };
 
 /**
- * Call for the Status of a peer that may vote. A quorum that skips a distant or slow validator outruns it, so that its votes
- * never count. The table therefore waits again for a validator that follows the chain, and for one that falls behind. It
- * does not wait for one that catches up after a restart, and waits only once for one that is stuck at a height.
+ * Call for the Status of a validator that may vote. A quorum that skips a distant or slow validator outruns it, so that its votes
+ * never count. The table therefore waits again for a validator that follows the chain.
  */
-export function noteLag(context: StepContext, id: PeerId, peer: PeerState, height: Height): void {
-  if (peer.seat === null) return;
-  const { state, table, now } = context;
-  const lag = Math.max(0, state.current.height - height);
-  const leastLag = Math.min(lag, peer.leastLag ?? lag);
-  const fallsBehind = lag > leastLag + LAG_MAX;
-  if (fallsBehind && height <= (peer.straggling?.height ?? 0)) return;
-  const rounds = Math.min(WAITED_ROUNDS.max, WAITED_ROUNDS.perHeight * (lag - leastLag));
-  const straggling = fallsBehind ? { height, untilMs: now.monotonicMs + rounds * table.params.roundMs } : undefined;
-  if (leastLag !== peer.leastLag || straggling !== peer.straggling)
-    draftState(context).peers = new Map(state.peers).set(id, { ...peer, leastLag, straggling });
-  if (fallsBehind || lag <= LAG_MAX) clearSilent(context, peer.seat);
+export function noteLag(context: StepContext, seat: Seat, height: Height): void {
+  if (context.state.current.height - height <= LAG_MAX) clearSilent(context, seat);
+}
+
+/** A mark that was a mistake ends within this many heights, so its validator misses nothing. */
+const LIVE_HEIGHTS = 4;
+
+/**
+ * True if this validator sends the seat no live traffic, but only a Status now and then. An overloaded or paused validator would
+ * have to read all that traffic before it could catch up, whereas a sync costs it one message for many blocks.
+ */
+export function followsBySync(table: ChainConfig, state: State, seat: Seat | null): boolean {
+  const { bySeat, current, mode } = state;
+  if (bySeat.silent.length === 0 || !skips(table, state) || mode.type === "stopped") return false;
+  return bySeat.silent.some((mark) => mark.seat === seat && current.height - mark.height > LIVE_HEIGHTS);
 }

@@ -3,8 +3,10 @@
  * a few other validators. If every validator broadcast them, a failed round would produce more of these messages than
  * votes. On busy machines, that extra work would make the next round time out too.
  */
+
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
+import { followsBySync } from "./silent";
 import { emit, type StepContext } from "./stepContext";
 
 /**
@@ -29,6 +31,7 @@ const OCCASIONS: readonly Occasion[] = ["entry", "half", "deadline"];
  */
 export function isToTell({ state, table }: StepContext, other: Seat, turn: number): boolean {
   const seats = table.validators.length;
+  if (followsBySync(table, state, other)) return false;
   return ((state.seat ?? 0) + seats - other + turn) % seats < TELLERS;
 }
 

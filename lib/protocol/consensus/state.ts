@@ -178,10 +178,6 @@ export interface PeerState {
   readonly isNear: boolean;
   /** The last height at which this observer has said that it has links to all validators (P13). */
   readonly linkedAt?: Height;
-  /** P44: the fewest heights by which a Status on this link has been behind. */
-  readonly leastLag?: number;
-  /** P44: its Status of this height has shown that it falls behind, so it gets no mark until this monotonic time. */
-  readonly straggling?: { readonly height: Height; readonly untilMs: number } | undefined;
   /** So many rounds in a row it has proposed and not collected the votes (P35). */
   readonly uncollected: number;
   /** When that number last changed, on the monotonic clock. */
@@ -259,4 +255,6 @@ export interface SilentMark {
   readonly round: Round;
   /** The note `silent` has been made. */
   readonly isTraced: boolean;
+  /** When the seat was marked, or last got a Status while it followed by sync. */
+  readonly toldMs: number;
 }

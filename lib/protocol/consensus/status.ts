@@ -4,16 +4,31 @@ import type { PeerId } from "@/lib/base/peer";
 import { roundsToBitmap, type SeenOfRound, type Status } from "@/lib/protocol/chain/status";
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { carriable } from "./revival";
+import { changeMark, followsBySync } from "./silent";
 import { type Occasion, spread } from "./spread";
 import type { RoundState } from "./state";
 import { currentRound, emit, type StepContext } from "./stepContext";
 
-export const broadcastStatus = (context: StepContext): void =>
+export function broadcastStatus(context: StepContext): void {
   emit(context, { type: "broadcast", message: { type: "status", status: statusOf(context) } });
+  tellSilent(context);
+}
 
 /** To the seats whose turn it is. */
-export const spreadStatus = (context: StepContext, occasion: Occasion): void =>
+export function spreadStatus(context: StepContext, occasion: Occasion): void {
   spread(context, { type: "status", status: statusOf(context) }, context.state.current.round, occasion);
+  tellSilent(context);
+}
+
+/** P44: a validator that follows by sync gets no broadcast, but one Status in each half of `roundMs`. */
+export function tellSilent(context: StepContext): void {
+  const { table, state, now } = context;
+  for (const mark of state.bySeat.silent) {
+    if (now.monotonicMs - mark.toldMs < table.params.roundMs / 2 || !followsBySync(table, state, mark.seat)) continue;
+    changeMark(context, mark, { toldMs: now.monotonicMs });
+    for (const [id, { seat }] of state.peers) if (seat === mark.seat) sendStatus(context, id);
+  }
+}
 
 export const sendStatus = (context: StepContext, to: PeerId): void =>
   emit(context, { type: "send", to, message: { type: "status", status: statusOf(context) } });

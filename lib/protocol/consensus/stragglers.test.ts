@@ -71,7 +71,7 @@ describe("P13: tells by Status that a block is final", () => {
     seat.hear(2, certificate);
     const peers = new Map(QUORUM.map((other) => [peerOf(other), other]));
     const effects = seat.dispatch({ ...decided, seating: { seat: 1, seatAtTip: seat.state.seat, peers } });
-    expect(QUORUM.map((other) => sentTo(effects, other))).toMatchObject([news, news, news]);
+    expect(broadcasts(effects)).toMatchObject(news);
   });
 
   test("only other observers, as an observer", () => {

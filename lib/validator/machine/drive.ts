@@ -16,7 +16,7 @@ import { gatherBlock } from "@/lib/validator/machine/blocks/gather";
 import { pushProposed } from "@/lib/validator/machine/mempool/offers";
 import { onRoundBegan } from "@/lib/validator/machine/mempool/spreading";
 import { hear, noteVoter } from "@/lib/validator/machine/requests/absence";
-import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
+import { type Context, livePeers, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { decideBlock } from "@/lib/validator/machine/sync/finalize";
 import { onEvidence } from "./evidence";
 
@@ -43,7 +43,7 @@ export function translate(context: Context, effect: Effect): void {
     case "send":
       return sendTo(context, [effect.to], effect.message);
     case "broadcast":
-      return sendTo(context, neighbours(context), effect.message);
+      return sendTo(context, livePeers(context), effect.message);
     case "schedule":
       out.push({ type: "schedule", timer: { type: "consensus", timer: effect.timer }, delayMs: effect.timer.delayMs });
       return;

@@ -1,8 +1,3 @@
-/**
- * P44: the oracle's own marks of silent leaders, for each host, from the votes, commitments and Status messages that the host
- * has taken. L19: the host has exactly these marks, and skips the rounds of marked leaders without waiting.
- */
-import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
@@ -12,7 +7,6 @@ import { fail, hostBook, type SeenRound, type SilenceBook } from "./state";
 
 const SKIPPED_ROUNDS_MAX = 16;
 const LAG_MAX = 16;
-const WAITED_ROUNDS_MAX = 120;
 
 /** Call before the host gets the input. */
 export function noteStatus(world: World, host: Host, input: NodeInput): void {
@@ -23,24 +17,8 @@ export function noteStatus(world: World, host: Host, input: NodeInput): void {
   const seat = core.peers.get(input.from)?.seat ?? null;
   if (seat === null || voteFloor > height) return;
   if (core.mode.type === "stopped" || own <= (host.checkpoint?.height ?? 0)) return;
-  const lag = Math.max(0, own - height);
-  const link = silence.links.get(input.from) ?? { leastLag: lag, height: 0, waitedUntilMs: 0 };
-  const lost = lag - link.leastLag;
-  if (lost <= LAG_MAX) {
-    silence.links.set(input.from, { leastLag: Math.min(lag, link.leastLag), height: 0, waitedUntilMs: 0 });
-    if (lag <= LAG_MAX) clear(world, silence, seat);
-  } else if (height > link.height) {
-    const waitMs = Math.min(WAITED_ROUNDS_MAX, lost / 2) * paramsAt(world, own).roundMs;
-    silence.links.set(input.from, { ...link, height, waitedUntilMs: instantOf(world, host).monotonicMs + waitMs });
-    clear(world, silence, seat);
-  }
+  if (own - height <= LAG_MAX) clear(world, silence, seat);
 }
-
-const isWaitedFor = (world: World, host: Host, seat: Seat): boolean =>
-  [...hostBook(world.oracle, host.index).silence.links].some(
-    ([peer, { waitedUntilMs }]) =>
-      host.node?.core.peers.get(peer)?.seat === seat && instantOf(world, host).monotonicMs < waitedUntilMs,
-  );
 
 /** Call before the note of a new round has changed the host's book. */
 export function noteSilence(world: World, host: Host, note: NodeNote): void {
@@ -75,8 +53,7 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
     const own = host.node?.core.seat;
     const isMissed = own === null && seen.proposer === null && seen.reasons?.includes(2);
     const isSilent = leader !== null && leader !== own && seen.reasons !== null && !seen.nullifiers.has(leader);
-    if (isSilent && !isMissed && skips(world, host, height) && !isWaitedFor(world, host, leader))
-      silence.marks.add(leader);
+    if (isSilent && !isMissed && skips(world, host, height)) silence.marks.add(leader);
   }
   if (note.height !== height) {
     if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) silence.marks.clear();

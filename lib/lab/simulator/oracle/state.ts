@@ -1,7 +1,6 @@
 /** The oracle's records of a run: plain data that no validator sees. */
 
 import type { Bytes } from "@/lib/base/bytes";
-import type { PeerId } from "@/lib/base/peer";
 import type { TokenBucket } from "@/lib/base/tokenBucket";
 import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
@@ -262,8 +261,6 @@ export interface HostBook {
 /** What a host knows about silent leaders (silence.ts). */
 export interface SilenceBook {
   readonly marks: Set<Seat>;
-  /** By peer: its least lag, and the height of the Status for which the host waits for it until a time on the host's clock. */
-  readonly links: Map<PeerId, Readonly<Record<"leastLag" | "height" | "waitedUntilMs", number>>>;
   isIdle: boolean;
   /** By "height/round". */
   readonly rounds: Map<string, SeenRound>;
@@ -360,7 +357,7 @@ export const freshHostBook = (): HostBook => ({
   baseStep: null,
   excused: 0,
   skipped: 0,
-  silence: { marks: new Set(), links: new Map(), isIdle: false, rounds: new Map() },
+  silence: { marks: new Set(), isIdle: false, rounds: new Map() },
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),

@@ -7,7 +7,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { type Pool, pooledTx } from "@/lib/protocol/mempool/pool";
 import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
-import { type Context, seatedPeers } from "@/lib/validator/machine/state/context";
+import { type Context, seatedPeers, towardsSeats } from "@/lib/validator/machine/state/context";
 import { goesThroughProposer, mayOffer, OFFERED_TXS_MAX } from "@/lib/validator/machine/state/pacing";
 import { forward, sendBodies } from "./spreading";
 
@@ -35,7 +35,7 @@ export function offerToProposer(context: Context): void {
 export function pushProposed(context: Context, ids: readonly TxId[]): void {
   const { node } = context;
   if (ids.length <= OFFERED_TXS_MAX * node.table.n && goesThroughProposer(node))
-    sendBodies(context, seatedPeers(context), smallAmong(node.pool, ids));
+    sendBodies(context, towardsSeats(context), smallAmong(node.pool, ids));
 }
 
 function smallAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> {

@@ -1,9 +1,11 @@
 /** What a handler of an input gets, and the interface through which handlers reach the optional features. */
+
 import type { PeerId } from "@/lib/base/peer";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Input, Instant } from "@/lib/protocol/consensus/input";
+import { followsBySync } from "@/lib/protocol/consensus/silent";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import type { NodeEffect, NodeInput, NodeNote } from "./effect";
@@ -81,9 +83,14 @@ export function sendTo({ out }: Context, to: readonly PeerId[], message: WireMes
 /** All connected validators and observers whose hello has shown that they are on this node's chain. */
 export const neighbours = ({ node }: Context): PeerId[] => peersWhere(node, () => true);
 
-/** The peers to send transactions to: the connected validators, or all peers if no validator is connected. */
+/** P44: the peers that get live traffic, which are all but the silent validators that follow by sync. */
+export const livePeers = ({ node }: Context): PeerId[] =>
+  peersWhere(node, (seat) => !followsBySync(node.table, node.core, seat));
+
+/** The peers to send transactions to: the validators that get live traffic, or all peers if there is no such validator. */
 export function towardsSeats(context: Context): PeerId[] {
-  const seats = seatedPeers(context);
+  const { table, core } = context.node;
+  const seats = seatedPeers(context, (seat) => !followsBySync(table, core, seat));
   return seats.length > 0 ? seats : neighbours(context);
 }
 
