@@ -97,6 +97,16 @@ describe("P7: the size over many heights", () => {
     expect(Math.min(...later)).toBeGreaterThan(500);
   });
 
+  test("grows although network delay makes every block take longer than its share of the round", () => {
+    expect(sizes((size) => ({ txCount: size, tookMs: 450 + 0.01 * size })).at(-1)).toBe(10_000);
+  });
+
+  test("still shrinks at distant sites when the blocks' size makes them slow", () => {
+    const later = sizes((size) => ({ txCount: size, tookMs: 450 + 0.5 * size })).slice(50);
+    expect(Math.min(...later)).toBeGreaterThan(2 * BLOCK_TXS_MIN);
+    expect(Math.max(...later)).toBeLessThan(1_300);
+  });
+
   test("is not changed by blocks whose rounds began with a wait for transactions", () => {
     expect(new Set(sizes(() => ({ txCount: 300, tookMs: 900 }), false))).toEqual(new Set([5_000]));
   });

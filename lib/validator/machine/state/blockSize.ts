@@ -1,14 +1,17 @@
 /**
  * Adapts the maximum number of transactions per proposal (P7) to what the table has recently finalized in time, because
  * an oversized block makes its round fail.
- * Size is not the only cause of a slow round. Either of a round's two leaders can delay it on purpose: the proposer, or
+ * Size is not the only cause of a slow round. Every block takes three network delays, so only the time beyond that of a small
+ * block counts. Either of a round's two leaders can delay it on purpose: the proposer, or
  * the sender of the VRF commitment (the message that selects the proposer). So the node cuts the limit sharply only if
  * no single validator was a leader in all the slow rounds.
  */
+
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
+import { idleMs } from "@/lib/protocol/consensus/clock";
 import type { State } from "@/lib/protocol/consensus/state";
 
 /** The limit on transactions per block never drops below this value, however slow the table is. */
@@ -21,8 +24,8 @@ const BLOCK_TXS_FIRST = 4 * BLOCK_TXS_MIN;
  */
 const FIRST_SEATS = 4;
 /**
- * The time allowed for finalizing a full block, as a fraction of `roundMs`. The rest of the round is a safety margin,
- * because under load one block in ten takes twice the usual time.
+ * The time that a full block may take beyond that of a small block, as a fraction of `roundMs`. The rest of the round is a
+ * safety margin, because under load one block in ten takes twice the usual time.
  */
 const ROUND_SHARE = 0.4;
 /**
@@ -36,6 +39,8 @@ const GROWTH = 1.2;
  * very likely includes a block that no faulty validator could have delayed.
  */
 const SLOW_BLOCKS_MAX = 8;
+/** The weight of the newest small block in `smallBlockMs`. */
+const NEWEST = 1 / 4;
 
 export interface SlowBlock {
   /**
@@ -56,6 +61,7 @@ interface Sizing {
   readonly core: Pick<State, "current">;
   readonly isBacklogged: boolean;
   blockTxsMax: number;
+  smallBlockMs: number;
   readonly bySeat: { slowBlocks: readonly SlowBlock[] };
 }
 
@@ -75,7 +81,8 @@ export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): numbe
   txsInBlock(table, blockTxsMax, current.round - current.leaderless);
 
 /**
- * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` to finalize.
+ * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` longer to finalize
+ * than a small block.
  */
 export function sizeAfter({ params }: ChainConfig, sizeMax: number, txs: number, tookMs: number): number {
   const allowedMs = ROUND_SHARE * params.roundMs;
@@ -86,15 +93,25 @@ export function sizeAfter({ params }: ChainConfig, sizeMax: number, txs: number,
 /** Updates the limit after a block was finalized by the votes of `round`. */
 export function adaptSize(node: Sizing, header: Header, round: Round, nowMs: number): void {
   const { table, blockTxsMax } = node;
-  const { rounds, enteredAtMs } = node.core.current;
-  const size = sizeAfter(table, blockTxsMax, header.txCount, nowMs - enteredAtMs);
+  const { current } = node.core;
+  const tookMs = nowMs - current.enteredAtMs;
+  // The proposer of an empty block has first waited for transactions.
+  if (header.txCount === 0) noteSmallBlock(node, tookMs - idleMs(table, current));
+  else if (header.txCount <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, tookMs);
+  const size = sizeAfter(table, blockTxsMax, header.txCount, tookMs - node.smallBlockMs);
   if (size >= blockTxsMax) {
     node.blockTxsMax = size;
     if (header.txCount >= blockTxsMax) node.bySeat.slowBlocks = [];
   } else if (node.isBacklogged) {
-    const proposer = rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
+    const proposer = current.rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
     shrink(node, { leaders: [proposer, committerOf(table, header.height, round)], fitting: size });
   }
+}
+
+/** A time above `roundMs` comes from a pause, or from a leader that has delayed its round. */
+function noteSmallBlock(node: Sizing, tookMs: number): void {
+  const sampleMs = Math.min(Math.max(0, tookMs), node.table.params.roundMs);
+  node.smallBlockMs += (sampleMs - node.smallBlockMs) * (node.smallBlockMs === 0 ? 1 : NEWEST);
 }
 
 function shrink(node: Sizing, slow: SlowBlock): void {

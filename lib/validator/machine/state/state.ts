@@ -133,6 +133,8 @@ export interface NodeState {
    * The current limit on transactions per proposal, adapted to how fast recent blocks were finalized (blockSize.ts).
    */
   blockTxsMax: number;
+  /** The moving average of the time that a small block takes, mostly network delay; 0 until measured (blockSize.ts). */
+  smallBlockMs: number;
   /**
    * True if the mempool was not empty when this height began. The duration of the height then includes no wait for
    * transactions, so it can be used to adapt the block size limit.
@@ -169,6 +171,8 @@ export interface Neighbour {
   /** The peer's last standing, and the IDs of its motions (P41). */
   standing?: Standing;
   motionIds?: readonly string[];
+  /** The height at which a vouch has last let this peer read, and this node has greeted it (P42). */
+  greetedAt?: Height;
   /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */
@@ -327,6 +331,7 @@ export function createNodeState(
     recentIds: new Map(),
     storageFull: false,
     blockTxsMax: firstSize(about.table),
+    smallBlockMs: 0,
     isBacklogged: false,
     latenessMs: 0,
     gathering: null,
