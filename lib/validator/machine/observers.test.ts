@@ -66,20 +66,25 @@ test("an observer that fills its lane does not affect other lanes, and the next 
 });
 
 test.each([
-  [[0, 1, 2], undefined],
-  [[0, 1, 2, 3], true],
-])("an observer linked with seats %j sends its transactions with toAll = %s", (seats, toAll) => {
+  ["no quorum asks every validator", [0, 1], [], [undefined, undefined]],
+  ["a quorum asks one validator", [0, 1, 2], [], [undefined, true, true]],
+  ["all but a silent seat asks no validator", [0, 1, 2], [3], [true, true, true]],
+  ["all seats asks no validator", [0, 1, 2, 3], [], [true, true, true, true]],
+])("an observer that is linked with %s to forward its transactions", (_, seats, silentSeats, flags) => {
   const node = createTestNode({ seat: null });
   for (const seat of seats) {
     node.link(seat);
     node.hear(seat, { type: "hello", sealed: null });
   }
-  const [message] = sentTo(all(node, node.dispatch({ type: "submit", request: 1, txs: [TX] })), 2);
+  const { core } = node.node;
+  const silent = silentSeats.map((seat) => ({ seat, height: 1, round: 0, isTraced: true, toldMs: 0 }));
+  node.node.core = { ...core, bySeat: { ...core.bySeat, silent } };
+  const effects = all(node, node.dispatch({ type: "submit", request: 1, txs: [TX] }));
   const wire = wireOf(table);
-  expect(wire.decode(wire.encode(present(message, "the transactions")))).toEqual({
-    ok: true,
-    value: { type: "transactions", txs: [TX], after: ["none"], toAll },
-  });
+  const received = seats.map((seat) => wire.decode(wire.encode(present(sentTo(effects, seat)[0], "the transactions"))));
+  expect(received).toEqual(
+    flags.map((toAll) => ({ ok: true, value: { type: "transactions", txs: [TX], after: ["none"], toAll } })),
+  );
 });
 
 test("a validator forwards an observer's transactions unless the observer has sent them to all validators", () => {

@@ -86,14 +86,28 @@ export function forward(context: Context): void {
   node.outbox = later;
   if (node.roundsHeld.size > 0) node.roundsHeld = new Map();
   const to = towardsSeats(context);
-  sendBodies(context, to, small, reachesAll(node, to));
+  const forwarders = forwardersAmong(node, to);
+  sendBodies(context, forwarders, small);
+  sendBodies(
+    context,
+    to.filter((peer) => !forwarders.includes(peer)),
+    small,
+    true,
+  );
   announce(context, to, large);
   node.hasForwarded ||= to.length > 0 && small.size + large.length > 0;
 }
 
-/** True if this node is an observer, and these peers hold all the seats. */
-const reachesAll = ({ core, peers, table }: NodeState, to: readonly PeerId[]): boolean =>
-  core.seat === null && new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? [])).size === table.n;
+/**
+ * The peers that get this node's transactions without the flag `toAll`, and so forward them if this node is an observer. An
+ * observer that reaches a quorum asks only one validator to do so, and none if the seats that it misses are silent (P44).
+ */
+function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
+  const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
+  if (core.seat !== null || reached.size < table.q) return to;
+  for (const { seat } of core.bySeat.silent) reached.add(seat);
+  return reached.size === table.n ? [] : to.slice(0, 1);
+}
 
 /**
  * True if this node must wait for the next round before it forwards more transactions. At a large table under CPU load,
@@ -174,6 +188,7 @@ export function sendBodies(
   bodies: ReadonlyMap<TxId, Transaction>,
   toAll = false,
 ): void {
+  if (to.length === 0) return;
   const { pool, peers, table, log } = context.node;
   const hasWindow = table.params.dedupWindow !== undefined;
   const ordering = to.filter((peer) => hasWindow || peers.get(peer)?.keepsOrder);
