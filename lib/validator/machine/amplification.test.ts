@@ -116,3 +116,14 @@ test("P23: an observer's stream of transactions is forwarded at once at first, a
   expect(new Set(delays.slice(0, FORWARD_RATE.burst))).toEqual(new Set([5]));
   expect(delays.slice(-50).reduce((sum, delayMs) => sum + delayMs)).toBeGreaterThanOrEqual(980);
 });
+
+test("P23: a validator that toggles its vouch gets a shut-out peer greeted once for each height", () => {
+  const validator = linkedValidator({ readers: [] });
+  connect(validator, GUEST_KEY);
+  const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;
+  const toggle = (key: PublicKey) =>
+    [[key], [], [key], []].flatMap((vouched) => validator.hear(0, { ...standing, vouched }));
+  const ofStranger = toggle("cd".repeat(32) as PublicKey);
+  expect(ofStranger.filter(({ type }) => type === "send")).toEqual([]);
+  expect(typesTo(toggle(GUEST_KEY), GUEST)).toEqual(["status"]);
+});

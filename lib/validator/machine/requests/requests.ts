@@ -18,7 +18,7 @@ import {
   VOUCH_NEWS_RATE,
   vouchedKeys,
 } from "@/lib/validator/machine/state/requestState";
-import type { NodeState } from "@/lib/validator/machine/state/state";
+import type { Neighbour, NodeState } from "@/lib/validator/machine/state/state";
 import type { Request, StoredRequests } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { endAmendedSubjects, endOvertaken, endReplaced, isFulfilled, replacedBy, retract } from "./ending";
@@ -202,7 +202,18 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   peer.motionIds = standing.motions.map(motionIdOf);
   if (peer.seat === null) return;
   node.seating.requests.needsReview = true;
-  greetReaders(context, shutOut);
+  greetReaders(
+    context,
+    shutOut.filter((id) => isNewReader(node, node.peers.get(id))),
+  );
+}
+
+/** P23: true at most once for each peer and height, because a validator can withdraw and repeat a vouch at will. */
+function isNewReader(node: NodeState, peer: Neighbour | undefined): boolean {
+  const { height } = node.core.current;
+  if (peer === undefined || peer.greetedAt === height || !mayRead(node, peer)) return false;
+  peer.greetedAt = height;
+  return true;
 }
 
 /**
