@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { finalityVote, finalized, nullifyVote } from "@/lib/protocol/consensus/testing/testMessages";
+import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { enterSet } from "@/lib/validator/machine/state/sets";
 import { createTestInbound, settled } from "./testing/testInbound";
@@ -43,17 +43,15 @@ test.each([
 
 test.each([
   ["is delivered if the set stays", false, 1],
-  ["is dropped if the set changes", true, 0],
-])("evidence of a later height %s during its verification", async (_, changes, delivered) => {
+  ["is verified again if the set changes", true, 0],
+])("a certificate of a later height %s during its verification", async (_, changes, delivered) => {
   const inbound = createTestInbound({ params: { awayMs: 0 } });
   const { node } = inbound.node;
-  const at = { height: 5, round: 0 };
-  inbound.send(3, {
-    type: "evidence",
-    evidence: { first: nullifyVote(2, at), second: finalityVote(2, hashOf("a"), at) },
-  });
+  inbound.send(3, { type: "certificate", certificate: tip });
   await settled();
-  if (changes) enterSet(node, { from: 2, seats: node.table.validators.filter((_, seat) => seat !== 2) });
+  if (changes) enterSet(node, { from: 2, seats: node.table.validators.toReversed() });
   await inbound.response();
   expect([inbound.delivered.length, inbound.blamed, inbound.failed]).toEqual([delivered, [], []]);
+  if (changes) await inbound.response();
+  expect(inbound.delivered).toHaveLength(1);
 });

@@ -176,13 +176,13 @@ describe("P38: a peer's answer", () => {
     expect([...node.node.peers.values()].map(({ lookUps }) => lookUps)).toEqual([0, 0, 0, 0]);
   });
 
-  test("is taken up to 16 heights early, and dropped when it no longer counts", () => {
+  test("is taken once the validators of its height are known, and dropped when it no longer counts", () => {
     const node = owing();
-    deliver(node, 0, answerOf(0), answerAt(17, 0), answerAt(18, 0));
-    expect(pooled(node)).toEqual([answerOf(0), answerAt(17, 0)]);
+    deliver(node, 0, answerOf(0), answerAt(2, 0), answerAt(3, 0));
+    expect(pooled(node)).toEqual([answerOf(0), answerAt(2, 0)]);
     for (let block = child(FIRST, []); block.tip.height <= 1 + ANSWER_HEIGHTS_MAX; block = child(block, []))
       decide(node, block);
-    expect(pooled(node)).toEqual([answerAt(17, 0)]);
+    expect(pooled(node)).toEqual([answerAt(2, 0)]);
   });
 });
 
