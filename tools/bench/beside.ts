@@ -4,14 +4,16 @@ import type { ApiFigures } from "./api/ledger";
 import type { LoadFigures } from "./cometbftLoad";
 import { medianOf } from "./measure";
 import type { Machine, Source } from "./origin";
-import { SITE_DELAY_MS } from "./sites";
+import { FAR_DELAY_MS, SITE_DELAY_MS } from "./sites";
 import { figure, markdownTable } from "./table";
 
 /**
  * How transactions reach the table: sent to the gateway of four headless validators at distant sites, the same with one
  * validator stopped, submitted inside four tabs, or sent to the gateway of four validators without a delay between them.
  */
-export const WAYS = ["sites", "down", "tabs", "api"] as const;
+export const USUAL_WAYS = ["sites", "down", "tabs", "api"] as const;
+/** `far` is `sites` with a longer delay. Its results are stored apart, because it needs other loads. */
+export const WAYS = [...USUAL_WAYS, "far"] as const;
 
 export type Way = (typeof WAYS)[number];
 
@@ -21,7 +23,7 @@ export const PATHS = ["webServer", "gateway"] as const;
 /** Roundtable's half of a run. A stored run without a `way` is a run of the tabs. */
 export type Ours =
   | { readonly way?: "tabs"; readonly ours: LoadFigures & Pick<Figures, "roundsNullified" | "longestTaskMs"> }
-  | { readonly way: "sites" | "down"; readonly ours: ApiFigures }
+  | { readonly way: "sites" | "down" | "far"; readonly ours: ApiFigures }
   | { readonly way: "api"; readonly path: (typeof PATHS)[number]; readonly ours: ApiFigures };
 
 export type BesideRun = Source &
@@ -85,6 +87,7 @@ function range(values: readonly number[], format = figure): string {
 
 function nameOf(run: BesideRun): string {
   if (run.way === "sites") return `HTTP, sites ${SITE_DELAY_MS} ms apart`;
+  if (run.way === "far") return `HTTP, sites ${FAR_DELAY_MS} ms apart`;
   if (run.way === "down") return "sites, one of four stopped";
   if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
   return run.visible ? "tabs, all visible" : "tabs";

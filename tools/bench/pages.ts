@@ -31,6 +31,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
     "README.md": { headline: captioned(headlineTable, readFigures("beside")) },
     "docs/internals/benchmarks.md": {
       beside: captioned(besideTable, readFigures("beside")),
+      distance: captioned(besideTable, readFigures("distance")),
       demo: captioned(demoTable, readFigures("demo")),
       api: captioned(apiTable, readFigures("api")),
       evm: captioned(evmTable, readFigures("evm")),

@@ -1,5 +1,5 @@
 /**
- * Puts the nodes of a benchmark at sites that are {@link SITE_DELAY_MS} apart. Peers dial a node's relay instead of the node,
+ * Puts the nodes of a benchmark at sites with a delay between them. Peers dial a node's relay instead of the node,
  * and the relay delays the bytes in both directions. Needs Linux and `ss`.
  */
 import { execFile } from "node:child_process";
@@ -10,6 +10,8 @@ import { promisify } from "node:util";
 
 /** The delay in one direction. */
 export const SITE_DELAY_MS = 50;
+/** The same between continents. */
+export const FAR_DELAY_MS = 150;
 
 /** The time that a system gets to notice a stopped node, before the load begins. */
 export const OUTAGE_SETTLES_MS = 3_000;
@@ -23,13 +25,16 @@ export interface Sites {
   place(group: number, site: number): void;
 }
 
-export async function withSites<T>(use: (sites: Sites) => Promise<T>, { hasOutage = false } = {}): Promise<T> {
+export async function withSites<T>(
+  use: (sites: Sites) => Promise<T>,
+  { hasOutage = false, delayMs = SITE_DELAY_MS } = {},
+): Promise<T> {
   const servers: Server[] = [];
   const siteOfGroup = new Map<number, number>();
   async function relay(port: number, site: number): Promise<string> {
     const server = createServer({ noDelay: true, pauseOnConnect: true }, (caller) => {
       caller.on("error", () => {});
-      void groupOf(caller).then((group) => join(caller, port, siteOfGroup.get(group) === site ? 0 : SITE_DELAY_MS));
+      void groupOf(caller).then((group) => join(caller, port, siteOfGroup.get(group) === site ? 0 : delayMs));
     });
     servers.push(server);
     await once(server.listen(0, "127.0.0.1"), "listening");

@@ -22,6 +22,7 @@ import { writeAtomically } from "./writeAtomically";
 export interface Stored {
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
+  readonly distance: BesideResults;
   readonly demo: DemoResults;
   readonly api: ApiResults;
   readonly evm: EvmResults;

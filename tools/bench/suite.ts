@@ -4,7 +4,7 @@
  * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
  * docs/internals/benchmarks.md.
  */
-export const BENCHMARKS = ["beside", "demo", "api", "evm", "sealed", "seats", "relay", "bridge"] as const;
+export const BENCHMARKS = ["beside", "distance", "demo", "api", "evm", "sealed", "seats", "relay", "bridge"] as const;
 
 export type Benchmark = (typeof BENCHMARKS)[number];
 
@@ -25,6 +25,11 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     minutes: 19,
     commands: ["bench:beside --rates 50,500,4000 --seconds 8 --times 3"],
     smoke: "bench:beside --rates 50 --seconds 1 --times 1",
+  },
+  distance: {
+    minutes: 3,
+    commands: ["bench:beside --ways far --rates 800 --seconds 15 --times 3"],
+    smoke: "bench:beside --ways far --rates 50 --seconds 1 --times 1",
   },
   demo: {
     minutes: 2,

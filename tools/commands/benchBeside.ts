@@ -9,18 +9,22 @@ import type { Rate } from "@/tools/bench/api/loads";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
-import { type BesideRun, besideTable, type Ours, PATHS, WAYS } from "@/tools/bench/beside";
+import { type BesideRun, besideTable, type Ours, PATHS, USUAL_WAYS, WAYS } from "@/tools/bench/beside";
 import { buildCometBft, parseSettings, type Settings, settingsAt, startCometBft } from "@/tools/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import { type Sites, withSites } from "@/tools/bench/sites";
+import { FAR_DELAY_MS, type Sites, withSites } from "@/tools/bench/sites";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
-  ways: { type: "text", what: "comma-separated list of the ways to submit", default: WAYS.join(",") },
+  ways: {
+    type: "text",
+    what: "comma-separated list of the ways to submit; far is sites with a longer delay",
+    default: USUAL_WAYS.join(","),
+  },
   path: { type: "choice", what: "for the way api: the port that receives the requests", of: PATHS, default: PATHS[0] },
   rates: {
     type: "text",
@@ -36,7 +40,10 @@ const OPTIONS = {
   peer: { type: "list", what: "CometBFT settings to override, such as consensus.create_empty_blocks=false" },
   package: { ...PACKAGE_OPTION, what: `for all ways but tabs: ${PACKAGE_OPTION.what}` },
   json: { type: "flag", what: "print the results as JSON" },
-  save: { type: "flag", what: "replace the results in bench/beside.json, and update the docs" },
+  save: {
+    type: "flag",
+    what: "replace the results in bench/beside.json, or bench/distance.json for the way far alone, and update the docs",
+  },
 } as const satisfies Record<string, OptionSpec>;
 
 process.exitCode = await runWith("bench:beside", OPTIONS, benchBeside);
@@ -63,24 +70,24 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
       /** The ways without a delay share one run of CometBFT. */
       let near: LoadFigures | undefined;
       for (const way of ways.value) {
-        const isFar = way === "sites" || way === "down";
-        const outage = { hasOutage: way === "down" };
+        const isFar = way === "sites" || way === "down" || way === "far";
+        const layout = { hasOutage: way === "down", ...(way === "far" && { delayMs: FAR_DELAY_MS }) };
         if (!isFar) near ??= await runNodes(program, peer.value, load);
-        const far = () => withSites((sites) => runNodes(program, peer.value, load, sites), outage);
+        const far = () => withSites((sites) => runNodes(program, peer.value, load, sites), layout);
         const theirs = isFar || near === undefined ? await far() : near;
         const half: Ours =
           way === "tabs"
             ? await runTabs(rate, options)
             : way === "api"
               ? { way, path, ours: await measurePath(folder, path, load) }
-              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), outage) };
+              : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), layout) };
         runs.push({ ...sourceNow(), rate, visible: way === "tabs" && options.visible, ...half, theirs });
         console.error(`… ${rate} tx/s, ${way}: ${summaryOf(half.ours)}; CometBFT: ${summaryOf(theirs)}`);
       }
     }
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
   // The README's ratios must all come from one run of this command, so no stored run is kept.
-  if (options.save) keepFigures("beside", { ...machineNow(), runs });
+  if (options.save) keepFigures(options.ways === "far" ? "distance" : "beside", { ...machineNow(), runs });
   return runs.every((run) => run.ours.lost === 0 && !("duplicated" in run.ours && run.ours.duplicated > 0)) ? 0 : 1;
 }
 
