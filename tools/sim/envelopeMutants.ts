@@ -139,7 +139,7 @@ const BUGS: readonly Mutant[] = [
   },
   {
     name: "envelope: answers to future blocks are taken",
-    edits: [edit("validator/machine/sealing/rules/peerAnswers", ": tableAt(node, answer.height)", ": node.table")],
+    edits: [edit("validator/machine/sealing/rules/peerAnswers", "= tableAt(node, answer.height)", "= node.table")],
   },
   {
     name: "envelope: other transactions wait behind a flood of envelopes",

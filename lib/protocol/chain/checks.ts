@@ -34,6 +34,8 @@ export interface Checks {
 
 const NOTHING_TO_CHECK: Checks = { signatures: [], vrf: null, known: null };
 
+const HEIGHT_ZERO = reject("malformed", "got height 0, want at least 1");
+
 export const UNKNOWN_SET = ignore("future", "got a message by validators that are not known here yet");
 
 /** What the receiver already knows, so that nothing is verified twice (P23). */
@@ -162,7 +164,7 @@ function bundleChecks(bundle: ProposalBundle, context: CheckContext): Result<Che
 
 function statusChecks(status: Status, context: CheckContext): Result<Checks, Rejection> {
   const { height, tipCertificate, attestation } = status;
-  if (height < 1) return err(reject("malformed", "got height 0, want at least 1"));
+  if (height < 1) return err(HEIGHT_ZERO);
   if (tipCertificate === null && height > 1) return err(reject("malformed", "got a tip without its certificate"));
   if (tipCertificate !== null && (tipCertificate.height !== height - 1 || tipCertificate.blockId !== status.tipId))
     return err(reject("malformed", "got a certificate that is not the tip's"));
@@ -177,6 +179,7 @@ function statusChecks(status: Status, context: CheckContext): Result<Checks, Rej
 function certificateChecks(certificates: readonly Certificate[], context: CheckContext): Result<Checks, Rejection> {
   const votes: SignedMessage[] = [];
   for (const certificate of certificates) {
+    if (certificate.height < 1) return err(HEIGHT_ZERO);
     const table = context.tableAt(certificate.height);
     if (table === "unknown") return err(UNKNOWN_SET);
     const fault = certificateFault(certificate, table);
@@ -197,6 +200,7 @@ const isSameVote = (known: Vote | null, vote: Vote): boolean =>
 function signatures(messages: readonly SignedMessage[], { tableAt }: CheckContext): Result<Checks, Rejection> {
   const checks: SignatureCheck[] = [];
   for (const message of messages) {
+    if (message.height < 1) return err(HEIGHT_ZERO);
     const table = tableAt(message.height);
     if (table === "unknown") return err(UNKNOWN_SET);
     if (message.seat >= table.n)

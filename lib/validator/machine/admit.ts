@@ -131,7 +131,10 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
   const { seat, height } = message.evidence.first;
   const table = tableAt(node, height);
   if (table !== "unknown") return isAccused(node, table.validators[seat]?.signingKey, height) ? KNOWN : "verify";
-  if (peer.ahead.length >= AHEAD_PER_PEER_MAX) return EARLY;
+  // The checks refuse it as malformed.
+  if (height < 1) return "verify";
+  // Its height may never come, so it leaves room for the peer's messages of the next height.
+  if (peer.ahead.length >= AHEAD_PER_PEER_MAX / 2) return EARLY;
   peer.ahead.push(message);
   return WAITS;
 }

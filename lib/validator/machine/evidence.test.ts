@@ -6,6 +6,7 @@ import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { attestation, commitment, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { enterSet } from "@/lib/validator/machine/state/sets";
+import { AHEAD_PER_PEER_MAX } from "@/lib/validator/machine/state/state";
 import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, effectsOf, notesOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { admit, checkContextOf, mayBeOfFormerSet, WAITS } from "./admit";
@@ -97,6 +98,13 @@ describe("P33: a validator", () => {
       return effectsOf(test.settle(test.hear(0, range)), "reconsider").map(({ message }) => message);
     });
     expect(released).toEqual([[], [message]]);
+  });
+
+  test("keeps room for a peer's votes beside evidence for heights that never come, which release 1.4.0 forwards", () => {
+    const { node } = validator([]);
+    for (let i = 0; i < AHEAD_PER_PEER_MAX; i++) admit(node, peerOf(0), evidenceAt(1e9 + i), 0);
+    const vote = attestation(0, hashOf<BlockId>("next"), { round: 0, height: 2 });
+    expect(admit(node, peerOf(0), { type: "vote", vote }, 0)).toBe(WAITS);
   });
 
   test("blames no peer for an early commitment or for evidence that may hold under the former set", () => {

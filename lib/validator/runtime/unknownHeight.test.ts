@@ -1,8 +1,9 @@
 /** P33: what is said of heights whose set of validators may be another one. */
 import { afterEach, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import type { BlockId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
-import { finalized } from "@/lib/protocol/consensus/testing/testMessages";
+import { attestation, finalized, peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import { enterSet } from "@/lib/validator/machine/state/sets";
 import { createTestInbound, settled } from "./testing/testInbound";
@@ -14,6 +15,18 @@ afterEach(() => network?.stop());
 const FAR = 1_000_000;
 const tip = finalized(hashOf("nobody's"), [0, 1, 2], { height: FAR - 1, round: 0 });
 
+const statusAt = (height: number, tipCertificate: typeof tip | null) => ({
+  height,
+  tipId: tip.blockId,
+  tipCertificate,
+  round: 0,
+  attestation: null,
+  nullified: new Uint8Array(0),
+  voteFloor: height,
+  restFrom: height,
+  seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
+});
+
 test.each([
   ["a height without a proof is a fault by any set", null, 1],
   ["a height with signatures that nobody here can judge is none", tip, 0],
@@ -23,17 +36,7 @@ test.each([
   const { runner, blamed } = present(host, "a host");
   await network.until(() => host !== undefined && finalHeight(host) >= 1);
   const [neighbour] = runner.node.peers.keys();
-  const status = {
-    height: FAR,
-    tipId: tip.blockId,
-    tipCertificate,
-    round: 0,
-    attestation: null,
-    nullified: new Uint8Array(0),
-    voteFloor: FAR,
-    restFrom: FAR,
-    seen: { commitment: false, proposal: false, attest: [], nullify: [], finality: [] },
-  };
+  const status = statusAt(FAR, tipCertificate);
   const said = wireOf(runner.node.table).encode({ type: "status", status });
   runner.packet(present(neighbour, "a neighbour"), "votes", said);
   const { height } = runner.node.core.tip;
@@ -54,4 +57,20 @@ test.each([
   expect([inbound.delivered.length, inbound.blamed, inbound.failed]).toEqual([delivered, [], []]);
   if (changes) await inbound.response();
   expect(inbound.delivered).toHaveLength(1);
+});
+
+const ZERO = { height: 0, round: 0 };
+const voteAtZero = (name: string) => attestation(2, hashOf<BlockId>(name), ZERO);
+
+test.each([
+  { type: "evidence", evidence: { first: voteAtZero("one"), second: voteAtZero("other") } },
+  { type: "certificate", certificate: { ...tip, ...ZERO } },
+  { type: "status", status: statusAt(1, { ...tip, ...ZERO }) },
+] as const)("a message of type $type with votes for height 0, which no set decides, is a fault", async (message) => {
+  for (const params of [{}, { awayMs: 0 }]) {
+    const inbound = createTestInbound({ params });
+    inbound.send(3, message);
+    await settled();
+    expect([inbound.failed, inbound.blamed]).toEqual([[], [`${peerOf(3)} malformed`]]);
+  }
 });

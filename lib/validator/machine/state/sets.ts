@@ -18,9 +18,11 @@ import type { NodeState } from "./state";
 
 /**
  * Returns the configuration with the validator set that decides a height. Use this function for every height that a peer names.
- * The set is unknown until the block before that height is final here, because any block can change the set.
+ * The set is unknown until the block before that height is final here, because any block can change the set. No set decides
+ * height 0.
  */
 export function tableAt(node: NodeState, height: Height): ChainConfig | "unknown" {
+  if (height < 1) return "unknown";
   const isKnown = height <= node.core.current.height || !isChanging(node.table);
   return isKnown ? finalTableAt(node, height) : "unknown";
 }

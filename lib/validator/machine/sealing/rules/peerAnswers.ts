@@ -35,7 +35,7 @@ export function candidateOf(node: NodeState, from: PeerId, id: TxId, tx: Transac
   const answer = answerIn(tx);
   if (answer === null) return null;
   // The sender repeats an answer that comes too early.
-  const table = answer.height < 1 ? "unknown" : tableAt(node, answer.height);
+  const table = tableAt(node, answer.height);
   const signer = table === "unknown" ? undefined : table.validators[answer.seat]?.signingKey;
   if (signer === undefined || (peer.seat === null && peer.key !== signer)) return null;
   if (!hasRoomFor(node, signer, id, answer)) return null;
