@@ -107,6 +107,21 @@ describe("P7: the size over many heights", () => {
     expect(Math.max(...later)).toBeLessThan(1_300);
   });
 
+  test("leaves full blocks time in their rounds although a validator proposes small blocks late", () => {
+    const tookMs = (txs: number): number => 50 + 0.5 * txs;
+    const later = sizes((size, proposer) =>
+      proposer === FAULTY ? { txCount: 1, tookMs: 990 } : { txCount: size, tookMs: tookMs(size) },
+    ).slice(50);
+    expect(tookMs(Math.max(...later))).toBeLessThan(600);
+  });
+
+  test("grows at distant sites although a validator proposes empty blocks early", () => {
+    const later = sizes((size, proposer) =>
+      proposer === FAULTY ? { txCount: 0, tookMs: 0 } : { txCount: size, tookMs: 450 + 0.01 * size },
+    ).slice(150);
+    expect(Math.min(...later)).toBe(10_000);
+  });
+
   test("is not changed by blocks whose rounds began with a wait for transactions", () => {
     expect(new Set(sizes(() => ({ txCount: 300, tookMs: 900 }), false))).toEqual(new Set([5_000]));
   });

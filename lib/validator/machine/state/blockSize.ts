@@ -39,8 +39,8 @@ const GROWTH = 1.2;
  * very likely includes a block that no faulty validator could have delayed.
  */
 const SLOW_BLOCKS_MAX = 8;
-/** The weight of the newest small block in `smallBlockMs`. */
-const NEWEST = 1 / 4;
+/** The weight of a small block that was slower than its proposer's earlier ones, because its committer may have delayed it. */
+const SLOWER = 1 / 4;
 
 export interface SlowBlock {
   /**
@@ -61,8 +61,7 @@ interface Sizing {
   readonly core: Pick<State, "current">;
   readonly isBacklogged: boolean;
   blockTxsMax: number;
-  smallBlockMs: number;
-  readonly bySeat: { slowBlocks: readonly SlowBlock[] };
+  readonly bySeat: { slowBlocks: readonly SlowBlock[]; readonly smallBlockMs: Map<Seat, number> };
 }
 
 export const firstSize = ({ params, n }: ChainConfig): number =>
@@ -95,24 +94,29 @@ export function adaptSize(node: Sizing, header: Header, round: Round, nowMs: num
   const { table, blockTxsMax } = node;
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
+  const proposer = current.rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
   // The proposer of an empty block has first waited for transactions.
-  if (header.txCount === 0) noteSmallBlock(node, tookMs - idleMs(table, current));
-  else if (header.txCount <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, tookMs);
-  const size = sizeAfter(table, blockTxsMax, header.txCount, tookMs - node.smallBlockMs);
+  if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
+  else if (header.txCount <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, proposer, tookMs);
+  const size = sizeAfter(table, blockTxsMax, header.txCount, tookMs - smallBlockMs(node));
   if (size >= blockTxsMax) {
     node.blockTxsMax = size;
     if (header.txCount >= blockTxsMax) node.bySeat.slowBlocks = [];
   } else if (node.isBacklogged) {
-    const proposer = current.rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
     shrink(node, { leaders: [proposer, committerOf(table, header.height, round)], fitting: size });
   }
 }
 
 /** A time above `roundMs` comes from a pause, or from a leader that has delayed its round. */
-function noteSmallBlock(node: Sizing, tookMs: number): void {
-  const sampleMs = Math.min(Math.max(0, tookMs), node.table.params.roundMs);
-  node.smallBlockMs += (sampleMs - node.smallBlockMs) * (node.smallBlockMs === 0 ? 1 : NEWEST);
+function noteSmallBlock({ table, bySeat }: Sizing, proposer: Seat, tookMs: number): void {
+  const sampleMs = Math.min(Math.max(0, tookMs), table.params.roundMs);
+  const knownMs = bySeat.smallBlockMs.get(proposer) ?? sampleMs;
+  bySeat.smallBlockMs.set(proposer, Math.min(sampleMs, knownMs + (sampleMs - knownMs) * SLOWER));
 }
+
+/** The time that the small blocks of more than f proposers take. Under load, only faulty proposers make small blocks. */
+const smallBlockMs = ({ table, bySeat }: Sizing): number =>
+  [...bySeat.smallBlockMs.values()].sort((a, b) => b - a)[table.f] ?? 0;
 
 function shrink(node: Sizing, slow: SlowBlock): void {
   const blocks = [...node.bySeat.slowBlocks, slow].slice(-SLOW_BLOCKS_MAX);

@@ -15,6 +15,8 @@ export interface BySeat {
   readonly reported: Map<Seat, Height>;
   /** The blocks that took too long to finalize, oldest first, since a full block was finalized in time (blockSize.ts). */
   slowBlocks: readonly SlowBlock[];
+  /** The time that each proposer's recent small blocks have taken, which is mostly network delay (blockSize.ts). */
+  readonly smallBlockMs: Map<Seat, number>;
 }
 
 export const createBySeat = (): BySeat => ({
@@ -22,4 +24,5 @@ export const createBySeat = (): BySeat => ({
   invitations: new Map(),
   reported: new Map(),
   slowBlocks: [],
+  smallBlockMs: new Map(),
 });

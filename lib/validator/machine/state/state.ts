@@ -133,8 +133,6 @@ export interface NodeState {
    * The current limit on transactions per proposal, adapted to how fast recent blocks were finalized (blockSize.ts).
    */
   blockTxsMax: number;
-  /** The moving average of the time that a small block takes, mostly network delay; 0 until measured (blockSize.ts). */
-  smallBlockMs: number;
   /**
    * True if the mempool was not empty when this height began. The duration of the height then includes no wait for
    * transactions, so it can be used to adapt the block size limit.
@@ -331,7 +329,6 @@ export function createNodeState(
     recentIds: new Map(),
     storageFull: false,
     blockTxsMax: firstSize(about.table),
-    smallBlockMs: 0,
     isBacklogged: false,
     latenessMs: 0,
     gathering: null,
