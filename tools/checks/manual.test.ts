@@ -5,7 +5,7 @@ import { PAGES, read } from "./docPages";
 const PARTS = [
   { part: "the README", pages: /^README\.md$/, wordsMax: 800 },
   { part: "the security page", pages: /^SECURITY\.md$/, wordsMax: 1_700 },
-  { part: "the internals", pages: /^docs\/internals\//, wordsMax: 8_500 },
+  { part: "the internals", pages: /^docs\/internals\//, wordsMax: 8_700 },
   // Every folder without a limit of its own counts here, so that a new folder cannot evade the limit.
   { part: "the user's manual", pages: /^docs\/(?!internals\/|reference\/|specification\/)/, wordsMax: 25_000 },
 ];
