@@ -83,9 +83,9 @@ test("P23: a peer that connects again for each seat request gets no more of them
     ];
   }
   const flood = Array.from({ length: 100 }, (_, at) => askOnNewLink(100 + at)).flat();
-  expect(typesTo(flood, BYSTANDER)).toEqual(Array(RELAY_RATE.burst).fill(["ask", "status"]).flat());
+  expect(typesTo(flood, BYSTANDER)).toEqual(Array(RELAY_RATE.burst).fill("ask"));
   validator.wait(1_000);
-  expect(typesTo(askOnNewLink(200), BYSTANDER)).toEqual(["ask", "status"]);
+  expect(typesTo(askOnNewLink(200), BYSTANDER)).toEqual(["ask"]);
 });
 
 test("P23: a peer that has changed to another network is not welcomed again on the same link", () => {

@@ -22,6 +22,7 @@ import {
   type VouchScope,
 } from "@/lib/protocol/chain/seatChange";
 import { VOUCHES_MAX } from "@/lib/protocol/chain/standing";
+import { heightsUntilIdle } from "@/lib/protocol/consensus/clock";
 import { isOwn, ownIds } from "@/lib/protocol/mempool/pool";
 import {
   approvalObstacle,
@@ -78,8 +79,8 @@ export function onAsk(context: Context, from: PeerId | null, message: Extract<Se
   keepAsk(node, { id, change, consent, approvals: new Map(), ...(isQuiet && { isQuiet }) });
   if (!isQuiet) {
     sendTo(context, othersThan(context, from), message);
-    // A newcomer is approved only after several more blocks.
-    leaveIdleMode(context);
+    // A newcomer is approved only after several more blocks. Leaving idle mode sends a Status to every peer.
+    if (node.core.restFrom < node.core.current.height + heightsUntilIdle(node.table)) leaveIdleMode(context);
   }
   tellStandIns(context);
   reviewAsks(context);
