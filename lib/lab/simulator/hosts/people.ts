@@ -147,10 +147,18 @@ function canSpare(world: World, host: Host): boolean {
   if (world.executors?.isNeeded(host)) return false;
   const others = hosts.filter((other) => other !== host && isReliable(world, other));
   const reached = Math.max(0, ...others.map(({ disk }) => disk.blocks.length));
-  const sets = oracle.sets.slice(oracle.sets.indexOf(setAt(oracle, reached + 1)));
-  return sets.every(
-    ({ keys }) => others.filter(({ key }) => keys.includes(key as number)).length >= quorumOf(keys.length),
+  const sets = oracle.sets.slice(oracle.sets.indexOf(setAt(oracle, reached + 1))).map(({ keys }) => keys);
+  return [...sets, withWeakNewcomers(world, sets.at(-1) ?? [])].every(
+    (keys) => others.filter(({ key }) => keys.includes(key as number)).length >= quorumOf(keys.length),
   );
+}
+
+/** The validators may have approved a further seat already, for a newcomer that will lose its store. */
+function withWeakNewcomers({ dials, hosts }: World, keys: readonly number[]): readonly number[] {
+  const waiting = dials.weak
+    .filter(({ seat, kind }) => kind === "restore" && hosts[seat]?.role === "newcomer" && !keys.includes(seat))
+    .map(({ seat }) => seat);
+  return keys.length < (dials.seating?.seatsMax ?? 0) ? [...keys, ...waiting] : keys;
 }
 
 function stayAway(world: World, host: Host, forMs: number, number: number): void {
