@@ -39,11 +39,13 @@ async function sim(plan: SimPlan): Promise<number> {
   return exitCodeOf(tally.failures, unreached);
 }
 
-/** Prints the progress of long campaigns. */
-function progressOf({ json }: SimPlan): (sum: Tally) => void {
+/** Prints the progress of long campaigns, and each failure at once. */
+function progressOf({ json }: SimPlan): Parameters<typeof runParts>[1] {
   let saidMs = performance.now();
-  return ({ runs, failures }) => {
-    if (json || performance.now() - saidMs < PROGRESS_MS) return;
+  return ({ runs, failures }, _, own) => {
+    if (json) return;
+    for (const failure of own.failures) console.error(`… ${failure.invariant}: ${commandOf(failure)}`);
+    if (performance.now() - saidMs < PROGRESS_MS) return;
     saidMs = performance.now();
     console.error(`… ${countOf(runs, "run")}, ${countOf(failures.length, "violation")}`);
   };
