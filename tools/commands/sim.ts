@@ -40,11 +40,12 @@ async function sim(plan: SimPlan): Promise<number> {
 }
 
 /** Prints the progress of long campaigns, and each failure at once. */
-function progressOf({ json }: SimPlan): Parameters<typeof runParts>[1] {
-  let saidMs = performance.now();
-  return ({ runs, failures }, _, own) => {
+function progressOf({ json }: SimPlan): (sum: Tally) => void {
+  let [saidMs, named] = [performance.now(), 0];
+  return ({ runs, failures }) => {
     if (json) return;
-    for (const failure of own.failures) console.error(`… ${failure.invariant}: ${commandOf(failure)}`);
+    for (const failure of failures.slice(named)) console.error(`… ${failure.invariant}: ${commandOf(failure)}`);
+    named = failures.length;
     if (performance.now() - saidMs < PROGRESS_MS) return;
     saidMs = performance.now();
     console.error(`… ${countOf(runs, "run")}, ${countOf(failures.length, "violation")}`);
