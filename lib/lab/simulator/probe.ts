@@ -39,6 +39,10 @@ export function* probe(world: World): Generator<Demand> {
 
 const validatorsOf = ({ hosts, oracle }: World): Host[] => latestSet(oracle).keys.flatMap((key) => hosts[key] ?? []);
 
+/** A twin goes on voting for the seat of a host that has gone. */
+const isSeatSilent = ({ hosts }: World, { gone, key }: Host): boolean =>
+  gone && !hosts.some((other) => other.role === "twin" && other.key === key && !other.gone);
+
 /** Whether at most f validators are faulty or gone. Changes of the validator set can leave a table with more. */
 function hasReliableQuorum(world: World): boolean {
   const validators = validatorsOf(world);
@@ -64,7 +68,7 @@ function* seat(world: World, newcomer: Host, key: number): Generator<Demand> {
   if (table.params.awayMs) quit(world, pick(streamOf(world, "probe"), validatorsOf(world)));
   while (hasReliableQuorum(world)) {
     const validators = validatorsOf(world);
-    const isSilent = !!table.params.awayMs && validators.some(({ gone }) => gone);
+    const isSilent = !!table.params.awayMs && validators.some((host) => isSeatSilent(world, host));
     const unreliable = validators.findIndex((host) => !isReliable(world, host));
     const seat = isSilent ? null : unreliable < 0 ? validators.length : unreliable;
     oracle.candidacy = { key, from: latestSet(oracle).from, seat, vouchers: new Set() };
