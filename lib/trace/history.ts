@@ -1,5 +1,5 @@
 import { BEFORE_ALL, reduceAll } from "./reduce";
-import { pushMark, type RoundMark } from "./roundMarks";
+import { marksAt, pushMark, type RoundMark } from "./roundMarks";
 import { append, createTraceSegment, eventAt, lastSeq, stateAt, type TraceSegment } from "./segment";
 import type { TraceEvent } from "./trace";
 import type { View } from "./view";
@@ -115,7 +115,7 @@ export function createHistory(archive: Archive | null): History {
       archive?.clear();
       segments = [createTraceSegment(base)];
       latest = base;
-      [marks, archived, opened, opening] = [[], [], null, base.table === null ? null : base.seq];
+      [marks, archived, opened, opening] = [marksAt(base), [], null, base.table === null ? null : base.seq];
     },
   };
 }

@@ -30,10 +30,10 @@ describe("the view of one height", () => {
         proposal: { proposer: 3, blockId: BLOCK, carriedFrom: null, txCount: 2, at: 1_002 },
         refused: null,
         attested: [
-          { seat: 1, at: 1_003 },
-          { seat: 2, at: 1_004 },
+          { seat: 1, at: 1_003, blockId: BLOCK },
+          { seat: 2, at: 1_004, blockId: BLOCK },
         ],
-        finality: [{ seat: 2, at: 1_006 }],
+        finality: [{ seat: 2, at: 1_006, blockId: BLOCK }],
         nullified: [],
         certificates: { attest: true, nullify: false, finality: false },
       },

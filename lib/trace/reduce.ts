@@ -8,7 +8,7 @@ import { closerBy, NO_BLOCKS, reduceBehind } from "./reduceBehind";
 import { countCheck } from "./reduceChecks";
 import { countDelay } from "./reduceDelays";
 import { reducePool } from "./reducePool";
-import { closeHeight, reduceRounds } from "./reduceRounds";
+import { closeHeight, noteSignedTwice, noteUnverified, reduceRounds } from "./reduceRounds";
 import {
   countBlock,
   countClock,
@@ -106,6 +106,7 @@ const set: (view: DraftView, fields: Partial<View>) => void = Object.assign;
 function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" }>): void {
   switch (event.type) {
     case "message":
+      if (event.verified === false) noteUnverified(view, event);
       return hearPeer(view, event);
     case "entered":
       return onEntered(view, event);
@@ -163,6 +164,7 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" }>): 
     case "disputed":
       return set(view, { dispute: { height: event.height, blockIds: event.blockIds } });
     case "accused":
+      noteSignedTwice(view, event);
       return set(view, {
         seats: view.seats.map((it, seat) => (seat === event.seat ? { ...it, evidence: it.evidence + 1 } : it)),
       });

@@ -4,9 +4,17 @@ import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { NullifyReason } from "@/lib/protocol/chain/votes";
 import { currentRound } from "./phase";
 import type { RoundFact, TraceEvent } from "./trace";
-import { DECIDED_ROUNDS_MAX, FAILED_ROUNDS_MAX, type RoundView, type View, type VoteView } from "./view";
+import {
+  DECIDED_ROUNDS_MAX,
+  type DraftView,
+  FAILED_ROUNDS_MAX,
+  type RoundView,
+  type View,
+  type VoteView,
+} from "./view";
 
-type RoundEvent = Extract<TraceEvent, { type: RoundFact["type"] }>;
+type EventOf<T> = Extract<TraceEvent, { type: T }>;
+type RoundEvent = EventOf<RoundFact["type"]>;
 
 /** Rounds kept of one height, so that a table without a quorum does not fill the page's memory. */
 const ROUNDS_SHOWN_MAX = 64;
@@ -47,6 +55,33 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
   }
 }
 
+/** Only a message that came from the leader itself says something about that leader. */
+export function noteUnverified(view: DraftView, { kind, height, round, from }: EventOf<"message">): void {
+  if (height !== view.height || round === null || (kind !== "commitment" && kind !== "proposal")) return;
+  // A peer may name any round, and must not add rounds to the view that way.
+  const known = view.rounds.find((it) => it.round === round) ?? nextRound(view, round);
+  const leader = kind === "commitment" ? known?.committer : known?.drawn?.proposer;
+  if (!known || from !== leader || known.unverified?.includes(kind)) return;
+  view.rounds = withRound(view.rounds, { ...known, unverified: [...(known.unverified ?? []), kind] });
+}
+
+/** P5: a commitment may arrive just before its round is entered. */
+const nextRound = (view: View, round: Round): RoundView | null =>
+  round === (currentRound(view)?.round ?? -1) + 1 ? notEntered(view.table, view.height, round) : null;
+
+/** Evidence may arrive after its height is decided. */
+export function noteSignedTwice(view: DraftView, { height, round, seat }: EventOf<"accused">): void {
+  const noted = <R extends RoundView & { readonly height?: Height }>(it: R): R =>
+    (it.height ?? view.height) === height && it.round === round && !it.signedTwice?.includes(seat)
+      ? { ...it, signedTwice: [...(it.signedTwice ?? []), seat] }
+      : it;
+  view.rounds = view.rounds.map(noted);
+  // The event names the present seat, which is the seat at that height only under the present set.
+  if (height < view.seatedFrom) return;
+  view.failed = view.failed.map(noted);
+  view.decided = view.decided.map(noted);
+}
+
 /** The height is decided: its rounds are kept, so that the page can explain them. */
 export function closeHeight(view: View): Pick<View, "failed" | "decided"> {
   const { rounds, failed, decided, height, blocks } = view;
@@ -66,9 +101,9 @@ export function closeHeight(view: View): Pick<View, "failed" | "decided"> {
 
 function withVote(
   round: RoundView,
-  { kind, seat, reason, at }: Extract<RoundEvent, { type: "counted" }>,
+  { kind, seat, reason, blockId, at }: Extract<RoundEvent, { type: "counted" }>,
 ): Partial<RoundView> {
-  const vote: VoteView = { seat, at };
+  const vote: VoteView = blockId === null ? { seat, at } : { seat, at, blockId };
   if (kind === "attest") return { attested: [...round.attested, vote] };
   if (kind === "finality") return { finality: [...round.finality, vote] };
   return { nullified: [...round.nullified, { ...vote, reason: reason as NullifyReason }] };

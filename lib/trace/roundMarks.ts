@@ -1,5 +1,7 @@
 /** The starts of rounds in the trace, which the scrubber shows and jumps to. */
+import { currentRound } from "./phase";
 import type { TraceEvent } from "./trace";
+import type { View } from "./view";
 
 export interface RoundMark {
   /** The event by which the round was entered. */
@@ -11,6 +13,13 @@ export interface RoundMark {
   readonly afterFailure: boolean;
   /** P44: the round has ended at once, because its leader was silent. */
   readonly isSkipped?: true;
+}
+
+/** The mark of the round in which a history begins. */
+export function marksAt(base: View): readonly RoundMark[] {
+  const { seq, at, height } = base;
+  const round = currentRound(base)?.round;
+  return round === undefined ? [] : [{ seq, at, height, round, afterFailure: false }];
 }
 
 /** Adds a mark if the event starts a round, and notes a skip; else returns the same array. */

@@ -45,6 +45,7 @@ import {
   type CheckedView,
   EMPTY_SEAT,
   type FailedRoundView,
+  type LeaderMessage,
   type PeerView,
   type PooledTxView,
   type PoolView,
@@ -57,7 +58,7 @@ import {
 
 type Plain = Readonly<Record<string, unknown>>;
 
-const vote: Fields<VoteView> = { seat, at: moment };
+const vote: Fields<VoteView> = { seat, at: moment, blockId: maybe(hash) };
 const fault = orNull(record<{ code: string; detail: string }>({ code: text, detail: text }));
 const silence = maybe(record<Silence>({ seat, height: whole, round }));
 
@@ -84,6 +85,8 @@ const ROUND: Fields<RoundView> = {
   nullified: list(record<RoundView["nullified"][number]>({ ...vote, reason })),
   certificates: record<RoundView["certificates"]>({ attest: flag, nullify: flag, finality: flag }),
   skipped: silence,
+  unverified: maybe(list(among<LeaderMessage>({ commitment: true, proposal: true }))),
+  signedTwice: maybe(list(seat)),
 };
 
 const SEAT: Fields<SeatView> = {

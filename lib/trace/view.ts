@@ -104,7 +104,13 @@ export interface RoundView {
   readonly certificates: { readonly attest: boolean; readonly nullify: boolean; readonly finality: boolean };
   /** Present if the round was nullified early, because its leader was silent (P44). */
   readonly skipped?: Silence | undefined;
+  /** The messages of the round's leaders whose signature or proof failed verification here. */
+  readonly unverified?: readonly LeaderMessage[] | undefined;
+  /** The seats of which this node has two conflicting messages of this round (P18). */
+  readonly signedTwice?: readonly Seat[] | undefined;
 }
+
+export type LeaderMessage = "commitment" | "proposal";
 
 /** A leader that has not voted since it let this round time out. */
 export interface Silence {
@@ -116,6 +122,8 @@ export interface Silence {
 export interface VoteView {
   readonly seat: Seat;
   readonly at: number;
+  /** Absent in a vote to skip, and in the first view of a trace of release 1.4.0 or older. */
+  readonly blockId?: BlockId | undefined;
 }
 
 /** A round of an earlier height. */

@@ -59,6 +59,14 @@ describe("opens in Replay:", () => {
     expect(file.perspectives[0]?.base.decided).toMatchObject([{ height: 1, round: 0, committer: 0 }]);
   });
 
+  test("a trace whose first view has votes for two blocks, a refused commitment and a validator that signed twice", async () => {
+    const file = await opened(readFileSync(resolve(ROOT, "lib/trace/testing/lies.ndjson"), "utf8"));
+    const [{ base, events } = {}] = file.perspectives;
+    expect(base?.rounds).toMatchObject([{ unverified: ["commitment"] }, { signedTwice: [2] }]);
+    expect(base?.rounds[1]?.attested.map(({ blockId }) => blockId?.slice(0, 2))).toEqual(["9f", "b0"]);
+    expect(events).toMatchObject([{ type: "accused", seat: 3, signingKey: base?.table?.validators[3]?.signingKey }]);
+  });
+
   // Its virtual minutes take real time, and more on a busy machine.
   test("a sandbox in which every fault was tried", async () => {
     const seen = sandboxEvents();

@@ -55,14 +55,18 @@ export function received(world: World, host: Host, from: PeerId, message: WireMe
   // P33: a later validator set may have signed the message. That is not a fault, only a reason to request blocks.
   const claimed = claimedHeight(node, message);
   if (!checks.ok && claimed !== null) return doubt(world, from, claimed);
-  const blame = (rejection: Rejection): null =>
-    mayBeOfFormerSet(node, message) ? null : refuse(world, host, from, rejection);
+  const blame = (rejection: Rejection): null => {
+    if (mayBeOfFormerSet(node, message)) return null;
+    recordRefused(world, host, from, message);
+    return refuse(world, host, from, rejection);
+  };
   if (!checks.ok) return checks.error.action === "reject" ? blame(checks.error) : null;
   const { verify, verifyVrf } = cryptoOf(world.dials.tier);
   const { signatures, vrf } = checks.value;
   if (!signatures.every(verify)) return claimed === null ? blame(BAD_SIGNATURE) : doubt(world, from, claimed);
   const beta = vrf === null ? null : verifyVrf(vrf);
   if (vrf !== null && beta === null) {
+    recordRefused(world, host, from, message);
     if (!isMadeAhead(message)) return refuse(world, host, from, BAD_SIGNATURE);
     mark(world, "a commitment was made for another block than the final one");
     return null;
@@ -110,6 +114,11 @@ function deliver(
 ): NodeInput {
   recordMessage(world, host, { direction: "in", peer: from, message, verified });
   return { type: "message", from, message };
+}
+
+function recordRefused(world: World, host: Host, from: PeerId, message: WireMessage): void {
+  recordMessage(world, host, { direction: "in", peer: from, message, verified: false });
+  recordHandled(world, host);
 }
 
 function refuse(world: World, host: Host, from: PeerId, rejection: Rejection): null {
