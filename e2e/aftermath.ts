@@ -19,9 +19,9 @@ export interface FailedRound {
 
 /** P10's reason that each of the whitepaper's edge cases ends with, and the words for it. */
 const CASES: Readonly<Record<string, { readonly reason: number; readonly words: string }>> = {
-  "committer-silent": { reason: 1, words: "No commitment" },
-  "proposer-silent": { reason: 2, words: "No proposal" },
-  "short-of-quorum": { reason: 5, words: "No quorum" },
+  "committer-silent": { reason: 1, words: "No commitment from" },
+  "proposer-silent": { reason: 2, words: "No proposal from" },
+  "short-of-quorum": { reason: 5, words: "Only \\d+ of" },
 };
 
 /** Rounds that an edge case of the whitepaper made fail, oldest first, as the spectator's tab counts them. */
@@ -54,12 +54,12 @@ export async function expectExplained(
   expect(found, `${name} saw a round fail for reason ${wanted.reason}`).toBeDefined();
   if (found === undefined) return;
   const { height, round, reason, committer, proposer } = found;
-  const culprit = reason === 1 ? ` (seat ${committer})` : reason === 2 ? ` (seat ${proposer})` : "";
   await page.evaluate((query) => window.history.replaceState(null, "", query), `?v=timeline&sel=r${height}.${round}`);
   const why = page.getByRole("region", { name: "Why a round failed" });
-  const title = `Why did round ${round} of #${height} fail? ${wanted.words}${culprit}.`;
+  const title = new RegExp(`^Why did round ${round} of #${height} fail\\? ${wanted.words} `);
   await expect(why.getByRole("heading", { name: title })).toBeVisible({ timeout: JOIN_MS });
-  if (reason === 5) await expect(why.getByText(/attestations arrived.*; none from .+ \(seat \d+\)/)).toBeVisible();
+  const culprit = reason === 1 ? `(seat ${committer}) to commit` : `(seat ${proposer}) to propose`;
+  await expect(why.getByText(reason === 5 ? /that it needed\. None arrived from ./ : culprit)).toBeVisible();
 }
 
 /** No transaction is lost, and none is there twice: by id, in every tab. */

@@ -28,7 +28,7 @@ test("the Live view names the parts of a round, with few controls", async () => 
   await expect(live.getByText(/^Block \d+: .+ drew .+ as the proposer\.$/)).toBeVisible();
   for (const word of ["committer", "proposer", "VRF commitment"])
     await expect(live.getByText(word, { exact: true })).toBeVisible();
-  await expect(live.getByText(/signatures · need 3/)).toHaveCount(2);
+  await expect(live.getByText(/signatures · need 3|^Quorum · \d signatures/)).toHaveCount(2);
   // By now the strip of blocks is full.
   await expect(button(page, /^Block 7,/)).toBeVisible({ timeout: FAILED_ROUND_MS });
   const controls = await controlsIn(page);

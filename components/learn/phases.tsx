@@ -2,7 +2,8 @@
 /** The five steps of a round, with the current one marked. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { failedRounds, failureOf, isFailure, seatName, type Tally, tallyOf } from "@/lib/page/selectors/rounds";
+import { failureOf } from "@/lib/page/selectors/failure";
+import { failedRounds, isFailure, seatName, type Tally, tallyOf } from "@/lib/page/selectors/rounds";
 import { usePhase, useWholeView } from "@/lib/page/state/useTab";
 import { currentRound, type Phase } from "@/lib/trace/phase";
 
@@ -18,7 +19,7 @@ const STEPS: readonly Step[] = [
     phase: "clearing",
     sign: "wait",
     title: "Clearing",
-    text: "Late votes are counted before the new round starts its work.",
+    text: "A short wait, so that slower validators can catch up.",
   },
   {
     phase: "commit",
@@ -46,7 +47,8 @@ const STEPS: readonly Step[] = [
   },
 ];
 
-const countWords = ({ count, of, need }: Tally): string => `${count} of ${of}, need ${need}`;
+const countWords = ({ count, need, isReached }: Tally): string =>
+  isReached ? "quorum" : `${count} of the ${need} needed`;
 
 export function Phases() {
   const phase = usePhase();

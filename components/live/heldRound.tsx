@@ -1,17 +1,22 @@
 "use client";
-/** The displayed step of a held round, with Back, Next and Go live. */
-import { ChevronLeft, ChevronRight, Radio } from "lucide-react";
+import { ChevronLeft, ChevronRight, Radio, ShieldCheck } from "lucide-react";
 import { useEffect } from "react";
+import { useChainPage } from "@/components/chain/chainAddress";
 import { Glyph } from "@/components/glyphs/glyph";
+import { RuleLinks } from "@/components/learn/ruleLinks";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
+import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import { reasonFor } from "@/lib/page/selectors/reasons";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
 import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
-import { useTab, useTabState } from "@/lib/page/state/useTab";
+import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
+/** The displayed step of a held round, with Back, Next and Go live. */
+import { presentUnknown } from "@/lib/trace/phase";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
   const { walk } = useTab();
@@ -36,12 +41,9 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
             Details
           </Button>
         )}
+        {hasDetails && !hasFailed && !isOpen && <Verify height={height} />}
       </div>
-      {/* The height is reserved, so that the buttons stay under the pointer. */}
-      <p role="status" className="@md:min-h-[2lh] min-h-[3lh]">
-        <span className="text-muted">{`Step ${at + 1}${isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`}: `}</span>
-        {steps[at]?.text}
-      </p>
+      <Step held={held} />
       <div ref={handFocusOn} className="flex flex-wrap items-center gap-x-1.5 gap-y-1">
         <Button size="sm" aria-disabled={at === 0} onClick={() => walk.step(-1)}>
           <ChevronLeft /> Back
@@ -63,6 +65,53 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
   );
 }
 
+/** The sentence of the displayed step, and its reason. The tallest step sets the height, so that the buttons stay under the pointer. */
+function Step({ held: { steps, at, isOpen, failure } }: { readonly held: Held }) {
+  const seats = useView(({ table }) => table?.n ?? 1);
+  const count = isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`;
+  const all = steps.map(({ text, topic }, index) => {
+    const { text: reason, rule } = reasonFor(topic, seats);
+    return { number: `Step ${index + 1}${count}: `, text, why: `${reason} (${rule})` };
+  });
+  const shown = all[at];
+  return (
+    <div className="grid *:col-start-1 *:row-start-1">
+      <div role="status">
+        <p>
+          <span className="text-muted">{shown?.number}</span>
+          {shown?.text}
+        </p>
+        <p className={cn(WHY, "text-muted")}>
+          <b className="mr-1 font-semibold text-ink">Why</b> <RuleLinks text={shown?.why ?? ""} />
+        </p>
+      </div>
+      {all.map(({ number, text, why }) => (
+        <div key={number} aria-hidden className="invisible *:before:content-[attr(data-text)]">
+          <p data-text={number + text} />
+          <p data-text={why} className={cn(WHY, "indent-9")} />
+        </div>
+      ))}
+    </div>
+  );
+}
+
+const WHY = "mt-1 text-xs";
+
+function Verify({ height }: { readonly height: number }) {
+  const { walk } = useTab();
+  const [, open] = useChainPage();
+  function verify(): void {
+    // At an earlier step the block is not final yet.
+    walk.live();
+    open({ type: "block", height });
+  }
+  return (
+    <Button variant="ghost" size="sm" className="-my-1" aria-label={`Verify block #${height}`} onClick={verify}>
+      <ShieldCheck /> Verify
+    </Button>
+  );
+}
+
 function Meanwhile() {
   const tab = useTab();
   const controlled = usePausable();
@@ -70,8 +119,9 @@ function Meanwhile() {
     const { height, mode } = state.view;
     if (state.left) return null;
     if (mode.type === "paused") return `Your validator is paused at #${height}.`;
-    const isWaiting = isStopped(tab) || quorumOf({ ...state, controlled }) === "missing";
-    return isWaiting ? `The table waits at #${height}.` : `The table runs on, and is at #${height}.`;
+    const quorum = isStopped(tab) ? "missing" : quorumOf({ ...state, controlled });
+    if (quorum === "unknown" || presentUnknown(state.view) !== null) return `This tab is at #${height}.`;
+    return quorum === "missing" ? `The table waits at #${height}.` : `The table runs on, and is at #${height}.`;
   });
   return <p className="@md:order-none order-last @md:flex-1 basis-full @md:text-center text-muted text-xs">{text}</p>;
 }
@@ -85,6 +135,8 @@ const STEPS: Readonly<Record<string, 1 | -1>> = {
   PageDown: 1,
 };
 const HAS_OWN_KEYS = "input, textarea, select, [role=dialog], [role=menu], [role=listbox], [role=slider], [role=tab]";
+/** There, the up and down arrows lead to the marks. */
+const IN_GRID = "[aria-label=Rounds]";
 
 /** The keys of a presenter's clicker. Beyond the first and the last step they are left to the lesson or the slides. */
 function useStepKeys(): void {
@@ -93,7 +145,8 @@ function useStepKeys(): void {
     function onKey(event: KeyboardEvent): void {
       const { key, target, shiftKey, altKey, ctrlKey, metaKey } = event;
       const step = shiftKey || altKey || ctrlKey || metaKey ? undefined : STEPS[key];
-      if (step === undefined || (target instanceof Element && target.closest(HAS_OWN_KEYS)) || !walk.step(step)) return;
+      const own = key === "ArrowUp" || key === "ArrowDown" ? `${HAS_OWN_KEYS}, ${IN_GRID}` : HAS_OWN_KEYS;
+      if (step === undefined || (target instanceof Element && target.closest(own)) || !walk.step(step)) return;
       event.preventDefault();
       event.stopPropagation();
     }

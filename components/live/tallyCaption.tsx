@@ -1,7 +1,8 @@
 "use client";
-/** The tally of a vote in words: the count, the quorum, and who signed. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
+/** The tally of a vote in words: the count, the quorum, and who signed. */
+import { countOf } from "@/lib/base/words";
 import { missingVoteWords, tallyOf } from "@/lib/page/selectors/rounds";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { usePhase } from "@/lib/page/state/useTab";
@@ -38,10 +39,17 @@ export function TallyCaption({ kind, className }: TallyCaptionProps) {
         <span className="font-medium">{kind === "attest" ? "Attestations" : "Finality votes"}</span>
       </span>
       <span className="text-muted">
-        <b className={cn("font-mono font-semibold", tally.isReached ? "text-final" : "text-ink")}>
-          {`${tally.count}/${tally.of}`}
-        </b>
-        {` signatures · need ${tally.need}`}
+        {tally.isReached ? (
+          <>
+            <b className="font-semibold text-final">Quorum</b>
+            {` · ${countOf(tally.count, "signature")}`}
+          </>
+        ) : (
+          <>
+            <b className="font-mono font-semibold text-ink">{`${tally.count}/${tally.of}`}</b>
+            {` signatures · need ${tally.need}`}
+          </>
+        )}
       </span>
       {/* Two elements, because a flex item cannot be clamped. */}
       <span className="min-h-8 text-faint text-xs">

@@ -53,7 +53,7 @@ describe("one moment", () => {
       "round 0 #1 final VRF commitment 0x9f…c2 verified by this tab mod 4 = seat 2",
     );
     expect(wordsOf(<Sentence />, { view })).toMatch(/^Block 1: .+ the empty block is final\.$/);
-    expect(wordsOf(<TallyCaption kind="finality" />, { view })).toMatch(/3\/4 .+ signed by Ada, Ben and Cai$/);
+    expect(wordsOf(<TallyCaption kind="finality" />, { view })).toMatch(/Quorum .+ signed by Ada, Ben and Cai$/);
     expect(wordsOf(<SeatTable />, { view })).toContain("round 0 of block 1");
   });
 

@@ -1,8 +1,10 @@
 "use client";
-/** Announcements for screen readers: at most one sentence a round, and immediately if this validator has stopped. */
 import { useEffect, useState } from "react";
+import { countOf } from "@/lib/base/words";
 import { announcement } from "@/lib/page/selectors/explain";
-import { useLab, useTab, useTabState } from "@/lib/page/state/useTab";
+/** Announcements for screen readers: at most one sentence a round, and immediately if this validator has stopped. */
+import { useVoting } from "@/lib/page/state/display/useVoting";
+import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { useViewId } from "./address";
 
 export function LiveRegion() {
@@ -26,9 +28,31 @@ export function LiveRegion() {
       <p aria-live="polite" className="sr-only">
         {sentence}
       </p>
+      <QuorumNews />
       <p role="alert" className="sr-only">
         {stoppedWhy === null ? "" : `Your validator has stopped. ${stoppedWhy}`}
       </p>
     </>
+  );
+}
+
+/** Apart from the news of rounds, which would replace it before it is read out. */
+function QuorumNews() {
+  const voting = useVoting();
+  const isLive = useDisplayed(({ held }) => !held);
+  const [news, setNews] = useState({ isLost: false, words: "" });
+  if (isLive && voting.quorum === (news.isLost ? "present" : "missing"))
+    setNews(
+      news.isLost
+        ? { isLost: false, words: "The quorum is back." }
+        : {
+            isLost: true,
+            words: `The table has no quorum, and waits until ${countOf(voting.need, "validator votes", "validators vote")}.`,
+          },
+    );
+  return (
+    <p aria-live="polite" className="sr-only">
+      {news.words}
+    </p>
   );
 }

@@ -25,7 +25,7 @@ export function WhyText({ why, height, round }: WhyTextProps) {
     <>
       <h2 className="flex items-center gap-2 font-medium">
         <Glyph kind="failed" />
-        {`Why did round ${round} of #${height} fail? ${why.short[0]?.toUpperCase()}${why.short.slice(1)}.`}
+        {`Why did round ${round} of #${height} fail? ${why.words[0]?.toUpperCase()}${why.words.slice(1)}.`}
       </h2>
       <ol className="mt-2 flex flex-col gap-1 pl-2">
         {why.steps.map(({ text, seq }, at) => (

@@ -31,7 +31,7 @@ describe("the sentence", () => {
   test("guesses nothing while nobody is there to be heard", () => {
     const watching = (steps: Parameters<typeof viewOf>[0]) => explain(viewOf(steps, { seat: null }), STARTED_MS)[0];
     expect(watching([entered()])).toBe("Connecting to the validators. The table's current height is not known yet.");
-    expect(watching([entered(), peerUp(1)])).toBe("Only votes are accepted for ");
+    expect(watching([entered(), peerUp(1)])).toBe("The round begins with a wait of ");
   });
 
   test("takes no height for the present that the table has left", () => {
@@ -42,7 +42,7 @@ describe("the sentence", () => {
 
   test.each<[string, Parameters<typeof viewOf>[0], number]>([
     ["The table has not started yet.", [], 0],
-    ["Only votes are accepted for 0.9 s, so that late votes are counted first.", [entered()], 100],
+    ["The round begins with a wait of 0.9 s, so that slower validators can catch up.", [entered()], 100],
     ["Ada is the committer. Without its commitment the round is skipped in 6 s.", [entered()], 1_100],
     [
       "Cai waits for a transaction. Without one, an empty block is due in 2.9 s.",
@@ -88,7 +88,7 @@ describe("the sentence", () => {
       1_100,
     ],
     [
-      "The block is attested by 3 of 4 seats. 1 finality vote received, 3 are needed.",
+      "A quorum has attested the block. 1 finality vote received, 3 are needed.",
       [
         entered(),
         drawn(2),

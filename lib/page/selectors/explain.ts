@@ -8,8 +8,9 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
+import { failureOf, skipWords } from "./failure";
 import { atStart } from "./names";
-import { failureOf, isFailure, seatName, skippedAt, skipWords, tallyOf } from "./rounds";
+import { isFailure, seatName, skippedAt, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
 import type { ShownRound } from "./shownRound";
 
@@ -97,8 +98,12 @@ const deadlineOf = ({ enteredAt, deadlineMs }: RoundView): Part => ({ untilMs: e
 /** A countdown of less than a second is not displayed. */
 const clearing = ({ enteredAt, clearingMs }: RoundView): readonly Part[] =>
   clearingMs < 1_000
-    ? ["Late votes of the previous round are counted first."]
-    : ["Only votes are accepted for ", { untilMs: enteredAt + clearingMs }, ", so that late votes are counted first."];
+    ? ["The round begins with a short wait, so that slower validators can catch up."]
+    : [
+        "The round begins with a wait of ",
+        { untilMs: enteredAt + clearingMs },
+        ", so that slower validators can catch up.",
+      ];
 
 /** Idle mode has no countdown, so that the page need not draw. */
 function idling(view: View, { drawn }: RoundView): readonly Part[] {
@@ -146,13 +151,9 @@ function attesting(view: View, round: RoundView): readonly Part[] {
 }
 
 function finalizing(view: View, round: RoundView): readonly Part[] {
-  const { count, need, of } = tallyOf(view, round.finality);
-  const attested = tallyOf(view, round.attested).count;
+  const { count, need } = tallyOf(view, round.finality);
   const here = countOf(count, "finality vote", "finality votes");
-  const seatsOf = countOf(of, "seat");
-  return [
-    `The block is attested by ${attested} of ${seatsOf}. ${here} received, ${countOf(need, "is", "are")} needed.`,
-  ];
+  return [`A quorum has attested the block. ${here} received, ${countOf(need, "is", "are")} needed.`];
 }
 
 function givenUp(view: View, round: RoundView): readonly Part[] {

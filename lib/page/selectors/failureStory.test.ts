@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
-import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
-import { causeOf, failureStory, unseenFailureWords } from "./failureStory";
+import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { block, counted, drawn, entered, heard, proposed, viewOf } from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import { failureOf } from "./failure";
+import { failureStory, unseenFailureWords } from "./failureStory";
 
 const skipped = (reason: 1 | 2 | 5) => [
   ...[1, 2, 3].map((seat) => counted("nullify", seat, { reason })),
@@ -14,7 +17,7 @@ test.each([
   [
     [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)],
     5,
-    "Cai proposed a block, but it got only 2 of the 3 signatures that it needed. Ben and Dee did not sign.",
+    "Cai proposed a block, but it got only 2 of the 3 signatures that it needed. None arrived from Ben and Dee.",
   ],
 ] as const)("edge case %#: the cause names who was silent", (facts, reason, cause) => {
   expect(failureStory(viewOf([entered(), ...facts]))).toBeNull();
@@ -23,14 +26,14 @@ test.each([
 
 function causeAfter(...facts: Parameters<typeof viewOf>[0]): string {
   const view = viewOf([entered(), ...facts]);
-  return causeOf(view, present(view.rounds[0], "the failed round"));
+  return failureOf(view, present(view.rounds[0], "the failed round")).cause;
 }
 
 test("the cause does not deny what this tab has seen, nor name what it has not", () => {
   expect(causeAfter(drawn(2), ...skipped(1))).toBe(
-    "Ada was the committer, but its VRF commitment did not arrive in time.",
+    "Ada was the committer, but its VRF commitment did not arrive at the others in time, or they refused it.",
   );
-  expect(causeAfter(drawn(2), proposed(2), ...skipped(2))).toMatch(/no block arrived in time\.$/);
+  expect(causeAfter(drawn(2), proposed(2), ...skipped(2))).toMatch(/no block arrived at the others in time\.$/);
   expect(causeAfter(...skipped(2))).toBe("The VRF commitment of Ada drew a proposer, but no block arrived.");
   expect(causeAfter(...skipped(5))).toMatch(/^A validator proposed a block/);
 });
@@ -56,4 +59,23 @@ test("after a reload, a block of a later round shows that a round has failed", (
   const words = (finalRound: number) =>
     unseenFailureWords(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
   expect([0, 1].map(words)).toEqual([null, "A round of #1 failed, but this tab has no recording of it."]);
+});
+
+const forB = (seat: number) => ({ ...counted("attest", seat), blockId: hexId(0xb0) }) as TraceFact;
+const accused: TraceFact = { type: "accused", height: 1, round: 0, seat: 2 };
+
+test("votes for two blocks are told apart, and their proposer is named only if it has proposed both", () => {
+  const begun = [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)];
+  expect(causeAfter(...begun, forB(1), forB(3), accused, ...skipped(5))).toBe(
+    "Cai proposed two blocks: Ada and Cai attested block A; Ben and Dee attested block B. No block got the 3 signatures that it needed in time. This tab has proof that Cai signed twice.",
+  );
+  expect(causeAfter(...begun, forB(1), ...skipped(5))).toMatch(/^The attestations named different blocks: /);
+});
+
+test("a message that fails verification is called refused only if the round's leader has sent it", () => {
+  const bad = (kind: string, from: number) => ({ ...heard(from, false), kind }) as TraceFact;
+  expect(causeAfter(bad("commitment", 0), ...skipped(1))).toMatch(/commitment failed verification and was refused/);
+  expect(causeAfter(bad("commitment", 1), ...skipped(1))).toMatch(/commitment did not arrive/);
+  expect(causeAfter(drawn(2), bad("proposal", 2), ...skipped(2))).toMatch(/block was refused: it failed verification/);
+  expect(causeAfter(drawn(2), bad("proposal", 1), ...skipped(2))).toMatch(/no block arrived\.$/);
 });

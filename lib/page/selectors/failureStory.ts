@@ -1,12 +1,12 @@
-/** Explains a failed round to a first visitor, in the terms of the whitepaper's three edge cases. */
+/** The line about the last failed round, or about the round that cannot end. */
 
 import { countOf } from "@/lib/base/words";
-import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut } from "@/lib/trace/phase";
-import type { RoundView, View } from "@/lib/trace/view";
+import type { View } from "@/lib/trace/view";
+import { failureOf } from "./failure";
 import { atStart } from "./names";
 import { asOf } from "./pastSeats";
-import { failureOf, lastFailed, listWords, seatName, skippedAt, tallyOf } from "./rounds";
+import { lastFailed, seatName, skippedAt } from "./rounds";
 
 export interface FailureStory {
   readonly height: number;
@@ -28,13 +28,10 @@ export function failureStory(now: View, paused: readonly number[] = [], isStalle
   if (last === null) return null;
   const { height, round } = last;
   const view = asOf(now, height);
-  const { words, seat } = failureOf(now, round);
+  const { words, cause, seat } = failureOf(now, round);
   const note = seat !== null && paused.includes(seat) ? ` ${atStart(seatName(view, seat))} is paused.` : "";
   const needed = countOf(now.table?.q ?? 0, "validator votes", "validators vote");
-  const text =
-    stalled === null
-      ? `${words}.${note}`
-      : `${atStart(causeOf(view, round))}${note} The round cannot end until ${needed}.`;
+  const text = stalled === null ? `${words}.${note}` : `${atStart(cause)}${note} The round cannot end until ${needed}.`;
   return { height, round: round.round, text, isStuck: stalled !== null };
 }
 
@@ -48,43 +45,3 @@ function timedOutRound(view: View): ReturnType<typeof lastFailed> {
   const round = currentRound(view);
   return round?.nullified.length && hasTimedOut(view, round) ? { height: view.height, round } : null;
 }
-
-/** The reason is the one that most validators signed (P10), so this tab may have seen more of the round, or less. */
-export function causeOf(view: View, round: RoundView): string {
-  if (round.skipped !== undefined)
-    return `Nobody waited for ${seatName(view, round.skipped.seat)}, which had not voted since #${round.skipped.height}.`;
-  const committer = seatName(view, round.committer);
-  const proposer = round.drawn && seatName(view, round.drawn.proposer);
-  const drew = `The VRF commitment of ${committer} drew ${proposer === null ? "a proposer" : `${proposer} to propose`}`;
-  switch (failureOf(view, round).reason) {
-    case REASON.noCommitment:
-      return proposer === null
-        ? `${committer} was the committer, but its VRF commitment did not arrive, so no proposer was drawn.`
-        : `${committer} was the committer, but its VRF commitment did not arrive in time.`;
-    case REASON.noProposal:
-      return `${drew}, but no block arrived${round.proposal === null ? "" : " in time"}.`;
-    case REASON.invalidProposal:
-      return `${drew}, but its block was invalid.`;
-    case REASON.bodyMissing:
-      return `${drew}, but the block's transactions did not arrive.`;
-    case REASON.noQuorum:
-      return `${proposer ?? "A validator"} proposed a block, but ${signatureWords(view, round)}`;
-    default:
-      return "This tab has only seen that the other validators gave the round up.";
-  }
-}
-
-function signatureWords(view: View, { attested, finality, certificates }: RoundView): string {
-  const { count, need, missing } = tallyOf(view, certificates.attest ? finality : attested);
-  const needed = `${countOf(need, "signature")}${certificates.attest ? " for finality" : ""}`;
-  if (count >= need) return `its ${needed} came too late.`;
-  return `it got only ${count} of the ${needed} that it needed. ${atStart(someNames(view, missing))} did not sign.`;
-}
-
-const NAMES_MAX = 4;
-
-/** The names of a few seats, or the number of many. */
-export const someNames = (view: View, seats: readonly number[]): string =>
-  seats.length > NAMES_MAX
-    ? countOf(seats.length, "validator")
-    : listWords(seats.toSorted((a, b) => a - b).map((seat) => seatName(view, seat)));

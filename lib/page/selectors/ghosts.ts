@@ -2,7 +2,8 @@
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failedRounds, failureOf, isFailure } from "./rounds";
+import { failureOf } from "./failure";
+import { failedRounds, isFailure } from "./rounds";
 
 export interface Ghost {
   readonly height: number;

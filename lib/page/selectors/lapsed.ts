@@ -1,7 +1,8 @@
 /** Which seats have stopped voting, judged by the rounds alone. Links cannot tell, because a paused validator keeps them. */
 import { currentRound, isStandingStill, presentUnknown } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failedRounds, failureOf } from "./rounds";
+import { failureOf } from "./failure";
+import { failedRounds } from "./rounds";
 
 export function hasLapsed(view: View, seat: number): boolean {
   // P44: validators mark a silent leader themselves.

@@ -1,23 +1,28 @@
-/** The numbered explanation of one round. Each step names the moment of the trace that shows it. */
-import { countOf } from "@/lib/base/words";
-import { currentRound } from "@/lib/trace/phase";
+/** The numbered explanation of one round. Each step names the moment of the trace that shows it, and the reason for its rule. */
+import { countOf, withSeat } from "@/lib/base/words";
+import type { ActiveFault } from "@/lib/trace/fault";
+import { currentRound, hasTimedOut } from "@/lib/trace/phase";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
-import { causeOf, someNames } from "./failureStory";
+import { failureOf } from "./failure";
 import { atStart } from "./names";
-import { failureOf, seatName } from "./rounds";
-import { beginning, eventsOf } from "./whyFailed";
+import type { Topic } from "./reasons";
+import { eventsOf, type RoundEvents } from "./roundEvents";
+import { letterOf, seatName, sidesOf, someNames, tallyOf } from "./rounds";
 
 export interface RoundStep {
   readonly round: number;
   readonly text: string;
+  readonly topic: Topic;
   /** The step shows the view after this event, at the time `atMs`. */
   readonly seq: number;
   readonly atMs: number;
 }
 
 export interface RecordedRound {
-  /** From the round's first event to its last. */
+  /** The view in which the round began, or the first one that the history has. */
+  readonly first: View;
+  /** From then to the round's last event. */
   readonly events: readonly TraceEvent[];
   /** The view after them. */
   readonly view: View;
@@ -26,84 +31,148 @@ export interface RecordedRound {
 }
 
 export interface RoundSteps {
-  /** "no commitment from Ada"; null if the round has not failed. */
+  /** "no commitment from Ada"; null if the round has neither failed nor timed out. */
   readonly failure: string | null;
   readonly steps: readonly RoundStep[];
 }
 
-interface Told {
+export interface Told {
   readonly text: string;
-  readonly seq: number | null | undefined;
-  readonly atMs?: number;
+  readonly topic: Topic;
+  /** The event that shows it; absent if something did not happen. */
+  readonly event?: TraceEvent | undefined;
+  /** The moment to display, if that is not the event's. */
+  readonly moment?: { readonly seq: number; readonly at?: number };
 }
 
 /** @param last the view at the end of the height's last round so far */
-export function roundSteps({ events, view, hasFailed }: RecordedRound, last: View): RoundSteps {
-  const round = currentRound(view);
-  if (round === undefined) return { failure: null, steps: [] };
+export function roundSteps({ first, events, view, hasFailed }: RecordedRound, last: View): RoundSteps {
+  const atEnd = currentRound(view);
+  if (atEnd === undefined) return { failure: null, steps: [] };
+  // Votes and evidence are counted after the round too, and the grid shows them.
+  const round = last.rounds.find((it) => it.round === atEnd.round) ?? atEnd;
   const seen = eventsOf(events, view.height, round.round);
-  const told: readonly Told[] = [
-    ...beginning(seen, (seat) => seatName(view, seat)),
-    ...(hasFailed ? failing(view, round, seen) : succeeding(view, round, seen)),
+  const isUndecided = view.tip.height < view.height && !round.certificates.attest;
+  const isStalled = isUndecided && round.nullified.length > 0 && hasTimedOut(view, round);
+  const faults = [...first.faults, ...events.filter((event) => event.type === "fault")];
+  const told = [
+    ...beginning(view, round, seen),
+    ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(view, round, seen)),
   ];
   // Nothing is due before the clearing phase ends.
-  let [seq, atMs] = [events[0]?.seq ?? view.seq, clearedAt(round)];
-  const steps = told.map((step) => {
-    seq = Math.max(seq, step.seq ?? seq);
-    atMs = Math.max(atMs, step.atMs ?? events.find((event) => event.seq === seq)?.at ?? atMs);
-    return { round: round.round, text: atStart(step.text), seq, atMs };
+  let [seq, atMs] = [first.seq, clearedAt(round)];
+  const steps = told.map(({ text, topic, event, moment = event }) => {
+    seq = Math.max(seq, moment?.seq ?? seq);
+    atMs = Math.max(atMs, moment?.at ?? atMs);
+    return { round: round.round, text: atStart(text), topic, seq, atMs };
   });
-  return hasFailed
-    ? { failure: failureOf(view, round).words, steps: [...steps, ...recovery(last)] }
-    : { failure: null, steps };
+  const failure = hasFailed || isStalled ? failureOf(view, round).words : null;
+  return { failure, steps: hasFailed ? [...steps, ...recovery(last)] : steps };
 }
-
-type Seen = ReturnType<typeof eventsOf>;
 
 const clearedAt = ({ enteredAt, clearingMs }: RoundView): number => enteredAt + clearingMs;
 
-function failing(view: View, round: RoundView, { nullified: [firstVote], attested }: Seen): Told[] {
-  const { certificates, nullified } = round;
-  const text = causeOf(view, round);
-  if (certificates.attest && !certificates.nullify)
+export function beginning(view: View, { committer, drawn }: RoundView, seen: RoundEvents): Told[] {
+  const name = (seat: number) => withSeat(seatName(view, seat), seat);
+  const text = `The round began; it was the turn of ${name(committer)} to commit.`;
+  const told: Told[] = [{ text, topic: "turn", event: seen.entered }];
+  if (drawn !== null)
+    told.push({
+      text: `The commitment arrived and drew ${name(drawn.proposer)} to propose.`,
+      topic: "draw",
+      event: seen.drawn,
+    });
+  return told;
+}
+
+/**
+ * The cause, and how the round ended or why it cannot.
+ * @param faults those that this page had injected during the round
+ */
+export function failing(
+  view: View,
+  round: RoundView,
+  { nullified, attested, votedFinal, fault }: RoundEvents,
+  hasEnded: boolean,
+  faults: readonly ActiveFault[],
+): Told[] {
+  const { cause, topic } = failureOf(view, round);
+  const text = [cause, ...injected(view, faults)].join(" ");
+  const end = { seq: view.seq, at: view.at };
+  if (round.certificates.attest && !round.certificates.nullify)
     return [
-      { text, seq: view.seq },
-      { text: "A quorum had attested the block, so the next proposer must propose it again.", seq: view.seq },
+      { text, topic, event: votedFinal.at(-1), moment: end },
+      {
+        text: "A quorum had attested the block, so the next proposer must propose it again.",
+        topic: "carried",
+        event: attested.at(-1),
+        moment: end,
+      },
     ];
   // The moment before the first vote to skip, unless the text counts signatures that came later.
+  const [firstVote] = nullified;
   const seq = Math.max(firstVote === undefined ? view.seq : firstVote.seq - 1, attested.at(-1)?.seq ?? 0);
+  const { count, of, need } = tallyOf(view, round.nullified);
+  const ending = hasEnded
+    ? `${voters(view, round.nullified)} voted to skip the round, so the next seat has its turn.`
+    : `Only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} votes, so the table waits.`;
   return [
-    { text, seq, atMs: (firstVote ?? view).at },
-    { text: `${voters(view, nullified)} voted to skip the round, so the next seat has its turn.`, seq: view.seq },
+    { text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },
+    { text: ending, topic: hasEnded ? "skip" : "wait", event: nullified.at(-1), moment: end },
   ];
 }
 
-function succeeding(view: View, { certificates, attested, finality }: RoundView, seen: Seen): Told[] {
-  const { proposed } = seen;
+/** No message shows these faults: a partition looks like a silent leader. */
+function injected(view: View, faults: readonly ActiveFault[]): string[] {
+  const told = (words: string, ...types: readonly string[]): string[] => {
+    const seats = new Set(faults.flatMap(({ seat, fault }) => (types.includes(fault.type) ? [seat] : [])));
+    return seats.size === 0 ? [] : [`This page had ${words} ${someNames(view, [...seats])}.`];
+  };
+  return [
+    ...told("paused", "pause"),
+    ...told("cut links of", "cut"),
+    ...told("delayed or dropped messages of", "delay", "loss"),
+  ];
+}
+
+function succeeding(view: View, round: RoundView, seen: RoundEvents): Told[] {
+  const { proposal, certificates, finality } = round;
   const told: Told[] = [];
-  if (proposed !== undefined) {
-    const block = proposed.txCount === 0 ? "an empty block" : `a block of ${countOf(proposed.txCount, "transaction")}`;
-    told.push({ text: `${seatName(view, proposed.proposer)} proposed ${block}.`, seq: proposed.seq });
+  if (proposal !== null) {
+    const block = proposal.txCount === 0 ? "an empty block" : `a block of ${countOf(proposal.txCount, "transaction")}`;
+    const again = proposal.carriedFrom === null ? "" : `, which a quorum had attested in round ${proposal.carriedFrom}`;
+    const text = `${seatName(view, proposal.proposer)} proposed ${block}${again}.`;
+    told.push({ text, topic: again === "" ? "propose" : "carried", event: seen.proposed });
   }
   if (certificates.attest)
-    told.push({
-      text: `${voters(view, attested)} attested the block, which needs ${countOf(view.table?.q ?? 0, "signature")}.`,
-      seq: seen.attested.at(-1)?.seq,
-    });
-  if (certificates.finality)
-    told.push({ text: `${voters(view, finality)} voted for finality. Block #${view.height} is final.`, seq: view.seq });
-  else told.push(...fetched(view).map((text) => ({ text, seq: view.seq })));
+    told.push({ text: attestedWords(view, round), topic: "quorum", event: seen.attested.at(-1) });
+  const moment = { seq: view.seq, at: view.at };
+  if (certificates.finality) {
+    const text = `${voters(view, finality)} voted for finality. Block #${view.height} is final.`;
+    told.push({ text, topic: "finality", moment });
+  } else told.push(...fetched(view).map((text): Told => ({ text, topic: "fetched", moment })));
   return told;
+}
+
+function attestedWords(view: View, { attested, signedTwice = [] }: RoundView): string {
+  const needs = `which needs ${countOf(view.table?.q ?? 0, "signature")}`;
+  const sides = sidesOf(attested);
+  const shares = sides.map(({ seats }, at) => `${someNames(view, seats)} attested block ${letterOf(at)}`);
+  const proof =
+    signedTwice.length === 0 ? "" : ` This tab has proof that ${someNames(view, signedTwice)} signed twice.`;
+  return sides.length < 2
+    ? `${voters(view, attested)} attested the block, ${needs}.${proof}`
+    : `${shares.join("; ")}. Only one block got a quorum, ${needs}.${proof}`;
 }
 
 function recovery(view: View): RoundStep[] {
   const round = currentRound(view);
   if (round === undefined) return [];
   if (!round.certificates.finality)
-    return fetched(view).map((text) => ({ round: round.round, text, seq: view.seq, atMs: view.at }));
+    return fetched(view).map((text) => ({ round: round.round, text, topic: "fetched", seq: view.seq, atMs: view.at }));
   const proposed = round.proposal === null ? "" : `, ${seatName(view, round.proposal.proposer)} proposed`;
   const text = `Then round ${round.round} finalized block #${view.height}: ${seatName(view, round.committer)} committed${proposed}, and ${voters(view, round.finality)} voted for finality.`;
-  return [{ round: round.round, text, seq: view.seq, atMs: Math.max(view.at, clearedAt(round)) }];
+  return [{ round: round.round, text, topic: "again", seq: view.seq, atMs: Math.max(view.at, clearedAt(round)) }];
 }
 
 /** A slow tab can get the final block without following the round that decided it. */

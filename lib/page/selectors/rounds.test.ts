@@ -12,16 +12,8 @@ import {
   viewOf,
 } from "@/lib/trace/testing/samples";
 import type { RoundView } from "@/lib/trace/view";
-import {
-  failedRound,
-  failedRounds,
-  failureOf,
-  lastFailed,
-  listWords,
-  missingVoteWords,
-  nextChangeMs,
-  tallyOf,
-} from "./rounds";
+import { failureOf } from "./failure";
+import { failedRound, failedRounds, lastFailed, listWords, missingVoteWords, nextChangeMs, tallyOf } from "./rounds";
 
 const failing = (...steps: Parameters<typeof viewOf>[0]) => {
   const view = viewOf([entered(0), ...steps, entered(1, "nullified")]);

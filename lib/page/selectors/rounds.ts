@@ -1,11 +1,8 @@
-/** Wording and tallies of rounds: why one failed, how its votes stand, and when its phase may change. */
+/** The rounds of a view: which have failed, how their votes stand, and when the phase may change. */
 
-import { countOf } from "@/lib/base/words";
-import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, type Phase } from "@/lib/trace/phase";
-import type { RoundView, Silence, View, VoteView } from "@/lib/trace/view";
+import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { calledIn } from "./names";
-import { asOf } from "./pastSeats";
 
 export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
   lobby: "lobby",
@@ -28,6 +25,7 @@ export function listWords(words: readonly string[], link: "and" | "or" = "and"):
 }
 
 export interface Tally {
+  /** The votes for the block that has the most. */
   readonly count: number;
   readonly need: number;
   readonly of: number;
@@ -40,19 +38,40 @@ export function tallyOf({ table }: View, votes: readonly VoteView[]): Tally {
   const { n = 0, q = 0 } = table ?? {};
   const voted = new Set(votes.map(({ seat }) => seat));
   const missing = Array.from({ length: n }, (_, seat) => seat).filter((seat) => !voted.has(seat));
-  return { count: voted.size, need: q, of: n, isReached: q > 0 && voted.size >= q, missing };
+  const count = leadingOf(votes).length;
+  return { count, need: q, of: n, isReached: q > 0 && count >= q, missing };
 }
+
+export interface Side {
+  readonly blockId: string | undefined;
+  /** In seat order. */
+  readonly seats: readonly number[];
+}
+
+/** The voters for each block, in the order of the blocks' first votes. A vote of an old trace counts for the first block. */
+export function sidesOf(votes: readonly VoteView[]): readonly Side[] {
+  const first = votes.find(({ blockId }) => blockId !== undefined)?.blockId;
+  const sides = new Map<string | undefined, Set<number>>();
+  for (const { seat, blockId = first } of votes)
+    sides.set(blockId, (sides.get(blockId) ?? new Set<number>()).add(seat));
+  return [...sides].map(([blockId, seats]) => ({ blockId, seats: [...seats].sort((a, b) => a - b) }));
+}
+
+/** The name of a round's first, second or later block. */
+export const letterOf = (side: number): string => String.fromCharCode(65 + Math.min(side, 25));
+
+const leadingOf = (votes: readonly VoteView[]): readonly number[] =>
+  sidesOf(votes).reduce<readonly number[]>((most, { seats }) => (seats.length > most.length ? seats : most), []);
 
 /** Names the signers, or the awaited voters. A vote that this tab has not seen may have reached the others. */
 export function missingVoteWords(view: View, round: RoundView, kind: "attest" | "finality", isOver: boolean): string {
   const votes = kind === "attest" ? round.attested : round.finality;
   const { missing, isReached } = tallyOf(view, votes);
-  if (missing.length === 0) return "all have signed";
-  if (isReached)
-    return `signed by ${someNames(
-      view,
-      [...new Set(votes.map(({ seat }) => seat))].sort((a, b) => a - b),
-    )}`;
+  const sides = sidesOf(votes);
+  if (sides.length > 1 && !isReached && !round.certificates[kind])
+    return `split: ${sides.map(({ seats }, at) => `${seats.length} for block ${letterOf(at)}`).join(", ")}`;
+  if (missing.length === 0 && sides.length < 2) return "all have signed";
+  if (isReached) return `signed by ${someNames(view, leadingOf(votes))}`;
   // Only an attested block gets finality votes.
   if (round.certificates[kind] || tallyOf(view, round.finality).isReached)
     return "a quorum signed; this tab saw fewer votes";
@@ -62,67 +81,13 @@ export function missingVoteWords(view: View, round: RoundView, kind: "attest" | 
   return isOver ? "none expected" : `expected once ${event}`;
 }
 
-/** More names do not fit a caption. */
+/** More names do not fit a caption or a step. */
 const NAMES_MAX = 4;
 
-function someNames(view: View, seats: readonly number[]): string {
-  const names = seats.map((seat) => seatName(view, seat));
+export function someNames(view: View, seats: readonly number[]): string {
+  const names = seats.toSorted((a, b) => a - b).map((seat) => seatName(view, seat));
   return listWords(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
 }
-
-/** P10's reasons, the most informative first, without that of following others. */
-export const REASONS = Object.values(REASON).filter((reason) => reason !== REASON.followed);
-
-export interface Failure {
-  readonly reason: number;
-  /** "no commitment from Ada". */
-  readonly words: string;
-  /** The seat that failed to act; null if it was no single one. */
-  readonly seat: number | null;
-}
-
-/** The reason that most seats signed, except for "followed the others". */
-export function failureOf(now: View, round: RoundView & { readonly height?: number }): Failure {
-  const view = round.height === undefined ? now : asOf(now, round.height);
-  if (round.skipped !== undefined)
-    return {
-      reason: round.drawn === null ? REASON.noCommitment : REASON.noProposal,
-      words: skipWords(view, round.skipped),
-      seat: round.skipped.seat,
-    };
-  const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
-  const reason = REASONS[counts.indexOf(Math.max(...counts))] ?? REASON.noQuorum;
-  const proposer = round.drawn?.proposer ?? null;
-  const by = (seat: number | null) => (seat === null ? "the drawn seat" : seatName(view, seat));
-  // P11: an attested round ends without being nullified, and the next one carries its block on.
-  if (round.certificates.attest && !round.certificates.nullify)
-    return {
-      reason: REASON.noQuorum,
-      words: tooFew(round.finality, view.table?.q ?? 0, "finality vote"),
-      seat: null,
-    };
-  if (Math.max(...counts) === 0) return { reason: REASON.followed, words: "the others had skipped it", seat: null };
-  switch (reason) {
-    case REASON.noCommitment:
-      return { reason, words: `no commitment from ${by(round.committer)}`, seat: round.committer };
-    case REASON.noProposal:
-      return { reason, words: `no proposal from ${by(proposer)}`, seat: proposer };
-    case REASON.invalidProposal:
-      return { reason, words: `an invalid proposal from ${by(proposer)}`, seat: proposer };
-    case REASON.bodyMissing:
-      return { reason, words: "the block's transactions were missing", seat: proposer };
-    default:
-      return { reason, words: tooFew(round.attested, view.table?.q ?? 0, "signature"), seat: null };
-  }
-}
-
-/** P44. */
-export const skipWords = (view: View, { seat, height, round }: Silence): string =>
-  `Skipped: ${seatName(view, seat)} has not voted since round ${height}/${round}`;
-
-/** Votes are counted after the round too, so a quorum may have arrived after its deadline. */
-const tooFew = ({ length }: readonly VoteView[], q: number, what: string): string =>
-  length >= q ? `the ${what}s came too late` : `only ${length} of ${countOf(q, what)}`;
 
 /** Rounds of this height that this tab entered and that are over. The result of skipped ones is unknown here. */
 export function failedRounds(view: View): readonly RoundView[] {

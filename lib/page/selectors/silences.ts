@@ -1,8 +1,9 @@
 /** The rounds that failed of late, and whose silence it was. */
 import { countOf } from "@/lib/base/words";
 import type { RoundView, View } from "@/lib/trace/view";
+import { failureOf } from "./failure";
 import { asOf } from "./pastSeats";
-import { failedRounds, failureOf, isFailure, seatName } from "./rounds";
+import { failedRounds, isFailure, seatName } from "./rounds";
 
 export interface Silences {
   /** Rounds of the newest blocks and of the current height, the current round not counted. */

@@ -54,7 +54,7 @@ describe("a timeline", () => {
 
   test("has a column for each round, and says how each ended", () => {
     expect(timeline.columns).toMatchObject([
-      { height: 1, round: 0, outcome: "failed", words: "✕ no commitment (seat 0)", startMs: 1_000, endMs: 6_000 },
+      { height: 1, round: 0, outcome: "failed", words: "✕ no commitment from Ada", startMs: 1_000, endMs: 6_000 },
       { height: 1, round: 1, outcome: "final", words: "✓ 3/4 in 4.00 s" },
       { height: 2, round: 0, outcome: "open", endMs: null },
     ]);
@@ -89,7 +89,7 @@ describe("a timeline", () => {
 
   test("says why a round failed also after events that the page was not sent", () => {
     const late = STORY.map((event, i) => (i === 0 ? event : { ...event, seq: event.seq + 20_000 }));
-    expect(timelineOf(late, TEST_TABLE, 1).columns[0]?.words).toBe("✕ no commitment (seat 0)");
+    expect(timelineOf(late, TEST_TABLE, 1).columns[0]?.words).toBe("✕ no commitment from Ada");
   });
 
   test("has a mark in the lane of each who did something", () => {

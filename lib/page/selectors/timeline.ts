@@ -79,7 +79,7 @@ export function timelineOf(events: readonly TraceEvent[], table: View["table"], 
     stretch(open, event, self);
   }
   for (const { column: at, height, round } of open.failed)
-    explain(open, at, whyFailed(near(events, open, at), height, round, table)?.short);
+    explain(open, at, whyFailed(near(events, open, at), height, round, table)?.words);
   const fromMs = events[0]?.at ?? 0;
   const { columns, marks, stretches } = open;
   return { columns, marks, stretches, fromMs, untilMs: events.at(-1)?.at ?? fromMs };

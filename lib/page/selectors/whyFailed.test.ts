@@ -23,63 +23,24 @@ const refused: TraceFact = {
 const why = (...facts: TraceFact[]) => whyFailed(events(...facts), 1, 0, TEST_TABLE);
 
 describe("why a round failed", () => {
+  const attested = (...seats: number[]) => seats.map((seat) => counted("attest", seat));
+  const begun = [entered(0), drawn(2), proposed(2)];
   test.each([
-    ["no commitment (seat 0)", 0, [entered(0), ...givenUp(1)], "No commitment from Ada (seat 0) arrived within 8.0 s."],
-    [
-      "no proposal (seat 2)",
-      2,
-      [entered(0), drawn(2), ...givenUp(2)],
-      "No proposal from Cai (seat 2) arrived within 8.0 s.",
-    ],
-    [
-      "no proposal (seat 2)",
-      2,
-      [IDLE, drawn(2), EXITED_IDLE, ...givenUp(2)],
-      "No proposal from Cai (seat 2) arrived within 8.0 s.",
-    ],
-    [
-      "invalid proposal (seat 2)",
-      2,
-      [entered(0), drawn(2), proposed(2), refused, ...givenUp(3)],
-      "The proposal of Cai (seat 2) was refused: got 3, want 2.",
-    ],
-    [
-      "transactions missing (seat 2)",
-      2,
-      [entered(0), drawn(2), proposed(2), ...givenUp(4)],
-      "Transactions of the block that Cai (seat 2) proposed did not arrive within 8.0 s.",
-    ],
-    [
-      "no quorum",
-      null,
-      [entered(0), drawn(2), proposed(2), counted("attest", 2), counted("attest", 3), ...givenUp(5)],
-      "Only 2 of 3 attestations arrived: Cai and Dee; none from Ada (seat 0) and Ben (seat 1).",
-    ],
-    [
-      "no quorum",
-      null,
-      [
-        entered(0),
-        drawn(2),
-        proposed(2),
-        ...givenUp(5),
-        counted("attest", 1),
-        counted("attest", 2),
-        counted("attest", 3),
-      ],
-      "The attestations of a quorum came too late: Ben, Cai and Dee.",
-    ],
-    [
-      "followed the others",
-      null,
-      [entered(0), ...givenUp(6)],
-      "This tab only learned that other validators had skipped the round.",
-    ],
-  ] as const)("%s", (short, seat, facts, text) => {
+    ["no commitment from Ada", 0, [entered(0), ...givenUp(1)], /commitment did not arrive/],
+    ["no proposal from Cai", 2, [entered(0), drawn(2), ...givenUp(2)], /no block arrived/],
+    ["no proposal from Cai", 2, [IDLE, drawn(2), EXITED_IDLE, ...givenUp(2)], /no block arrived/],
+    ["an invalid proposal from Cai", 2, [...begun, refused, ...givenUp(3)], /refused: got 3, want 2\./],
+    ["the block's transactions were missing", 2, [...begun, ...givenUp(4)], /transactions did not arrive/],
+    ["only 2 of 3 signatures", null, [...begun, ...attested(2, 3), ...givenUp(5)], /None arrived from Ada and Ben/],
+    ["the signatures came too late", null, [...begun, ...givenUp(5), ...attested(1, 2, 3)], /came too late/],
+    ["the others had skipped it", null, [entered(0), ...givenUp(6)], /only seen that the other validators/],
+  ] as const)("%s", (words, seat, facts, cause) => {
     const found = why(...facts);
-    expect(found).toMatchObject({ short, seat });
-    expect(found?.steps.map((step) => step.text)).toContain(text);
-    expect(found?.steps.at(-1)?.text).toBe("Ada, Cai and Dee voted to skip the round, and the next one began.");
+    expect(found).toMatchObject({ words, seat });
+    expect(found?.steps.slice(-2).map(({ text }) => text)).toEqual([
+      expect.stringMatching(cause),
+      "Ada, Cai and Dee voted to skip the round, so the next seat has its turn.",
+    ]);
   });
 
   test("those who followed others do not outvote who saw it", () => {
@@ -95,10 +56,10 @@ describe("why a round failed", () => {
   });
 
   test("P4: whose turn it was is known of a round that these events do not begin with", () => {
-    expect(why(...givenUp(1))).toMatchObject({ short: "no commitment (seat 0)", seat: 0 });
+    expect(why(...givenUp(1))).toMatchObject({ words: "no commitment from Ada", seat: 0 });
     const jumped = [1, 2, 3].map((seat) => counted("nullify", seat, { round: 1, reason: 1 }));
     const seen = numbered([entered(0), ...jumped, entered(2, "nullified")]);
-    expect(whyFailed(seen, 1, 1, TEST_TABLE)).toMatchObject({ short: "no commitment (seat 1)", seat: 1 });
+    expect(whyFailed(seen, 1, 1, TEST_TABLE)).toMatchObject({ words: "no commitment from Ben", seat: 1 });
   });
 
   test("tells what is known of the silent seat", () => {
@@ -106,7 +67,7 @@ describe("why a round failed", () => {
     const fault: TraceFact = { type: "fault", id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: 9 };
     const found = why(down, fault, entered(0), ...givenUp(1));
     expect(found?.steps).toContainEqual({ text: "The link to Ada was down.", seq: 1 });
-    expect(found?.steps).toContainEqual({ text: "Ada had injected faults: pause.", seq: 2 });
+    expect(found?.steps).toContainEqual({ text: "Ada had injected faults: paused.", seq: 2 });
   });
 
   test("tells the faults still at work, and nothing of a link that was replaced", () => {
@@ -124,23 +85,18 @@ describe("why a round failed", () => {
     const links = [up("old"), up("new"), replaced];
     const faults = [fault(1, "pause"), fault(2, "lie"), fault(3, "pause"), healed];
     const said = why(...links, ...faults, entered(0), ...givenUp(1))?.steps.map(({ text }) => text) ?? [];
-    expect(said).toContain("Ada had injected faults: pause and lie.");
+    expect(said).toContain("Ada had injected faults: paused and forges its draw.");
     expect(said).not.toContain("The link to Ada was down.");
     expect(why(...links, entered(0), ...givenUp(1))?.steps).toHaveLength(3);
   });
 
   test("P11: a round whose block was attested and not final in time says whose votes were missing", () => {
     const graced = { ...entered(1), cause: "grace" } as TraceFact;
-    const attested = [0, 1, 2].map((seat) => counted("attest", seat));
-    const found = why(entered(0), drawn(2), proposed(2), ...attested, counted("finality", 1), graced);
-    expect(found).toMatchObject({ short: "attested, not final in time", seat: null });
+    const found = why(...begun, ...attested(0, 1, 2), counted("finality", 1), graced);
+    expect(found).toMatchObject({ words: "only 1 of 3 finality votes", seat: null });
     expect(found?.steps.slice(2)).toEqual([
-      { text: "A quorum attested the block.", seq: 6 },
-      {
-        text: "Only 1 of 3 finality votes arrived: Ben; none from Ada (seat 0), Cai (seat 2) and Dee (seat 3).",
-        seq: 7,
-      },
-      { text: "The next round began. Its proposer must propose the same block again, so nothing is lost.", seq: null },
+      { text: expect.stringMatching(/only 1 of the 3 signatures for finality .+ from Ada, Cai and Dee\.$/), seq: 7 },
+      { text: "A quorum had attested the block, so the next proposer must propose it again.", seq: 6 },
     ]);
   });
 

@@ -25,7 +25,7 @@ export const GLOSSARY: readonly Term[] = [
   },
   {
     word: "Clearing",
-    plain: "The start of a round, when only votes are accepted, so that late votes are counted first.",
+    plain: "A short wait at the start of a round, so that slower validators can catch up.",
     technical: "For clearingMs no commitment or proposal is sent or processed; early ones are held (P14).",
   },
   {

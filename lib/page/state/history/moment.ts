@@ -2,7 +2,8 @@
  * A shared moment: an excerpt of the trace, plus the view and selection on screen. It is a trace file that /replay
  * opens. momentLink.ts turns it into a link.
  */
-import { failedRound, failureOf } from "@/lib/page/selectors/rounds";
+import { failureOf } from "@/lib/page/selectors/failure";
+import { failedRound } from "@/lib/page/selectors/rounds";
 import type { Tab } from "@/lib/page/state/tab";
 import type { History } from "@/lib/trace/history";
 import { excerptOf, MOMENT_MS, momentText } from "@/lib/trace/moment";

@@ -1,17 +1,9 @@
 /** Holds the view on one round, and steps through its explanation. Each step displays the moment that its text describes. */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import { type RoundSteps, roundSteps } from "@/lib/page/selectors/roundSteps";
 import type { History } from "@/lib/trace/history";
-import type { TraceEvent } from "@/lib/trace/trace";
+import { type Explained, explainRound } from "./explainRound";
 import type { RoundPlace } from "./looks";
 import type { Player } from "./player";
-
-interface Explained extends RoundSteps {
-  /** The round that is explained. */
-  readonly of: RoundPlace;
-  /** True until its height is decided: more steps will follow. */
-  readonly isOpen: boolean;
-}
 
 /** `height` and `round` name the displayed round. The last step of a failed round displays the one that succeeded. */
 export interface Held extends Explained, RoundPlace {
@@ -35,13 +27,16 @@ export interface Walk {
   extend(): void;
 }
 
+const ADDS_STEPS: ReadonlySet<string | undefined> = new Set(["entered", "drawn", "proposed", "counted", "final"]);
+
 const NOTHING: WalkState = { held: null, missing: null };
 
 export function createWalk(history: History, player: Player): Walk {
   const store = createStore(() => NOTHING);
   /** Request counter, used to discard a late response from the archive. */
   let asked = 0;
-  let marks = history.marks();
+  /** The last event that the held steps cover. */
+  let readSeq = 0;
 
   function show(explained: Explained, at: number): boolean {
     const step = explained.steps[at];
@@ -53,8 +48,8 @@ export function createWalk(history: History, player: Player): Walk {
 
   async function read(of: RoundPlace): Promise<void> {
     const ask = ++asked;
-    marks = history.marks();
-    const explained = await explain(history, of);
+    readSeq = history.range().last;
+    const explained = await explainRound(history, of);
     if (ask !== asked) return;
     const { held } = store.getState();
     if (explained !== null && show(explained, held?.of === of ? held.at : 0)) return;
@@ -79,33 +74,9 @@ export function createWalk(history: History, player: Player): Walk {
     live: player.live,
     extend() {
       const { held } = store.getState();
-      if (held?.isOpen && marks !== history.marks()) void read(held.of);
+      if (!held?.isOpen) return;
+      for (; readSeq < history.range().last; readSeq++)
+        if (ADDS_STEPS.has(history.eventAt(readSeq + 1)?.type)) return void read(held.of);
     },
   };
-}
-
-async function explain(history: History, of: RoundPlace): Promise<Explained | null> {
-  const marks = history.marks();
-  const at = marks.findLastIndex(({ height, round }) => height === of.height && round === of.round);
-  const lastAt = marks.findLastIndex(({ height }) => height === of.height);
-  const from = marks[at]?.seq;
-  if (from === undefined) return null;
-  const newest = history.range().last;
-  const endOf = (mark: number): number => (marks[mark + 1]?.seq ?? newest + 1) - 1;
-  const events = await eventsBetween(history, from, endOf(at));
-  const [last, view] = [await history.load(endOf(lastAt)), await history.load(endOf(at))];
-  if (events === null || view === null || last === null) return null;
-  return {
-    ...roundSteps({ events, view, hasFailed: at < lastAt }, last),
-    of,
-    isOpen: lastAt === marks.length - 1,
-  };
-}
-
-/** Both ends are inclusive. Null if some events are gone. */
-async function eventsBetween(history: History, from: number, to: number): Promise<TraceEvent[] | null> {
-  if (to < from) return [];
-  const piece = await history.pieceBefore(to + 1);
-  const before = piece && (await eventsBetween(history, from, piece.base.seq));
-  return piece && before && [...before, ...piece.events.filter(({ seq }) => seq >= from)];
 }

@@ -1,0 +1,140 @@
+/**
+ * Why a round failed, as far as this tab knows. The card, the steps, the grid, the Timeline and the messages of the
+ * Playwright matchers all take their words from here.
+ */
+import { countOf } from "@/lib/base/words";
+import { REASON } from "@/lib/protocol/chain/votes";
+import type { RoundView, Silence, View } from "@/lib/trace/view";
+import { asOf } from "./pastSeats";
+import type { Topic } from "./reasons";
+import { letterOf, type Side, seatName, sidesOf, someNames, tallyOf } from "./rounds";
+
+export interface Failure {
+  /** P10's reason that most validators signed, so this tab may have seen more of the round, or less. */
+  readonly reason: number;
+  /** The seat that failed to act or lied; null if it was no single one. */
+  readonly seat: number | null;
+  /** "no commitment from Ada". */
+  readonly words: string;
+  /** The same in whole sentences. */
+  readonly cause: string;
+  /** The rule that ends such a round. */
+  readonly topic: Topic;
+}
+
+export function failureOf(now: View, round: RoundView & { readonly height?: number }): Failure {
+  const view = round.height === undefined ? now : asOf(now, round.height);
+  const { skipped, certificates, signedTwice = [] } = round;
+  if (skipped !== undefined) return silentLeader(view, round, skipped);
+  // P11: an attested round ends without being nullified, and the next one carries its block on.
+  const failure =
+    certificates.attest && !certificates.nullify ? tooFew(view, round, "finality") : nullified(view, round);
+  if (signedTwice.length === 0) return failure;
+  return {
+    ...failure,
+    cause: `${failure.cause} This tab has proof that ${someNames(view, signedTwice)} signed twice.`,
+  };
+}
+
+/** P44. */
+export const skipWords = (view: View, { seat, height, round }: Silence): string =>
+  `Skipped: ${seatName(view, seat)} has not voted since round ${height}/${round}`;
+
+const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failure => ({
+  reason: drawn === null ? REASON.noCommitment : REASON.noProposal,
+  seat: silence.seat,
+  words: skipWords(view, silence),
+  cause: `Nobody waited for ${seatName(view, silence.seat)}, which had not voted since #${silence.height}.`,
+  topic: "silent",
+});
+
+/** The most informative first, without that of following others. */
+const REASONS = Object.values(REASON).filter((reason) => reason !== REASON.followed);
+
+function nullified(view: View, round: RoundView): Failure {
+  const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
+  const most = Math.max(...counts);
+  const reason = (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
+  if (reason === REASON.noCommitment) return { reason, seat: round.committer, ...badCommitment(view, round) };
+  if (reason < REASON.noQuorum)
+    return { reason, seat: round.drawn?.proposer ?? null, ...badBlock(view, round, reason) };
+  const sides = sidesOf(round.attested);
+  if (sides.length > 1 && !round.certificates.attest) return split(view, round, sides);
+  if (reason === REASON.noQuorum) return tooFew(view, round, "attested");
+  const cause = "This tab has only seen that the other validators gave the round up.";
+  return { reason, seat: null, words: "the others had skipped it", cause, topic: "skip" };
+}
+
+type Told = Omit<Failure, "reason" | "seat">;
+
+function badCommitment(view: View, { committer, drawn, unverified }: RoundView): Told {
+  const name = seatName(view, committer);
+  const but = `${name} was the committer, but its VRF commitment`;
+  if (drawn === null && unverified?.includes("commitment"))
+    return {
+      words: `an invalid commitment from ${name}`,
+      cause: `${but} failed verification and was refused, so no proposer was drawn.`,
+      topic: "draw",
+    };
+  // The signed reason does not tell a missing commitment from a refused one.
+  const rest = drawn === null ? ", so no proposer was drawn" : " at the others in time, or they refused it";
+  return { words: `no commitment from ${name}`, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
+}
+
+/** Whether this tab has refused the proposal of the round's proposer. */
+export const isRefused = ({ proposal, refused, unverified = [] }: RoundView): boolean =>
+  refused === null || refused.code === "wrong-proposer" ? proposal === null && unverified.includes("proposal") : true;
+
+function badBlock(view: View, round: RoundView, reason: number): Told {
+  const { committer, drawn, proposal, refused } = round;
+  const name = drawn === null ? "the drawn seat" : seatName(view, drawn.proposer);
+  const but = `The VRF commitment of ${seatName(view, committer)} drew ${drawn === null ? "a proposer" : `${name} to propose`}, but`;
+  const invalid = (how: string): Told => ({
+    words: `an invalid proposal from ${name}`,
+    cause: `${but} ${how}.`,
+    topic: "propose",
+  });
+  if (reason === REASON.bodyMissing)
+    return {
+      words: "the block's transactions were missing",
+      cause: `${but} the block's transactions did not arrive.`,
+      topic: "propose",
+    };
+  if (isRefused(round)) return invalid(`its block was refused: ${refused?.detail ?? "it failed verification"}`);
+  if (reason === REASON.invalidProposal) return invalid("the others refused its block as invalid");
+  const cause = `${but} no block arrived${proposal === null ? "" : " at the others in time"}.`;
+  return { words: `no proposal from ${name}`, cause, topic: "deadline" };
+}
+
+/** A liar may attest a block that nobody has proposed. A block with more than f attestations was proposed. */
+function split(view: View, { drawn, proposal }: RoundView, sides: readonly Side[]): Failure {
+  const { f = 0, q = 0 } = view.table ?? {};
+  const proposed = sides.filter(({ blockId, seats }) => blockId === proposal?.blockId || seats.length > f);
+  const seat = proposed.length > 1 ? (drawn?.proposer ?? proposal?.proposer ?? null) : null;
+  const shares = sides.map(({ seats }, at) => `${someNames(view, seats)} attested block ${letterOf(at)}`).join("; ");
+  const lie = seat === null ? "The attestations named different blocks" : `${seatName(view, seat)} proposed two blocks`;
+  return {
+    reason: REASON.noQuorum,
+    seat,
+    words: seat === null ? "votes for different blocks" : `two blocks from ${seatName(view, seat)}`,
+    cause: `${lie}: ${shares}. No block got the ${countOf(q, "signature")} that it needed in time.`,
+    topic: "liar",
+  };
+}
+
+function tooFew(view: View, round: RoundView, votes: "attested" | "finality"): Failure {
+  const { count, need, missing } = tallyOf(view, round[votes]);
+  const what = votes === "attested" ? "signature" : "finality vote";
+  const proposer = round.drawn?.proposer ?? round.proposal?.proposer;
+  const but = `${proposer === undefined ? "A validator" : seatName(view, proposer)} proposed a block, but`;
+  const needed = `${countOf(need, "signature")}${votes === "finality" ? " for finality" : ""}`;
+  const common = { reason: REASON.noQuorum, seat: null, topic: votes === "attested" ? "quorum" : "finality" } as const;
+  // Votes are counted after the round too, so a quorum may have arrived after its deadline.
+  if (count >= need || (votes === "attested" && round.certificates.attest))
+    return { ...common, words: `the ${what}s came too late`, cause: `${but} its ${needed} came too late.` };
+  return {
+    ...common,
+    words: `only ${count} of ${countOf(need, what)}`,
+    cause: `${but} it got only ${count} of the ${needed} that it needed. None arrived from ${someNames(view, missing)}.`,
+  };
+}

@@ -1,0 +1,93 @@
+/** Why the protocol has each of its rules, with the numbers of a table. Every sentence holds for any number of seats. */
+import { countOf } from "@/lib/base/words";
+import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
+
+export interface Reason {
+  readonly text: string;
+  /** The ID of the rule in the specification. */
+  readonly rule: string;
+}
+
+interface Numbers {
+  readonly n: number;
+  readonly q: number;
+  readonly f: number;
+  /** The least number of validators that two quorums share. */
+  readonly shared: number;
+}
+
+const REASONS = {
+  turn: ["P4", () => "The height and the round fix whose turn it is, so nobody has to be elected or asked."],
+  draw: [
+    "P3",
+    ({ n }) =>
+      `The committer can withhold its VRF value but cannot choose it, and every validator can check its proof. ${n === 1 ? "With one seat, every draw picks that seat." : "So no validator picks the proposer."}`,
+  ],
+  propose: [
+    "P8",
+    () =>
+      "Transactions reach validators in different orders, so one of them chooses the order. A validator attests a block only after it has checked all of it.",
+  ],
+  quorum: ["P2", quorumWords],
+  finality: [
+    "P9",
+    ({ n, q }) =>
+      `${n === 1 ? "At a larger table, some validators may see a quorum of" : `Some validators may see ${q}`} attestations while others time out. A finality vote promises not to vote to skip, so a round is never both final and skipped.`,
+  ],
+  deadline: [
+    "P14",
+    () =>
+      "Nobody can tell a slow validator from a stopped one, so each validator waits until a deadline, and no longer.",
+  ],
+  silent: ["P44", () => "Waiting for a validator that has stopped voting would cost a deadline in each of its turns."],
+  skip: [
+    "P10",
+    ({ n, q, f }) =>
+      `Skipping takes ${q} of ${n} votes, and an honest voter then never votes for that round's finality. ${f === 0 ? "Nobody is left to do so" : `Even with ${countOf(f, "liar")}, at most ${n - q + f} can`}, so a proposer that wakes up cannot fork the chain.`,
+  ],
+  carried: [
+    "P7",
+    () =>
+      "Another validator may have seen enough finality votes. The block may be final there, so no other may replace it.",
+  ],
+  wait: ["P11", waitWords],
+  liar: [
+    "P18",
+    ({ n, f, shared }) =>
+      f === 0
+        ? `A table of ${n} needs every signature, so one liar can stop it. Signing twice leaves proof.`
+        : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its" : "their"} own rounds, but cannot fork the chain, and signing twice leaves proof. ${shared} liars can fork it, and their signatures on both blocks then name them.`,
+  ],
+  again: [
+    "P11",
+    () =>
+      "Each round has a new draw, and transactions wait in the mempool until they are final. A failed round costs only time.",
+  ],
+  fetched: [
+    "P22",
+    ({ q }) => `A certificate of ${countOf(q, "signature")} proves finality, also to a tab that missed the votes.`,
+  ],
+} satisfies Record<string, readonly [rule: string, text: (numbers: Numbers) => string]>;
+
+export type Topic = keyof typeof REASONS;
+
+/** @param n the number of seats */
+export function reasonFor(topic: Topic, n: number): Reason {
+  const [rule, text] = REASONS[topic];
+  return { rule, text: text({ n, q: quorum(n), f: faultsMax(n), shared: 2 * quorum(n) - n }) };
+}
+
+function quorumWords({ n, q, f, shared }: Numbers): string {
+  if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
+  if (f === 0)
+    return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
+  return `Two groups of ${q} among ${n} share at least ${shared} validators. If at most ${countOf(f, "lies", "lie")}, one of those is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+}
+
+/** One vote fewer than a quorum would be safe at some sizes, so the argument is about halves and bare majorities. */
+function waitWords({ n, q }: Numbers): string {
+  if (n === 1) return "A table of one decides only while its validator runs.";
+  const half = Math.floor(n / 2);
+  const majority = q > half + 1 ? ` ${half + 1} would not do either, because liars could sign for both sides.` : "";
+  return `A paused validator looks like one beyond a broken network. If ${half} of ${n} were enough, both sides could finalize different blocks.${majority}`;
+}

@@ -1,0 +1,83 @@
+/** Plays every scenario of the Lab, and compares the stated cause of each failed round with the injected fault. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { loadDapp } from "@/lib/lab/sandbox/ethereum/dapp";
+import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/lib/lab/sandbox/table";
+import { playScenario } from "@/lib/lab/sandbox/testing/playScenario";
+import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { whyFailed } from "@/lib/page/selectors/whyFailed";
+import { explainRound } from "@/lib/page/state/history/explainRound";
+import type { Fault } from "@/lib/trace/fault";
+import { createHistory } from "@/lib/trace/history";
+
+const OBSERVER = 3;
+
+/** What a true explanation says of a round that this fault has made fail. */
+function trueOf(seat: number, fault: Fault): RegExp | null {
+  const name = `[Ss]eat ${seat}`;
+  switch (fault.type) {
+    case "pause":
+      return new RegExp(`had paused .*${name}`);
+    case "cut":
+      return new RegExp(`had cut links of .*${name}`);
+    case "delay":
+    case "loss":
+      return /had delayed or dropped messages/;
+    case "withhold":
+      return {
+        commitment: new RegExp(`^${name} was the committer, but its VRF commitment did not arrive`),
+        proposal: new RegExp(`drew ${name} to propose, but no block arrived`),
+        attestation: new RegExp(`only \\d of the \\d signatures that it needed. None arrived from .*${name}`),
+        finality: new RegExp(`signatures for finality that it needed. None arrived from .*${name}`),
+      }[fault.what];
+    default:
+      if (fault.how === "equivocate proposal") return new RegExp(`^${name} proposed two blocks`);
+      return fault.how === "forged VRF" ? new RegExp(`^${name} was the committer, but .+ failed verification`) : null;
+  }
+}
+
+/** The same run again, as the page of one validator records it. */
+function historyOf({ settings, commands, world, dapp }: Sandbox) {
+  const sandbox = createSandbox(settings, dapp ?? undefined);
+  watch(sandbox, OBSERVER);
+  const history = createHistory(null);
+  history.restart(present(sandbox.views[OBSERVER], "the observer's view"));
+  const events: Seen["event"][] = [];
+  const record = (seen: Seen[]) =>
+    events.push(...seen.flatMap(({ host, event }) => (host === OBSERVER ? [event] : [])));
+  for (const { afterEvents, atMs, command } of commands) {
+    while (sandbox.world.events < afterEvents) record(step(sandbox));
+    sandbox.world.nowMs = Math.max(sandbox.world.nowMs, atMs);
+    record(perform(sandbox, command));
+  }
+  while (sandbox.world.events < world.events) record(step(sandbox));
+  history.take(events);
+  return { history, events, table: sandbox.views[OBSERVER]?.table ?? null };
+}
+
+const MUST_FAIL = [
+  "committer-silent",
+  "proposer-silent",
+  "short-of-quorum",
+  "carried",
+  "partition",
+  "equivocation",
+  "forged-vrf",
+];
+
+test.each(SCENARIOS)("$id", async (scenario) => {
+  const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);
+  expect(play.state).toBe("passed");
+  const truths = play.told.flatMap((act) => (act.type === "inject" ? (trueOf(act.seat, act.fault) ?? []) : []));
+  const { history, events, table } = historyOf(sandbox);
+  const causes: string[] = [];
+  for (const mark of history.marks()) {
+    const { failure, steps } = present((await explainRound(history, mark)) ?? undefined, "an explanation");
+    if (failure === null) continue;
+    const ending = steps.findLastIndex(({ round }) => round === mark.round);
+    causes.push(steps[ending - 1]?.text ?? "");
+    expect(whyFailed(events, mark.height, mark.round, table)?.words ?? failure).toBe(failure);
+  }
+  expect(causes.filter((cause) => !truths.some((truth) => truth.test(cause)))).toEqual([]);
+  if (MUST_FAIL.includes(scenario.id)) expect(causes).not.toEqual([]);
+});
