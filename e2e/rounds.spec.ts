@@ -23,7 +23,15 @@ test("the grid says who is paused and which round failed, and a press holds that
   await expect(grid.getByRole("img", { name: /did not arrive/ }).first()).toBeVisible();
   await page.keyboard.press("ArrowRight");
   await expect(page.getByText(/Step 2 of/)).toBeVisible();
+  await expect(page.getByRole("status").filter({ hasText: /Step 2 of/ })).toContainText(/Why .+ \(P\d+\)$/);
   await expectAccessible(page, "a held round");
+
+  await button(grid, /voted to skip/)
+    .first()
+    .press("Enter");
+  await expect(page.getByRole("dialog", { name: "What was signed" })).toContainText(/voted to skip height \d+, round/);
+  await page.keyboard.press("Escape");
+  await expect(button(grid, /voted to skip/).first()).toBeFocused();
 
   await press(page, "Present");
   await expect(page.getByRole("navigation", { name: "Views" })).toHaveCount(0);

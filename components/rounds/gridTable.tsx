@@ -1,5 +1,5 @@
 "use client";
-/** Draws rows of the Rounds grid. A cell renders only when its own marks change. */
+/** Draws the heads and the rows of the Rounds grid. */
 import { Pause, Play } from "lucide-react";
 import { memo } from "react";
 import { Face } from "@/components/glyphs/face";
@@ -7,10 +7,10 @@ import { cn } from "@/components/ui/cn";
 import { errorToast } from "@/components/ui/toaster";
 import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { GridRow } from "@/lib/page/selectors/gridRows";
-import type { Column, Mark } from "@/lib/page/selectors/roundsGrid";
+import type { Column } from "@/lib/page/selectors/roundsGrid";
 import { setPaused } from "@/lib/page/state/neighbours/pauses";
 import { useTab } from "@/lib/page/state/useTab";
-import { MARK_WORDS, Sign } from "./marks";
+import { Cell, TINTS } from "./cell";
 
 interface GridTableProps {
   readonly plan: GridPlan;
@@ -19,19 +19,17 @@ interface GridTableProps {
   /** The index of the held column, or -1. */
   readonly heldAt: number;
   readonly isFirst: boolean;
+  readonly hint: string;
 }
 
-const OUTCOMES = {
-  final: { word: "text-final", column: "" },
-  open: { word: "text-muted", column: "" },
-  failed: { word: "font-semibold text-fail", column: "bg-fail/10" },
-  skipped: { word: "text-fail", column: "bg-fail/6" },
+const OUTCOME_WORDS = {
+  final: "text-final",
+  open: "text-muted",
+  failed: "font-semibold text-fail",
+  skipped: "text-fail",
 } as const;
-const HELD = "shadow-[inset_2px_0_var(--ink),inset_-2px_0_var(--ink)]";
-const GAP =
-  "bg-[repeating-linear-gradient(135deg,color-mix(in_srgb,var(--warn)_30%,transparent)_0_1px,transparent_1px_7px)]";
 
-export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTableProps) {
+export function GridTable({ plan, rows, columns, heldAt, isFirst, hint }: GridTableProps) {
   const { isDense, isLarge, nameRem, buttonRem, lastVoteRem } = plan;
   const unused = plan.columns - columns.length;
   return (
@@ -44,9 +42,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
             className="pb-1 text-left align-bottom font-normal"
           >
             {isFirst && <h2 className="font-semibold">Rounds</h2>}
-            <span className="block text-muted text-xs">
-              {isFirst ? "Press one to hold it." : `From seat ${rows[0]?.seat}`}
-            </span>
+            <span className="block text-muted text-xs">{isFirst ? hint : `From seat ${rows[0]?.seat}`}</span>
           </th>
           {columns.map((column, at) => (
             // biome-ignore lint/suspicious/noArrayIndexKey: A focused button must outlive its round.
@@ -74,17 +70,18 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst }: GridTablePro
             )}
           >
             <Validator row={row} plan={plan} />
-            {columns.map(({ height, round, outcome, isRecorded, cells }, at) => (
+            {columns.map((column, at) => (
               <Cell
-                key={`${height}/${round}`}
-                height={height}
-                round={isRecorded ? round : null}
-                outcome={outcome}
-                marks={cells[row.seat]?.join() ?? null}
-                isStopped={row.since !== null && height >= row.since}
+                key={`${column.height}/${column.round}`}
+                height={column.height}
+                round={column.isRecorded ? column.round : null}
+                outcome={column.outcome}
+                marks={column.cells[row.seat]?.join() ?? null}
                 isHeld={at === heldAt}
                 isDense={isDense}
                 isLarge={isLarge}
+                seat={row.seat}
+                opens={column.isRecorded && column.height === columns[heldAt]?.height ? column : null}
               />
             ))}
             {unused > 0 && <td colSpan={unused} />}
@@ -106,7 +103,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
   const detail = isRecorded ? why : "not recorded by this tab";
   const label = `#${height}${round === null ? "" : ` round ${round}`}, ${outcome}${detail === null ? "" : ` (${detail})`}`;
   return (
-    <th scope="col" className={cn("rounded-t-md p-0 font-normal", OUTCOMES[outcome].column)}>
+    <th scope="col" data-round className={cn("rounded-t-md p-0 font-normal", TINTS[outcome])}>
       <button
         type="button"
         title={label}
@@ -121,7 +118,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
       >
         <span className="font-medium font-mono text-xs">{`#${height}`}</span>
         <span className={cn("h-3.5 font-mono", !isHeld && "text-muted")}>{round !== null && `r${round}`}</span>
-        <span className={cn("tracking-tight", !isHeld && OUTCOMES[outcome].word)}>{outcome}</span>
+        <span className={cn("tracking-tight", !isHeld && OUTCOME_WORDS[outcome])}>{outcome}</span>
       </button>
     </th>
   );
@@ -190,52 +187,3 @@ function PauseSeat({ seat, name, isPaused, hasText }: PauseSeatProps) {
     </button>
   );
 }
-
-interface CellProps extends Pick<Column, "height" | "outcome">, Pick<GridPlan, "isDense" | "isLarge"> {
-  /** Null if it cannot be held. */
-  readonly round: number | null;
-  /** Joined by commas, so that equal marks are equal props. */
-  readonly marks: string | null;
-  readonly isStopped: boolean;
-  readonly isHeld: boolean;
-}
-
-const VOTES: ReadonlySet<Mark> = new Set(["attest", "finality", "skip"]);
-
-const Cell = memo(function Cell({ height, round, outcome, marks, isStopped, isHeld, isDense, isLarge }: CellProps) {
-  const { walk } = useTab();
-  const all = marks ? (marks.split(",") as Mark[]) : [];
-  const votes = all.filter((mark) => VOTES.has(mark));
-  const duties = all.filter((mark) => !VOTES.has(mark));
-  const size = isLarge ? "size-4" : !isDense ? "size-3" : all.length > 3 ? "size-2" : "size-2.5";
-  const signs = (some: readonly Mark[]) => some.map((mark) => <Sign key={mark} mark={mark} className={size} />);
-  const words = marks === null ? "had no seat" : all.map((mark) => MARK_WORDS[mark]).join(", ") || "nothing seen";
-  return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: The column's button does the same by keyboard.
-    <td
-      title={words}
-      onClick={() => round !== null && walk.hold(height, round)}
-      className={cn(
-        "p-0",
-        round !== null && "cursor-pointer",
-        OUTCOMES[outcome].column,
-        isHeld && HELD,
-        isStopped && votes.length === 0 && GAP,
-      )}
-    >
-      <div
-        role="img"
-        aria-label={words}
-        className={cn(
-          "flex items-center justify-center text-faint *:flex",
-          !isLarge && "gap-0.5 *:gap-0.5",
-          isLarge ? "flex-col gap-1 *:h-4" : !isDense && "flex-col *:h-3",
-        )}
-      >
-        {marks === null && "–"}
-        {marks && (duties.length > 0 || !isDense) && <span>{signs(duties)}</span>}
-        {marks && (votes.length > 0 || !isDense) && <span>{signs(votes)}</span>}
-      </div>
-    </td>
-  );
-});

@@ -1,30 +1,28 @@
 "use client";
 /** The Rounds grid: a row for each validator, and a column for each recent round that fits. */
 import { type RefObject, useId, useLayoutEffect, useRef, useState } from "react";
-import { useMedia } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
-import { gridPlan } from "@/lib/page/selectors/gridPlan";
-import { gridRows } from "@/lib/page/selectors/gridRows";
-import { gridColumns, isOutdated, isSamePlace, steadyView } from "@/lib/page/selectors/roundsGrid";
-import { useWalk } from "@/lib/page/state/history/useWalk";
-import { usePausable } from "@/lib/page/state/neighbours/pauses";
-import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
-import type { View } from "@/lib/trace/view";
 import { GridTable } from "./gridTable";
 import { Legend } from "./marks";
+import { useAim } from "./useAim";
+import { useGrid } from "./useGrid";
 import { useOneTabStop } from "./useOneTabStop";
-
-const LEGEND = <Legend />;
 
 export function RoundsGrid({ className }: { readonly className?: string }) {
   const section = useRef<HTMLElement>(null);
   const hint = useId();
-  const { plan, rows, columns, heldAt } = useGrid(useWidthRem(section));
+  const aim = useAim();
+  const { plan, rows, columns, heldAt, rare, isBehind } = useGrid(useWidthRem(section), aim.isAimedAt);
   // While a round is held, the left and right arrows step through it.
   const handlers = useOneTabStop(section, heldAt < 0);
   const half = Math.ceil(rows.length / plan.parts);
   const stopped = rows.flatMap(({ name, note, isStopped }) => (isStopped ? [`${name}: ${note}`] : [])).join(" · ");
-  const common = { plan, columns, heldAt };
+  const common = {
+    plan,
+    columns,
+    heldAt,
+    hint: heldAt >= 0 ? "Press a mark to open it." : isBehind ? "Stopped while you point." : "Press one to hold it.",
+  };
   return (
     <section
       ref={section}
@@ -32,9 +30,11 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
       aria-describedby={hint}
       className={cn("flex min-w-0 flex-col", className)}
       {...handlers}
+      {...aim.handlers}
     >
       <p id={hint} hidden>
-        The up and down arrows move between the rounds and the validators' buttons. Enter holds a round.
+        The up and down arrows move between the rounds and the validators' buttons. Enter holds a round, or opens a mark
+        of the held round.
       </p>
       <div className="min-h-0 scroll-pt-14 overflow-y-auto overflow-x-hidden [scrollbar-width:thin]">
         <div className="flex items-start gap-4">
@@ -42,36 +42,17 @@ export function RoundsGrid({ className }: { readonly className?: string }) {
           {plan.parts === 2 && <GridTable {...common} rows={rows.slice(half)} isFirst={false} />}
         </div>
       </div>
-      <div className="mt-2 flex flex-wrap justify-between gap-x-4">
-        {LEGEND}
+      <div className="mt-2 flex flex-wrap gap-x-2.5 text-2xs text-muted">
+        <Legend shown={rare} />
         {/* The rows of a large table scroll, so a stopped validator may be out of sight. */}
         {plan.isDense && stopped !== "" ? (
-          <p className="line-clamp-2 font-medium text-2xs text-warn">{stopped}</p>
+          <p className="ml-auto line-clamp-2 font-medium text-warn">{stopped}</p>
         ) : (
-          <p className="text-2xs text-muted">Only votes that this tab has counted are shown.</p>
+          <p className="ml-auto">Only votes that this tab has counted are shown.</p>
         )}
       </div>
     </section>
   );
-}
-
-function useGrid(widthRem: number) {
-  const { session } = useTab();
-  const held = useWalk((state) => state.held);
-  const presence = useTabState(({ members, online }) => ({ members, online }));
-  const pausable = usePausable();
-  const isTouched = useMedia("(pointer: coarse)");
-  const drawn = useRef<View | null>(null);
-  return useView((displayed) => {
-    const live = session.store.getState().view;
-    const view = held === null ? displayed : steadyView(held, drawn.current ?? displayed, live, displayed);
-    drawn.current = view;
-    const rows = gridRows(view, live, presence, pausable);
-    const hasButtons = rows.some(({ control }) => control !== null);
-    const plan = gridPlan({ widthRem, seats: rows.length, digits: String(view.height).length, hasButtons, isTouched });
-    const columns = gridColumns(view, plan.columns, held).filter((it) => !isOutdated(it, held, live));
-    return { plan, rows, columns, heldAt: columns.findIndex((it) => isSamePlace(it, held)) };
-  });
 }
 
 function useWidthRem(element: RefObject<HTMLElement | null>): number {

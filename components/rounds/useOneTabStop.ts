@@ -17,13 +17,15 @@ export function useOneTabStop(within: RefObject<HTMLElement | null>, takesSidewa
   useEffect(settle);
   return {
     onFocus({ target }: FocusEvent): void {
-      last.current = target;
+      // React also reports the focus in a popover, which is outside the element.
+      if (within.current?.contains(target)) last.current = target;
       settle();
     },
     onKeyDown(event: KeyboardEvent): void {
       if (event.shiftKey || event.altKey || event.ctrlKey || event.metaKey) return;
       const all = buttons();
       const at = all.indexOf(event.target as HTMLButtonElement);
+      if (at < 0) return;
       const sideways = takesSideways && { ArrowLeft: at - 1, ArrowRight: at + 1 };
       const to = { ArrowUp: at - 1, ArrowDown: at + 1, Home: 0, End: all.length - 1, ...sideways }[event.key];
       if (to === undefined) return;

@@ -1,7 +1,7 @@
 /** The rows of the Rounds grid: each validator, and since when it has not voted. */
 import type { View } from "@/lib/trace/view";
 import { lastVoteOf, stoppedSince } from "./roundsGrid";
-import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries } from "./seatSummary";
+import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "./seatSummary";
 
 interface Control {
   readonly seat: number;
@@ -13,6 +13,9 @@ export interface GridRow extends Pick<SeatSummary, "seat" | "name" | "signingKey
   readonly note: string;
   readonly isSelf: boolean;
   readonly isStopped: boolean;
+  readonly isPaused: boolean;
+  /** True if this tab hears the validator, or the server does and no round has shown otherwise. */
+  readonly isFollowing: boolean;
   /** The height from which its row has a gap, if that is known. */
   readonly since: number | null;
   readonly lastVote: number | null;
@@ -20,23 +23,32 @@ export interface GridRow extends Pick<SeatSummary, "seat" | "name" | "signingKey
   readonly control: Control | null;
 }
 
-/** @param live the newest view, to which `pausable` refers: seats may have changed hands since `view` */
+/**
+ * @param live the newest view, to which `pausable` refers: seats may have changed hands since `view`
+ * @param ranAt the last height at which this page saw each validator unpaused, by signing key. A quorum does not need
+ * every vote, so a pause may have begun long after the last vote that this tab has counted.
+ */
 export function gridRows(
   view: View,
   live: View,
   presence: ServerPresence,
   pausable: readonly Control[],
+  ranAt: ReadonlyMap<string, number> = new Map(),
 ): readonly GridRow[] {
   return seatSummaries(view, presence).map(({ seat, name, signingKey, head, link, isPractice }) => {
     const control = pausable.find((it) => live.table?.validators[it.seat]?.signingKey === signingKey) ?? null;
     const isSelf = link === "self";
     const isPaused = control?.isPaused === true || (isSelf && view.mode.type === "paused");
     const isStopped = isPaused || link === "suspect" || link === "away";
-    const since = isStopped ? stoppedSince(control?.isPaused ? live : view, signingKey) : null;
+    const unseen = isStopped ? stoppedSince(control?.isPaused ? live : view, signingKey) : null;
+    const ran = isPaused ? ranAt.get(signingKey) : undefined;
+    const since = ran === undefined || ran > live.height ? unseen : Math.max(ran, unseen ?? 0);
     const usual = isPractice ? "practice" : "";
     const state = isPaused ? "paused" : link === "linked" || link === "present" ? usual : LINK_WORDS[link];
     const note = since === null ? state : `${state} since #${since}`;
     const lastVote = lastVoteOf(view, seat);
-    return { seat, name, signingKey, head, note, isSelf, isStopped, since, lastVote, control: isSelf ? null : control };
+    const isFollowing = !isStopped && takesPart(link, view);
+    const standing = { isSelf, isStopped, isPaused, isFollowing };
+    return { seat, name, signingKey, head, note, ...standing, since, lastVote, control: isSelf ? null : control };
   });
 }

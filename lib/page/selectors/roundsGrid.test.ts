@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
-import { keyOf } from "@/lib/protocol/chain/testing/samples";
-import { block, counted, drawn, entered, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
+import { present } from "@/lib/base/assert";
+import { hexId, keyOf } from "@/lib/protocol/chain/testing/samples";
+import { block, counted, drawn, entered, peerUp, proposed, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { BlockSummary, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
+import { gapsAroundMissedTurns, withAbsences, withStopped } from "./gridGaps";
 import { gridPlan } from "./gridPlan";
 import { gridRows } from "./gridRows";
-import { gridColumns, isOutdated, pausedAt, steadyView } from "./roundsGrid";
+import { gridColumns, isOutdated, pausedAt, standingColumns, steadyView } from "./roundsGrid";
+import { statementsOf } from "./signed";
 
 const final = (height: number, about?: Partial<BlockSummary>): TraceFact => ({
   type: "final",
@@ -95,4 +98,56 @@ test.each([
   { screen: "a projector", widthRem: 42, seats: 30, isTouched: false, parts: 2, columns: 5 },
 ])("$screen shows $columns rounds of $seats seats", ({ parts, columns, ...room }) => {
   expect(gridPlan({ ...room, digits: 3, hasButtons: true })).toMatchObject({ parts, columns });
+});
+
+const LINKED = [1, 2, 3].map(peerUp);
+/** Dee's cells in the decided rounds. */
+const cellsOfDee = (view: View, paused: number, gaps = gapsAroundMissedTurns(view)) =>
+  gridColumns(view, 9)
+    .slice(0, -1)
+    .map((it) => withAbsences(it, rowsOf(view, paused), gaps).cells[3]?.join(" "));
+const NOBODY = -1;
+
+test("a missing vote is called not needed only if its validator is known to follow the chain", () => {
+  const facts = [entered(), drawn(2), proposed(2), ...decided(1)];
+  expect(cellsOfDee(viewOf([...LINKED, ...facts]), NOBODY)).toEqual(["spareAttest spareFinality"]);
+  expect(cellsOfDee(viewOf(facts), NOBODY)).toEqual([""]);
+});
+
+test("a pause begins where the page saw it begin, and keeps its gap after Resume", () => {
+  const [paused, resumed] = [
+    [1, 2, 3],
+    [1, 2, 3, 4, 5],
+  ].map((heights) => viewOf([...LINKED, ...HEALTHY, ...heights.flatMap(decided)])) as [View, View];
+  const ranAt = new Map([[keyOf(3), 3]]);
+  const rows = gridRows(paused, paused, { members: [], online: null }, [{ seat: 3, isPaused: true }], ranAt);
+  const gaps = withStopped(withStopped([], rows, paused.height), rowsOf(resumed, NOBODY), resumed.height);
+  const spare = "spareAttest spareFinality";
+  expect(cellsOfDee(resumed, NOBODY, gaps)).toEqual(["attest spareFinality", spare, "paused", "paused", spare]);
+});
+
+test("a pause that the page has not seen shows as the gap around a missed turn", () => {
+  const missed = [{ ...counted("nullify", 1), height: 4 } as TraceFact, entered(1, "nullified", 4)];
+  const after = [final(4, { finalRound: 1 }), entered(0, "decided", 5), final(5, { signers: [0, 1, 3] })];
+  const view = viewOf([...LINKED, ...HEALTHY, ...[1, 2, 3].flatMap(decided), ...missed, ...after]);
+  expect(gapsAroundMissedTurns(view)).toEqual([{ signingKey: keyOf(3), from: 2, to: 4, mark: "stopped" }]);
+});
+
+test("columns that a person aims at keep their places and their votes, however far the table runs on", () => {
+  const drawn = gridColumns(viewOf([...HEALTHY, ...decided(1)]), 3);
+  const later = (blocks: number) =>
+    viewOf([...HEALTHY, ...Array.from({ length: blocks }, (_, at) => decided(at + 1)).flat()]);
+  const standing = standingColumns(standingColumns(drawn, later(5), 3), later(99), 3);
+  expect(standing.map(({ height, outcome, isRecorded }) => [height, outcome, isRecorded])).toEqual(
+    [1, 2, 3].map((height) => [height, "final", true]),
+  );
+});
+
+test("the attestations of two blocks get letters, and each mark says what was signed", () => {
+  const other = { ...counted("attest", 1), blockId: hexId(0xb0) } as TraceFact;
+  const view = viewOf([entered(), drawn(2), proposed(2), counted("attest", 0), other]);
+  expect(firstCells(view)).toEqual(["commit attest A", "attest B", "propose", ""]);
+  const said = (seat: number) => statementsOf(view, present(gridColumns(view, 9)[0], "a column"), seat);
+  expect(said(1)).toMatchObject([{ text: "Ben attested block b0b0 at height 1, round 0." }]);
+  expect(said(0)[0]?.details.at(-1)).toEqual(["Draw", "0x9f…c2 mod 4 = 2, the seat of Cai"]);
 });

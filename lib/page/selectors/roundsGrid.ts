@@ -3,13 +3,20 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
+import { failureOf, isRefused } from "./failure";
 import { COLUMNS_MAX } from "./gridPlan";
 import { asOf } from "./pastSeats";
-import { failedRounds, failureOf } from "./rounds";
+import { failedRounds, letterOf, type Side, sidesOf } from "./rounds";
 
-export type Mark = "commit" | "propose" | "attest" | "finality" | "skip" | "noCommit" | "noProposal";
+export type Mark =
+  | ("commit" | "propose" | "attest" | "finality" | "skip")
+  /** An attestation in a round with several blocks, and the block's letter. */
+  | `attest ${string}`
+  | ("noCommit" | "noProposal" | "badCommit" | "badProposal" | "twice")
+  /** Added by gridGaps.ts. */
+  | ("spareAttest" | "spareFinality" | "spareSkip" | "paused" | "stopped");
 
-interface Place {
+export interface Place {
   readonly height: number;
   /** Null for a block that is final by descent (P22). */
   readonly round: number | null;
@@ -21,6 +28,7 @@ export interface Column extends Place {
   readonly why: string | null;
   /** False if this tab has only the block, as after a reload. Such a round cannot be held. */
   readonly isRecorded: boolean;
+  readonly seen: RoundView | undefined;
   /** By present seat. Null where that validator had no seat at this height. */
   readonly cells: readonly (readonly Mark[] | null)[];
 }
@@ -44,6 +52,18 @@ export function steadyView(held: Place, drawn: View, live: View, displayed: View
   const shows = (view: View) => sourcesOf(view).some((it) => isSamePlace(it, held));
   if (drawn.tip.height >= held.height && shows(drawn)) return drawn;
   return [live, drawn].find(shows) ?? displayed;
+}
+
+/** The drawn columns in their places, with what has happened in their rounds since, and newer ones where there is room. */
+export function standingColumns(drawn: readonly Column[], view: View, count: number): readonly Column[] {
+  const [first = null, last] = [drawn[0], drawn.at(-1)];
+  const fresh = gridColumns(view, count, first);
+  // The view forgets the votes of old rounds.
+  const kept = drawn.map(
+    (old) => fresh.find((it) => isSamePlace(it, old) && (it.isRecorded || !old.isRecorded)) ?? old,
+  );
+  const newer = fresh.filter((it) => last === undefined || compare(it, last) > 0);
+  return [...kept, ...newer].slice(0, count);
 }
 
 /** Whether a grid that stands still would call a round open whose height has been decided since. */
@@ -103,9 +123,11 @@ function sourcesOf(view: View): readonly Source[] {
   const unseen = [...final, ...open]
     .flatMap(roundsBefore)
     .filter((it) => !failed.some((known) => isSamePlace(it, known)));
-  const order = ({ round }: Source) => round ?? Number.MAX_SAFE_INTEGER;
-  return [...failed, ...unseen, ...final, ...open].sort((a, b) => a.height - b.height || order(a) - order(b));
+  return [...failed, ...unseen, ...final, ...open].sort(compare);
 }
+
+const compare = (a: Place, b: Place): number =>
+  a.height - b.height || (a.round ?? Number.MAX_SAFE_INTEGER) - (b.round ?? Number.MAX_SAFE_INTEGER);
 
 /** A later round shows that the rounds before it failed, even to a tab that did not see them. */
 function roundsBefore({ height, round: last }: Place): readonly Source[] {
@@ -118,32 +140,48 @@ function columnOf(view: View, source: Source): Column {
   const { height, round, outcome, seen } = source;
   const hasFailed = outcome === "failed" || outcome === "skipped";
   const failure = hasFailed && seen !== undefined ? failureOf(view, seen) : null;
+  const sides = sidesOf(seen?.attested ?? []);
   const cells = view.seats.map((_, present) => {
     const seat = seatAt(view, present, height);
-    return seat < 0 ? null : marksOf(source, seat, failure?.seat === seat ? failure.reason : null);
+    return seat < 0 ? null : marksOf(source, seat, sides, failure?.seat === seat ? failure.reason : null);
   });
-  return { height, round, outcome, why: failure?.words ?? null, isRecorded: (seen?.enteredAt ?? 0) > 0, cells };
+  return { height, round, outcome, why: failure?.words ?? null, isRecorded: (seen?.enteredAt ?? 0) > 0, seen, cells };
 }
 
 /** @param blamedFor P10's reason, if the votes to skip name this seat */
-function marksOf({ seen, block, round }: Source, seat: number, blamedFor: number | null): readonly Mark[] {
+function marksOf(
+  { seen, block, round }: Source,
+  seat: number,
+  sides: readonly Side[],
+  blamedFor: number | null,
+): readonly Mark[] {
   const isIn = (votes: readonly VoteView[] = []) => votes.some((vote) => vote.seat === seat);
   // P11: a carried block names the proposer of an earlier round.
   const isCarried = round !== null && block?.proposedRound !== round;
   const proposer = seen?.proposal?.proposer ?? (isCarried ? undefined : block?.proposer);
+  const side = sides.findIndex(({ seats }) => seats.includes(seat));
   const marks: readonly (Mark | false)[] = [
-    seen?.committer === seat && seen.drawn !== null && "commit",
-    blamedFor === REASON.noCommitment && seen?.drawn === null && "noCommit",
-    proposer === seat ? "propose" : blamedFor === REASON.noProposal && "noProposal",
-    isIn(seen?.attested) && "attest",
+    seen?.committer === seat && commitMark(seen, blamedFor),
+    seen?.drawn?.proposer === seat && isRefused(seen)
+      ? "badProposal"
+      : proposer === seat
+        ? "propose"
+        : blamedFor === REASON.noProposal && "noProposal",
+    seen?.signedTwice?.includes(seat) === true && "twice",
+    side >= 0 && (sides.length > 1 ? `attest ${letterOf(side)}` : "attest"),
     (isIn(seen?.finality) || block?.signers?.includes(seat) === true) && "finality",
     isIn(seen?.nullified) && "skip",
   ];
   return marks.filter((mark) => mark !== false);
 }
 
+function commitMark({ drawn, unverified }: RoundView, blamedFor: number | null): Mark | false {
+  if (drawn !== null) return "commit";
+  return unverified?.includes("commitment") ? "badCommit" : blamedFor === REASON.noCommitment && "noCommit";
+}
+
 /** P28: the seat that a present validator had at a height; -1 if it had none. */
-const seatAt = (view: View, seat: number, height: number): number =>
+export const seatAt = (view: View, seat: number, height: number): number =>
   height >= view.seatedFrom ? seat : seatOf(asOf(view, height), view.table?.validators[seat]?.signingKey);
 
 const seatOf = ({ table }: View, signingKey: string | undefined): number =>

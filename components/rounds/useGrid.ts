@@ -1,0 +1,84 @@
+"use client";
+/** The rows and columns that the Rounds grid draws. They stand still while a round is held, or a person aims at one. */
+import { useRef } from "react";
+import { useMedia } from "@/components/shell/useWide";
+import { type Gap, gapsAroundMissedTurns, withAbsences, withStopped } from "@/lib/page/selectors/gridGaps";
+import { gridPlan } from "@/lib/page/selectors/gridPlan";
+import { type GridRow, gridRows } from "@/lib/page/selectors/gridRows";
+import {
+  type Column,
+  gridColumns,
+  isOutdated,
+  isSamePlace,
+  type Place,
+  standingColumns,
+  steadyView,
+} from "@/lib/page/selectors/roundsGrid";
+import { useWalk } from "@/lib/page/state/history/useWalk";
+import { usePausable } from "@/lib/page/state/neighbours/pauses";
+import type { Tab } from "@/lib/page/state/tab";
+import { useDisplayed, useTab, useTabState } from "@/lib/page/state/useTab";
+import type { View } from "@/lib/trace/view";
+import { rareMarks } from "./marks";
+
+export function useGrid(widthRem: number, isAimedAt: boolean) {
+  const tab = useTab();
+  const held = useWalk((state) => state.held);
+  const presence = useTabState(({ members, online }) => ({ members, online }));
+  const pausable = usePausable();
+  const isTouched = useMedia("(pointer: coarse)");
+  const drawn = useRef<{ readonly view: View; readonly columns: readonly Column[] } | null>(null);
+  return useDisplayed(({ view: displayed, held: isPast }) => {
+    const [live, before, pauses] = [tab.session.store.getState().view, drawn.current, pausesOf(tab)];
+    const view = held === null ? displayed : steadyView(held, before?.view ?? displayed, live, displayed);
+    const rows = gridRows(view, live, presence, pausable, pauses.ranAt);
+    if (!isPast) note(pauses, rows, view.height);
+    const hasButtons = rows.some(({ control }) => control !== null);
+    const plan = gridPlan({ widthRem, seats: rows.length, digits: String(view.height).length, hasButtons, isTouched });
+    const mayStand = before !== null && before.view.seatedFrom === view.seatedFrom && before.view.height <= view.height;
+    const stands = mayStand && (held === null ? isAimedAt && !isPast : showsEnd(before.columns, held, plan.columns));
+    const plain = stands ? standingColumns(before.columns, view, plan.columns) : gridColumns(view, plan.columns, held);
+    drawn.current = { view, columns: plain };
+    const gaps = [
+      ...(isPast ? withStopped(pauses.gaps, rows, live.height) : pauses.gaps),
+      ...gapsAroundMissedTurns(view),
+    ];
+    const columns = plain.filter((it) => !isOutdated(it, held, live)).map((it) => withAbsences(it, rows, gaps));
+    return {
+      plan,
+      rows,
+      columns,
+      heldAt: columns.findIndex((it) => isSamePlace(it, held)),
+      rare: rareMarks(columns.flatMap(({ cells }) => cells.flatMap((marks) => marks ?? []))),
+      isBehind: held === null && (columns.at(-1)?.height ?? view.height) < view.tip.height,
+    };
+  });
+}
+
+/** Whether the first `count` columns show the held round, and how its height has ended. */
+function showsEnd(columns: readonly Column[], held: Place, count: number): boolean {
+  const own = columns.slice(0, count).filter(({ height }) => height === held.height);
+  return own.some((it) => isSamePlace(it, held)) && own.at(-1)?.outcome === "final";
+}
+
+/** What a page has seen of pauses. No trace records the pause of another validator, so the page remembers it. */
+interface Pauses {
+  readonly session: number;
+  readonly ranAt: Map<string, number>;
+  gaps: readonly Gap[];
+}
+
+/** Outside the grid, which is gone while another view is open. */
+const remembered = new WeakMap<Tab, Pauses>();
+
+function pausesOf(tab: Tab): Pauses {
+  const [known, session] = [remembered.get(tab), tab.log.session()];
+  const pauses = known?.session === session ? known : { session, ranAt: new Map(), gaps: [] };
+  remembered.set(tab, pauses);
+  return pauses;
+}
+
+function note(pauses: Pauses, rows: readonly GridRow[], height: number): void {
+  pauses.gaps = withStopped(pauses.gaps, rows, height);
+  for (const { signingKey, isPaused } of rows) if (!isPaused) pauses.ranAt.set(signingKey, height);
+}

@@ -1,0 +1,83 @@
+/**
+ * Explains the cells of the Rounds grid in which a vote is missing. A quorum needs only some of the votes, so a missing
+ * vote is either not needed, or part of a gap in which its validator had stopped.
+ */
+import type { View } from "@/lib/trace/view";
+import { failureOf } from "./failure";
+import type { GridRow } from "./gridRows";
+import { failedRounds } from "./rounds";
+import type { Column, Mark } from "./roundsGrid";
+
+/** The heights `from` to `to`, both inclusive. */
+export interface Gap {
+  readonly signingKey: string;
+  readonly from: number;
+  readonly to: number;
+  readonly mark: "paused" | "stopped";
+}
+
+/** Several for each seat of the largest table. */
+const GAPS_MAX = 256;
+
+/** The known gaps, with those of the validators that are stopped now. A sandbox that is rewound loses the later ones. */
+export function withStopped(known: readonly Gap[], rows: readonly GridRow[], height: number): readonly Gap[] {
+  const now = rows.flatMap(({ signingKey, since, isPaused }): Gap[] =>
+    since === null ? [] : [{ signingKey, from: since, to: height, mark: isPaused ? "paused" : "stopped" }],
+  );
+  const isReplaced = (old: Gap) => now.some((it) => it.signingKey === old.signingKey && it.from <= old.from);
+  return [...known.filter((it) => it.to <= height && !isReplaced(it)), ...now].slice(-GAPS_MAX);
+}
+
+/** A hidden page does not see a pause, but the rounds show it: a missed turn, and no sign of that validator around it. */
+export function gapsAroundMissedTurns(view: View): readonly Gap[] {
+  const failed = [...view.failed, ...failedRounds(view).map((it) => ({ ...it, height: view.height }))];
+  const gaps: Gap[] = [];
+  for (const round of failed) {
+    const { height, drawn, committer, nullified } = round;
+    const seat = drawn?.proposer ?? committer;
+    const signingKey = view.table?.validators[seat]?.signingKey;
+    if (signingKey === undefined || height < view.seatedFrom || nullified.some((it) => it.seat === seat)) continue;
+    if (gapAt(gaps, signingKey, height) || failureOf(view, round).seat !== seat) continue;
+    const signs = heightsWithSigns(view, seat);
+    const from = Math.max(view.seatedFrom, ...signs.filter((it) => it <= height).map((it) => it + 1));
+    const to = Math.min(view.height, ...signs.filter((it) => it > height).map((it) => it - 1));
+    if (from <= height) gaps.push({ signingKey, from, to, mark: "stopped" });
+  }
+  return gaps;
+}
+
+function heightsWithSigns({ blocks, decided, seats }: View, seat: number): readonly number[] {
+  const active = [
+    ...blocks.filter(({ signers, proposer }) => proposer === seat || signers?.includes(seat)),
+    ...decided.filter(({ committer, attested }) => committer === seat || attested.some((it) => it.seat === seat)),
+  ];
+  return [seats[seat]?.votedAt ?? 0, ...active.map(({ height }) => height)];
+}
+
+const gapAt = (gaps: readonly Gap[], signingKey: string, height: number): Gap | undefined =>
+  gaps.find((it) => it.signingKey === signingKey && it.from <= height && height <= it.to);
+
+export function withAbsences(column: Column, rows: readonly GridRow[], gaps: readonly Gap[]): Column {
+  const cells = column.cells.map((marks, seat) => {
+    const row = rows[seat];
+    if (marks === null || row === undefined) return marks;
+    const gap = gapAt(gaps, row.signingKey, column.height);
+    if (gap !== undefined) return marks.some(isVote) ? marks : [...marks, gap.mark];
+    // A validator that has stopped followed the chain until its gap began.
+    const follows = row.isFollowing || row.since !== null || marks.some(isVote);
+    return follows && column.isRecorded ? withSpare(column, marks) : marks;
+  });
+  return { ...column, cells };
+}
+
+const isAttestation = (mark: Mark): boolean => mark.startsWith("attest");
+
+export const isVote = (mark: Mark): boolean => isAttestation(mark) || mark === "finality" || mark === "skip";
+
+function withSpare({ outcome, seen }: Column, marks: readonly Mark[]): readonly Mark[] {
+  if (outcome !== "final") return seen?.certificates.nullify && marks.length === 0 ? ["spareSkip"] : marks;
+  if (marks.includes("skip")) return marks;
+  const before = marks.filter((mark) => mark !== "finality");
+  const attestation = marks.some(isAttestation) ? [] : (["spareAttest"] as const);
+  return [...before, ...attestation, marks.includes("finality") ? "finality" : "spareFinality"];
+}
