@@ -1,10 +1,11 @@
 "use client";
-/** Counts of what this tab has verified since the page was opened. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { countOf } from "@/lib/base/words";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import type { CheckedView } from "@/lib/trace/view";
+/** Counts of what this tab has verified since the page was opened. */
+import { RuleLinks } from "./ruleLinks";
 
 const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [
   ["messages", "messages with valid signatures", "Each is verified before it is processed (P26)."],
@@ -38,7 +39,9 @@ export function Checked() {
           <div key={key} className="flex flex-col">
             <dt className="order-2 text-sm">
               {what}
-              <span className="block text-muted text-xs">{how}</span>
+              <span className="block text-muted text-xs">
+                <RuleLinks text={how} />
+              </span>
             </dt>
             <dd className="order-1 flex items-center gap-2 font-mono text-2xl">
               {checked[key]} <Tick of="verified" className="size-4" />

@@ -6,9 +6,11 @@ import { Sentence } from "@/components/live/sentence";
 import { Scroller } from "@/components/ui/scroller";
 import { Segmented } from "@/components/ui/segmented";
 import { GLOSSARY } from "@/lib/page/state/display/glossary";
+import { Answers } from "./answers";
 import { Checked } from "./checked";
 import { Legend } from "./legend";
 import { Phases } from "./phases";
+import { RuleLinks } from "./ruleLinks";
 
 export const LearnView = () => (
   <Scroller label="Learn" className="min-h-0 flex-1 overflow-y-auto p-4">
@@ -18,6 +20,7 @@ export const LearnView = () => (
         <Sentence className="my-2 max-w-none!" />
         <Phases />
       </div>
+      <Answers />
       <Checked />
       <Legend />
       <Glossary />
@@ -47,7 +50,9 @@ function Glossary() {
         {GLOSSARY.map((term) => (
           <div key={term.word} className="grid gap-x-6 gap-y-1 py-2.5 sm:grid-cols-[11rem_1fr]">
             <dt className="font-medium">{term.word}</dt>
-            <dd className="max-w-prose text-muted">{term[way]}</dd>
+            <dd className="max-w-prose text-muted">
+              <RuleLinks text={term[way]} />
+            </dd>
           </div>
         ))}
       </dl>
