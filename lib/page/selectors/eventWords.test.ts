@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { BlockId } from "@/lib/protocol/chain/ids";
-import { hexId } from "@/lib/protocol/chain/testing/samples";
+import { hexId, keyOf } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, peerUp, proposed, tableOf, txId } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { eventLine, isMainEvent } from "./eventWords";
@@ -41,6 +41,11 @@ describe("events in words", () => {
     ],
     [{ type: "tx", id: txId(7), status: { type: "unknown" } }, "Transaction 0707: not known here", null],
     [{ type: "accused", seat: 1, height: 4, round: 2 }, "Ben signed two conflicting messages", "#4 round 2"],
+    [
+      { type: "accused", seat: 1, height: 4, round: 2, signingKey: keyOf(9) },
+      "A former validator signed two conflicting messages",
+      "#4 round 2",
+    ],
     [
       {
         type: "refused",

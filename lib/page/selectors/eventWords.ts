@@ -61,6 +61,14 @@ const STATUS_WORDS: Readonly<Record<TxStatus["type"], string>> = {
 
 type Of<T extends TraceEvent["type"]> = Extract<TraceEvent, { type: T }>;
 
+/** The seat may have changed hands since the event. */
+function accusedLine(event: Of<"accused">, table: View["table"]): EventLine {
+  const { signingKey = table?.validators[event.seat]?.signingKey } = event;
+  const seat = table?.validators.findIndex((it) => it.signingKey === signingKey) ?? event.seat;
+  const who = seat < 0 ? "A former validator" : calledIn(table?.validators, seat);
+  return line("fault", `${who} signed two conflicting messages`, event, seat < 0 ? null : seat);
+}
+
 export function eventLine(event: TraceEvent, table: View["table"]): EventLine {
   const name = (seat: number | null) => (seat === null ? "an observer" : calledIn(table?.validators, seat));
   switch (event.type) {
@@ -102,7 +110,7 @@ export function eventLine(event: TraceEvent, table: View["table"]): EventLine {
     case "healed":
       return line("fault", `A fault of ${name(event.seat)} ${HEALED_WORDS[event.why]}`, null, event.seat);
     case "accused":
-      return line("fault", `${name(event.seat)} signed two conflicting messages`, event, event.seat);
+      return accusedLine(event, table);
     default:
       return line(null, otherWords(event, name), null, "seat" in event ? event.seat : null);
   }
