@@ -7,17 +7,19 @@ import { ActionButton } from "@/components/shell/bars";
 import { Invitation } from "@/components/shell/shareDialog";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { useInheritedFocus } from "@/components/ui/focusReturn";
+import { handFocusOn, useInheritedFocus } from "@/components/ui/focusReturn";
 import { CLOCK_RADIUS } from "@/lib/page/ring/ringPlan";
+import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
-import { type Lobby as LobbyState, lobbyOf } from "@/lib/page/state/joining/lobby";
+import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
+import { useHostPresence } from "@/lib/page/state/joining/useHostPresence";
 import { useLobbyRole } from "@/lib/page/state/joining/useLobbyRole";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TabState, UserError } from "@/lib/validator/session/state";
 import { keptOut } from "@/lib/validator/session/userError";
 import { Admission } from "./admission";
 import { JoinSteps } from "./joinSteps";
-import { LobbyActions, openAnotherTab } from "./lobbyActions";
+import { LobbyActions, openAnotherTab, StartNow } from "./lobbyActions";
 import { LobbySeatNode } from "./lobbySeat";
 import { NameField } from "./nameField";
 import { Welcome } from "./welcome";
@@ -30,7 +32,8 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   const obstacle = useTabState(keptOut);
   const mode = useLiveView((view) => view.mode.type);
   const role = useLobbyRole();
-  const lobby = lobbyOf(state, role === "guest");
+  const host = useHostPresence(role === "guest");
+  const lobby = lobbyOf(state, role === "guest" && host === "here");
   const isWatching = mode === "observing";
   // Who comes back to a running table passes here for a moment, and would see an invitation flash by.
   const isOpen = state.room !== null && state.room.phase !== "sealed";
@@ -84,9 +87,9 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
             {lobby.unreached}
           </p>
         )}
+        {isGuest && !lobby.isFounding && <WithoutHost lobby={lobby} host={host} />}
         <LobbyRing lobby={lobby} mayFill={isHost} />
         {isCrowd(lobby.seats.length) && <Arrived lobby={lobby} />}
-        {isGuest && !lobby.isFounding && <WithoutHost />}
       </section>
       {isHost && (
         <>
@@ -145,16 +148,26 @@ function Watching({
   );
 }
 
-/** A guest cannot tell which member is the host, or whether the host is still here. */
-const WithoutHost = () => (
-  <p className="mt-4 text-balance text-center text-muted text-sm">
-    {"If the host has left, share this table to fill it, or "}
-    <a href="/" target="_blank" rel="noreferrer" className="text-ink underline underline-offset-2">
-      start your own
-    </a>
-    .
-  </p>
-);
+function WithoutHost({ lobby, host }: { readonly lobby: LobbyState; readonly host: HostPresence }) {
+  const { words, isOffered } = host === "here" ? { words: null, isOffered: false } : withoutHost(lobby, host);
+  return (
+    <div aria-live="polite" className="mx-auto w-full max-w-sm shrink-0">
+      {words !== null && (
+        <div ref={handFocusOn} className="flex flex-col gap-2 rounded-lg border border-line bg-panel p-3">
+          <p className="font-medium">{words}</p>
+          {isOffered && <StartNow lobby={lobby} />}
+          <p className="text-muted text-sm">
+            {"You can also "}
+            <a href="/" target="_blank" rel="noreferrer" className="text-ink underline underline-offset-2">
+              start your own
+            </a>
+            {" table."}
+          </p>
+        </div>
+      )}
+    </div>
+  );
+}
 
 /** The names that a crowded ring has no room for. */
 const Arrived = ({ lobby }: { readonly lobby: LobbyState }) => (

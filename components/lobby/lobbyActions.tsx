@@ -37,13 +37,12 @@ export const openAnotherTab = (roomCode: string): void =>
   void window.open(inviteUrl("", roomCode, null, "another"), "_blank", "noreferrer");
 
 function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
-  const { practice, session, roomCode } = useTab();
+  const { practice, roomCode } = useTab();
   const [isFilling, setFilling] = useState(false);
   const starter = starterOf(roomCode);
   const free = lobby.seats.length - lobby.takenCount;
   const isLost = useTabState(({ online }) => online !== true);
   const practising = useTabState((state) => state.practice);
-  const losesSealing = useTabState(({ room }) => isTooFewToSeal(room?.params, lobby.takenCount));
   const more = Math.min(free, PRACTICE_MAX - practising);
   // At a table by invitation, the creator decides which validators have a seat.
   if (lobby.isByInvitation && starter === null) return null;
@@ -74,14 +73,22 @@ function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
           {`This page runs ${countOf(practising, "practice validator")}, which is its limit. Fill the other seats with people, or from another page.`}
         </p>
       )}
-      {(starter !== null || lobby.mayStart) && lobby.takenCount > 0 && (
-        <>
-          <Button size="lg" disabled={isLost} onClick={() => void session.begin(starter)}>
-            <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
-          </Button>
-          <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
-        </>
-      )}
+      {(starter !== null || lobby.mayStart) && lobby.takenCount > 0 && <StartNow lobby={lobby} />}
+    </>
+  );
+}
+
+export function StartNow({ lobby }: Pick<LobbyActionsProps, "lobby">) {
+  const { session, roomCode } = useTab();
+  const free = lobby.seats.length - lobby.takenCount;
+  const isLost = useTabState(({ online }) => online !== true);
+  const losesSealing = useTabState(({ room }) => isTooFewToSeal(room?.params, lobby.takenCount));
+  return (
+    <>
+      <Button size="lg" disabled={isLost} onClick={() => void session.begin(starterOf(roomCode))}>
+        <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
+      </Button>
+      <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
     </>
   );
 }

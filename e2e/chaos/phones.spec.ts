@@ -54,6 +54,7 @@ test("a guest has one seat, cannot start the table, and returns after a lock", a
   await expect(notices(first.page).getByText("This page was loaded over plain http")).toBeVisible();
   await page.goto("about:blank");
   await expect(first.page.getByText("1 of 4 seats taken")).toBeVisible(SOON);
+  await expect(first.page.getByText(/^The host is away/)).toBeVisible({ timeout: JOIN_MS });
   await expect(first.page.getByRole("link", { name: "start your own" })).toBeVisible();
   await page.goto(`/r/${room}`);
   await expect(button(page, "Start now with 2 seats")).toBeVisible({ timeout: JOIN_MS });

@@ -45,7 +45,7 @@ import { pollOf } from "@/lib/network/signaling/polls";
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
 import { isRemoteId, saySchema, sideField } from "@/lib/network/signaling/remote";
-import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
+import { HOST_SESSIONS_HEADER, HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { ENDPOINT_COST, type Endpoint, eventsCost, messagesCost, OFFER_COST } from "./costs";
 import { bill, charge, type Hub, listen } from "./hub";
 
@@ -115,7 +115,11 @@ async function lookHandler(hub: Hub, request: ApiRequest, code: RoomCode): Reply
   const snapshot = fault === undefined ? await lookAt(hub, code) : err(fault);
   if (!snapshot.ok) return snapshot;
   const response = jsonResponse(toJson(snapshotSchema, snapshot.value));
-  if ((await hub.rooms.find(code))?.room.isHosted) response.headers.set(HOSTED_HEADER, "1");
+  const room = (await hub.rooms.find(code))?.room;
+  if (room?.isHosted) {
+    response.headers.set(HOSTED_HEADER, "1");
+    response.headers.set(HOST_SESSIONS_HEADER, JSON.stringify(room.hostSessions ?? []));
+  }
   return ok(response);
 }
 

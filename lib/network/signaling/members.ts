@@ -24,6 +24,8 @@ export const ROOM_IDLE_MS = 24 * 3_600_000;
 const SEAT_PLACES_MIN = 16;
 /** Departed sessions remembered. For a forgotten one, a late presence could list it again for {@link PRESENCE_MS}. */
 const DEPARTED_MAX = 256;
+/** Each tab and each reload of the host's browser is a session. A response header lists them all, in about 1 KB. */
+const HOST_SESSIONS_MAX = 16;
 
 /**
  * Takes a verified presence: adds a session, updates a member, or, if the presence is known already, only renews it.
@@ -64,6 +66,16 @@ export function link(step: RoomStep, session: SessionId, links: readonly PublicK
   const member = step.room.members.get(session);
   if (member === undefined) return step;
   return changed(step, { members: new Map(step.room.members).set(session, { ...member, links }) });
+}
+
+/** Remembers that a session is the host's. The caller has checked the starter's secret. */
+export function markHost(step: RoomStep, session: SessionId): RoomStep {
+  const { hostSessions = [], members } = step.room;
+  // Sessions that have left come first, and so are forgotten first.
+  const others = hostSessions
+    .filter((other) => other !== session)
+    .toSorted((a, b) => Number(members.has(a)) - Number(members.has(b)));
+  return changed(step, { hostSessions: [...others, session].slice(-HOST_SESSIONS_MAX) });
 }
 
 export function depart(step: RoomStep, session: SessionId, reason: "left" | "expired" | "replaced"): RoomStep {

@@ -162,6 +162,8 @@ export const signalMessageSchema = z.discriminatedUnion("type", [
   /** Without the secret, the sender must have the seat that may start (starter.ts). */
   z.strictObject({ type: z.literal("start"), starter: z.optional(starterField) }),
   z.strictObject({ type: z.literal("admit"), starter: starterField, seatKey: keyField }),
+  /** The session belongs to a page of the table's host (starter.ts). */
+  z.strictObject({ type: z.literal("host"), starter: starterField, session: sessionField }),
   linksSchema,
 ]);
 export type SignalMessage = z.output<typeof signalMessageSchema>;

@@ -13,7 +13,7 @@ import type { ProvenRecord } from "./checks";
 import type { SessionId } from "./fields";
 import { acknowledge, listRecord, settle, start } from "./founding";
 import { keepOffer } from "./keptOffers";
-import { depart, enter, expire, link, ROOM_IDLE_MS, see, silentIn } from "./members";
+import { depart, enter, expire, link, markHost, ROOM_IDLE_MS, see, silentIn } from "./members";
 import type { SignedAcknowledgement } from "./messages";
 import type { Offer } from "./offer";
 import { claim } from "./pinning";
@@ -30,6 +30,8 @@ export type RoomInput =
   | { readonly type: "start" }
   /** The caller has checked the starter's secret. */
   | { readonly type: "admit"; readonly seatKey: PublicKey }
+  /** The caller has checked the starter's secret. */
+  | { readonly type: "host"; readonly session: SessionId }
   | { readonly type: "acknowledge"; readonly acknowledgement: Verified<SignedAcknowledgement> }
   | { readonly type: "record"; readonly proven: Verified<ProvenRecord> }
   /** The caller has checked that the genesis owns the room code, and that the sender is one of its founders. */
@@ -71,6 +73,8 @@ function handle(step: RoomStep, input: RoomInput, nowMs: number): RoomStep {
       return start(step);
     case "admit":
       return admit(step, input.seatKey);
+    case "host":
+      return markHost(step, input.session);
     case "acknowledge":
       return acknowledge(step, input.acknowledgement);
     case "record":

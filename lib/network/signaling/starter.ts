@@ -11,6 +11,10 @@ export const longestSeated = (seats: readonly PublicKey[], members: readonly Pre
 
 /**
  * Marks a table that a person has created in the web app, in `POST /api/rooms` and in the response to `GET /api/rooms/:code`.
- * Its guests' pages offer no way to fill or start it. It is a header because older releases refuse unknown fields.
+ * Its guests' pages offer no way to fill it, and the start only if the host stays away. It is a header because older
+ * releases refuse unknown fields.
  */
 export const HOSTED_HEADER = "x-roundtable-hosted";
+
+/** In the same response: the sessions of the host's pages, as a JSON array. The host is away while none is a member. */
+export const HOST_SESSIONS_HEADER = "x-roundtable-host-sessions";

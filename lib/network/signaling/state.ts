@@ -36,6 +36,8 @@ export interface Room {
   readonly admitted?: readonly PublicKey[] | undefined;
   /** A person has created the table in the web app (starter.ts). */
   readonly isHosted?: boolean | undefined;
+  /** The newest sessions of the host's pages, whether they are members or have left. */
+  readonly hostSessions?: readonly SessionId[] | undefined;
   /** The starter has asked to start with the seats taken so far. */
   readonly starting: boolean;
   /** The number of the next draft. */

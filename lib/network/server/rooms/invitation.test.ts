@@ -6,8 +6,8 @@ import hostedLobby from "@/lib/network/server/testing/hostedLobby.json";
 import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { RoomSnapshot } from "@/lib/network/signaling/messages";
-import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
-import { presenceOf, seatKeyOf } from "@/lib/network/signaling/testing/roomFixtures";
+import { HOST_SESSIONS_HEADER, HOSTED_HEADER } from "@/lib/network/signaling/starter";
+import { presenceOf, seatKeyOf, sessionOf } from "@/lib/network/signaling/testing/roomFixtures";
 import { keyOf } from "./entry";
 import { createRoomFiles } from "./roomFiles";
 import { inputFromJson, inputToJson } from "./storedRoom";
@@ -58,6 +58,22 @@ test.each([
 ])("a restarted server knows whether a table has a host: %j", async (headers, isHosted) => {
   const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
   expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
+});
+
+test("only the starter's secret names a session of the host, and a restarted server remembers the session", async () => {
+  const server = restarted();
+  const { code, starter } = await (await server.ask("rooms", {}, { headers: { [HOSTED_HEADER]: "1" } })).json();
+  const response = await server.signal(
+    code,
+    streamId(1),
+    { type: "host", starter: "0".repeat(32), session: sessionOf(1) },
+    { type: "host", starter, session: sessionOf(2) },
+  );
+  expect(await response.json()).toMatchObject({ refused: [{ index: 0, problem: { code: "not-starter" } }] });
+  const { headers } = await restarted().ask("room", undefined, { code });
+  expect(headers.get(HOST_SESSIONS_HEADER)).toBe(JSON.stringify([sessionOf(2)]));
+  const input = { type: "host", session: sessionOf(2) } as const;
+  expect(inputFromJson(inputToJson(input))).toEqual(input);
 });
 
 test.each([

@@ -127,8 +127,8 @@ export function moveRoomFiles(folder: string, fromPort: number, toPort: number):
   }
 }
 
-const summaryOf = ({ attempt, revision, starting, aliveMs }: Room): string =>
-  [attempt, revision, starting, Math.floor(aliveMs / RENEW_MS)].join(" ");
+const summaryOf = ({ attempt, revision, starting, hostSessions, aliveMs }: Room): string =>
+  [attempt, revision, starting, hostSessions, Math.floor(aliveMs / RENEW_MS)].join(" ");
 
 const hasRecord = ({ members }: Room): boolean =>
   Array.from(members.values()).some(({ presence }) => presence.networkId !== null);

@@ -36,13 +36,14 @@ interface Sender {
 /**
  * Refuses the request with `unknown-room` only. Each message is accepted or refused by itself; the response lists the
  * refusals:
- * - all but `alive`, `start` and `admit`: `unknown-session` if the sender has not joined the room, `rate-limited` per session;
+ * - all but `alive`, `start`, `admit` and `host`: `unknown-session` if the sender has not joined the room, `rate-limited` per session;
  * - `presence`, `leave`, `links`, `envelope`: `foreign-session` if another stream has joined with the session;
  * - `presence`: also the refusals of `join` that concern a presence or a seat;
  * - `envelope`: `clock-off`, `malformed` (another room), `wrong-version`, `bad-signature`, `unknown-recipient`;
  * - `acknowledge`: `bad-signature`, `wrong-attempt`;
  * - `sealed`: `bad-record`, `wrong-network`, `records-full`;
  * - `start`: `not-starter`, `too-few-seats`, `room-sealed`, `room-closed`;
+ * - `host`: `not-starter`;
  * - `admit`: `not-starter`, `room-full`, `room-sealing`, `room-sealed`, `room-closed`, `malformed` (not by invitation).
  * @param address pays for invalid signatures
  */
@@ -90,6 +91,7 @@ function isKnown(entry: RoomEntry, { stream }: Sender, message: SignalMessage): 
     case "sealed":
     case "start":
     case "admit":
+    case "host":
       return false;
     default:
       return unreachable(message);
@@ -140,6 +142,10 @@ async function take(sender: Sender, message: SignalMessage): Promise<Refusal | u
       return mayStart(sender, message.starter)
         ? apply(sender, { type: "admit", seatKey: message.seatKey })
         : refuse("not-starter", "admitting a joiner requires the starter's secret");
+    case "host":
+      return mayStart(sender, message.starter)
+        ? apply(sender, { type: "host", session: message.session })
+        : refuse("not-starter", "naming a session of the host requires the starter's secret");
     default:
       return unreachable(message);
   }

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
 import { userErrorOf } from "@/lib/validator/session/userError";
-import { distinctName, lobbyOf, practiceWords } from "./lobby";
+import { distinctName, lobbyOf, practiceWords, withoutHost } from "./lobby";
 
 const members = [0, 1, 2].map(memberOf);
 const keys = members.flatMap(({ seatKey }) => (seatKey === null ? [] : [seatKey]));
@@ -123,6 +123,16 @@ describe("the lobby", () => {
       "Ada has no connection with Ben. The relay is off.",
     );
     expect(wordsOf({ online: false })).toBe("Ada has no connection with Ben.");
+  });
+
+  test.each<[number, "away" | "gone", Partial<TabState>, string, boolean]>([
+    [0, "away", {}, "The host is away. After a minute, you can start the table.", false],
+    [0, "gone", {}, "The host has been away for a minute, so you can start the table.", true],
+    [1, "gone", {}, "The host has been away for a minute, so Ada can start the table.", false],
+    [0, "gone", { room: { ...room, seatsMax: 3 } }, "The host is away.", false],
+    [0, "gone", { room: { ...room, byInvitation: true } }, "The host is away. Only the host can admit joiners.", false],
+  ])("tells seat %i who may start while the host is %s: %j", (seat, presence, changes, words, isOffered) => {
+    expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
   });
 
   test("is empty before the server has spoken", () => {

@@ -8,6 +8,7 @@ import { listWords } from "@/lib/page/selectors/rounds";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import type { TabState } from "@/lib/validator/session/state";
 import { relayFaultWords } from "@/lib/validator/session/userError";
+import type { HostPresence } from "./hostPresence";
 
 export interface LobbySeat {
   readonly seat: number;
@@ -47,7 +48,7 @@ type Known = Pick<
 
 export function lobbyOf(
   { room, members, lobbySeats, acknowledged, self, freed, linkage, ...ways }: Known,
-  isGuest = false,
+  awaitsHost = false,
 ): Lobby {
   const hasStarted = room?.phase === "sealed";
   // A table that started early has no free seats left.
@@ -86,7 +87,7 @@ export function lobbyOf(
       ? JOINING
       : isAdmissible
         ? WAITING
-        : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, isGuest),
+        : sentenceOf(seats.length, taken, isFounding, { freed, linkage }, awaitsHost),
     unreached: isFounding || hasStarted || linkage === null ? null : unreachedWords(linkage, taken, remedyOf(ways)),
   };
 }
@@ -124,6 +125,23 @@ function presentOf({ seats, takenCount }: Lobby): readonly string[] {
   return seats.flatMap(({ taken }) => (taken === null ? [] : [taken.isSelf ? "you" : taken.name]));
 }
 
+/**
+ * What a guest reads while the host is not there, and whether this guest may start the table. Only the guest who has been
+ * seated longest may, as the server requires, so that a class does not race for the button.
+ */
+export function withoutHost(
+  { seats, takenCount, mayStart, isByInvitation }: Lobby,
+  presence: Exclude<HostPresence, "here">,
+): { readonly words: string; readonly isOffered: boolean } {
+  const first = seats.find(({ taken }) => taken?.isPractice === false)?.taken;
+  if (isByInvitation) return { words: "The host is away. Only the host can admit joiners.", isOffered: false };
+  if (first == null || takenCount === seats.length) return { words: "The host is away.", isOffered: false };
+  const who = mayStart ? "you" : first.name;
+  return presence === "away"
+    ? { words: `The host is away. After a minute, ${who} can start the table.`, isOffered: false }
+    : { words: `The host has been away for a minute, so ${who} can start the table.`, isOffered: mayStart };
+}
+
 /** The server reports that the table has started, but this tab has not read the signed genesis yet. */
 const JOINING = "The table is running, and this tab is joining it.";
 
@@ -141,7 +159,7 @@ function sentenceOf(
   taken: readonly Taken[],
   isFounding: boolean,
   { freed, linkage }: Pick<Known, "freed" | "linkage">,
-  isGuest: boolean,
+  awaitsHost: boolean,
 ): string {
   const missing = taken.filter(({ hasAcknowledged }) => !hasAcknowledged).map(({ name }) => name);
   if (isFounding)
@@ -155,7 +173,7 @@ function sentenceOf(
       ? `${free <= 0 ? "All seats are taken." : "An early start was requested."} The table starts when ${quorumWords(taken.length)} are connected to each other.`
       : free <= 0
         ? "All seats are taken. The table is about to start."
-        : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}${isGuest ? ", or when the host starts it" : ""}.`;
+        : `${taken.length} of ${countOf(size, "seat")} taken. The table starts when ${free === 1 ? "the last one is" : "all are"}${awaitsHost ? ", or when the host starts it" : ""}.`;
   return freed === null ? now : `${freedWords(freed)} ${now}`;
 }
 
