@@ -3,7 +3,7 @@
 import { type MouseEvent, type PointerEvent, useRef } from "react";
 import { chooseMarks } from "@/lib/page/selectors/markChoice";
 import type { Timeline } from "@/lib/page/selectors/timeline";
-import { columnAt, placeOf } from "@/lib/page/selectors/timelinePlan";
+import { bordersIn, columnAt, placeOf } from "@/lib/page/selectors/timelinePlan";
 import { Arrows } from "./arrows";
 import { Columns } from "./columns";
 import { LaneNames } from "./laneNames";
@@ -33,7 +33,10 @@ export function Lanes({ timeline, sight, seats, heldMs }: LanesProps) {
     <div className="flex min-h-64 flex-1 overflow-y-auto">
       <LaneNames seats={seats} />
       <div className="relative min-w-0 flex-1 touch-pan-y overflow-hidden" {...drag}>
-        <Columns timeline={timeline} at={at} />
+        <Columns
+          timeline={timeline}
+          at={(ms, column) => placeOf(ms, column, timeline, bordersIn(sight.scale), sight.span)}
+        />
         <div className="relative mt-12 h-[calc(100%-3rem)] min-h-40">
           <Stretches timeline={timeline} seats={seats} at={at} />
           {heldMs !== undefined && <Cursor place={at(heldMs, Math.max(0, columnAt(timeline, heldMs)))} />}

@@ -2,7 +2,7 @@
 /** An overview of the whole timeline, with failed rounds and the visible part. A click moves there. */
 import type { MouseEvent } from "react";
 import type { Timeline } from "@/lib/page/selectors/timeline";
-import { columnAt, extentOf, placeOf } from "@/lib/page/selectors/timelinePlan";
+import { bordersIn, columnAt, extentOf, placeOf } from "@/lib/page/selectors/timelinePlan";
 import type { Sight } from "./useSight";
 
 export function Minimap({ timeline, sight }: { readonly timeline: Timeline; readonly sight: Sight }) {
@@ -10,7 +10,7 @@ export function Minimap({ timeline, sight }: { readonly timeline: Timeline; read
   const whole = extentOf(timeline, scale);
   const within = (part: number): number => Math.min(1, Math.max(0, part));
   const place = (ms: number): number =>
-    within(placeOf(ms, Math.max(0, columnAt(timeline, ms)), timeline, scale, whole));
+    within(placeOf(ms, Math.max(0, columnAt(timeline, ms)), timeline, bordersIn(scale), whole));
   const left = within((span.from - whole.from) / Math.max(1, whole.length));
   const right = within((span.from + span.length - whole.from) / Math.max(1, whole.length));
   function onClick(event: MouseEvent<HTMLElement>): void {

@@ -88,10 +88,11 @@ const Controls = ({ sight, onFollow }: ControlsProps) => (
   <div className="flex flex-wrap items-center gap-2 border-line border-b px-4 py-2">
     <Segmented
       label="Scale"
-      className="w-68 shrink-0"
+      className="shrink-0 *:flex-auto"
       value={sight.scale}
       onChange={sight.setScale}
       options={[
+        { value: "order", label: "In order" },
         { value: "true", label: "True time" },
         { value: "aligned", label: "Aligned by round" },
       ]}

@@ -38,8 +38,8 @@ const MAIN_MAX_PX = 960;
 
 /** @param heldMs time of the held view; undefined while it is live */
 export function useSight(timeline: Timeline, heldMs: number | undefined): Sight {
-  const [scale, setScale] = useState<Scale>("true");
-  const [length, setLength] = useState(() => spanStart("true", roomPx()));
+  const [scale, setScale] = useState<Scale>("order");
+  const [length, setLength] = useState(() => spanStart(scale, roomPx()));
   const [anchor, setAnchor] = useState<Anchor | null>(null);
   const span = bounded(spanOf(), timeline, scale);
 

@@ -51,6 +51,7 @@ test("a failed round is explained, gone back to, exported, and decided again els
 
   // The timeline names the seat and the reason.
   await open(page, "Timeline");
+  await page.getByText("True time").click();
   await expect(page.getByRole("region", { name: "Why a round failed" })).toContainText(
     new RegExp(`No (commitment|proposal) .*\\(seat ${away}\\)`, "i"),
   );

@@ -166,7 +166,7 @@ describe("a timeline", () => {
   test("keeps something in sight, wherever it is moved and however it is scaled", () => {
     fc.assert(
       fc.property(
-        fc.constantFrom<Scale>("true", "aligned"),
+        fc.constantFrom<Scale>("true", "aligned", "order"),
         fc.integer(),
         fc.integer({ min: -5, max: 1_000_000 }),
         (scale, from, length) => {
@@ -195,8 +195,8 @@ describe("a timeline", () => {
     expect(edgeOf(anchorAt(0, before, "aligned"), after)).toBe(0);
   });
 
-  test("shows a moment of the past in sight, with what led to it, in both scales", () => {
-    for (const scale of ["true", "aligned"] as const) {
+  test("shows a moment of the past in sight, with what led to it, in every scale", () => {
+    for (const scale of ["true", "aligned", "order"] as const) {
       const whole = extentOf(timeline, scale);
       const placeIn = (ms: number) => {
         const span = around(ms, timeline, scale, whole.length / 4);
@@ -209,14 +209,24 @@ describe("a timeline", () => {
     }
   });
 
+  test("in order, gives a round's votes equal steps inside their column, however close they came", () => {
+    // One vote came before its round, one at the round's start, two together, and one after the round's end.
+    const times = [-5, 0, 1_990, 1_991, 1_991, 1_999, 2_040];
+    const marks = times.map((at, seq) => ({ seq, at, seat: 0, sign: "attest", column: 0 }) as const);
+    const column = { height: 1, round: 0, startMs: 0, endMs: 2_000, outcome: "final", words: "", seq: 0 } as const;
+    const round = { columns: [column], marks, stretches: [], fromMs: -5, untilMs: 2_040 };
+    const places = times.map((at) => placeOf(at, 0, round, "order", { from: 0, length: 1 }));
+    expect(places.map((place) => Math.round(100 * place))).toEqual([14, 28, 42, 56, 56, 70, 84]);
+  });
+
   test("finds the moment of a place again", () => {
-    for (const scale of ["true", "aligned"] as const)
+    for (const scale of ["true", "aligned", "order"] as const)
       for (const ms of [1_000, 3_200, 7_500, 9_900])
         expect(Math.abs(momentAt(whereIs(ms, timeline, scale), timeline, scale) - ms)).toBeLessThanOrEqual(100);
   });
 
-  test("places later moments further right, in both scales", () => {
-    for (const scale of ["true", "aligned"] as const) {
+  test("places later moments further right, in every scale", () => {
+    for (const scale of ["true", "aligned", "order"] as const) {
       const span = latest(timeline, scale, extentOf(timeline, scale).length);
       const places = timeline.marks.map(({ at, column }) => placeOf(at, column, timeline, scale, span));
       expect(places).toEqual(places.toSorted((a, b) => a - b));

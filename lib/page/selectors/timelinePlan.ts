@@ -1,28 +1,37 @@
 /** The geometry of the timeline: which part of it is visible, and where a moment stands in it. */
-import type { Column, Timeline } from "./timeline";
+import type { Timeline } from "./timeline";
 
-/** "true": every millisecond has the same width. "aligned": every round has the same width. */
-export type Scale = "true" | "aligned";
+/**
+ * "true": every millisecond has the same width. "aligned": every round has the same width. "order": so has every step
+ * within a round, from one moment with marks to the next, because a round's votes take only a sliver of its time.
+ */
+export type Scale = "true" | "aligned" | "order";
 
 export interface Span {
-  /** Milliseconds since the Unix epoch, or columns from 0 when aligned. */
+  /** Milliseconds since the Unix epoch, or columns from 0 in the other scales. */
   readonly from: number;
   readonly length: number;
 }
 
 /** The part that is visible at first: a few rounds. */
-const SPAN_START: Readonly<Record<Scale, number>> = { true: 12_000, aligned: 6 };
-export const SPAN_MIN: Readonly<Record<Scale, number>> = { true: 200, aligned: 1 };
+const SPAN_START: Readonly<Record<Scale, number>> = { true: 12_000, aligned: 6, order: 4 };
+export const SPAN_MIN: Readonly<Record<Scale, number>> = { true: 200, aligned: 1, order: 0.25 };
 /** The marks of a round would overlap in a narrower second. */
 const SECOND_MIN_PX = 70;
+/** A round of four validators has about ten steps. */
+const ORDERED_ROUND_MIN_PX = 140;
 
 /** The part that is visible at first, limited by the width in pixels. */
-export const spanStart = (scale: Scale, widthPx: number): number =>
-  scale === "true"
-    ? Math.min(SPAN_START.true, Math.round((1_000 * widthPx) / SECOND_MIN_PX))
-    : Math.min(SPAN_START.aligned, Math.max(SPAN_MIN.aligned, Math.floor(widthPx / SECOND_MIN_PX)));
+export function spanStart(scale: Scale, widthPx: number): number {
+  if (scale === "true") return Math.min(SPAN_START.true, Math.round((1_000 * widthPx) / SECOND_MIN_PX));
+  const columnPx = scale === "order" ? ORDERED_ROUND_MIN_PX : SECOND_MIN_PX;
+  return Math.min(SPAN_START[scale], Math.max(1, Math.floor(widthPx / columnPx)));
+}
 
-/** In the aligned scale later moments stand at the edge of their round, so that rounds stay apart. */
+/** The scale that places the borders of rounds. In order, a mark at a round's first moment stands a step inside. */
+export const bordersIn = (scale: Scale): Scale => (scale === "order" ? "aligned" : scale);
+
+/** Outside true time, later moments stand at the edge of their round, so that rounds stay apart. */
 const FULL = 0.98;
 
 export const extentOf = ({ columns, fromMs, untilMs }: Timeline, scale: Scale): Span =>
@@ -47,7 +56,7 @@ const HELD_AT = 0.75;
 export type Anchor =
   | { readonly scale: "true"; readonly fromMs: number }
   /** So many columns after the start of the column whose first event is `seq`. */
-  | { readonly scale: "aligned"; readonly seq: number; readonly columns: number };
+  | { readonly scale: "aligned" | "order"; readonly seq: number; readonly columns: number };
 
 export function anchorAt(from: number, { columns }: Timeline, scale: Scale): Anchor {
   if (scale === "true") return { scale, fromMs: from };
@@ -66,12 +75,13 @@ export function edgeOf(anchor: Anchor, { columns }: Timeline): number {
 }
 
 /** The time at that position of the scale. */
-export function momentAt(at: number, { columns, untilMs }: Timeline, scale: Scale): number {
+export function momentAt(at: number, timeline: Timeline, scale: Scale): number {
   if (scale === "true") return at;
-  const index = Math.min(Math.max(0, Math.floor(at)), columns.length - 1);
-  const column = columns[index];
-  if (column === undefined) return untilMs;
-  return column.startMs + Math.min(Math.max(0, at - index), 1) * ((column.endMs ?? untilMs) - column.startMs);
+  const index = Math.min(Math.max(0, Math.floor(at)), timeline.columns.length - 1);
+  const stops = stopsOf(index, timeline, scale);
+  const steps = withinOne((at - index) / FULL) * (stops.length - 1);
+  const [fromMs = timeline.untilMs, toMs = fromMs] = stops.slice(Math.floor(steps));
+  return fromMs + (steps % 1) * (toMs - fromMs);
 }
 
 /** Limits the span, so that a part of the trace stays visible and the zoom stays in range. */
@@ -88,13 +98,40 @@ export function bounded(span: Span, timeline: Timeline, scale: Scale): Span {
 /** The position as a fraction of the visible width: 0 at the left edge, 1 at the right. @param column of the moment */
 export function placeOf(atMs: number, column: number, timeline: Timeline, scale: Scale, span: Span): number {
   if (scale === "true") return (atMs - span.from) / span.length;
-  return (column + withinColumn(atMs, timeline.columns[column], timeline.untilMs) - span.from) / span.length;
+  return (column + withinColumn(atMs, stopsOf(column, timeline, scale)) - span.from) / span.length;
 }
 
-function withinColumn(atMs: number, column: Column | undefined, nowMs: number): number {
-  if (column === undefined) return 0;
-  const lasted = Math.max(1, (column.endMs ?? nowMs) - column.startMs);
-  return Math.min(Math.max((atMs - column.startMs) / lasted, 0), 1) * FULL;
+function withinColumn(atMs: number, stops: readonly number[]): number {
+  if (stops.length === 0) return 0;
+  const found = stops.findIndex((stopMs, at) => at > 0 && stopMs >= atMs);
+  const next = found < 0 ? stops.length - 1 : found;
+  const [fromMs = 0, toMs = 0] = stops.slice(next - 1, next + 1);
+  const part = toMs > fromMs ? withinOne((atMs - fromMs) / (toMs - fromMs)) : Number(atMs >= toMs && stops.length > 2);
+  return ((next - 1 + part) / (stops.length - 1)) * FULL;
+}
+
+const withinOne = (part: number): number => Math.min(Math.max(part, 0), 1);
+
+/** The moments that divide a column into equal steps, its start and its end included. Votes may lie outside their round. */
+function stopsOf(index: number, timeline: Timeline, scale: Scale): readonly number[] {
+  const column = timeline.columns[index];
+  if (column === undefined) return [];
+  const marked = scale === "order" ? (markedMoments(timeline)[index] ?? []) : [];
+  const endMs = column.endMs ?? timeline.untilMs;
+  return [Math.min(column.startMs, marked[0] ?? endMs), ...marked, Math.max(endMs, marked.at(-1) ?? endMs)];
+}
+
+const MARKED = new WeakMap<Timeline, readonly (readonly number[])[]>();
+
+/** For each column, the distinct times of its marks, ascending. Computed once, because every mark asks. */
+function markedMoments(timeline: Timeline): readonly (readonly number[])[] {
+  const known = MARKED.get(timeline);
+  if (known !== undefined) return known;
+  const sets = timeline.columns.map(() => new Set<number>());
+  for (const { at, column } of timeline.marks) sets[column]?.add(at);
+  const moments = sets.map((set) => [...set].toSorted((a, b) => a - b));
+  MARKED.set(timeline, moments);
+  return moments;
 }
 
 /** The position of a moment on the whole scale. */
