@@ -38,6 +38,11 @@ export function Lanes({ timeline, sight, seats, heldMs }: LanesProps) {
           at={(ms, column) => placeOf(ms, column, timeline, bordersIn(sight.scale), sight.span)}
         />
         <div className="relative mt-12 h-[calc(100%-3rem)] min-h-40">
+          <div aria-hidden className="pointer-events-none absolute inset-0 flex flex-col">
+            {seats.map((seat) => (
+              <span key={seat} className="flex-1 border-line border-t" />
+            ))}
+          </div>
           <Stretches timeline={timeline} seats={seats} at={at} />
           {heldMs !== undefined && <Cursor place={at(heldMs, Math.max(0, columnAt(timeline, heldMs)))} />}
           <Arrows timeline={timeline} seats={seats} at={at} />

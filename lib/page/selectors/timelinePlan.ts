@@ -14,7 +14,7 @@ export interface Span {
 }
 
 /** The part that is visible at first: a few rounds. */
-const SPAN_START: Readonly<Record<Scale, number>> = { true: 12_000, aligned: 6, order: 4 };
+const SPAN_START: Readonly<Record<Scale, number>> = { true: 12_000, aligned: 6, order: 5 };
 export const SPAN_MIN: Readonly<Record<Scale, number>> = { true: 200, aligned: 1, order: 0.25 };
 /** The marks of a round would overlap in a narrower second. */
 const SECOND_MIN_PX = 70;
