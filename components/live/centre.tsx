@@ -22,7 +22,7 @@ export function Centre() {
     <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center @max-[27rem]:-mt-1">
       {!isUnknown && (
         <>
-          <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted">
+          <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted presenting:text-[max(0.6875rem,2.7cqw)]">
             round {round}
             {/* A small ring has no room for them. */}
             <span className="@max-[27rem]:sr-only">
@@ -30,14 +30,14 @@ export function Centre() {
               {skipped > 0 && ` · ${skipped} skipped`}
             </span>
           </span>
-          <span className="font-semibold text-[clamp(1.25rem,6.6cqw,2.5rem)] leading-none tracking-tight">
+          <span className="font-semibold text-[clamp(1.25rem,6.6cqw,2.5rem)] leading-none tracking-tight presenting:text-[7.6cqw]">
             #{height}
           </span>
         </>
       )}
       <span
         className={cn(
-          "mt-1 flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.3cqw,0.875rem)]",
+          "mt-1 flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.3cqw,0.875rem)] presenting:text-[max(0.6875rem,3.2cqw)]",
           SIGNS[sign].color,
         )}
       >

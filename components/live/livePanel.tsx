@@ -8,7 +8,7 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
-import { useLab, useTab } from "@/lib/page/state/useTab";
+import { useLab, useTab, useView } from "@/lib/page/state/useTab";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
 
@@ -16,6 +16,13 @@ const Lesson = later(
   () => import("@/components/present/lesson").then((it) => it.Lesson),
   <Loading what="the lesson" />,
 );
+
+/** From this many seats on, the grid is two tables side by side, and says more on a projector than the ring. */
+const GRID_FIRST_SEATS_MIN = 13;
+
+/** The panel's width in a presentation, as a class. */
+export const usePresentedWidth = (): string =>
+  useView(({ table }) => ((table?.n ?? 0) < GRID_FIRST_SEATS_MIN ? "w-[46%]" : "w-[58.5%]"));
 
 export function LivePanel({ className }: { readonly className?: string }) {
   const { replay } = useTab();

@@ -13,7 +13,7 @@ import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab } from "@/lib/page/state/useTab";
 import { Composer } from "./composer";
-import { LivePanel } from "./livePanel";
+import { LivePanel, usePresentedWidth } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
 import { TallyCaption } from "./tallyCaption";
@@ -25,13 +25,17 @@ export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
   const isHeld = useWalk(({ held }) => held !== null);
   const isWide = useWide();
+  const presentedWidth = usePresentedWidth();
   useKeptPace();
   const takesAny = useTab().replay === undefined;
   return (
     <div className="flex min-h-0 flex-1 flex-col md:flex-row">
       {/* In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls. */}
-      <div className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto">
-        <div className={cn("contents", isHeld && "upright:hidden")}>
+      <div
+        data-presenting={isPresenting || undefined}
+        className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto"
+      >
+        <div className={cn("@container shrink-0", isHeld && "upright:hidden")}>
           <Sentence />
         </div>
         {isSeatTable ? <AsTable /> : <AsRing />}
@@ -42,7 +46,7 @@ export function LiveView() {
         <LivePanel
           className={cn(
             "shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3",
-            isPresenting ? "w-[58.5%]" : "w-[44%]",
+            isPresenting ? presentedWidth : "w-[44%]",
           )}
         />
       )}
@@ -53,7 +57,7 @@ export function LiveView() {
 /** The counters stand in the ring's corners, or below it where the view is too narrow for that. */
 const AsRing = () => (
   <div className="@container relative flex flex-1 flex-col md:min-h-80">
-    <Ring className="aspect-square max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1" />
+    <Ring className="aspect-square max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1 presenting:mb-7" />
     <div className="flex justify-between gap-4 pt-3 *:max-w-48 md:pointer-events-none md:inset-x-0 md:bottom-0 md:pt-0 md:@max-[38rem]:-mt-7 md:@max-[38rem]:h-19 md:@min-[38rem]:absolute">
       <TallyCaption kind="attest" />
       <TallyCaption kind="finality" className="items-end text-right" />

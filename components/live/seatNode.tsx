@@ -163,6 +163,7 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         // Where a name lies on the clock, the halo keeps it readable.
         "flex flex-col leading-tight [text-shadow:0_0_3px_var(--page),0_0_3px_var(--page),0_0_3px_var(--page)]",
         n > 10 ? "max-w-18 text-2xs" : "max-w-28 text-xs",
+        n <= 8 && "presenting:max-w-[25cqw] presenting:text-[max(0.75rem,3.8cqw)]/[1.15]",
         isBeside(seat, n)
           ? "absolute -translate-y-1/2 max-sm:@max-[20rem]:max-w-[min(4.25rem,26vw-1.5rem)]"
           : "items-center text-center",
@@ -182,16 +183,16 @@ const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
       {/* Below the lowest seat there is room for one more line only. */}
       <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>
         {isSkipped && (
-          <span className="w-max max-w-full text-warn">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
+          <span className="w-max max-w-full text-warn presenting:text-xs">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
         )}
         {isCommitter && <span className="font-medium text-commit">committer</span>}
         {isProposer && <span className="font-medium text-propose">proposer</span>}
         {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
           <span
-            // A small ring leaves out the normal states.
+            // A small ring and a presentation leave out the normal states.
             className={cn(
               "truncate",
-              isNormal && "@max-[25rem]:hidden",
+              isNormal && "presenting:hidden @max-[25rem]:hidden",
               isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
             )}
           >

@@ -31,17 +31,26 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
   return (
     <div
       className={cn(
-        "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center gap-0.5 text-balance",
-        isSmall ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs" : "min-h-17 sm:min-h-18 md:h-18",
+        // The height is fixed, so that the ring stands still. A longer text extends into the ring's empty top.
+        "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center-safe gap-0.5 text-balance",
+        isSmall
+          ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs"
+          : "min-h-17 sm:min-h-18 md:h-18 presenting:@max-[36rem]:h-22",
         className,
       )}
     >
       {hasDraw && (
-        <p className="text-base sm:text-xl">
+        <p className="text-base sm:text-xl presenting:text-[clamp(1.1875rem,3.7cqw,1.5rem)]/tight">
           <Parts parts={draw} />
         </p>
       )}
-      <p className={hasDraw ? "text-muted text-sm max-sm:min-h-10" : "text-lg"}>
+      <p
+        className={
+          hasDraw
+            ? "text-muted text-sm max-sm:min-h-10 presenting:text-[clamp(0.8125rem,2.7cqw,1rem)]/tight"
+            : "text-lg presenting:text-[clamp(1rem,3.4cqw,1.25rem)]/tight"
+        }
+      >
         <Parts parts={isOver ? AFTERWARDS : explained} />
         {phase === "rest" && !hasLeft && !isHeld && <ExitIdle />}
       </p>

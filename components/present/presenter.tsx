@@ -37,7 +37,7 @@ export function Presenter() {
         className="flex shrink-0 flex-wrap items-center gap-x-3 gap-y-2 border-line border-b bg-panel px-4 py-0.5 text-sm"
       >
         <Smartphone className="size-4 text-muted" aria-hidden />
-        <p role="status" className="min-w-0 flex-1">
+        <p role="status" className="min-w-0 flex-1 basis-64">
           {isPhoneHere ? "Your phone advances the lesson." : "Presenting: PageDown advances the lesson."}
         </p>
         {!isPhoneHere && (

@@ -7,7 +7,7 @@ import { X } from "lucide-react";
 import { useRef } from "react";
 import { Details, titleOf } from "@/components/inspect/details";
 import { Overview } from "@/components/inspect/overview";
-import { LivePanel } from "@/components/live/livePanel";
+import { LivePanel, usePresentedWidth } from "@/components/live/livePanel";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Scroller } from "@/components/ui/scroller";
@@ -25,7 +25,8 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
   const isWide = useWide();
   const [view] = useViewId();
   const { isPresenting } = useShell();
-  const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? "w-[58.5%]" : "w-[min(40%,46rem)]";
+  const presentedWidth = usePresentedWidth();
+  const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? presentedWidth : "w-[min(40%,46rem)]";
   const panel = useRef<HTMLElement>(null);
   // The button disappears with the details, so the panel takes the focus.
   const close = () => {
