@@ -1,7 +1,7 @@
 /** Gives each page a content security policy with a fresh nonce. Next calls it before it renders the page. */
 import { type NextRequest, NextResponse } from "next/server";
 import { NONCE_HEADER, pagePolicy } from "@/lib/network/http/policy";
-import { isMissingFromManual } from "@/lib/page/manual/files";
+import { isMissingFromManual, ruleAt } from "@/lib/page/manual/files";
 
 const PAGE_NAME = /^\/(r|m|remote|replay|sandbox)(?=\/|$)/i;
 
@@ -10,6 +10,8 @@ export function proxy(request: NextRequest): NextResponse {
   const pathname = request.nextUrl.pathname.replace(PAGE_NAME, (name) => name.toLowerCase());
   if (pathname !== request.nextUrl.pathname)
     return NextResponse.redirect(new URL(`${pathname}${request.nextUrl.search}`, request.url));
+  const rule = ruleAt(pathname);
+  if (rule !== undefined) return NextResponse.redirect(new URL(rule, request.url));
   const nonce = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64");
   const policy = pagePolicy(nonce, process.env.NODE_ENV === "development", pathname);
   const headers = new Headers(request.headers);

@@ -8,6 +8,17 @@ test("every link, anchor and image of the manual resolves", async ({ baseURL, re
   expect((await request.get("/docs/..%2Fpackage.json")).status()).toBe(404);
 });
 
+test("a rule's ID leads to the rule, which prints in dark ink from the dark theme", async ({ page }) => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.goto("/docs/rules/P8");
+  const heading = page.getByRole("heading", { name: "P8 Attest" });
+  await expect(heading).toBeInViewport();
+  await expect(heading).toHaveCSS("color", "rgb(242, 245, 248)");
+  await page.emulateMedia({ media: "print" });
+  await expect(heading).toHaveCSS("color", "rgb(11, 15, 20)");
+  await expect(page.getByRole("navigation")).toHaveCount(0);
+});
+
 test("an unknown address says so, and the keyboard leads past the navigation to all pages", async ({ page }) => {
   expect((await page.goto("/docs/guides/unknown"))?.status()).toBe(404);
   await expect(page.getByRole("heading", { name: "The manual has no such page" })).toBeVisible();

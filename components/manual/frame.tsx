@@ -18,7 +18,7 @@ interface FrameProps {
 /** The anchors of headings have no capitals. */
 const TEXT_ID = "Text";
 
-const SIDE = "sticky top-0 hidden max-h-dvh w-56 shrink-0 overflow-y-auto px-1 py-8 text-sm";
+const SIDE = "sticky top-0 hidden max-h-dvh w-56 shrink-0 overflow-y-auto px-1 py-8 text-sm print:hidden!";
 
 export function Frame({ chapters, page, query, children }: FrameProps) {
   const sections = [...(page?.headings.values() ?? [])].filter(({ depth }) => depth === 2);
@@ -29,11 +29,11 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
     </details>
   ));
   return (
-    <div className="mx-auto max-w-[88rem] px-5 sm:px-8">
-      <a href={`#${TEXT_ID}`} className="absolute -top-20 rounded-md bg-panel px-4 py-2 focus:top-2">
+    <div className="mx-auto max-w-[88rem] px-5 sm:px-8 print:px-0">
+      <a href={`#${TEXT_ID}`} className="absolute -top-20 rounded-md bg-panel px-4 py-2 focus:top-2 print:hidden">
         Skip to the text
       </a>
-      <header className="flex flex-wrap items-center gap-x-4 gap-y-2 border-line border-b py-2.5">
+      <header className="flex flex-wrap items-center gap-x-4 gap-y-2 border-line border-b py-2.5 print:hidden">
         <a href="/" className="touchable flex items-center gap-2.5 font-semibold">
           <Mark /> Roundtable
         </a>
@@ -59,11 +59,11 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
           <Links entries={sections} current={undefined} />
         </Folded>
       )}
-      <div className="flex items-start gap-8">
+      <div className="flex items-start gap-8 print:block">
         <nav aria-label="Contents" className={`${SIDE} lg:block`}>
           {contents}
         </nav>
-        <main id={TEXT_ID} className="manual min-w-0 max-w-4xl flex-1 pt-8 pb-16">
+        <main id={TEXT_ID} className="manual min-w-0 max-w-4xl flex-1 pt-8 pb-16 print:max-w-none print:p-0">
           {children}
         </main>
         {sections.length > 0 && (
@@ -85,7 +85,7 @@ interface FoldedProps {
 
 /** Replaces a side column in a narrow window. */
 const Folded = ({ name, className, children }: FoldedProps) => (
-  <nav aria-label={name} className={`border-line border-b ${className}`}>
+  <nav aria-label={name} className={`border-line border-b print:hidden ${className}`}>
     <details>
       <summary className="py-3 font-medium">{name}</summary>
       <div className="pb-3 pl-4">{children}</div>

@@ -88,7 +88,7 @@ function drawLink({ href, text, tokens }: Tokens.Link, page: Page): ReactNode {
 
 const Wide = ({ children }: { readonly children: ReactNode }) => (
   // biome-ignore lint/a11y/noNoninteractiveTabindex: What scrolls has to be reachable by keyboard.
-  <div tabIndex={0} className="min-w-0 flex-1 overflow-x-auto">
+  <div tabIndex={0} className="min-w-0 flex-1 overflow-x-auto print:overflow-visible">
     {children}
   </div>
 );
@@ -101,7 +101,7 @@ function drawCode({ lang, text }: Tokens.Code): ReactNode {
       <Wide>
         <pre className="px-2 py-1.5 font-mono text-sm">{text}</pre>
       </Wide>
-      <CopyButton variant="ghost" size="icon" label="Copy the code" text={text} />
+      <CopyButton variant="ghost" size="icon" label="Copy the code" text={text} className="print:hidden" />
     </div>
   );
 }

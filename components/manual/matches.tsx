@@ -1,13 +1,14 @@
 /** The results of a search in the manual. */
 import { countOf } from "@/lib/base/words";
-import type { Found, Match } from "@/lib/page/manual/manual";
+import type { Found, Match } from "@/lib/page/manual/search";
 
-export function Matches({ inHeadings, inText }: Found) {
-  const count = inHeadings.length + inText.length;
+export function Matches({ definitions, inHeadings, inText }: Found) {
+  const count = definitions.length + inHeadings.length + inText.length;
   return (
     <>
       <h1>{countOf(count, "section")} found</h1>
       {count === 0 && <p>Try fewer or shorter words.</p>}
+      <Group name="Definitions" matches={definitions} />
       <Group name="In headings" matches={inHeadings} />
       <Group name="In the text" matches={inText} />
     </>
@@ -19,10 +20,14 @@ function Group({ name, matches }: { readonly name: string; readonly matches: rea
   return (
     <>
       <h2>{name}</h2>
-      <ul>
-        {matches.map(({ href, title, pageTitle, depth }) => (
+      <ul className="matches">
+        {matches.map(({ href, title, pageTitle, depth, excerpt }) => (
           <li key={href}>
             <a href={href}>{title}</a> {depth > 1 && <span className="text-muted">in {pageTitle}</span>}
+            <span className="block text-[0.875rem] text-muted">
+              {/* biome-ignore lint/suspicious/noArrayIndexKey: The parts of an excerpt never move. */}
+              {excerpt.map((part, at) => (at % 2 === 0 ? part : <mark key={at}>{part}</mark>))}
+            </span>
           </li>
         ))}
       </ul>

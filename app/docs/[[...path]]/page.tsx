@@ -4,7 +4,8 @@ import { Frame } from "@/components/manual/frame";
 import { Markdown } from "@/components/manual/markdown";
 import { Matches } from "@/components/manual/matches";
 import { HOME } from "@/lib/page/manual/addresses";
-import { type Page, search, servedManual } from "@/lib/page/manual/manual";
+import { type Page, servedManual } from "@/lib/page/manual/manual";
+import { search } from "@/lib/page/manual/search";
 import "./manual.css";
 
 interface Props {

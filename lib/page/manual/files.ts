@@ -1,7 +1,7 @@
 /** The files of the manual, which have the same paths in a checkout and in the package. `files` in package.json names them too. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { HOME, placeOf } from "./addresses";
+import { anchorOf, HOME, placeOf } from "./addresses";
 
 /**
  * Only these folders and kinds of files are published. Running an example leaves keys and dependencies in its folder, and
@@ -35,6 +35,20 @@ const addresses = fromFiles((files) => new Set(Array.from(files.keys(), (path) =
 
 export const isMissingFromManual = (address: string): boolean =>
   address.startsWith(`${HOME}/`) && !addresses().has(address);
+
+const RULE_HEADING = /^#+ (([A-Z]\d+) .+)$/gm;
+
+const rules = fromFiles((files) => {
+  const places = new Map<string, string>();
+  for (const [path, text] of files)
+    for (const [, title = "", id = ""] of path.startsWith("docs/specification/") ? text.matchAll(RULE_HEADING) : [])
+      places.set(`${HOME}/rules/${id.toLowerCase()}`, `${placeOf(path).address}#${anchorOf(title)}`);
+  return places;
+});
+
+/** For an address such as `/docs/rules/P8`, that of the specification's heading which begins with the ID. */
+export const ruleAt = (address: string): string | undefined =>
+  address.startsWith(`${HOME}/rules/`) ? rules().get(address.toLowerCase()) : undefined;
 
 /** The text of each file, by its path. The comments keep Next from tracing the whole checkout. */
 export function readManualFiles(root = shared.roundtableManual ?? "."): ReadonlyMap<string, string> {

@@ -1,4 +1,4 @@
-/** The parsed manual: its pages, its table of contents, and the search. Only the server runs this. */
+/** The parsed manual: its pages and its table of contents. Only the server runs this. */
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import { present } from "@/lib/base/assert";
 import { anchorOf, HOME, placeOf, targetOf } from "./addresses";
@@ -12,8 +12,15 @@ export interface Entry {
 export interface Heading extends Entry {
   readonly anchor: string;
   readonly depth: number;
-  /** The Markdown up to the next heading, in lower case, for the search. */
-  text: string;
+  /** The text up to the next heading, for the search. */
+  readonly passages: Passage[];
+}
+
+/** A paragraph, an item of a list, a row of a table, or a block of code, as plain text. */
+export interface Passage {
+  readonly text: string;
+  /** The terms that the passage defines. */
+  readonly terms: readonly string[];
 }
 
 export interface Page extends Entry {
@@ -58,7 +65,7 @@ const childrenOf = (token: MarkedToken): readonly MarkedToken[] =>
   token.type === "list" ? token.items : known("tokens" in token ? token.tokens : []);
 
 const textOf = (token: MarkedToken): string =>
-  childrenOf(token).map(textOf).join("") || ("text" in token ? token.text : "");
+  childrenOf(token).map(textOf).join("") || ("text" in token && token.type !== "html" ? token.text : "");
 
 function pageOf(href: string, path: string, tokens: readonly Token[]): Page {
   const headings = new Map<Token, Heading>();
@@ -66,19 +73,40 @@ function pageOf(href: string, path: string, tokens: readonly Token[]): Page {
   let heading: Heading | undefined;
   for (const token of known(tokens)) {
     if (token.type !== "heading") {
-      if (heading !== undefined) heading.text += token.raw.toLowerCase();
+      heading?.passages.push(...passagesOf(token, path));
       continue;
     }
     const title = textOf(token);
     let anchor = anchorOf(title);
     for (let i = 1; taken.has(anchor); i++) anchor = `${anchorOf(title)}-${i}`;
     taken.add(anchor);
-    heading = { title, anchor, depth: token.depth, href: `${href}#${anchor}`, text: "" };
+    heading = { title, anchor, depth: token.depth, href: `${href}#${anchor}`, passages: [] };
     headings.set(token, heading);
   }
   const [first] = headings.values();
   return { href, path, title: first?.title ?? path, tokens: known(tokens), headings };
 }
+
+const GLOSSARY = "docs/concepts/glossary.md";
+
+/** The glossary defines what it prints in bold, and a row of a reference table defines the names in its first cell. */
+function passagesOf(token: MarkedToken, path: string): readonly Passage[] {
+  if (token.type === "space" || token.type === "html") return [];
+  if (token.type === "list") return token.items.flatMap((item) => passagesOf(item, path));
+  if (token.type !== "table") {
+    const terms = path === GLOSSARY ? textsOf("strong", token).flatMap((bold) => bold.split(",")) : [];
+    return [{ text: textOf(token), terms }];
+  }
+  return token.rows.map((row) => {
+    const cells = row.map(({ tokens }) => known(tokens));
+    const first = path.startsWith("docs/reference/") ? (cells[0] ?? []) : [];
+    const texts = cells.map((cell) => cell.map(textOf).join("")).filter((text) => text !== "");
+    return { text: texts.join(" · "), terms: first.flatMap((part) => textsOf("codespan", part)) };
+  });
+}
+
+const textsOf = (type: MarkedToken["type"], token: MarkedToken): readonly string[] =>
+  token.type === type ? [textOf(token)] : childrenOf(token).flatMap((child) => textsOf(type, child));
 
 /** The lists of links on the first page, each under its heading. */
 function chaptersOf({ tokens, path }: Page): readonly Chapter[] {
@@ -93,35 +121,4 @@ function chaptersOf({ tokens, path }: Page): readonly Chapter[] {
     if (token.type === "list") chapters.at(-1)?.entries.push(...entriesIn(token));
   }
   return chapters;
-}
-
-export interface Match extends Heading {
-  readonly pageTitle: string;
-}
-
-export interface Found {
-  /** These headings contain one of the words, and together with their page's title and address all of them. Higher ones come first. */
-  readonly inHeadings: readonly Match[];
-  /** The other sections with all words. Flags, variables and error codes have no headings. */
-  readonly inText: readonly Match[];
-}
-
-/** Each word costs a pass over the manual. */
-const WORDS_MAX = 16;
-
-export function search({ pages }: Manual, query: string): Found {
-  const words = [...new Set(query.toLowerCase().match(/[\p{L}\p{N}_-]+(\.\w+)*/gu))].slice(0, WORDS_MAX);
-  const inHeadings: Match[] = [];
-  const inText: Match[] = [];
-  for (const { title: pageTitle, href, headings } of pages.values()) {
-    const page = `${pageTitle} ${href}`.toLowerCase();
-    const matches = (text: string): boolean =>
-      words.every((word) => page.includes(word) || text.includes(word)) && words.some((word) => text.includes(word));
-    for (const heading of headings.values()) {
-      const title = heading.title.toLowerCase();
-      if (matches(title)) inHeadings.push({ ...heading, pageTitle });
-      else if (matches(`${title} ${heading.text}`)) inText.push({ ...heading, pageTitle });
-    }
-  }
-  return { inHeadings: inHeadings.toSorted((a, b) => a.depth - b.depth), inText };
 }
