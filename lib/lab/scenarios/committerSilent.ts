@@ -1,10 +1,10 @@
 /** The whitepaper's first edge case: the validator whose turn it is does not commit. */
+
 import { committerOf } from "@/lib/protocol/chain/delegation";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { withoutOne } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
 import { timeoutWords, withheldFrom } from "./waiting";
-
-const NO_COMMITMENT = 1;
 
 export const committerSilent: Scenario = {
   id: "committer-silent",
@@ -13,7 +13,7 @@ export const committerSilent: Scenario = {
   needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
     what: "commitment",
-    reason: NO_COMMITMENT,
+    reason: REASON.noCommitment,
     culprit: ({ committer }) => committer,
     next: nextCommitter,
     waits: (scene) => timeoutWords(scene, nextTurn(scene)),

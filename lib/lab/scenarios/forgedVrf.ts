@@ -1,10 +1,9 @@
 /** A commitment with a forged VRF proof does not verify and is ignored (P3, P5). */
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import { afterwards } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
 import { always, failedRounds, fresh, name, some } from "./sight";
-
-const NO_COMMITMENT = 1;
 
 const forger = ({ liars }: Scene): number | null => liars[0] ?? null;
 
@@ -12,7 +11,7 @@ const refused = (scene: Scene) =>
   failedRounds(scene).find(
     ({ committer, nullified }) =>
       committer === forger(scene) &&
-      nullified.some(({ seat, reason }) => seat !== committer && reason === NO_COMMITMENT),
+      nullified.some(({ seat, reason }) => seat !== committer && reason === REASON.noCommitment),
   );
 
 export const forgedVrf: Scenario = {

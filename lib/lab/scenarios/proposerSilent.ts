@@ -1,12 +1,12 @@
 /** The whitepaper's second edge case: a seat is drawn and does not propose. */
+
 import { drawModulus } from "@/lib/protocol/chain/delegation";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import { withoutOne } from "./oneMessage";
 import type { Scenario, Scene } from "./scenario";
 import { name } from "./sight";
 import { about } from "./waiting";
-
-const NO_PROPOSAL = 2;
 
 export const proposerSilent: Scenario = {
   id: "proposer-silent",
@@ -15,7 +15,7 @@ export const proposerSilent: Scenario = {
   needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
     what: "proposal",
-    reason: NO_PROPOSAL,
+    reason: REASON.noProposal,
     culprit: ({ drawn }) => drawn?.proposer,
     next: nextProposer,
     waits: drawWords,

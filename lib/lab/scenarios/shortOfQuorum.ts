@@ -1,5 +1,6 @@
 /** The whitepaper's third edge case: too few have signed when the round ends. */
 
+import { REASON } from "@/lib/protocol/chain/votes";
 import type { FailedRoundView } from "@/lib/trace/view";
 import { afterwards } from "./oneMessage";
 import { askWords, blocking, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
@@ -7,13 +8,11 @@ import type { Scenario, Scene } from "./scenario";
 import { always, failedFor, some } from "./sight";
 import { timeoutWords, withheldFrom } from "./waiting";
 
-const NO_QUORUM = 5;
-
 /** The failed round that lacked attestations. On a busy machine others may fail because votes arrive late. */
 const meant = (scene: Scene): FailedRoundView | undefined =>
   failedFor(
     scene,
-    NO_QUORUM,
+    REASON.noQuorum,
     ({ attested, height }) => height >= withheldFrom(scene) && attested.length < (scene.view.table?.q ?? 0),
   );
 
