@@ -29,6 +29,7 @@ import { PlaceLink } from "./placeLink";
 import { Raw } from "./raw";
 import { Transactions } from "./transactions";
 import { useBlock } from "./useBlock";
+import { useSimulatedBeta } from "./useSimulatedBeta";
 import { VerifyPanel } from "./verifyPanel";
 
 const DerivedBlocks = later(
@@ -44,7 +45,6 @@ export interface BlockPageProps {
 }
 
 export function BlockPage({ book, height, onTransaction }: BlockPageProps) {
-  const { isSandbox } = useTab();
   const tip = useView((view) => view.tip.height);
   const isComing = useView((view) => isOnItsWay(view, height));
   const pruned = useView((view) => prunedBlockWords(view, height));
@@ -73,13 +73,11 @@ export function BlockPage({ book, height, onTransaction }: BlockPageProps) {
         <Missing>
           {asked.type === "absent"
             ? `Your validator does not have block ${height}.`
-            : isSandbox
-              ? "Blocks of a sandbox cannot be verified, because it does not use real signatures."
-              : `Your validator cannot respond now: ${asked.detail}.`}
+            : `Your validator cannot respond now: ${asked.detail}.`}
         </Missing>
       </div>
     );
-  return <Loaded detail={asked.value} table={table} onTransaction={onTransaction} />;
+  return <Loaded key={asked.value.blockId} detail={asked.value} table={table} onTransaction={onTransaction} />;
 }
 
 interface LoadedProps {
@@ -122,19 +120,22 @@ function Loaded({ detail, table, onTransaction }: LoadedProps) {
   );
 }
 
-const Story = ({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) => (
-  <div className="flex flex-col gap-6 p-4 [&>section]:mt-0">
-    <Amendment detail={detail} />
-    <BlockRounds detail={detail} />
-    <Draw detail={detail} facts={facts} />
-    <CertificateRow detail={detail} facts={facts} />
-    <EthereumBlocks height={detail.header.height} />
-    <Namespaces detail={detail} />
-    <VerifyPanel detail={detail} />
-    <GrowthPanel detail={detail} />
-    <Header detail={detail} facts={facts} />
-  </div>
-);
+function Story({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
+  const { isSandbox } = useTab();
+  return (
+    <div className="flex flex-col gap-6 p-4 [&>section]:mt-0">
+      <Amendment detail={detail} />
+      <BlockRounds detail={detail} />
+      <Draw detail={detail} facts={facts} />
+      <CertificateRow detail={detail} facts={facts} />
+      <EthereumBlocks height={detail.header.height} />
+      <Namespaces detail={detail} />
+      <VerifyPanel detail={detail} />
+      {!isSandbox && <GrowthPanel detail={detail} />}
+      <Header detail={detail} facts={facts} />
+    </div>
+  );
+}
 
 function Amendment({ detail }: { readonly detail: BlockDetail }) {
   const lines = amendedBy(detail);
@@ -150,10 +151,13 @@ function EthereumBlocks({ height }: { readonly height: number }) {
   return useEthereum() === null ? null : <DerivedBlocks height={height} />;
 }
 
-function Draw({ detail: { header }, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
+function Draw({ detail, facts }: { readonly detail: BlockDetail; readonly facts: BlockFacts }) {
   const table = useView((view) => view.table);
-  const { beta, proof } = facts;
-  if (table === null) return null;
+  const simulated = useSimulatedBeta(detail);
+  const { header } = detail;
+  const { proof } = facts;
+  if (table === null || simulated === null) return null;
+  const beta = simulated ?? facts.beta;
   return (
     <Section title="The draw">
       <DrawWords table={table} draw={{ height: header.height, round: header.round, beta }} />

@@ -28,24 +28,26 @@ export interface CheckProps {
   readonly steps: readonly CheckStep[];
   /** Null while the verification runs. */
   readonly holds: boolean | null;
+  /** The block is a sandbox's, so no real signature was checked. */
+  readonly isSimulated?: boolean;
 }
 
 export interface CheckStepsProps extends CheckProps {
   readonly label: string;
 }
 
-export const CheckSteps = ({ label, steps, holds }: CheckStepsProps) => (
+export const CheckSteps = ({ label, steps, ...verdict }: CheckStepsProps) => (
   <div>
-    <Verdict steps={steps} holds={holds} />
+    <Verdict steps={steps} {...verdict} />
     <StepList label={label} steps={steps} />
   </div>
 );
 
 /** The result in one line. It stands above the steps, which may need more room than there is. */
-export const Verdict = ({ steps, holds }: CheckProps) => (
+export const Verdict = ({ steps, holds, isSimulated = false }: CheckProps) => (
   <p role="status" className={cn("mb-1 flex items-center gap-2 font-medium", holds === false && "text-fail")}>
     {holds !== null && <Glyph kind={holds ? "final" : "failed"} />}
-    {verdictWords(steps, holds)}
+    {holds && isSimulated ? "Valid in this sandbox" : verdictWords(steps, holds)}
   </p>
 );
 

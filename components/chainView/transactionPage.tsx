@@ -15,7 +15,7 @@ import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useDisplayed, useLiveView } from "@/lib/page/state/useTab";
+import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { Neighbours } from "./neighbours";
 import { PlaceLink } from "./placeLink";
 import { ProofSection } from "./proofSection";
@@ -28,6 +28,7 @@ export interface TransactionPageProps {
 
 export function TransactionPage({ id, onOpen }: TransactionPageProps) {
   const { status, submission, block } = useTransaction(id);
+  const { isSandbox } = useTab();
   const held = useDisplayed((displayed) => displayed.held);
   const pruned = useLiveView(prunedHistoryWords);
   const content = contentIn(block, id);
@@ -85,7 +86,7 @@ export function TransactionPage({ id, onOpen }: TransactionPageProps) {
         </Section>
         {block !== null && <Neighbours id={id} block={block} onOpen={onOpen} />}
         {!isUncertain(status) && <Stages id={id} block={block} submission={submission} />}
-        {height !== null && <ProofSection id={id} />}
+        {height !== null && !isSandbox && <ProofSection id={id} />}
       </div>
     </Scroller>
   );

@@ -13,6 +13,7 @@ import { countOf } from "@/lib/base/words";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
+import { useTab } from "@/lib/page/state/useTab";
 
 export interface TransactionsProps {
   readonly detail: BlockDetail;
@@ -33,6 +34,7 @@ const OVERSCAN = 8;
 const PREVIEW_CHARS = 120;
 
 export function Transactions({ detail, onTransaction }: TransactionsProps) {
+  const { isSandbox } = useTab();
   const scroller = useRef<HTMLElement>(null);
   const rowPx = useRowPx(ROW_PX);
   const [opened, setOpened] = useState<number | null>(null);
@@ -87,7 +89,7 @@ export function Transactions({ detail, onTransaction }: TransactionsProps) {
                   hasSize={!hidden.includes("size")}
                 />
                 <Button size="sm" className="ml-auto" onClick={() => onTransaction(id)}>
-                  Proof
+                  {isSandbox ? "Details" : "Proof"}
                 </Button>
               </li>
             );

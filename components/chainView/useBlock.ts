@@ -1,16 +1,19 @@
 "use client";
 /** Loads final blocks for components. */
 import { useEffect, useMemo, useState } from "react";
+import { useStore } from "zustand";
 import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
 import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useTab, useView } from "@/lib/page/state/useTab";
 
 export function useBlockBook(): BlockBook {
-  const { session } = useTab();
+  const { session, isSandbox } = useTab();
+  const run = useStore(session.store, ({ self }) => (isSandbox ? self : null));
+  // biome-ignore lint/correctness/useExhaustiveDependencies: After a rewind, or at another seat, a sandbox may have other blocks.
   return useMemo(
     () => createBlockBook(async (height) => (await session.node().ask({ type: "block", height })).block),
-    [session],
+    [session, run],
   );
 }
 
@@ -46,7 +49,6 @@ const REQUEST_DELAY_MS = 80;
 /** One line of the list, from the view if the block is recent, else from the store. */
 export function useBlockRow(book: BlockBook, height: number): BlockRow | null {
   const summary = useView(({ blocks }) => blocks.find((block) => block.height === height) ?? null);
-  const { session, isSandbox } = useTab();
   const [read, setRead] = useState<BlockRow | null>(null);
   const known = summary === null ? (read?.height === height ? read : book.row(height)) : undefined;
   const isNeeded = summary === null && known === undefined;
@@ -54,11 +56,8 @@ export function useBlockRow(book: BlockBook, height: number): BlockRow | null {
     if (!isNeeded) return;
     let isAsked = true;
     async function ask(): Promise<void> {
-      // A sandbox has blocks, but not the proofs that the book asks for.
-      const block = isSandbox
-        ? (await session.node().ask({ type: "blocks", from: height, count: 1 })).blocks[0]
-        : await book.block(height);
-      if (isAsked && block != null) setRead(rowOfDetail(block));
+      const block = await book.block(height);
+      if (isAsked && block !== null) setRead(rowOfDetail(block));
     }
     // If the request fails, the line stays a placeholder; the block's page says why.
     const timer = setTimeout(() => void ask().catch(() => undefined), REQUEST_DELAY_MS);
@@ -66,6 +65,6 @@ export function useBlockRow(book: BlockBook, height: number): BlockRow | null {
       isAsked = false;
       clearTimeout(timer);
     };
-  }, [book, height, isNeeded, session, isSandbox]);
+  }, [book, height, isNeeded]);
   return summary === null ? (known ?? null) : rowOfSummary(summary);
 }

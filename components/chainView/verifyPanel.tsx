@@ -31,7 +31,6 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
   const newest = useRef(0);
 
   async function verify(): Promise<void> {
-    if (record === null) return;
     const own = ++newest.current;
     const steps: CheckStep[] = [];
     // Ignores the result if another change was chosen meanwhile.
@@ -41,7 +40,12 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
       show(null);
     };
     show(null);
-    show(await checkBlock(tab, change === "nothing" ? detail : tampered(detail, change), record, tell));
+    const block = change === "nothing" ? detail : tampered(detail, change);
+    if (tab.checkSimulated !== undefined) {
+      const checked = await tab.checkSimulated(block);
+      steps.push(...checked.steps);
+      show(checked.holds);
+    } else if (record !== null) show(await checkBlock(tab, block, record, tell));
   }
 
   function choose(next: Tampering | "nothing"): void {
@@ -57,7 +61,11 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
   return (
     <section className="rounded-md border border-line bg-panel p-4">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
-        <Button variant="primary" disabled={record === null || check?.holds === null} onClick={() => void verify()}>
+        <Button
+          variant="primary"
+          disabled={(record === null && !tab.isSandbox) || check?.holds === null}
+          onClick={() => void verify()}
+        >
           <ShieldCheck /> Verify in this tab
         </Button>
         <label htmlFor={select} className="flex min-w-0 flex-wrap items-center gap-2 text-muted text-sm">
@@ -77,14 +85,21 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
           </select>
         </label>
       </div>
-      {check === null ? (
+      {tab.isSandbox && (
+        <p className="mt-2 max-w-prose text-muted text-sm">
+          The sandbox's signatures and VRF proofs are simulated: a keyed hash stands in for each, and fails on a changed
+          byte too. Block ids and log roots are real hashes.
+        </p>
+      )}
+      {check === null && !tab.isSandbox && (
         <p className="mt-2 text-muted text-sm">
           Repeats every check in this page, using the block as your validator stored it and starting from the keys in
           the genesis.
         </p>
-      ) : (
+      )}
+      {check !== null && (
         <div className="mt-3">
-          <CheckSteps label="Verification of the block" {...check} />
+          <CheckSteps label="Verification of the block" {...check} isSimulated={tab.isSandbox} />
         </div>
       )}
     </section>

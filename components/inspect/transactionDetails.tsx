@@ -12,12 +12,13 @@ import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
 import { usePooledEnvelopes } from "@/lib/page/state/transactions/useSealing";
-import { useDisplayed, useLiveView } from "@/lib/page/state/useTab";
+import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { Missing } from "./missing";
 import { Row, Rows, Section } from "./rows";
 
 export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
   const { status, submission, block } = useTransaction(id);
+  const { isSandbox } = useTab();
   const held = useDisplayed((displayed) => displayed.held);
   const openBlock = useOpenBlock();
   const [, openInChain] = useChainPage();
@@ -53,7 +54,13 @@ export function TransactionDetails({ id }: { readonly id: Submission["id"] }) {
       {status?.type === "unknown" && pruned !== null && <Missing>{pruned}</Missing>}
       {status?.type === "final" && (
         <Button size="sm" className="mt-3" onClick={() => openInChain({ type: "transaction", id })}>
-          <ShieldCheck /> Proof
+          {isSandbox ? (
+            "Details"
+          ) : (
+            <>
+              <ShieldCheck /> Proof
+            </>
+          )}
         </Button>
       )}
       {content !== null ? (

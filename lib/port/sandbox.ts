@@ -5,6 +5,8 @@
 
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
+import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import type { Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -126,6 +128,8 @@ export type ToSandbox =
   /** The page has rendered this many batches, in `tookMs` milliseconds. */
   | { readonly type: "drawn"; readonly batches: number; readonly tookMs: number }
   | { readonly type: "look"; readonly id: number; readonly txId: TxId }
+  /** Verifies a block, which the page may have changed. */
+  | { readonly type: "check"; readonly id: number; readonly block: BlockDetail }
   | { readonly type: "ask"; readonly id: number; readonly question: Question };
 
 export type FromSandbox =
@@ -140,7 +144,16 @@ export type FromSandbox =
   /** `submitted`: the result of a `submit` or a `buy`; null for other commands, and if the seat takes no transactions now. */
   | { readonly type: "done"; readonly id: number; readonly submitted: Submitted | null }
   | { readonly type: "looked"; readonly id: number; readonly look: EnvelopeLook }
+  | { readonly type: "checked"; readonly id: number; readonly checked: Checked }
   | { readonly type: "failed"; readonly detail: string };
+
+/** The verification of a block, with simulated signatures. */
+export interface Checked {
+  readonly holds: boolean;
+  readonly steps: readonly CheckStep[];
+  /** The output of the block's VRF proof, hexadecimal; null unless that step held. */
+  readonly beta: string | null;
+}
 
 export interface Submitted {
   readonly txId: TxId;

@@ -16,6 +16,7 @@ import {
 } from "@/lib/port/sandbox";
 import { withSigners } from "@/lib/validator/machine/evidence";
 import { bootImageOf } from "@/lib/validator/storage/tables";
+import { checkIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
 import { createPageFeed, note, onDrawn, type PageFeed, renew, tell } from "./pageFeed";
@@ -94,6 +95,10 @@ function onMessage(
   { post, nowMs }: Pick<SandboxPlatform, "post" | "nowMs">,
 ): void {
   const { timeline, pace } = feed;
+  const { world } = timeline.sandbox;
+  const host = present(world.hosts[feed.host], "the observed host");
+  const postLater = (result: Promise<FromSandbox>): void =>
+    void result.then(post, (error: unknown) => post({ type: "failed", detail: String(error) }));
   switch (message.type) {
     case "run":
       pace.set(message.speed === 0 ? 0 : Math.min(SPEED_MAX, Math.max(SPEED_MIN, message.speed)));
@@ -118,13 +123,18 @@ function onMessage(
       return tell(feed, nowMs(), message.all, post);
     case "drawn":
       return onDrawn(feed, message.batches, message.tookMs);
-    case "look": {
-      const { world } = timeline.sandbox;
-      const host = present(world.hosts[feed.host], "the observed host");
+    case "look":
       return post({ type: "looked", id: message.id, look: lookAt(world, host, message.txId) });
+    case "check": {
+      const { id, block } = message;
+      return postLater(checkIn(world, host, block, nowMs).then((checked) => ({ type: "checked", id, checked })));
     }
-    case "ask":
-      return post({ type: "response", id: message.id, response: answerFrom(feed, message.question) });
+    case "ask": {
+      const { id, question } = message;
+      const respond = (response: NodeResponse): FromSandbox => ({ type: "response", id, response });
+      if (question.type !== "block") return post(respond(answerFrom(feed, question)));
+      return postLater(detailIn(host, question.height).then((block) => respond({ type: "block", block })));
+    }
     default:
       return unreachable(message);
   }
@@ -178,7 +188,8 @@ function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Q
   switch (question.type) {
     case "transaction": {
       const status = views[index]?.transactions.find(({ id }) => id === question.txId)?.status;
-      return { type: "transaction", status: status ?? { type: "unknown" } };
+      const place = host?.disk.places.get(question.txId);
+      return { type: "transaction", status: status ?? (place ? { type: "final", ...place } : { type: "unknown" }) };
     }
     case "blocks": {
       const count = Math.min(question.count ?? BLOCKS_MAX, BLOCKS_MAX);

@@ -44,7 +44,9 @@ import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
 import { createPayments, type Payments } from "@/lib/page/state/transactions/payments";
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
+import type { Checked } from "@/lib/port/sandbox";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { History } from "@/lib/trace/history";
 import type { Proof } from "@/lib/trace/proof";
 import type { TraceFile } from "@/lib/trace/traceFile";
@@ -89,6 +91,8 @@ export interface Tab {
   readonly pauseRequests?: PauseRequests;
   /** True for a sandbox: virtual time, worthless keys. */
   readonly isSandbox: boolean;
+  /** Verifies a block of a sandbox, whose signatures are simulated. */
+  readonly checkSimulated?: (block: BlockDetail) => Promise<Checked>;
   /** Set if a recording is displayed instead of a table. */
   readonly replay?: Replay;
   /** The tab's Ethereum node, or null while it has none. Absent in a sandbox and in a replay. */

@@ -1,5 +1,6 @@
 /** Verifies a block against its parent and the genesis, step by step (P20). */
-import { fromHex, toHex } from "@/lib/base/bytes";
+import { type Bytes, fromHex, toHex } from "@/lib/base/bytes";
+import type { VrfCheck } from "@/lib/protocol/chain/checks";
 import { committerOf, drawModulus } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
@@ -14,24 +15,40 @@ import {
   type Tip,
   tipOf,
 } from "@/lib/protocol/chain/validity";
-import { vrfProofToHash, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
+import { vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { append, isRange, rootOf } from "@/lib/protocol/merkle/range";
 import { checkForm, checkSignatures } from "./certificate";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
-/** True if the block is valid and final. Calls `tell` after each step. */
+/**
+ * True if the block is valid and final. Calls `tell` after each step.
+ * @param outputOf the output of a VRF proof, or null if the proof is invalid. Default: ECVRF.
+ */
 export function verifyBlock(
   detail: BlockDetail,
   table: ChainConfig,
   verifier: Verifier,
   nowMs: () => number,
   tell: (step: CheckStep) => void,
+  outputOf: (check: VrfCheck) => Bytes | null = ecvrfOutput,
 ): Promise<boolean> {
   const { header, blockId, certificate } = detail;
   // P22: the oldest block of a pruned store has no parent. Its certificate still proves that the block is final.
   const isOldest = header.version === 3 && header.height > 1 && detail.parent === null;
+  let beta: Bytes | null = null;
+  function checkProof(): Finding {
+    // P3, P4: the proof must be that of the committing validator for this height and round.
+    const { height, round, commitmentProof: proof } = header;
+    const committer = committerOf(table, height, round);
+    const key = fromHex(table.validators[committer]?.vrfKey ?? "");
+    const alpha = vrfAlpha(table.networkId, height, round, before(detail.parent, table).seed);
+    beta = outputOf({ key, alpha, proof });
+    return beta === null
+      ? fails(`got a VRF proof that is not seat ${committer}'s for height ${height}, round ${round}`)
+      : holds(`valid VRF proof from seat ${committer} for height ${height}, round ${round}`);
+  }
   const withParent = (check: typeof checkParent) => (): Finding =>
     isOldest ? holds("not checked, because the parent block is pruned") : check(detail, table);
   return runChecks(
@@ -39,7 +56,7 @@ export function verifyBlock(
       ["block id", () => same(blockIdOf(header), blockId)],
       ["parent link", withParent(checkParent)],
       ["vrf proof", withParent(checkProof)],
-      ["proposer", withParent(checkDraw)],
+      ["proposer", withParent(() => checkDraw(detail, table, beta))],
       [
         "certificate",
         () =>
@@ -65,24 +82,17 @@ function checkParent({ header, parent }: BlockDetail, table: ChainConfig): Findi
   return fault === undefined ? holds(header.parentId) : fails(fault.detail);
 }
 
-/** The VRF proof must be that of the committing validator for this height and round (P3, P4). */
-function checkProof({ header, parent }: BlockDetail, table: ChainConfig): Finding {
-  const { height, round, commitmentProof } = header;
-  const committer = committerOf(table, height, round);
-  const key = table.validators[committer]?.vrfKey ?? "";
-  const alpha = vrfAlpha(table.networkId, height, round, before(parent, table).seed);
-  return vrfVerify(fromHex(key), alpha, commitmentProof).ok
-    ? holds(`valid VRF proof from seat ${committer} for height ${height}, round ${round}`)
-    : fails(`got a VRF proof that is not seat ${committer}'s for height ${height}, round ${round}`);
+function ecvrfOutput({ key, alpha, proof }: VrfCheck): Bytes | null {
+  const verified = vrfVerify(key, alpha, proof);
+  return verified.ok ? verified.value : null;
 }
 
 /** Proposer and seed must follow from the VRF output (P6, P3). */
-function checkDraw({ header, parent }: BlockDetail, table: ChainConfig): Finding {
-  const output = vrfProofToHash(header.commitmentProof);
-  if (!output.ok) return fails(`got a VRF proof without a valid output: ${output.error}`);
-  const fault = drawFault(header, before(parent, table), table, output.value);
+function checkDraw({ header, parent }: BlockDetail, table: ChainConfig, beta: Bytes | null): Finding {
+  if (beta === null) return fails("got a VRF proof without a valid output");
+  const fault = drawFault(header, before(parent, table), table, beta);
   if (fault !== undefined) return fails(fault.detail);
-  return holds(`0x${toHex(output.value).slice(0, 8)}… mod ${drawModulus(table)} = ${header.proposer}`);
+  return holds(`0x${toHex(beta).slice(0, 8)}… mod ${drawModulus(table)} = ${header.proposer}`);
 }
 
 const before = (parent: BlockDetail["parent"], table: ChainConfig): Tip =>

@@ -58,7 +58,7 @@ export async function consistencyProof(
 }
 
 /** A block with everything that a page needs to verify it. */
-export async function blockDetail(store: Store, height: Height): Promise<BlockDetail | null> {
+export async function blockDetail(store: Pick<Store, "block" | "tile">, height: Height): Promise<BlockDetail | null> {
   const block = await store.block(height);
   if (block === null) return null;
   // The parent of the first kept block is pruned (P22).

@@ -7,6 +7,7 @@ import { createCalls } from "@/lib/base/calls";
 import type { NodeResponse, Question } from "@/lib/port/port";
 import type {
   BuyCommand,
+  Checked,
   Command,
   EnvelopeLook,
   FromSandbox,
@@ -17,6 +18,7 @@ import type {
   ToSandbox,
 } from "@/lib/port/sandbox";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { NodeError } from "@/lib/validator/session/node";
 
 export interface SandboxState {
@@ -46,6 +48,7 @@ export interface Sandbox {
   buy(command: BuyCommand): Promise<Submitted>;
   /** What the observed seat's final blocks say of an envelope. */
   lookAt(txId: TxId): Promise<EnvelopeLook>;
+  check(block: BlockDetail): Promise<Checked>;
   /** @throws NodeError with the worker's code if the request fails */
   ask<T extends Question["type"]>(
     question: Extract<Question, { type: T }>,
@@ -91,6 +94,7 @@ export function createSandboxClient(
   const asked = createCalls<NodeResponse>();
   const doing = createCalls<Submitted | null>();
   const looking = createCalls<EnvelopeLook>();
+  const checking = createCalls<Checked>();
   let onBatch: (batch: Batch) => void = () => undefined;
   /** Arrival times of the newest batch, and of the displayed one. */
   let newestMs = 0;
@@ -116,6 +120,8 @@ export function createSandboxClient(
         return doing.settle(data.id, data.submitted);
       case "looked":
         return looking.settle(data.id, data.look);
+      case "checked":
+        return checking.settle(data.id, data.checked);
       case "failed":
         return store.setState({ failed: data.detail });
     }
@@ -138,6 +144,7 @@ export function createSandboxClient(
     submit: (seat, text, how = {}) => perform({ type: "submit", seat, text, ...how }).then(accepted),
     buy: (command) => perform(command).then(accepted),
     lookAt: (txId) => looking.ask((id) => post({ type: "look", id, txId })),
+    check: (block) => checking.ask((id) => post({ type: "check", id, block })),
     async ask<T extends Question["type"]>(question: Extract<Question, { type: T }>) {
       const response = await asked.ask((id) => post({ type: "ask", id, question }));
       if (response.type === "error") throw new NodeError(response.code, response.detail);

@@ -84,6 +84,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     meter: timeTravel.meter,
     lab,
     isSandbox: true,
+    checkSimulated: sandbox.check,
     sandbox,
     submit: (text) => submitted(submissions, text, sandbox.nowMs, () => sandbox.submit(seat(), text)),
     close() {

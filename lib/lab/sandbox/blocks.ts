@@ -1,0 +1,42 @@
+/**
+ * Reads and verifies the final blocks of a simulated validator. The checks are the light client's. They run here and not in
+ * the page, because a simulated signature or VRF proof can be checked only with the simulator's secrets.
+ */
+import { toHex } from "@/lib/base/bytes";
+import { finalIn } from "@/lib/lab/simulator/hosts/finals";
+import { cryptoOf } from "@/lib/lab/simulator/world/keys";
+import type { Host, World } from "@/lib/lab/simulator/world/world";
+import type { Checked } from "@/lib/port/sandbox";
+import type { VrfCheck } from "@/lib/protocol/chain/checks";
+import { withSet } from "@/lib/protocol/chain/genesis";
+import type { Height } from "@/lib/protocol/chain/ids";
+import type { BlockDetail } from "@/lib/protocol/chain/proof";
+import type { Verifier } from "@/lib/protocol/crypto/verifier";
+import { verifyBlock } from "@/lib/protocol/lightClient/block";
+import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import { blockDetail } from "@/lib/validator/runtime/proofs";
+import { tileIn } from "@/lib/validator/storage/tables";
+
+/** Null if the host has not finalized this height. A frozen table may not have written its newest blocks yet. */
+export function detailIn(host: Host, height: Height): Promise<BlockDetail | null> {
+  const unwritten = host.writes.flatMap(({ batch }) => batch.final?.tiles ?? []);
+  const tile = async (tier: number, column: number) =>
+    unwritten.findLast((it) => it.tier === tier && it.column === column)?.bytes ?? tileIn(host.disk, tier, column);
+  return blockDetail({ block: async (at) => finalIn(host, at), tile }, height);
+}
+
+export async function checkIn(world: World, host: Host, detail: BlockDetail, nowMs: () => number): Promise<Checked> {
+  const { verify, verifyVrf } = cryptoOf(world.dials.tier);
+  const verifier: Verifier = { verify: async (signature, bytes, key) => verify({ key, bytes, signature }) };
+  const set = (host.node?.sets ?? host.disk.sets).findLast(({ from }) => from <= detail.header.height);
+  const table = set === undefined ? world.table : withSet(world.table, set);
+  const steps: CheckStep[] = [];
+  let beta: string | null = null;
+  function outputOf(check: VrfCheck) {
+    const output = verifyVrf(check);
+    beta = output && toHex(output);
+    return output;
+  }
+  const holds = await verifyBlock(detail, table, verifier, nowMs, (step) => steps.push(step), outputOf);
+  return { holds, steps, beta };
+}
