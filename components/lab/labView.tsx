@@ -1,8 +1,9 @@
 "use client";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
 import { type RefObject, useLayoutEffect, useRef, useState } from "react";
+import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { GROUPS } from "@/lib/lab/scenarios/groups";
 import { useLab } from "@/lib/page/state/useTab";
 import { PlayPanel } from "./playPanel";
 import { RefusedNote } from "./refusedNote";
@@ -14,7 +15,8 @@ export function LabView() {
   if (play !== null && play.scenario.id !== last) setLast(play.scenario.id);
   const hadFocus = useRef(false);
   return (
-    <div className="min-h-0 flex-1 overflow-y-auto px-4 py-4">
+    // A play begins at the top, however far down its card was.
+    <div key={String(play === null)} className="min-h-0 flex-1 overflow-y-auto px-4 py-4">
       <div className="mx-auto flex max-w-5xl flex-col gap-4">
         {play === null ? <Scenarios last={last} hadFocus={hadFocus} /> : <PlayPanel play={play} hadFocus={hadFocus} />}
       </div>
@@ -44,13 +46,23 @@ function Scenarios({ last, hadFocus }: ScenariosProps) {
         Each scenario injects faults into this browser's validators, explains what happens, and removes the faults at
         the end. Some need practice validators, because a person's own key never signs conflicting messages.
       </p>
-      <ul className="grid grid-cols-1 gap-3 sm:grid-cols-2 xl:grid-cols-3">
-        {SCENARIOS.map((scenario) => (
-          <li key={scenario.id} data-scenario={scenario.id} className="flex">
-            <ScenarioCard scenario={scenario} />
-          </li>
-        ))}
-      </ul>
+      {GROUPS.map(({ title, scenarios }) => (
+        <div key={title} className="mt-2 flex flex-col gap-2">
+          <h3 className="font-medium text-muted text-xs uppercase tracking-wide">{title}</h3>
+          <ul
+            className={cn(
+              "grid grid-cols-1 gap-3 sm:grid-cols-2",
+              scenarios.length === 4 ? "xl:grid-cols-4" : "xl:grid-cols-3",
+            )}
+          >
+            {scenarios.map((scenario) => (
+              <li key={scenario.id} data-scenario={scenario.id} className="flex">
+                <ScenarioCard scenario={scenario} />
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
     </section>
   );
 }

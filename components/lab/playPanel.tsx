@@ -1,6 +1,6 @@
 "use client";
 /** A running scenario: its narration, its expectations, and the controls for its steps. */
-import { Check, ChevronLeft, ChevronRight, Circle, X } from "lucide-react";
+import { Check, ChevronLeft, ChevronRight, Circle, RotateCcw, X } from "lucide-react";
 import { type RefObject, useEffect, useState } from "react";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
@@ -11,7 +11,10 @@ import { cn } from "@/components/ui/cn";
 import { useInheritedFocus } from "@/components/ui/focusReturn";
 import type { Play, Verdict } from "@/lib/lab/scenarios/play";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import { useLab, useTab } from "@/lib/page/state/useTab";
+import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
+import type { Tab } from "@/lib/page/state/tab";
+import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
+import { ChainsView } from "./chainsView";
 import { Exhibits } from "./exhibits";
 
 export interface PlayPanelProps {
@@ -104,15 +107,17 @@ export function Outcome({ state }: Pick<Play, "state">) {
 
 /** The latest text, or an earlier one after "Back". @param holdsView true beside a picture of the table */
 export function Narration({ play, holdsView = false }: { readonly play: Play; readonly holdsView?: boolean }) {
-  const { lab } = useTab();
+  const { lab, sandbox }: Tab & Partial<SandboxTab> = useTab();
+  const isHalted = useLiveView(({ halt }) => halt !== null);
   const { isAuto, isWaiting } = useLab((state) => ({ isAuto: state.isAuto, isWaiting: state.isWaiting }));
   const [back, setBack] = useState(0);
   const at = Math.max(0, play.said.length - 1 - back);
   const isLast = at >= play.said.length - 1;
   const failed = holdsView ? play.failed : null;
-  useHeldAt(
-    holdsView && failed === null && (!isLast || isWaiting || play.state === "passed") ? play.moments[at] : undefined,
-  );
+  // A table that has halted stands still by itself.
+  const isStill = !isLast || isWaiting || (play.state === "passed" && !isHalted);
+  useHeldAt(holdsView && failed === null && isStill ? play.moments[at] : undefined);
+  const chains = isLast ? play.chains : play.moments[at + 1]?.chains;
   if (failed !== null) return <Replay sees={play.scenario.sees} failed={failed} />;
   return (
     <div className="flex flex-col gap-3 rounded-lg border border-line bg-raised p-4">
@@ -134,10 +139,16 @@ export function Narration({ play, holdsView = false }: { readonly play: Play; re
         >
           Next <ChevronRight />
         </Button>
+        {isHalted && sandbox !== undefined && (
+          <Button size="sm" variant="primary" onClick={sandbox.startOver}>
+            <RotateCcw /> Start over
+          </Button>
+        )}
         <label className="touchable ml-auto flex items-center gap-2 text-sm">
           <input type="checkbox" checked={isAuto} onChange={({ target }) => lab.setAuto(target.checked)} /> Auto
         </label>
       </div>
+      {chains !== undefined && <ChainsView chains={chains} />}
     </div>
   );
 }

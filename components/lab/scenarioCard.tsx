@@ -14,11 +14,13 @@ export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
   // Renders again with each block, because its requirements may be met meanwhile.
   useView(({ tip }) => tip.height);
   const mayChange = useMayChange();
-  const missing = mayChange || replay !== undefined ? lab.unmet(scenario) : "It needs a table with a quorum.";
+  const unmet = mayChange || replay !== undefined ? lab.unmet(scenario) : "It needs a table with a quorum.";
+  const missing =
+    scenario.needs.sandbox && !isSandbox ? "It runs only in the sandbox, because it ends the table." : unmet;
   const elsewhere = isSandbox ? "On a new table" : "In the sandbox";
   return (
     <article className="flex w-full flex-col gap-2 rounded-lg border border-line bg-panel p-4">
-      <h3 className="font-semibold">{scenario.title}</h3>
+      <h4 className="font-semibold">{scenario.title}</h4>
       <p className="flex-1 text-muted text-sm">{scenario.sees}</p>
       {/* The advice after a colon is for tables of tabs. */}
       {missing !== null && <p className="text-sm text-warn">{isSandbox ? missing.replace(/: .*/, ".") : missing}</p>}

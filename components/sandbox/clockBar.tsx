@@ -1,6 +1,6 @@
 "use client";
 /** The controls of a sandbox: its clock, a link to the moment, and the debugger behind Settings. */
-import { GitFork, Pause, Play, Settings2, SkipForward, StepForward } from "lucide-react";
+import { GitFork, Pause, Play, RotateCcw, Settings2, SkipForward, StepForward } from "lucide-react";
 import { useId, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -102,6 +102,14 @@ export function Problems({ sandbox }: PartProps) {
 
 export function RunButton({ sandbox }: PartProps) {
   const isRunning = useSandboxState(sandbox, ({ standing }) => (standing?.speed ?? 0) > 0);
+  const isHalted = useSandboxState(sandbox, ({ standing }) => Boolean(standing?.view.halt));
+  // P24: a table that has halted over a fork never goes on.
+  if (isHalted)
+    return (
+      <Button size="sm" variant="primary" onClick={sandbox.startOver}>
+        <RotateCcw /> Start over
+      </Button>
+    );
   return (
     <Button size="sm" onClick={() => sandbox.run(isRunning ? 0 : 1)}>
       {isRunning ? <Pause /> : <Play />} {isRunning ? "Freeze" : "Run"}

@@ -2,6 +2,7 @@
 /** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
 import { Maximize2 } from "lucide-react";
 import { useEffect } from "react";
+import { ChainsView } from "@/components/lab/chainsView";
 import { EdgeCases } from "@/components/live/edgeCases";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
@@ -20,6 +21,7 @@ import { Problems, RunButton } from "./clockBar";
 export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const hasTable = useView(({ table }) => table !== null);
   const isPlaying = useLab(({ play }) => play?.state === "running");
+  const chains = useLab(({ play }) => play?.chains);
   const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
   const isTall = useMedia("(min-width: 36rem) and (min-height: 32rem), (min-height: 56rem)");
   useEffect(loadToasts, []);
@@ -42,14 +44,16 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
       </header>
       <div className="min-[36rem]:col-start-2">
         <Problems sandbox={sandbox} />
-        {hasTable && <EdgeCases />}
+        {hasTable && !chains && <EdgeCases />}
       </div>
       <div className="flex min-h-0 flex-col min-[36rem]:col-start-1 min-[36rem]:row-span-3 min-[36rem]:row-start-1">
+        {chains && <ChainsView chains={chains} className="my-auto" />}
         {/* No details panel could show a selected seat. */}
-        <div inert className="mb-6 flex min-h-64 flex-1 min-[36rem]:min-h-0">
+        <div inert hidden={Boolean(chains)} className="mb-6 flex min-h-64 flex-1 min-[36rem]:min-h-0">
           <Ring className="flex-1" />
         </div>
         {hasTable &&
+          !chains &&
           (isWaiting ? (
             <p className="flex h-17 items-center justify-center">Press Run to start.</p>
           ) : (

@@ -2,7 +2,7 @@
 /** Opens a sandbox at a moment, and starts a scenario if one is named. */
 import { useEffect, useState } from "react";
 import { REDUCED_MOTION } from "@/components/motion/useMotionLevel";
-import { scenarioOf } from "@/lib/lab/scenarios/all";
+import { listedOf } from "@/lib/lab/scenarios/groups";
 import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
 import type { Opened } from "@/lib/port/sandboxLink";
@@ -28,7 +28,7 @@ export function useSandbox(moment: Opened | null, run: string | null, isCompact 
       const { sandbox } = opened;
       stops.push(watchSight(document.documentElement, sandbox.see));
       const isStill = isCompact && window.matchMedia(REDUCED_MOTION).matches;
-      const hasScenario = scenarioOf(run ?? "") !== undefined;
+      const hasScenario = listedOf(run ?? "") !== undefined;
       const start = (): void => {
         const isUntouched = (sandbox.store.getState().standing?.instant.events ?? 0) <= moment.instant.events;
         if (!isStill && isUntouched) sandbox.run(1);
@@ -57,7 +57,7 @@ const BLOCKS_BEFORE_START = 2;
 /** For an unknown scenario the Lab view explains why it cannot run. */
 function beginPlay({ sandbox, lab }: SandboxTab, id: string | null): void {
   if (id === null) return;
-  if (scenarioOf(id) === undefined) return void lab.run(id);
+  if (listedOf(id) === undefined) return void lab.run(id);
   const stop = sandbox.store.subscribe(({ standing }) => {
     if ((standing?.view.tip.height ?? 0) < BLOCKS_BEFORE_START) return;
     stop();

@@ -54,10 +54,11 @@ export const SETTINGS: Settings = {
 
 export type Command =
   | { readonly type: "inject"; readonly seat: Seat; readonly fault: Fault }
-  /** `seat` null: of all seats. `fault` null: all faults. */
+  /** `seat` null: of all seats, and the end of a split. `fault` null: all faults. */
   | { readonly type: "heal"; readonly seat: Seat | null; readonly fault: number | null }
   | SubmitCommand
   | BuyCommand
+  | SplitCommand
   | { readonly type: "restart"; readonly seat: Seat }
   /** The word of a seat's owner for whoever waits first and, with `given`, that seat for them (P31). */
   | { readonly type: "vouch"; readonly seat: Seat; readonly given: Seat | null }
@@ -81,6 +82,13 @@ export interface SubmitCommand {
 export interface BuyCommand extends PoolOrder {
   readonly type: "buy";
   readonly seat: Seat;
+}
+
+/** Cuts one validator off from the others. The liars sign in both halves, until all faults are healed. */
+export interface SplitCommand {
+  readonly type: "split";
+  readonly apart: Seat;
+  readonly liars: readonly Seat[];
 }
 
 export const isSealable = ({ text, namespace = 0 }: Pick<SubmitCommand, "text" | "namespace">): boolean =>

@@ -174,6 +174,8 @@ function isCommand(value: unknown, seats: number): value is Command {
       return isSeat && isSubmission(command);
     case "buy":
       return isSeat && isOrder(command);
+    case "split":
+      return isSplit(command, seats);
     case "restart":
     case "handOver":
       return isSeat;
@@ -197,6 +199,15 @@ function isCommand(value: unknown, seats: number): value is Command {
 function isSubmission({ text, namespace = 0, sealed }: Partial<Record<string, unknown>>): boolean {
   if (typeof text !== "string" || text.length > TEXT_IN_LINK_MAX || !isUpTo(namespace, 2 ** 32 - 1)) return false;
   return sealed === undefined || (sealed === true && isSealable({ text, namespace: Number(namespace) }));
+}
+
+/** Each liar adds a validator to the simulation, and two fork a table of four. */
+const LIARS_MAX = 2;
+
+function isSplit({ apart, liars }: Partial<Record<string, unknown>>, seats: number): boolean {
+  if (!Array.isArray(liars) || liars.length === 0 || liars.length > LIARS_MAX) return false;
+  const all: unknown[] = [apart, ...liars];
+  return new Set(all).size === all.length && all.every((seat) => isUpTo(seat, seats - 1));
 }
 
 const isOrder = ({ milliEther, feeCapPercent, sealed }: Partial<Record<string, unknown>>): boolean =>

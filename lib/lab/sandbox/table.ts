@@ -32,6 +32,7 @@ import { addFault, createTampering, isPaused, removeFaults } from "@/lib/validat
 import { sealAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
 import { dialsOf, networkOf } from "./settings";
+import { joinHalves, splitTable } from "./split";
 
 /** Plain data, so that it can be copied. All copies share the `dapp`. */
 export interface Sandbox {
@@ -58,7 +59,7 @@ export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   // The oracle would report what the user does as violations.
   const world = createWorld(settings.seed, dialsOf(settings, loaded?.evm), { recorded: true, judging: false });
   const { table } = world;
-  const views = world.hosts.map(() => emptyView(null, null, { height: 0, id: genesisBlockId(table.networkId) }));
+  const views = world.hosts.map(() => firstView(world));
   const dapp = table.params.evm === undefined ? null : present(loaded, "the dapp of a table with an Ethereum chain");
   const sandbox: Sandbox = { settings, world, commands: [], views, dapp, payment: { height: 0, atMs: 0 } };
   planPayment(sandbox, 0);
@@ -67,6 +68,8 @@ export function createSandbox(settings: Settings, loaded?: Dapp): Sandbox {
   collect(sandbox);
   return sandbox;
 }
+
+const firstView = ({ table }: World): View => emptyView(null, null, { height: 0, id: genesisBlockId(table.networkId) });
 
 /** The time of the next event, in virtual milliseconds. */
 export const nextMs = ({ world, payment }: Sandbox): number => Math.min(peekMs(world.heap), payment.atMs);
@@ -138,7 +141,17 @@ export function perform(sandbox: Sandbox, command: Command): Seen[] {
       exitIdle(world); // So that the fault has an effect at once.
       inject(world, hostOf(world, command.seat), command.fault);
       break;
+    case "split":
+      splitTable(
+        world,
+        hostOf(world, command.apart),
+        command.liars.map((seat) => hostOf(world, seat)),
+      );
+      sandbox.views.push(...world.hosts.slice(sandbox.views.length).map(() => firstView(world)));
+      exitIdle(world);
+      break;
     case "heal":
+      if (command.seat === null && command.fault === null) joinHalves(world);
       for (const host of world.hosts)
         if (command.seat === null || host.seat === command.seat) heal(world, host, command.fault);
       exitIdle(world); // So that the healed seat takes part at once.

@@ -1,4 +1,4 @@
-/** All scenarios, in the order in which the lab lists them. */
+/** The scenarios that every table's page loads, in the order of a lesson. groups.ts adds the fork. */
 import { badNetwork } from "./badNetwork";
 import { carried } from "./carried";
 import { committerSilent } from "./committerSilent";

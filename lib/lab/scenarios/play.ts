@@ -4,6 +4,7 @@
  */
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
+import type { Chains } from "./chains";
 import { namesOf } from "./people";
 import { placesSeen } from "./places";
 import type { Act, Exhibit, Scenario, Scene, Sent, Step } from "./scenario";
@@ -29,9 +30,14 @@ export interface Play extends Pick<Scene, "bridgeBefore" | "bridgeFirst"> {
   /** The verdict on each step, null where none is expected; and the narration so far. */
   readonly verdicts: readonly (Verdict | null)[];
   readonly said: readonly string[];
-  /** For each sentence, the observer's event that shows it, and the block that it names. */
-  readonly moments: readonly { readonly seq: number; readonly block?: number | null | undefined }[];
+  /** For each sentence, the observer's event that shows it, the block that it names, and the chains before its act. */
+  readonly moments: readonly {
+    readonly seq: number;
+    readonly block?: number | null | undefined;
+    readonly chains?: Play["chains"];
+  }[];
   readonly shown: readonly Exhibit[];
+  readonly chains?: Chains | undefined;
   /** What the present step waits for, and about how long. */
   readonly wait: string | null;
   /** The seats of the people whom the present step has asked to press a button. */
@@ -84,9 +90,11 @@ const PEOPLE_MS = 240_000;
 /** Takes one look. At most one step begins or ends, so that its acts are carried out before the next look. */
 export function advance(given: Play, sight: Sight): Advanced {
   if (given.state !== "running") return { play: given, acts: [] };
-  const play = lookedFor(given, sight);
-  const { before, first, told, sent, read, places, bridgeBefore, bridgeFirst } = play;
+  const looked = lookedFor(given, sight);
+  const { before, first, told, sent, read, places, bridgeBefore, bridgeFirst } = looked;
   const scene: Scene = { ...sight, before, first, told, sent, read, places, bridgeBefore, bridgeFirst };
+  const chains = looked.scenario.chains?.(scene, looked.chains ?? null);
+  const play = chains ? { ...looked, chains } : looked;
   const step = play.scenario.steps[play.at];
   if (step === undefined) return { play: { ...play, state: "passed" }, acts: [] };
   if (!play.begun && step.when(scene)) return beginStep(play, step, scene);
@@ -115,7 +123,7 @@ function beginStep(play: Play, step: Step, scene: Scene): Advanced {
     told: [...play.told, ...acts],
     // A validator without a name is called "seat 1", also where a sentence begins.
     said: [...play.said, step.say(scene).replace(/^seat /, "Seat ")],
-    moments: [...play.moments, { seq: scene.view.seq, block: step.block?.(scene) }],
+    moments: [...play.moments, { seq: scene.view.seq, block: step.block?.(scene), chains: play.chains }],
     asked: step.asks?.(scene) ?? [],
     focus: step.focus?.(scene) ?? null,
     shown: exhibit === null ? play.shown : [...play.shown, exhibit],
@@ -131,7 +139,10 @@ const endStep = (play: Play, step: Step, scene: Scene): Play => ({
   sinceMs: scene.nowMs,
   verdicts: play.verdicts.map((verdict, at) => (at === play.at && verdict !== null ? "pass" : verdict)),
   // The sentence of an act is shown by its outcome.
-  moments: step.act === undefined ? play.moments : play.moments.with(-1, { seq: scene.view.seq }),
+  moments:
+    step.act === undefined
+      ? play.moments
+      : play.moments.with(-1, { seq: scene.view.seq, chains: play.moments.at(-1)?.chains }),
   wait: null,
   failed: play.failed ?? step.failed?.(scene) ?? null,
 });

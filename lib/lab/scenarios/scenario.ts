@@ -1,17 +1,18 @@
 /**
  * The type of a scenario: an edge case in steps. Each step waits for a condition, says what it means, acts, and expects
  * an outcome within a number of rounds. The lab plays scenarios on live tabs and in the sandbox; tests play the same
- * files on four real tabs and in the sandbox. Only a scenario that needs a pool is limited to the sandbox.
+ * files on four real tabs and in the sandbox. Only the fork and a scenario that needs a pool are limited to the sandbox.
  */
 
 import { countOf } from "@/lib/base/words";
 import type { Swap } from "@/lib/market/market";
 import type { PoolLog } from "@/lib/port/pool";
-import type { BuyCommand } from "@/lib/port/sandbox";
+import type { BuyCommand, SplitCommand } from "@/lib/port/sandbox";
 import type { Fault } from "@/lib/trace/fault";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { BridgeOrder, BridgeSight } from "./bridgeSight";
+import type { Chains } from "./chains";
 import type { Reading } from "./swaps";
 
 export interface Scenario {
@@ -22,6 +23,8 @@ export interface Scenario {
   readonly needs: Needs;
   /** A further reason why it cannot be played now, as a sentence; null if there is none. */
   readonly obstacle?: (sight: Pick<Scene, "view" | "cast" | "liars" | "bridge">) => string | null;
+  /** The chains of a split table. Called at each look, with its last result. */
+  readonly chains?: (scene: Scene, drawn: Chains | null) => Chains | null;
   readonly steps: readonly Step[];
 }
 
@@ -39,6 +42,8 @@ export interface Needs {
   readonly sealing?: boolean;
   /** A sandbox with the setting `ethereum`. Live tabs cannot play such a scenario. */
   readonly pool?: boolean;
+  /** Any sandbox. No real or practice validator can be given the fault. */
+  readonly sandbox?: boolean;
 }
 
 export interface Step {
@@ -99,6 +104,7 @@ export type MarketAct =
 export type Act =
   | MarketAct
   | BuyCommand
+  | SplitCommand
   | { readonly type: "bridge"; readonly order: BridgeOrder }
   | { readonly type: "inject"; readonly seat: number; readonly fault: Fault }
   | { readonly type: "heal" }

@@ -45,6 +45,7 @@ import { openLog, tilesToOpen } from "@/lib/validator/machine/state/log";
 import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { handle } from "@/lib/validator/machine/validator";
+import { haltedFact } from "@/lib/validator/recording/describe";
 import { bootImageOf, tileIn } from "@/lib/validator/storage/tables";
 import { answerEnvelopes, answeringMs, keepSealing } from "./answering";
 import { placesOf } from "./disk";
@@ -276,8 +277,13 @@ function carryOut(world: World, host: Host, effect: NodeEffect): void {
       return recordFact(world, host, { type: "blamed", peer, seat, code: rejection.code, detail: rejection.detail });
     }
     case "wrongChain":
-    case "halt":
       return stop(world, host);
+    case "halt":
+      recordFact(world, host, haltedFact(effect.certificates));
+      if (!world.keepsLinksAtHalt) return stop(world, host);
+      host.node = null;
+      host.present = false;
+      return;
     case "respond":
     case "answerReader":
     case "standDown":

@@ -107,7 +107,7 @@ function seatHosts(world: World): void {
   if (dials.forgery) hosts.push({ ...createHost(world, hosts.length, null, "forger"), liar: true, ...absent });
 }
 
-function createHost(world: World, index: number, key: number | null, role: Host["role"]): Host {
+export function createHost(world: World, index: number, key: number | null, role: Host["role"]): Host {
   const random = streamOf(world, `host ${index}`);
   const { offsetMs, driftPpm, cpuMs } = world.dials.node;
   const weakness = world.dials.weak.find((weak) => weak.seat === key);

@@ -13,6 +13,8 @@ import type { Refused } from "./labOffer";
 export interface Stage {
   /** True if some of the cast may run in other tabs, which can be frozen or stopped in a debugger. */
   readonly hasTabs?: boolean;
+  /** The scenarios that only this stage can play. */
+  readonly scenarios?: readonly Scenario[];
   /** Null if there is no table. */
   sight(): Sight | null;
   /**
@@ -174,7 +176,8 @@ const isWhole = ({ cast, views }: Sight): boolean => cast.every((seat) => views.
 
 /** Starts a scenario, or says why it cannot run. */
 function beginOn(stage: Stage, given: string | Scenario): Play | string {
-  const scenario = typeof given === "string" ? scenarioOf(given) : given;
+  const scenario =
+    typeof given === "string" ? (scenarioOf(given) ?? stage.scenarios?.find(({ id }) => id === given)) : given;
   if (scenario === undefined) return `There is no scenario called ${String(given).slice(0, NAME_MAX)}.`;
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;

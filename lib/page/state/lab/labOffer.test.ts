@@ -1,6 +1,6 @@
 /** The alternative that is offered for a scenario that cannot run. */
 import { expect, test } from "vitest";
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { LISTED_SCENARIOS } from "@/lib/lab/scenarios/groups";
 import { SETTINGS } from "@/lib/port/sandbox";
 import { parseInstant } from "@/lib/port/sandboxLink";
 import { offerFor, sandboxHref } from "./labOffer";
@@ -16,7 +16,7 @@ test.each([
   expect(offer.scenario.id).toBe(wanted);
 });
 
-test.each(SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
+test.each(LISTED_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
   "%s has a table made for it",
   (id, scenario) => {
     expect(offerFor({ id, why: "the table is too large" })).toMatchObject({ type: "sandbox", scenario });

@@ -1,5 +1,5 @@
 /** For a scenario that cannot run as asked: the reason, and the nearest one that can. */
-import { SCENARIOS, scenarioOf } from "@/lib/lab/scenarios/all";
+import { LISTED_SCENARIOS, listedOf } from "@/lib/lab/scenarios/groups";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
 
 /** A scenario that was refused. */
@@ -15,7 +15,7 @@ export type Offer =
   | { readonly type: "sandbox"; readonly scenario: Scenario; readonly href: string };
 
 export function offerFor({ id }: Refused): Offer {
-  const scenario = scenarioOf(id);
+  const scenario = listedOf(id);
   if (scenario === undefined) return { type: "other", scenario: nearest(id) };
   return { type: "sandbox", scenario, href: sandboxHref(scenario) };
 }
@@ -35,7 +35,7 @@ function nearest(id: string): Scenario {
     const own = pairsOf(`${scenario.id} ${scenario.title}`);
     return [...pairs].filter((pair) => own.has(pair)).length;
   };
-  return SCENARIOS.reduce((best, scenario) => (likeness(scenario) > likeness(best) ? scenario : best));
+  return LISTED_SCENARIOS.reduce((best, scenario) => (likeness(scenario) > likeness(best) ? scenario : best));
 }
 
 /** A name from an address may be arbitrarily long. */

@@ -82,7 +82,8 @@ export function createLiveStage(
           await bridge()?.perform(act.order);
           return null;
         case "buy":
-          throw new Error("only a sandbox has a pool");
+        case "split":
+          throw new Error(`only a sandbox can ${act.type}`);
         case "swap":
         case "readSwaps": {
           const session = own.sessionOf(act.seat);

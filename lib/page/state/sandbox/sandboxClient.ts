@@ -37,6 +37,8 @@ export interface Sandbox {
   see(isSeen: boolean): void;
   step(until: "event" | "round"): void;
   seek(events: number): void;
+  /** Runs the table again from its beginning. */
+  startOver(): void;
   observe(seat: number): void;
   /** Requests the views of all seats, or of only one. */
   survey(all: boolean): void;
@@ -135,6 +137,10 @@ export function createSandboxClient(
     see: (isSeen) => post({ type: "see", isSeen }),
     step: (until) => post({ type: "step", until }),
     seek: (events) => post({ type: "seek", events }),
+    startOver() {
+      post({ type: "seek", events: 0 });
+      post({ type: "run", speed: 1 });
+    },
     observe: (seat) => post({ type: "observe", seat }),
     survey(all) {
       if (all !== isSurveyed) post({ type: "survey", all });

@@ -1,5 +1,6 @@
 /** The page's state for a sandbox. It has the interface of a live table, so that every view can display both. */
 
+import { fork } from "@/lib/lab/scenarios/fork";
 import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
@@ -59,7 +60,10 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
   const stops = [
     session.onEvents(submissions.take),
     sandbox.store.subscribe(({ standing: now }, { standing: before }) => {
-      if (now !== null && before !== null && now.wallMs < before.wallMs) submissions.goBack(now.view);
+      if (now === null || before === null || now.wallMs >= before.wallMs) return;
+      submissions.goBack(now.view);
+      // The fork that the play shows is undone.
+      if (before.view.halt !== null) lab.clear();
     }),
     holdFailures(lab, timeTravel.walk),
     lab.store.subscribe(({ play }) => sandbox.survey(play?.state === "running")),
@@ -143,6 +147,8 @@ function createSandboxFaults(sandbox: Sandbox): Faults {
 
 function createSandboxStage(sandbox: Sandbox, session: Session): Stage {
   return {
+    scenarios: [fork],
+    unfit: () => (sandbox.store.getState().standing?.view.halt ? "The table has halted. Press Start over." : null),
     rouse: () => void sandbox.perform({ type: "rouse" }),
     sight() {
       const { standing } = sandbox.store.getState();

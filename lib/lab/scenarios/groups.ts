@@ -1,0 +1,26 @@
+/** The scenarios as the Lab view lists them. A table's page loads this file, and with it the fork, only for that view. */
+import { SCENARIOS } from "./all";
+import { fork } from "./fork";
+import type { Scenario } from "./scenario";
+
+export const LISTED_SCENARIOS: readonly Scenario[] = [...SCENARIOS, fork];
+
+export const listedOf = (id: string): Scenario | undefined => LISTED_SCENARIOS.find((scenario) => scenario.id === id);
+
+interface Group {
+  readonly title: string;
+  readonly scenarios: readonly Scenario[];
+}
+
+const FAULTS: Readonly<Record<string, readonly string[]>> = {
+  "Silent validators": ["committer-silent", "proposer-silent", "short-of-quorum", "carried"],
+  "Bad networks": ["partition", "late-joiner", "bad-network"],
+  Liars: ["equivocation", "forged-vrf", "fork", "sandwich", "ethereum-sandwich"],
+};
+
+const GROUPED = Object.values(FAULTS).flat();
+
+export const GROUPS: readonly Group[] = [
+  ...Object.entries(FAULTS).map(([title, ids]) => ({ title, scenarios: ids.flatMap((id) => listedOf(id) ?? []) })),
+  { title: "Everyday operation", scenarios: LISTED_SCENARIOS.filter(({ id }) => !GROUPED.includes(id)) },
+];
