@@ -36,7 +36,10 @@ function HalfChain({ half, quorum }: { readonly half: Half; readonly quorum: num
       aria-label={`The half of ${signers[0]?.name}`}
       className="row-span-4 grid min-w-0 grid-rows-subgrid text-center"
     >
-      <ul aria-label="Signers" className="flex flex-wrap justify-center gap-x-2 pt-1 font-medium">
+      <ul
+        aria-label="Signers"
+        className="flex flex-wrap justify-center gap-x-1.5 pt-1 font-medium max-md:text-xs md:gap-x-2"
+      >
         {signers.map(({ name, isLiar }) => (
           <li key={name} className={cn(isLiar && "text-fault")}>
             {name}

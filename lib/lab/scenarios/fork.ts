@@ -115,7 +115,7 @@ export const fork: Scenario = {
       say(scene) {
         const { near, liar, accomplice, far } = namesOf(scene);
         const height = scene.views.get(rolesOf(scene).near)?.halt?.height;
-        return `${near} and ${far} have halted: two blocks are final at height ${height}. ${liar} and ${accomplice} signed both, which proves that they lied. A table of 4 survives one liar, but not two.`;
+        return `${near} and ${far} have halted, because they saw two final blocks at height ${height}. ${liar} and ${accomplice} signed both, which proves that they lied. A table of 4 survives one liar, but not two.`;
       },
       within: 1,
     },
