@@ -4,7 +4,7 @@ import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 
 export interface Reason {
   readonly text: string;
-  /** The ID of the rule in the specification. */
+  /** The IDs of the rules in the specification: "P9, P10". */
   readonly rule: string;
 }
 
@@ -26,45 +26,39 @@ const REASONS = {
   propose: [
     "P8",
     () =>
-      "Transactions reach validators in different orders, so one of them chooses the order. A validator attests a block only after it has checked all of it.",
+      "Transactions reach validators in different orders, so one of them chooses the order. An honest validator attests a block only after it has checked all of it.",
   ],
   quorum: ["P2", quorumWords],
   finality: [
-    "P9",
+    "P9, P10",
     ({ n, q }) =>
       `${n === 1 ? "At a larger table, some validators may see a quorum of" : `Some validators may see ${q}`} attestations while others time out. A finality vote promises not to vote to skip, so a round is never both final and skipped.`,
   ],
   deadline: [
     "P14",
     () =>
-      "Nobody can tell a slow validator from a stopped one, so each validator waits until a deadline, and no longer.",
+      "Nobody can tell a slow validator from a stopped one, so each validator waits until a deadline, and then votes to skip.",
   ],
   silent: ["P44", () => "Waiting for a validator that has stopped voting would cost a deadline in each of its turns."],
   skip: [
     "P10",
     ({ n, q, f }) =>
-      `Skipping takes ${q} of ${n} votes, and an honest voter then never votes for that round's finality. ${f === 0 ? "Nobody is left to do so" : `Even with ${countOf(f, "liar")}, at most ${n - q + f} can`}, so a proposer that wakes up cannot fork the chain.`,
+      `Skipping takes ${q} of ${n} votes, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
   ],
   carried: [
     "P7",
-    () =>
-      "Another validator may have seen enough finality votes. The block may be final there, so no other may replace it.",
+    ({ n }) =>
+      `${n === 1 ? "At a larger table, another" : "Another"} validator may have seen enough finality votes. The block may be final there, so no other may replace it.`,
   ],
-  wait: ["P11", waitWords],
-  liar: [
-    "P18",
-    ({ n, f, shared }) =>
-      f === 0
-        ? `A table of ${n} needs every signature, so one liar can stop it. Signing twice leaves proof.`
-        : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its" : "their"} own rounds, but cannot fork the chain, and signing twice leaves proof. ${shared} liars can fork it, and their signatures on both blocks then name them.`,
-  ],
+  wait: ["P2, P11", waitWords],
+  liar: ["P18, P24", liarWords],
   again: [
     "P11",
     () =>
       "Each round has a new draw, and transactions wait in the mempool until they are final. A failed round costs only time.",
   ],
   fetched: [
-    "P22",
+    "P12, P22",
     ({ q }) => `A certificate of ${countOf(q, "signature")} proves finality, also to a tab that missed the votes.`,
   ],
 } satisfies Record<string, readonly [rule: string, text: (numbers: Numbers) => string]>;
@@ -81,13 +75,25 @@ function quorumWords({ n, q, f, shared }: Numbers): string {
   if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
   if (f === 0)
     return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
-  return `Two groups of ${q} among ${n} share at least ${shared} validators. If at most ${countOf(f, "lies", "lie")}, one of those is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+  return `Two groups of ${q} among ${n} share at least ${shared} validators. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+}
+
+/** Only a fork within one round is sure to leave two conflicting signatures of each liar. */
+function liarWords({ n, f, shared }: Numbers): string {
+  const proof = "Signing twice leaves proof.";
+  if (n === 1) return `A table of one tolerates no liar: its validator can stop the chain, or fork it. ${proof}`;
+  const one =
+    f === 0
+      ? `A table of ${n} needs every signature, so one liar can stop it`
+      : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its" : "their"} own rounds`;
+  return `${one}, but cannot fork the chain. ${proof} ${shared} liars can fork it by signing two blocks in one round, and are then named.`;
 }
 
 /** One vote fewer than a quorum would be safe at some sizes, so the argument is about halves and bare majorities. */
 function waitWords({ n, q }: Numbers): string {
   if (n === 1) return "A table of one decides only while its validator runs.";
   const half = Math.floor(n / 2);
-  const majority = q > half + 1 ? ` ${half + 1} would not do either, because liars could sign for both sides.` : "";
+  const liars = countOf(2 * (half + 1) - n, "liar");
+  const majority = q > half + 1 ? ` With ${half + 1}, just ${liars} could do the same by signing for both.` : "";
   return `A paused validator looks like one beyond a broken network. If ${half} of ${n} were enough, both sides could finalize different blocks.${majority}`;
 }
