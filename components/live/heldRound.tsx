@@ -1,4 +1,5 @@
 "use client";
+/** The displayed step of a held round, with Back, Next and Go live. */
 import { ChevronLeft, ChevronRight, Radio, ShieldCheck } from "lucide-react";
 import { useEffect } from "react";
 import { useChainPage } from "@/components/chain/chainAddress";
@@ -8,6 +9,7 @@ import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
+import { asOf } from "@/lib/page/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { reasonFor } from "@/lib/page/selectors/reasons";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
@@ -15,7 +17,6 @@ import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
-/** The displayed step of a held round, with Back, Next and Go live. */
 import { presentUnknown } from "@/lib/trace/phase";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
@@ -66,8 +67,8 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
 }
 
 /** The sentence of the displayed step, and its reason. The tallest step sets the height, so that the buttons stay under the pointer. */
-function Step({ held: { steps, at, isOpen, failure } }: { readonly held: Held }) {
-  const seats = useView(({ table }) => table?.n ?? 1);
+function Step({ held: { height, steps, at, isOpen, failure } }: { readonly held: Held }) {
+  const seats = useView((view) => asOf(view, height).table?.n ?? 1);
   const count = isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`;
   const all = steps.map(({ text, topic }, index) => {
     const { text: reason, rule } = reasonFor(topic, seats);

@@ -3,13 +3,14 @@
 import { useMemo } from "react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
+import { asOf } from "@/lib/page/selectors/pastSeats";
 import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
 import { useView } from "@/lib/page/state/useTab";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 /** Null if these events do not show that the round was nullified. */
 export function useWhy(events: readonly TraceEvent[], height: number, round: number): Why | null {
-  const table = useView((view) => view.table);
+  const table = useView((view) => asOf(view, height).table);
   return useMemo(() => whyFailed(events, height, round, table), [events, height, round, table]);
 }
 

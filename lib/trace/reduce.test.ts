@@ -69,7 +69,9 @@ describe("the view of one height", () => {
       code: "bad-log",
       detail: "got x",
     };
-    expect(viewOf([entered(0), refused]).rounds[0]?.refused).toEqual({ code: "bad-log", detail: "got x" });
+    const slot = { height: 1, round: 0, blockId: BLOCK };
+    const proposal: TraceFact = { type: "proposed", ...slot, proposer: 1, carriedFrom: null, txCount: 0 };
+    expect(viewOf([entered(0), proposal, refused]).rounds[0]?.refused).toEqual({ code: "bad-log", detail: "got x" });
   });
 });
 

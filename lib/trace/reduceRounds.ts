@@ -39,7 +39,7 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
       return patch(known, event, () => ({ proposal: { proposer, blockId, carriedFrom, txCount, at } }));
     }
     case "refused":
-      return patch(known, event, () => ({ refused: { code: event.code, detail: event.detail } }));
+      return withRefusal(known, event);
     case "counted":
       return patch(known, event, (round) => withVote(round, event));
     case "skipped": {
@@ -53,6 +53,17 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
       }));
     }
   }
+}
+
+/** A liar must not get its refusal noted against another round's proposer, nor hide one. */
+function withRefusal(known: Known, event: EventOf<"refused">): readonly RoundView[] {
+  const { code, detail, blockId } = event;
+  if (code === "wrong-proposer")
+    return patch(known, event, ({ refused }) => ({ refused: refused ?? { code, detail } }));
+  // The verdict on a block names the round in its header, which the proposer of a carried block can choose.
+  const own = known.rounds.filter(({ proposal }) => proposal?.blockId === blockId);
+  const round = own.find((it) => it.round === event.round) ?? own.at(-1);
+  return round === undefined ? known.rounds : withRound(known.rounds, { ...round, refused: { code, detail } });
 }
 
 /** Only a message that came from the leader itself says something about that leader. */
@@ -75,9 +86,9 @@ export function noteSignedTwice(view: DraftView, { height, round, seat }: EventO
     (it.height ?? view.height) === height && it.round === round && !it.signedTwice?.includes(seat)
       ? { ...it, signedTwice: [...(it.signedTwice ?? []), seat] }
       : it;
-  view.rounds = view.rounds.map(noted);
   // The event names the present seat, which is the seat at that height only under the present set.
   if (height < view.seatedFrom) return;
+  view.rounds = view.rounds.map(noted);
   view.failed = view.failed.map(noted);
   view.decided = view.decided.map(noted);
 }

@@ -8,7 +8,7 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
-import { failureOf, skipWords } from "./failure";
+import { failureOf, refusalOf, skipWords } from "./failure";
 import { atStart } from "./names";
 import { isFailure, seatName, skippedAt, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
@@ -132,10 +132,11 @@ function proposing(view: View, round: RoundView, nowMs: number): readonly Part[]
 }
 
 function attesting(view: View, round: RoundView): readonly Part[] {
-  const { proposal, refused } = round;
+  const { proposal } = round;
   if (proposal === null) return [];
   const who = begun(view, proposal.proposer);
-  if (refused !== null) return [who, ` proposed a block that this tab refused: ${refused.detail}.`];
+  const refusal = refusalOf(round);
+  if (refusal !== null) return [who, ` proposed a block that this tab refused: ${refusal}.`];
   const { count, need } = tallyOf(view, round.attested);
   const what =
     proposal.carriedFrom === null

@@ -22,8 +22,8 @@ export interface Failure {
   readonly topic: Topic;
 }
 
-export function failureOf(now: View, round: RoundView & { readonly height?: number }): Failure {
-  const view = round.height === undefined ? now : asOf(now, round.height);
+export function failureOf(now: View, round: AnyRound): Failure {
+  const view = asOf(now, round.height ?? now.height);
   const { skipped, certificates, signedTwice = [] } = round;
   if (skipped !== undefined) return silentLeader(view, round, skipped);
   // P11: an attested round ends without being nullified, and the next one carries its block on.
@@ -51,7 +51,9 @@ const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failu
 /** The most informative first, without that of following others. */
 const REASONS = Object.values(REASON).filter((reason) => reason !== REASON.followed);
 
-function nullified(view: View, round: RoundView): Failure {
+type AnyRound = RoundView & { readonly height?: number };
+
+function nullified(view: View, round: AnyRound): Failure {
   const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
   const most = Math.max(...counts);
   const reason = (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
@@ -67,13 +69,23 @@ function nullified(view: View, round: RoundView): Failure {
 
 type Told = Omit<Failure, "reason" | "seat">;
 
-function badCommitment(view: View, { committer, drawn, unverified }: RoundView): Told {
+/**
+ * P5: an honest committer's early commitment fails verification if it has voted for another block than the final one.
+ * That takes more than one round. Empty if this tab knows of no such reason.
+ */
+export const earlyWords = ({ blocks }: View, height: number, round: number | null): string =>
+  round === 0 && blocks.some((it) => it.height === height - 1 && it.finalRound !== 0)
+    ? " That need not be a lie: it may have been made early, for a block that did not become final."
+    : "";
+
+function badCommitment(view: View, { height = view.height, round, committer, drawn, unverified }: AnyRound): Told {
   const name = seatName(view, committer);
   const but = `${name} was the committer, but its VRF commitment`;
+  const excuse = earlyWords(view, height, round);
   if (drawn === null && unverified?.includes("commitment"))
     return {
-      words: `an invalid commitment from ${name}`,
-      cause: `${but} failed verification and was refused, so no proposer was drawn.`,
+      words: `${excuse === "" ? "an invalid" : "a refused"} commitment from ${name}`,
+      cause: `${but} failed verification and was refused, so no proposer was drawn.${excuse}`,
       topic: "draw",
     };
   // The signed reason does not tell a missing commitment from a refused one.
@@ -81,16 +93,22 @@ function badCommitment(view: View, { committer, drawn, unverified }: RoundView):
   return { words: `no commitment from ${name}`, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
 }
 
-/** Whether this tab has refused the proposal of the round's proposer. */
-export const isRefused = ({ proposal, refused, unverified = [] }: RoundView): boolean =>
-  refused === null || refused.code === "wrong-proposer" ? proposal === null && unverified.includes("proposal") : true;
+/** Why this tab has refused the proposal of the round's proposer; null if it has not. */
+export function refusalOf({ proposal, refused, unverified = [] }: RoundView): string | null {
+  // Any seat can cause this code, by proposing out of turn.
+  if (refused !== null && refused.code !== "wrong-proposer") return refused.detail;
+  return proposal === null && unverified.includes("proposal") ? "it failed verification" : null;
+}
+
+/** P8: objections to a valid block. Their cause may lie with this tab. */
+const OBJECTIONS: readonly (string | undefined)[] = ["unjustified", "unanswered", "clock-off"];
 
 function badBlock(view: View, round: RoundView, reason: number): Told {
   const { committer, drawn, proposal, refused } = round;
   const name = drawn === null ? "the drawn seat" : seatName(view, drawn.proposer);
   const but = `The VRF commitment of ${seatName(view, committer)} drew ${drawn === null ? "a proposer" : `${name} to propose`}, but`;
   const invalid = (how: string): Told => ({
-    words: `an invalid proposal from ${name}`,
+    words: `${OBJECTIONS.includes(refused?.code) ? "a refused" : "an invalid"} proposal from ${name}`,
     cause: `${but} ${how}.`,
     topic: "propose",
   });
@@ -100,16 +118,20 @@ function badBlock(view: View, round: RoundView, reason: number): Told {
       cause: `${but} the block's transactions did not arrive.`,
       topic: "propose",
     };
-  if (isRefused(round)) return invalid(`its block was refused: ${refused?.detail ?? "it failed verification"}`);
+  const refusal = refusalOf(round);
+  if (refusal !== null) return invalid(`its block was refused: ${refusal}`);
   if (reason === REASON.invalidProposal) return invalid("the others refused its block as invalid");
   const cause = `${but} no block arrived${proposal === null ? "" : " at the others in time"}.`;
   return { words: `no proposal from ${name}`, cause, topic: "deadline" };
 }
 
-/** A liar may attest a block that nobody has proposed. A block with more than f attestations was proposed. */
-function split(view: View, { drawn, proposal }: RoundView, sides: readonly Side[]): Failure {
+/** A liar may attest a block that nobody has proposed. A block that an honest validator has attested was proposed. */
+function split(view: View, { drawn, proposal, signedTwice = [] }: RoundView, sides: readonly Side[]): Failure {
   const { f = 0, q = 0 } = view.table ?? {};
-  const proposed = sides.filter(({ blockId, seats }) => blockId === proposal?.blockId || seats.length > f);
+  // A table that tolerates no liar may still have one.
+  const unknownLiars = Math.max(0, Math.max(f, 1) - signedTwice.length);
+  const hasHonest = (seats: readonly number[]) => seats.filter((it) => !signedTwice.includes(it)).length > unknownLiars;
+  const proposed = sides.filter(({ blockId, seats }) => blockId === proposal?.blockId || hasHonest(seats));
   const seat = proposed.length > 1 ? (drawn?.proposer ?? proposal?.proposer ?? null) : null;
   const shares = sides.map(({ seats }, at) => `${someNames(view, seats)} attested block ${letterOf(at)}`).join("; ");
   const lie = seat === null ? "The attestations named different blocks" : `${seatName(view, seat)} proposed two blocks`;
@@ -132,9 +154,11 @@ function tooFew(view: View, round: RoundView, votes: "attested" | "finality"): F
   // Votes are counted after the round too, so a quorum may have arrived after its deadline.
   if (count >= need || (votes === "attested" && round.certificates.attest))
     return { ...common, words: `the ${what}s came too late`, cause: `${but} its ${needed} came too late.` };
+  const rest =
+    missing.length === 0 ? "The others named another block" : `None arrived from ${someNames(view, missing)}`;
   return {
     ...common,
     words: `only ${count} of ${countOf(need, what)}`,
-    cause: `${but} it got only ${count} of the ${needed} that it needed. None arrived from ${someNames(view, missing)}.`,
+    cause: `${but} it got only ${count} of the ${needed} that it needed. ${rest}.`,
   };
 }

@@ -79,3 +79,37 @@ test("a message that fails verification is called refused only if the round's le
   expect(causeAfter(drawn(2), bad("proposal", 2), ...skipped(2))).toMatch(/block was refused: it failed verification/);
   expect(causeAfter(drawn(2), bad("proposal", 1), ...skipped(2))).toMatch(/no block arrived\.$/);
 });
+
+test("at three seats, one false attestation does not accuse the proposer", () => {
+  const facts = [entered(), drawn(2), proposed(2), counted("attest", 0), counted("attest", 2), forB(1)];
+  const seatAfter = (...more: TraceFact[]) => {
+    const view = viewOf([...facts, counted("nullify", 0, { reason: 5 }), ...more], { n: 3 });
+    return failureOf(view, present(view.rounds[0], "the round")).seat;
+  };
+  expect([seatAfter(), seatAfter({ ...accused, seat: 1 }), seatAfter(accused)]).toEqual([null, null, 2]);
+});
+
+test("P5: a commitment that may have been made early for another block is not called invalid", () => {
+  const wordsAfter = (finalRound: number) => {
+    const atTwo = [{ ...heard(1, false), kind: "commitment" }, counted("nullify", 0)].map((it) => ({
+      ...it,
+      height: 2,
+    }));
+    const parent: TraceFact = { type: "final", block: block(1, { finalRound }), synced: false };
+    const view = viewOf([parent, entered(0, "decided", 2), ...(atTwo as TraceFact[])]);
+    return failureOf(view, present(view.rounds[0], "the round")).words;
+  };
+  expect([0, 1].map(wordsAfter)).toEqual(["an invalid commitment from Ben", "a refused commitment from Ben"]);
+});
+
+test("a refusal counts only against the proposer of the refused block", () => {
+  const refused = (code: string, byte = 0x9f) =>
+    ({ type: "refused", height: 1, round: 0, blockId: hexId(byte), code, detail: code }) as TraceFact;
+  const carried = { ...proposed(3, { round: 1, carriedFrom: 0 }), blockId: hexId(0xb0) } as TraceFact;
+  const view = viewOf([entered(), drawn(2), ...skipped(2), carried, refused("bad-log", 0xb0)]);
+  expect(view.rounds.map((it) => it.refused?.code)).toEqual([undefined, "bad-log"]);
+  const outOfTurn = refused("wrong-proposer", 0xb0);
+  expect(causeAfter(drawn(2), proposed(2), refused("bad-log"), outOfTurn, ...skipped(2))).toMatch(/refused: bad-log/);
+  const behind = viewOf([entered(), drawn(2), proposed(2), refused("unjustified"), ...skipped(2)]);
+  expect(failureStory(behind)?.text).toBe("a refused proposal from Cai.");
+});

@@ -33,7 +33,9 @@ export function gapsAroundMissedTurns(view: View): readonly Gap[] {
   const failed = [...view.failed, ...failedRounds(view).map((it) => ({ ...it, height: view.height }))];
   const gaps: Gap[] = [];
   for (const round of failed) {
-    const { height, drawn, committer, nullified } = round;
+    const { height, drawn, committer, nullified, proposal, unverified } = round;
+    // A leader whose message has arrived was running.
+    if (proposal !== null || unverified !== undefined) continue;
     const seat = drawn?.proposer ?? committer;
     const signingKey = view.table?.validators[seat]?.signingKey;
     if (signingKey === undefined || height < view.seatedFrom || nullified.some((it) => it.seat === seat)) continue;

@@ -1,6 +1,17 @@
 import { expect, test } from "vitest";
 import { emptyRound } from "@/lib/trace/reduceRounds";
-import { viewOf } from "@/lib/trace/testing/samples";
+import {
+  attestedByQuorum,
+  block,
+  counted,
+  drawn,
+  entered,
+  proposed,
+  tableOf,
+  viewOf,
+} from "@/lib/trace/testing/samples";
+import type { TraceFact } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 import { roundSteps } from "./roundSteps";
 
 test.each([true, false])("a round ends with a block that the tab has fetched (failed: %s)", (hasFailed) => {
@@ -12,4 +23,28 @@ test.each([true, false])("a round ends with a block that the tab has fetched (fa
   expect(after?.slice(before?.length).map(({ text }) => text)).toEqual([
     "Then the table finalized block #1. This tab did not see the votes arrive.",
   ]);
+});
+
+const ATTESTED = [entered(), drawn(2), proposed(2), attestedByQuorum];
+const FINAL = [
+  ...[0, 1, 2].map((seat) => counted("finality", seat)),
+  { type: "certified", certificate: { type: "finality", height: 1, round: 0 } },
+  { type: "final", block: block(1), synced: false },
+] as TraceFact[];
+const FINAL_WORDS = "Ada, Ben and Cai voted for finality. Block #1 is final.";
+const told = (view: View, last = view) => roundSteps({ first: view, events: [], view, hasFailed: view !== last }, last);
+
+test("P28: a round whose block changes the seats names those who had them", () => {
+  const seated: TraceFact = { type: "seated", from: 2, seat: 0, validators: tableOf(5).validators.slice(1), peers: [] };
+  expect(told(viewOf([...ATTESTED, ...FINAL, seated])).steps.at(-1)?.text).toBe(FINAL_WORDS);
+});
+
+test("a round that decides its height after this tab has left it has not failed", () => {
+  const { failure, steps } = told(viewOf(ATTESTED), viewOf([...ATTESTED, entered(1), ...FINAL]));
+  expect([failure, steps.at(-1)?.text]).toEqual([null, FINAL_WORDS]);
+});
+
+test("a round that this tab has left without a quorum of votes to skip is not called skipped", () => {
+  const { steps } = told(viewOf([entered()]), viewOf([entered(), entered(2)]));
+  expect(steps.at(-1)?.text).toMatch(/did not see how this one ended/);
 });

@@ -6,6 +6,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
 import { failureOf } from "./failure";
 import { atStart } from "./names";
+import { asOf } from "./pastSeats";
 import type { Topic } from "./reasons";
 import { eventsOf, type RoundEvents } from "./roundEvents";
 import { letterOf, seatName, sidesOf, someNames, tallyOf } from "./rounds";
@@ -45,19 +46,24 @@ export interface Told {
   readonly moment?: { readonly seq: number; readonly at?: number };
 }
 
-/** @param last the view at the end of the height's last round so far */
-export function roundSteps({ first, events, view, hasFailed }: RecordedRound, last: View): RoundSteps {
+/** @param newest the view at the end of the height's last round so far */
+export function roundSteps(recorded: RecordedRound, newest: View): RoundSteps {
+  const { first, events } = recorded;
+  // P28: the block of this height may have seated other validators.
+  const [view, last] = [asOf(recorded.view, recorded.view.height), asOf(newest, newest.height)];
   const atEnd = currentRound(view);
   if (atEnd === undefined) return { failure: null, steps: [] };
   // Votes and evidence are counted after the round too, and the grid shows them.
   const round = last.rounds.find((it) => it.round === atEnd.round) ?? atEnd;
+  // A round that this tab has left may still decide its height.
+  const hasFailed = recorded.hasFailed && !round.certificates.finality;
   const seen = eventsOf(events, view.height, round.round);
   const isUndecided = view.tip.height < view.height && !round.certificates.attest;
   const isStalled = isUndecided && round.nullified.length > 0 && hasTimedOut(view, round);
   const faults = [...first.faults, ...events.filter((event) => event.type === "fault")];
   const told = [
     ...beginning(view, round, seen),
-    ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(view, round, seen)),
+    ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(last, round, seen)),
   ];
   // Nothing is due before the clearing phase ends.
   let [seq, atMs] = [first.seq, clearedAt(round)];
@@ -113,9 +119,12 @@ export function failing(
   const [firstVote] = nullified;
   const seq = Math.max(firstVote === undefined ? view.seq : firstVote.seq - 1, attested.at(-1)?.seq ?? 0);
   const { count, of, need } = tallyOf(view, round.nullified);
-  const ending = hasEnded
-    ? `${voters(view, round.nullified)} voted to skip the round, so the next seat has its turn.`
-    : `Only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} votes, so the table waits.`;
+  // A tab that is cut off cannot tell whether the others have moved on.
+  const ending = !hasEnded
+    ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} votes, so this tab waits.`
+    : count >= need || round.certificates.nullify
+      ? `${voters(view, round.nullified)} voted to skip the round, so the next seat has its turn.`
+      : "The table went on to a later round. This tab did not see how this one ended.";
   return [
     { text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },
     { text: ending, topic: hasEnded ? "skip" : "wait", event: nullified.at(-1), moment: end },
@@ -176,12 +185,11 @@ function recovery(view: View): RoundStep[] {
 }
 
 /** A slow tab can get the final block without following the round that decided it. */
-function fetched({ height, tip, blocks }: View): string[] {
+function fetched({ height, tip, blocks, rounds }: View): string[] {
   if (tip.height < height) return [];
   const round = blocks.find((block) => block.height === height)?.finalRound ?? null;
-  return [
-    `Then ${round === null ? "the table" : `round ${round}`} finalized block #${height}. This tab did not see the votes arrive.`,
-  ];
+  const unseen = rounds.some((it) => it.certificates.finality) ? "" : " This tab did not see the votes arrive.";
+  return [`Then ${round === null ? "the table" : `round ${round}`} finalized block #${height}.${unseen}`];
 }
 
 /** A tab may learn of a quorum without seeing each of its votes. */

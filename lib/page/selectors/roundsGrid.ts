@@ -3,7 +3,7 @@ import { REASON } from "@/lib/protocol/chain/votes";
 import { currentRound } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { RoundView, View, VoteView } from "@/lib/trace/view";
-import { failureOf, isRefused } from "./failure";
+import { failureOf, refusalOf } from "./failure";
 import { COLUMNS_MAX } from "./gridPlan";
 import { asOf } from "./pastSeats";
 import { failedRounds, letterOf, type Side, sidesOf } from "./rounds";
@@ -162,7 +162,7 @@ function marksOf(
   const side = sides.findIndex(({ seats }) => seats.includes(seat));
   const marks: readonly (Mark | false)[] = [
     seen?.committer === seat && commitMark(seen, blamedFor),
-    seen?.drawn?.proposer === seat && isRefused(seen)
+    seen?.drawn?.proposer === seat && !seen.certificates.attest && block === undefined && refusalOf(seen) !== null
       ? "badProposal"
       : proposer === seat
         ? "propose"

@@ -2,6 +2,7 @@
 import { drawModulus } from "@/lib/protocol/chain/delegation";
 import type { View, VoteView } from "@/lib/trace/view";
 import { REASON_WORDS } from "./eventWords";
+import { earlyWords, refusalOf } from "./failure";
 import { ends, shortHash } from "./hashes";
 import { atStart } from "./names";
 import { asOf } from "./pastSeats";
@@ -23,7 +24,7 @@ export function statementsOf(now: View, { height, round, seen, cells }: Column, 
     return id === undefined ? "a block" : `block ${shortHash(id)}`;
   };
   const finalId = now.blocks.find((it) => it.height === height)?.id;
-  const spare = (what: string) => `This tab has counted no ${what} of ${name}. A quorum was complete without it.`;
+  const spare = (what: string) => `This tab has counted no ${what} of ${name}, and needed none: a quorum had signed.`;
   const texts: Partial<Record<Mark, string>> = {
     commit: `${name} committed to its random value for ${slot}.`,
     propose: `${name} proposed ${block()} at ${slot}.`,
@@ -31,8 +32,8 @@ export function statementsOf(now: View, { height, round, seen, cells }: Column, 
     skip: `${name} voted to skip ${slot}. Its signed reason is “${REASON_WORDS[seen?.nullified.find((it) => it.seat === seat)?.reason ?? 0]}”.`,
     noCommit: `It was the turn of ${name} to commit, but no commitment arrived here.`,
     noProposal: `${name} was drawn to propose, but no block arrived here.`,
-    badCommit: `${name} sent a commitment that failed verification, so this tab refused it.`,
-    badProposal: `${name} proposed a block that this tab refused: ${seen?.refused?.detail ?? "it failed verification"}.`,
+    badCommit: `${name} sent a commitment that failed verification, so this tab refused it.${earlyWords(now, height, round)}`,
+    badProposal: `${name} proposed a block that this tab refused: ${seen && refusalOf(seen)}.`,
     twice: `${name} signed two conflicting messages for ${slot}. This tab keeps both as proof.`,
     spareAttest: spare("attestation"),
     spareFinality: spare("finality vote"),

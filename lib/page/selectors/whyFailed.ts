@@ -31,7 +31,9 @@ export function whyFailed(
   const seen = eventsOf(events, height, number);
   // P44: a skipped round names the round since which its leader is silent.
   const silences = events.filter(({ type, seq }) => type === "silent" && seq < (seen.fault?.seq ?? 0));
-  const view = reduceAll({ ...emptyView(table, null, BEFORE_ALL.tip), height }, [...silences, ...seen.all]);
+  // P5: the parent tells whether an early commitment may have been made for another block.
+  const parent = events.filter((event) => event.type === "final" && event.block.height === height - 1);
+  const view = reduceAll({ ...emptyView(table, null, BEFORE_ALL.tip), height }, [...parent, ...silences, ...seen.all]);
   const round = view.rounds.find((it) => it.round === number);
   const next = events.find((event) => event.type === "entered" && event.height === height && event.round > number);
   // P11: the next round began because the block was attested and not final in time.
