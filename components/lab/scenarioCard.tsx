@@ -14,9 +14,7 @@ export function ScenarioCard({ scenario }: { readonly scenario: Scenario }) {
   // Renders again with each block, because its requirements may be met meanwhile.
   useView(({ tip }) => tip.height);
   const mayChange = useMayChange();
-  const unmet = mayChange || replay !== undefined ? lab.unmet(scenario) : "It needs a table with a quorum.";
-  const missing =
-    scenario.needs.sandbox && !isSandbox ? "It runs only in the sandbox, because it ends the table." : unmet;
+  const missing = mayChange || replay !== undefined ? lab.unmet(scenario) : "It needs a table with a quorum.";
   const elsewhere = isSandbox ? "On a new table" : "In the sandbox";
   return (
     <article className="flex w-full flex-col gap-2 rounded-lg border border-line bg-panel p-4">

@@ -1,5 +1,7 @@
 /** Runs scenarios on a stage that the test controls, to check when a scenario advances and that it cleans up. */
+
 import { expect, test } from "vitest";
+import { fork } from "@/lib/lab/scenarios/fork";
 import type { Act } from "@/lib/lab/scenarios/scenario";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { viewOf } from "@/lib/trace/testing/samples";
@@ -134,4 +136,11 @@ test("an edge case ends with a reason when its fault has expired", async () => {
   sight.nowMs += 310_000;
   await look();
   expect(lab.store.getState().play).toMatchObject({ state: "failed", why: "its fault expired before a round failed" });
+});
+
+test("only a stage that lists the fork plays it", () => {
+  const stage = { sight: () => null, perform: async () => null, rouse: () => undefined };
+  const never = () => () => undefined;
+  expect(createLab(stage, never).unmet(fork)).toBe("It runs only in the sandbox.");
+  expect(createLab({ ...stage, scenarios: [fork] }, never).run("fork")).toMatch(/^There is no table/);
 });

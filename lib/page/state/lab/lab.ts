@@ -191,6 +191,7 @@ const TABLE_GONE = "this tab left the table, or was rewound to before the scenar
 const NAME_MAX = 40;
 
 function unmetOn(stage: Stage, scenario: Scenario): string | null {
+  if (scenario.needs.sandbox && !stage.scenarios?.includes(scenario)) return "It runs only in the sandbox.";
   const sight = stage.sight();
   if (sight === null) return NO_TABLE;
   const missing = unmet(scenario, sight.view, sight.cast, sight.liars, sight.pool);
