@@ -4,7 +4,7 @@ import { Play } from "lucide-react";
 import { useViewId } from "@/components/shell/address";
 import { useSandboxLink } from "@/components/shell/routes";
 import { Button } from "@/components/ui/button";
-import { scenarioOf } from "@/lib/lab/scenarios/all";
+import { listedOf } from "@/lib/lab/scenarios/groups";
 import type { Scenario } from "@/lib/lab/scenarios/scenario";
 import { reasonFor, type Topic } from "@/lib/page/selectors/reasons";
 import { useMayChange } from "@/lib/page/state/amending/requests";
@@ -47,7 +47,7 @@ export function Answers() {
               </dd>
               <dd className="flex flex-wrap gap-2">
                 {ids
-                  .flatMap((id) => scenarioOf(id) ?? [])
+                  .flatMap((id) => listedOf(id) ?? [])
                   .map((scenario) => (
                     <PlayButton key={scenario.id} scenario={scenario} />
                   ))}

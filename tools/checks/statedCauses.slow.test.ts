@@ -1,10 +1,12 @@
 /** Plays every scenario of the Lab, and compares the stated cause of each failed round with the injected fault. */
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { loadDapp } from "@/lib/lab/sandbox/ethereum/dapp";
 import { createSandbox, perform, type Sandbox, type Seen, step, watch } from "@/lib/lab/sandbox/table";
 import { playScenario } from "@/lib/lab/sandbox/testing/playScenario";
-import { SCENARIOS } from "@/lib/lab/scenarios/all";
+import { LISTED_SCENARIOS } from "@/lib/lab/scenarios/groups";
+import type { Act } from "@/lib/lab/scenarios/scenario";
 import { whyFailed } from "@/lib/page/selectors/whyFailed";
 import { explainRound } from "@/lib/page/state/history/explainRound";
 import type { Fault } from "@/lib/trace/fault";
@@ -36,6 +38,19 @@ function trueOf(seat: number, fault: Fault): RegExp | null {
   }
 }
 
+function truthsOf(act: Act): readonly RegExp[] {
+  // The validator that is apart leads its rounds in the other half.
+  if (act.type === "split")
+    return [
+      new RegExp(`^Nobody waited for seat ${act.apart},`),
+      ...(["commitment", "proposal"] as const).flatMap(
+        (what) => trueOf(act.apart, { type: "withhold", what, rounds: null }) ?? [],
+      ),
+    ];
+  const truth = act.type === "inject" ? trueOf(act.seat, act.fault) : null;
+  return truth === null ? [] : [truth];
+}
+
 /** The same run again, as the page of one validator records it. */
 function historyOf({ settings, commands, world, dapp }: Sandbox) {
   const sandbox = createSandbox(settings, dapp ?? undefined);
@@ -63,12 +78,13 @@ const MUST_FAIL = [
   "partition",
   "equivocation",
   "forged-vrf",
+  "fork",
 ];
 
-test.each(SCENARIOS)("$id", async (scenario) => {
+test.each(LISTED_SCENARIOS)("$id", async (scenario) => {
   const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);
   expect(play.state).toBe("passed");
-  const truths = play.told.flatMap((act) => (act.type === "inject" ? (trueOf(act.seat, act.fault) ?? []) : []));
+  const truths = play.told.flatMap(truthsOf);
   const { history, events, table } = historyOf(sandbox);
   const causes: string[] = [];
   for (const mark of history.marks()) {

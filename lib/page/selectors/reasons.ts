@@ -43,7 +43,7 @@ const REASONS = {
   skip: [
     "P10",
     ({ n, q, f }) =>
-      `Skipping takes ${q} of ${n} votes, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
+      `Skipping takes the votes of ${q} of ${n}, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
   ],
   carried: [
     "P7",
@@ -75,7 +75,7 @@ function quorumWords({ n, q, f, shared }: Numbers): string {
   if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
   if (f === 0)
     return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
-  return `Two groups of ${q} among ${n} share at least ${shared} validators. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+  return `Two groups of ${q} among ${n} share at least ${countOf(shared, "validator")}. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
 }
 
 /** Only a fork within one round is sure to leave two conflicting signatures of each liar. */
@@ -85,7 +85,7 @@ function liarWords({ n, f, shared }: Numbers): string {
   const one =
     f === 0
       ? `A table of ${n} needs every signature, so one liar can stop it`
-      : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its" : "their"} own rounds`;
+      : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its own rounds" : "their own rounds"}`;
   return `${one}, but cannot fork the chain. ${proof} ${shared} liars can fork it by signing two blocks in one round, and are then named.`;
 }
 

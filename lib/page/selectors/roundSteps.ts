@@ -121,7 +121,7 @@ export function failing(
   const { count, of, need } = tallyOf(view, round.nullified);
   // A tab that is cut off cannot tell whether the others have moved on.
   const ending = !hasEnded
-    ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} votes, so this tab waits.`
+    ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} has voted, so this tab waits.`
     : count >= need || round.certificates.nullify
       ? `${voters(view, round.nullified)} voted to skip the round, so the next seat has its turn.`
       : "The table went on to a later round. This tab did not see how this one ended.";
