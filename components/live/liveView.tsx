@@ -38,7 +38,7 @@ export function LiveView() {
         <div className={cn("@container shrink-0", isHeld && "upright:hidden")}>
           <Sentence />
         </div>
-        {isSeatTable ? <AsTable /> : <AsRing />}
+        {isSeatTable ? <AsTable /> : <AsRing isHeld={isHeld} />}
         {takesAny && !isPresenting && <OwnTransactions />}
       </div>
       {/* A wide page has it in the side panel. */}
@@ -55,9 +55,15 @@ export function LiveView() {
 }
 
 /** The counters stand in the ring's corners, or below it where the view is too narrow for that. */
-const AsRing = () => (
+const AsRing = ({ isHeld }: { readonly isHeld: boolean }) => (
   <div className="@container relative flex flex-1 flex-col md:min-h-80">
-    <Ring className="aspect-square max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))] w-full md:aspect-auto md:mb-5 md:max-h-none md:flex-1 presenting:mb-7" />
+    <Ring
+      className={cn(
+        "aspect-square w-full presenting:mb-7 md:mb-5 md:aspect-auto md:max-h-none md:flex-1",
+        // On a phone, the card of a held round stands above the ring.
+        isHeld ? "max-h-[min(100vw-1rem,max(16rem,100dvh-25rem))]" : "max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))]",
+      )}
+    />
     <div className="flex justify-between gap-4 pt-3 *:max-w-48 md:pointer-events-none md:inset-x-0 md:bottom-0 md:pt-0 md:@max-[38rem]:-mt-7 md:@max-[38rem]:h-19 md:@min-[38rem]:absolute">
       <TallyCaption kind="attest" />
       <TallyCaption kind="finality" className="items-end text-right" />

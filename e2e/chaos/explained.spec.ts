@@ -55,7 +55,7 @@ test("a failed round is explained, gone back to, exported, and decided again els
   await expect(page.getByRole("region", { name: "Why a round failed" })).toContainText(
     new RegExp(`No (commitment|proposal) .*\\(seat ${away}\\)`, "i"),
   );
-  await expect(page.getByRole("button", { name: /round \d ✕ no (commitment|proposal) \(seat/ }).first()).toBeVisible();
+  await expect(page.getByRole("button", { name: /round \d ✕ no (commitment|proposal) from / }).first()).toBeVisible();
   await expectAccessible(page, "timeline");
 
   // Back to the failed round: Live shows it as it was, and the address says which moment that is.
