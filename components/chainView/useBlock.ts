@@ -1,15 +1,14 @@
 "use client";
 /** Loads final blocks for components. */
 import { useEffect, useMemo, useState } from "react";
-import { useStore } from "zustand";
 import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
 import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-import { useTab, useView } from "@/lib/page/state/useTab";
+import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 export function useBlockBook(): BlockBook {
   const { session, isSandbox } = useTab();
-  const run = useStore(session.store, ({ self }) => (isSandbox ? self : null));
+  const run = useTabState(({ self }) => (isSandbox ? self : null));
   // biome-ignore lint/correctness/useExhaustiveDependencies: After a rewind, or at another seat, a sandbox may have other blocks.
   return useMemo(
     () => createBlockBook(async (height) => (await session.node().ask({ type: "block", height })).block),

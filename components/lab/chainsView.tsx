@@ -2,7 +2,8 @@
 import { Hash } from "@/components/glyphs/hash";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
-import { BLOCKS_SHOWN, type ChainBlock, type Chains, type Half } from "@/lib/lab/scenarios/chains";
+import { BLOCKS_SHOWN } from "@/lib/lab/scenarios/chains";
+import type { ChainBlock, Chains, Half } from "@/lib/lab/scenarios/scenario";
 
 export function ChainsView({ chains, className }: { readonly chains: Chains; readonly className?: string }) {
   const { shared, quorum, halves } = chains;

@@ -1,29 +1,6 @@
 /** The chains of the two halves of a split table, as the honest validator of each half has them. */
 import type { View } from "@/lib/trace/view";
-import type { Scene } from "./scenario";
-
-export interface Chains {
-  /** The last block that both halves have. */
-  readonly shared: ChainBlock;
-  readonly quorum: number;
-  readonly halves: readonly [Half, Half];
-}
-
-export interface Half {
-  /** The honest validator whose chain this is comes first. */
-  readonly signers: readonly { readonly name: string; readonly isLiar: boolean }[];
-  /** The first blocks after the shared one, and the number of all of them. */
-  readonly blocks: readonly ChainBlock[];
-  readonly count: number;
-  readonly isHalted: boolean;
-}
-
-export interface ChainBlock {
-  readonly height: number;
-  readonly id: string;
-  /** The text of the scenario's transaction, if the block has one. */
-  readonly text: string | null;
-}
+import type { ChainBlock, Chains, Half, Scene } from "./scenario";
 
 export const BLOCKS_SHOWN = 3;
 

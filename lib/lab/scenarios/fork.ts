@@ -2,8 +2,8 @@
  * The failure beyond the threshold: one liar of four cannot fork the chain, two can, and they are then named (P24). Only a
  * sandbox plays it, because it ends the table.
  */
-import { type Chains, chainsOf, halvesOf, shortName } from "./chains";
-import type { Scenario, Scene, Step } from "./scenario";
+import { chainsOf, halvesOf, shortName } from "./chains";
+import type { Chains, Scenario, Scene, Step } from "./scenario";
 import { agree, allFinal, always, finalSince } from "./sight";
 
 /** The observer is honest, and stays in the half that always has a quorum. */

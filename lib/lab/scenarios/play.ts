@@ -4,10 +4,9 @@
  */
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
-import type { Chains } from "./chains";
 import { namesOf } from "./people";
 import { placesSeen } from "./places";
-import type { Act, Exhibit, Scenario, Scene, Sent, Step } from "./scenario";
+import type { Act, Chains, Exhibit, Scenario, Scene, Sent, Step } from "./scenario";
 import type { Reading } from "./swaps";
 import { about } from "./waiting";
 

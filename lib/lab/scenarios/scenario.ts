@@ -12,7 +12,6 @@ import type { Fault } from "@/lib/trace/fault";
 import type { TableView } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { BridgeOrder, BridgeSight } from "./bridgeSight";
-import type { Chains } from "./chains";
 import type { Reading } from "./swaps";
 
 export interface Scenario {
@@ -88,6 +87,30 @@ export interface Exhibit {
   }[];
   /** Transactions in log order. `index` is the position in the log. */
   readonly entries: readonly { readonly index: number; readonly text: string; readonly isOwn: boolean }[];
+}
+
+/** The two chains of a split table. */
+export interface Chains {
+  /** The last block that both halves have. */
+  readonly shared: ChainBlock;
+  readonly quorum: number;
+  readonly halves: readonly [Half, Half];
+}
+
+export interface Half {
+  /** The honest validator whose chain this is comes first. */
+  readonly signers: readonly { readonly name: string; readonly isLiar: boolean }[];
+  /** The first blocks after the shared one, and the number of all of them. */
+  readonly blocks: readonly ChainBlock[];
+  readonly count: number;
+  readonly isHalted: boolean;
+}
+
+export interface ChainBlock {
+  readonly height: number;
+  readonly id: string;
+  /** The text of the scenario's transaction, if the block has one. */
+  readonly text: string | null;
 }
 
 export type MarketAct =

@@ -22,9 +22,6 @@ import type { PoolEntry, TileWrite, WriteBatch, WriteResult } from "@/lib/valida
 import { isPrunable, keptFrom } from "./kept";
 import { StorageError } from "./store";
 
-/** P18: proofs of double-signing kept for each seat; more of them prove nothing new. */
-export const EVIDENCE_PER_SEAT_MAX = 16;
-
 /** What the next block depends on of the last final one. */
 export interface TipMark {
   readonly blockId: BlockId;
