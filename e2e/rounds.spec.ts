@@ -44,4 +44,12 @@ test("the grid says who is paused and which round failed, and a press holds that
   await expect(held).toBeVisible();
   await press(page, "Go live");
   await expect(held).toHaveCount(0);
+
+  await button(grid, /, final$/)
+    .last()
+    .click();
+  await press(page, /^Verify block/);
+  await expect(button(page, "Verify in this tab")).toBeFocused();
+  await page.keyboard.press("Enter");
+  await expect(page.getByText("Valid in this sandbox")).toBeInViewport();
 });

@@ -1,7 +1,8 @@
 "use client";
-/** Verifies a block in this page, step by step, also after a chosen change to its bytes. */
 import { ShieldCheck } from "lucide-react";
-import { useId, useRef, useState } from "react";
+import { useEffect, useId, useRef, useState } from "react";
+/** Verifies a block in this page, step by step, also after a chosen change to its bytes. */
+import { takeVerifyRequest } from "@/components/chain/verifyRequest";
 import { Button } from "@/components/ui/button";
 import { type BlockDetail, checkBlock } from "@/lib/page/state/chain/checking";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
@@ -29,6 +30,7 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
   const [change, setChange] = useState<Tampering | "nothing">("nothing");
   const select = useId();
   const newest = useRef(0);
+  const panel = useInSight(detail.header.height, check?.holds ?? null);
 
   async function verify(): Promise<void> {
     const own = ++newest.current;
@@ -59,7 +61,7 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
       (it !== "transaction" || (detail.body?.length ?? 0) > 0) && (it !== "signature" || detail.certificate !== null),
   );
   return (
-    <section className="rounded-md border border-line bg-panel p-4">
+    <section ref={panel} className="rounded-md border border-line bg-panel p-4">
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
         <Button
           variant="primary"
@@ -104,4 +106,18 @@ export function VerifyPanel({ detail }: { readonly detail: BlockDetail }) {
       )}
     </section>
   );
+}
+
+/** Scrolls to the panel if the user has come for it, and to each verdict. */
+function useInSight(height: number, verdict: boolean | null) {
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (!takeVerifyRequest(height)) return;
+    panel.current?.scrollIntoView({ block: "center" });
+    panel.current?.querySelector("button")?.focus({ preventScroll: true });
+  }, [height]);
+  useEffect(() => {
+    if (verdict !== null) panel.current?.scrollIntoView({ block: "nearest" });
+  }, [verdict]);
+  return panel;
 }

@@ -19,7 +19,7 @@ const questionsAt = (
   n: number,
   q: number,
 ): readonly (readonly [question: string, topic: Topic, ...scenarios: string[]])[] => [
-  ["Why a VRF?", "draw", "forged-vrf"],
+  ["Why a VRF (verifiable random function)?", "draw", "forged-vrf"],
   [`Why must ${q} of ${n} sign?`, "quorum", "short-of-quorum"],
   ["Why two kinds of signature?", "finality", "carried"],
   ["Can a paused proposer wake up and fork the chain?", "skip", "proposer-silent"],

@@ -12,6 +12,7 @@ import { edgeObstacle, isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { usePausedSeats } from "@/lib/page/state/neighbours/pauses";
 import { useLab, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { HeldRound } from "./heldRound";
+import { Why, whyWords } from "./why";
 
 /** @param hasDetails false where no panel could show the details of the round */
 export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boolean }) {
@@ -65,11 +66,18 @@ function LastFailure() {
   const { walk } = useTab();
   const paused = usePausedSeats();
   const { quorum } = useVoting();
+  const seats = useView(({ table }) => table?.n ?? 1);
   const unseen = useView(unseenFailureWords);
   const story = useView((view) => failureStory(view, paused, quorum === "missing"));
   if (story === null) return <p className="text-muted">{unseen ?? "When a round fails, the reason appears here."}</p>;
   const { height, round, text, isStuck } = story;
-  if (isStuck) return <p>{`#${height} round ${round}: ${text}`}</p>;
+  if (isStuck)
+    return (
+      <div>
+        <p>{`#${height} round ${round}: ${text}`}</p>
+        <Why text={whyWords("wait", seats)} />
+      </div>
+    );
   return (
     <Button
       ref={handFocusOn}

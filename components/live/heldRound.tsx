@@ -1,23 +1,22 @@
 "use client";
-/** The displayed step of a held round, with Back, Next and Go live. */
 import { ChevronLeft, ChevronRight, Radio, ShieldCheck } from "lucide-react";
 import { useEffect } from "react";
 import { useChainPage } from "@/components/chain/chainAddress";
+/** The displayed step of a held round, with Back, Next and Go live. */
+import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
-import { RuleLinks } from "@/components/learn/ruleLinks";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
-import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
-import { reasonFor } from "@/lib/page/selectors/reasons";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
 import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { presentUnknown } from "@/lib/trace/phase";
+import { Why, whyWords } from "./why";
 
 export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly hasDetails: boolean }) {
   const { walk } = useTab();
@@ -57,7 +56,7 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
         >
           Next <ChevronRight />
         </Button>
-        <Meanwhile />
+        <Meanwhile isAwaited={isLast && isOpen} />
         <Button size="sm" variant={isLast && !isOpen ? "primary" : "secondary"} className="ml-auto" onClick={walk.live}>
           <Radio /> Go live
         </Button>
@@ -70,10 +69,11 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
 function Step({ held: { height, steps, at, isOpen, failure } }: { readonly held: Held }) {
   const seats = useView((view) => asOf(view, height).table?.n ?? 1);
   const count = isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`;
-  const all = steps.map(({ text, topic }, index) => {
-    const { text: reason, rule } = reasonFor(topic, seats);
-    return { number: `Step ${index + 1}${count}: `, text, why: `${reason} (${rule})` };
-  });
+  const all = steps.map(({ text, topic }, index) => ({
+    number: `Step ${index + 1}${count}: `,
+    text,
+    why: whyWords(topic, seats),
+  }));
   const shown = all[at];
   return (
     <div className="grid *:col-start-1 *:row-start-1">
@@ -82,29 +82,29 @@ function Step({ held: { height, steps, at, isOpen, failure } }: { readonly held:
           <span className="text-muted">{shown?.number}</span>
           {shown?.text}
         </p>
-        <p className={cn(WHY, "text-muted")}>
-          <b className="mr-1 font-semibold text-ink">Why</b> <RuleLinks text={shown?.why ?? ""} />
-        </p>
+        <Why text={shown?.why ?? ""} />
       </div>
       {all.map(({ number, text, why }) => (
         <div key={number} aria-hidden className="invisible *:before:content-[attr(data-text)]">
           <p data-text={number + text} />
-          <p data-text={why} className={cn(WHY, "indent-9")} />
+          <p data-text={why} className="mt-1 indent-9 text-xs" />
         </div>
       ))}
     </div>
   );
 }
 
-const WHY = "mt-1 text-xs";
-
 function Verify({ height }: { readonly height: number }) {
   const { walk } = useTab();
   const [, open] = useChainPage();
+  const [, select] = useSelection();
   function verify(): void {
     // At an earlier step the block is not final yet.
     walk.live();
+    askToVerify(height);
     open({ type: "block", height });
+    // The block's details would replace the grid when the user returns.
+    select(null);
   }
   return (
     <Button variant="ghost" size="sm" className="-my-1" aria-label={`Verify block #${height}`} onClick={verify}>
@@ -113,7 +113,8 @@ function Verify({ height }: { readonly height: number }) {
   );
 }
 
-function Meanwhile() {
+/** @param isAwaited true if the next step has not happened yet */
+function Meanwhile({ isAwaited }: { readonly isAwaited: boolean }) {
   const tab = useTab();
   const controlled = usePausable();
   const text = useTabState((state) => {
@@ -122,7 +123,8 @@ function Meanwhile() {
     if (mode.type === "paused") return `Your validator is paused at #${height}.`;
     const quorum = isStopped(tab) ? "missing" : quorumOf({ ...state, controlled });
     if (quorum === "unknown" || presentUnknown(state.view) !== null) return `This tab is at #${height}.`;
-    return quorum === "missing" ? `The table waits at #${height}.` : `The table runs on, and is at #${height}.`;
+    if (quorum === "missing") return `The table waits at #${height}.`;
+    return isAwaited ? "Waiting for the next step to happen." : `The table runs on, and is at #${height}.`;
   });
   return <p className="@md:order-none order-last @md:flex-1 basis-full @md:text-center text-muted text-xs">{text}</p>;
 }

@@ -31,6 +31,8 @@ const OUTCOME_WORDS = {
 
 export function GridTable({ plan, rows, columns, heldAt, isFirst, hint }: GridTableProps) {
   const { isDense, isLarge, nameRem, buttonRem, lastVoteRem } = plan;
+  // The card of a held round takes some of the height.
+  const large = heldAt < 0 ? "h-[clamp(3rem,9dvh,5.5rem)]" : "h-[clamp(3rem,7dvh,5.5rem)]";
   const unused = plan.columns - columns.length;
   return (
     <table className="w-full min-w-0 flex-1 table-fixed border-separate border-spacing-0">
@@ -64,10 +66,7 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst, hint }: GridTa
         {rows.map((row) => (
           <tr
             key={row.signingKey}
-            className={cn(
-              "*:border-line *:border-t",
-              isDense ? "h-[max(24px,1.25rem)]" : isLarge ? "h-[clamp(3rem,9dvh,5.5rem)]" : "h-12",
-            )}
+            className={cn("*:border-line *:border-t", isDense ? "h-[max(24px,1.25rem)]" : isLarge ? large : "h-12")}
           >
             <Validator row={row} plan={plan} />
             {columns.map((column, at) => (

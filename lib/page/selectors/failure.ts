@@ -56,7 +56,10 @@ type AnyRound = RoundView & { readonly height?: number };
 function nullified(view: View, round: AnyRound): Failure {
   const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
   const most = Math.max(...counts);
-  const reason = (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
+  const signed = (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
+  // A validator that has restarted keeps its attestation, but not the commitment and the proposal that led to it.
+  const hasForgotten = round.proposal === null && round.attested.some(({ seat }) => seat === view.seat);
+  const reason = hasForgotten && signed <= REASON.noProposal ? REASON.noQuorum : signed;
   if (reason === REASON.noCommitment) return { reason, seat: round.committer, ...badCommitment(view, round) };
   if (reason < REASON.noQuorum)
     return { reason, seat: round.drawn?.proposer ?? null, ...badBlock(view, round, reason) };

@@ -113,3 +113,7 @@ test("a refusal counts only against the proposer of the refused block", () => {
   const behind = viewOf([entered(), drawn(2), proposed(2), refused("unjustified"), ...skipped(2)]);
   expect(failureStory(behind)?.text).toBe("a refused proposal from Cai.");
 });
+
+test("a tab that has attested before a reload does not say that the commitment was missing", () => {
+  expect(causeAfter(counted("attest", 0), ...skipped(1))).toMatch(/^A validator proposed a block, but it got only 1 /);
+});

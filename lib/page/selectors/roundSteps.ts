@@ -119,11 +119,13 @@ export function failing(
   const [firstVote] = nullified;
   const seq = Math.max(firstVote === undefined ? view.seq : firstVote.seq - 1, attested.at(-1)?.seq ?? 0);
   const { count, of, need } = tallyOf(view, round.nullified);
+  // The step shows the round's end, and further votes to skip may have come after it.
+  const skippers = view.rounds.find((it) => it.round === round.round)?.nullified ?? [];
   // A tab that is cut off cannot tell whether the others have moved on.
   const ending = !hasEnded
     ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} has voted, so this tab waits.`
     : count >= need || round.certificates.nullify
-      ? `${voters(view, round.nullified)} voted to skip the round, so the next seat has its turn.`
+      ? `${voters(view, skippers)} voted to skip the round, so the next seat has its turn.`
       : "The table went on to a later round. This tab did not see how this one ended.";
   return [
     { text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },

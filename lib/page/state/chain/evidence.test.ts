@@ -17,7 +17,11 @@ test("a file of evidence holds both messages whole, and both signatures verify",
     const vote: Unsigned<SlotMessage> = { type: "attest", height: 3, round: 1, seat, blockId: hexId(byte) as BlockId };
     return { ...vote, signature: await key.sign(signedBytes(networkId, vote)) } as SlotMessage;
   };
-  const pair = async (seat: number) => ({ first: await sign(seat, 7), second: await sign(seat, 8) });
+  const pair = async (seat: number) => ({
+    first: await sign(seat, 7),
+    second: await sign(seat, 8),
+    signingKey: tableOf().validators[seat]?.signingKey,
+  });
   const evidence = [await pair(2), await pair(3)];
   const session: Pick<Session, "store" | "node"> = {
     store: { getState: () => ({ view: viewOf([]) }) } as Session["store"],

@@ -1,0 +1,15 @@
+"use client";
+/** The reason for a rule, below the sentence to which it applies. */
+import { RuleLinks } from "@/components/learn/ruleLinks";
+import { reasonFor, type Topic } from "@/lib/page/selectors/reasons";
+
+export function whyWords(topic: Topic, seats: number): string {
+  const { text, rule } = reasonFor(topic, seats);
+  return `${text} (${rule})`;
+}
+
+export const Why = ({ text }: { readonly text: string }) => (
+  <p className="mt-1 text-muted text-xs">
+    <b className="mr-1 font-semibold text-ink">Why</b> <RuleLinks text={text} />
+  </p>
+);
