@@ -32,7 +32,14 @@ test("a file of evidence holds both messages whole, and both signatures verify",
   const file = JSON.parse(evidenceFile(networkId, sheets)) as { readonly evidence: typeof sheets };
   expect(file.evidence).toHaveLength(1);
   const [sheet] = file.evidence;
-  expect({ ...sheet, signed: undefined }).toEqual({ seat: 2, height: 3, round: 1, kind: "attest", signed: undefined });
+  expect({ ...sheet, signed: undefined }).toEqual({
+    seat: 2,
+    signingKey: tableOf().validators[2]?.signingKey,
+    height: 3,
+    round: 1,
+    kind: "attest",
+    signed: undefined,
+  });
   expect(new Set(sheet?.signed.map(({ value }) => value)).size).toBe(2);
   for (const { bytes, signature } of sheet?.signed ?? [])
     expect(verifyZip215(fromHex(signature), fromHex(bytes), key.publicKey)).toBe(true);
