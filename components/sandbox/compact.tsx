@@ -1,5 +1,4 @@
 "use client";
-/** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
 import { Maximize2 } from "lucide-react";
 import { useEffect } from "react";
 import { ChainsView } from "@/components/lab/chainsView";
@@ -11,6 +10,8 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useMedia } from "@/components/shell/useWide";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
+/** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
+import { cn } from "@/components/ui/cn";
 import { loadToasts } from "@/components/ui/toaster";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
@@ -23,6 +24,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
   const isPlaying = useLab(({ play }) => play?.state === "running");
   const chains = useLab(({ play }) => play?.chains);
   const isWaiting = useSandboxState(sandbox, ({ standing }) => standing?.speed === 0 && standing.instant.events === 0);
+  const isHeld = useWalk(({ held }) => held !== null);
   const isTall = useMedia("(min-width: 36rem) and (min-height: 32rem), (min-height: 56rem)");
   useEffect(loadToasts, []);
   useEffect(returnFocusAfterClicks, []);
@@ -57,7 +59,10 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
           (isWaiting ? (
             <p className="flex h-17 items-center justify-center">Press Run to start.</p>
           ) : (
-            <Sentence isSmall />
+            // A narrow frame needs this room for the card of a held round.
+            <div className={cn("contents", isHeld && "max-[36rem]:hidden")}>
+              <Sentence isSmall />
+            </div>
           ))}
       </div>
       <div className="min-h-0 overflow-y-auto min-[36rem]:col-start-2">
