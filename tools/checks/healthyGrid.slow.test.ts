@@ -1,0 +1,27 @@
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { advance, createSandbox } from "@/lib/lab/sandbox/table";
+import { gapsAroundMissedTurns, withAbsences } from "@/lib/page/selectors/gridGaps";
+import { gridRows } from "@/lib/page/selectors/gridRows";
+import { gridColumns } from "@/lib/page/selectors/roundsGrid";
+import { SETTINGS } from "@/lib/port/sandbox";
+
+const ROUNDS = 30;
+
+test.each([4, 16])("the grid accounts for both votes of each of %i healthy validators in every round", (seats) => {
+  const sandbox = createSandbox({ ...SETTINGS, seats });
+  const cells = new Map<number, readonly string[]>();
+  while (cells.size < ROUNDS) {
+    advance(sandbox, sandbox.world.nowMs + 500);
+    const view = present(sandbox.views[0], "the view of seat 0");
+    const rows = gridRows(view, view, { members: [], online: null }, []);
+    const column = gridColumns(view, 2).find(({ outcome }) => outcome === "final");
+    if (column === undefined) continue;
+    const marks = withAbsences(column, rows, gapsAroundMissedTurns(view)).cells;
+    cells.set(column.height, marks.map(String));
+  }
+  const unexplained = [...cells.values()]
+    .flat()
+    .filter((it) => !/(attest|spareAttest),(finality|spareFinality)$/.test(it));
+  expect(unexplained).toEqual([]);
+});
