@@ -48,7 +48,7 @@ export const LAYERS = {
   "lib/port": {
     what: "all that page and worker say to each other",
     program: "page",
-    folders: ["base", "protocol/chain", "protocol/envelope", "trace"],
+    folders: ["base", "protocol/chain", "protocol/envelope", "protocol/lightClient", "trace"],
     packages: [],
   },
   "lib/network/signaling": {

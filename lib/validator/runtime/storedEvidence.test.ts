@@ -1,21 +1,23 @@
-import { ed25519 } from "@noble/curves/ed25519.js";
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { type SignatureCheck, signed, signedBytes } from "@/lib/protocol/chain/votes";
+import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { verifyStoredEvidence } from "./storedEvidence";
 
 const table = sampleTable(4, { awayMs: 0 });
+const verifier = createVerifier();
 const SEAT = 1;
 const secretOf = (owner: number) => new Uint8Array(32).fill(owner);
-const keyOf = (owner: number) => toHex(ed25519.getPublicKey(secretOf(owner))) as PublicKey;
+const keyOf = (owner: number) => toHex(publicKeyOf(secretOf(owner))) as PublicKey;
 
 function signedTwice(owner: number, height: number) {
   function vote(name: string) {
     const unsigned = { type: "attest", height, round: 0, seat: SEAT, blockId: hashOf<BlockId>(name) } as const;
-    return signed(unsigned, ed25519.sign(signedBytes(table.networkId, unsigned), secretOf(owner)));
+    return signed(unsigned, signWith(secretOf(owner), signedBytes(table.networkId, unsigned)));
   }
   return { first: vote("one"), second: vote("other") };
 }
@@ -28,7 +30,9 @@ test("P18: stored evidence counts against its signer, also if an older release s
   }));
   const evidence = [signedTwice(1, 15), signedTwice(2, 25), signedTwice(1, 26), signedTwice(3, 27)];
   const verifyAll = async (checks: readonly SignatureCheck[]) =>
-    checks.every(({ signature, bytes, key }) => ed25519.verify(signature, bytes, key));
+    (await Promise.all(checks.map(({ signature, bytes, key }) => verifier.verify(signature, bytes, key)))).every(
+      Boolean,
+    );
   const accusations = await verifyStoredEvidence(table, { sets, evidence }, { verifyAll });
   expect(accusations.map(({ signingKey }) => signingKey)).toEqual([keyOf(1), keyOf(2), keyOf(1), null]);
 });
