@@ -5,7 +5,8 @@
  */
 import { present } from "@/lib/base/assert";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { PublicKey, Seat } from "@/lib/protocol/chain/ids";
+import type { Seat } from "@/lib/protocol/chain/ids";
+import { hasKey } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
 /**
@@ -76,11 +77,10 @@ export function detectSuspension({ seating }: NodeState, nowMs: number): void {
  * new validator's last-seen time to now, so that the validator cannot count as absent until `awayMs` has passed.
  */
 export function renewAbsence({ seating, table }: NodeState, before: ChainConfig, nowMs: number): void {
-  const isIn = ({ validators }: ChainConfig, key: PublicKey): boolean =>
-    validators.some(({ signingKey }) => signingKey === key);
-  for (const key of seating.heardMs.keys()) if (!isIn(table, key)) seating.heardMs.delete(key);
-  for (const key of seating.voters) if (!isIn(table, key)) seating.voters.delete(key);
-  for (const { signingKey } of table.validators) if (!isIn(before, signingKey)) seating.heardMs.set(signingKey, nowMs);
+  for (const key of seating.heardMs.keys()) if (!hasKey(table.validators, key)) seating.heardMs.delete(key);
+  for (const key of seating.voters) if (!hasKey(table.validators, key)) seating.voters.delete(key);
+  for (const { signingKey } of table.validators)
+    if (!hasKey(before.validators, signingKey)) seating.heardMs.set(signingKey, nowMs);
 }
 
 /**

@@ -1,13 +1,13 @@
 /** P41: ends the operator's requests when they are withdrawn, replaced by a later one, or overtaken by a final change. */
 import { type Amendment, amendedParams, NO_CHANGE } from "@/lib/protocol/chain/amendment";
 import { seatOf } from "@/lib/protocol/chain/genesis";
-import type { Height, PublicKey } from "@/lib/protocol/chain/ids";
+import type { Height } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { changeIdOf, changeIn, type TableChange } from "@/lib/protocol/chain/seatChange";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import { type Decision, replaces, sharesSubject } from "@/lib/protocol/chain/subjects";
 import { noteRequests, requestIdOf, requestsOf } from "@/lib/validator/machine/state/requestState";
-import { finalTableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt, hasKey } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import type { Request } from "@/lib/validator/records/requests";
 import { retractRevival } from "./reviving";
@@ -42,19 +42,18 @@ export function isFulfilled({ table }: NodeState, motion: Motion): boolean {
 /** Call after a restart or a change of the set. @param since the `from` of the set that the requests were last checked against */
 export function endOvertaken(node: NodeState, since: Height): void {
   const { table, seating, signingKey, sets } = node;
-  const isIn = ({ seats }: (typeof sets)[number], key: PublicKey | null) => seats.some((it) => it.signingKey === key);
-  const hasLeft = signingKey !== null && seatOf(table, signingKey) === null && sets.some((it) => isIn(it, signingKey));
+  const hasLeft = !hasKey(table.validators, signingKey) && sets.some(({ seats }) => hasKey(seats, signingKey));
   const newer = sets.filter(({ from }) => from > since);
   const seen = soleChangeSince(node, since);
   function isOver(request: Request): boolean {
     if (request.type === "vouch")
-      return seatOf(table, request.key) !== null || newer.some((it) => isIn(it, request.key));
+      return seatOf(table, request.key) !== null || newer.some(({ seats }) => hasKey(seats, request.key));
     if (request.type !== "motion") return false;
     const { motion } = request;
     const corrects = seating.requests.motions.get(requestIdOf(request))?.corrects ?? [];
     // A correction may ask for the present values until the set changes.
     if (isFulfilled(node, motion)) return corrects.length === 0 || newer.length > 0;
-    if (motion.type === "remove") return newer.some((set) => !isIn(set, motion.key));
+    if (motion.type === "remove") return newer.some(({ seats }) => !hasKey(seats, motion.key));
     // The parameters do not show all that an unseen amendment has decided, such as the revocation of a key that was not listed yet.
     if (seen === null) return newer.length > 0 && table.isAmended === true;
     if (corrects.includes(changeIdOf(table.networkId, seen))) return false;

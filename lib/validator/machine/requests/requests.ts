@@ -202,10 +202,8 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   peer.motionIds = standing.motions.map(motionIdOf);
   if (peer.seat === null) return;
   node.seating.requests.needsReview = true;
-  greetReaders(
-    context,
-    shutOut.filter((id) => isNewReader(node, node.peers.get(id))),
-  );
+  const admitted = shutOut.filter((id) => isNewReader(node, node.peers.get(id)));
+  greetReaders(context, admitted);
 }
 
 /** P23: true at most once for each peer and height, because a validator can withdraw and repeat a vouch at will. */

@@ -304,8 +304,6 @@ export function renewSeating({ node, now }: Context, before: ChainConfig): void 
 }
 
 function invite(context: Context, key: PublicKey, seat: Seat): void {
-  const to = [...context.node.peers]
-    .filter(([, peer]) => peer.key === key && peer.network === "ours")
-    .map(([id]) => id);
+  const to = neighbours(context).filter((peer) => context.node.peers.get(peer)?.key === key);
   sendTo(context, to, { type: "invite", seat });
 }

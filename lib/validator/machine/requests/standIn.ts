@@ -21,6 +21,7 @@ import { isChangePending } from "@/lib/validator/machine/mempool/admission";
 import { type Context, feed } from "@/lib/validator/machine/state/context";
 import { isReadyForSeat } from "@/lib/validator/machine/state/executionState";
 import { ASK_HEIGHTS_MAX, ASK_RATE, LAG_MAX, type SeatRequest } from "@/lib/validator/machine/state/seatingState";
+import { hasKey } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { silentSince } from "./absence";
 import { submitIfApproved } from "./approvals";
@@ -48,7 +49,7 @@ const isStandingIn = ({ newcomer, core, table, sets }: NodeState): boolean =>
   newcomer !== null &&
   core.seat === null &&
   isChanging(table) &&
-  !sets.some(({ seats }) => seats.some(({ signingKey }) => signingKey === newcomer.signingKey));
+  !sets.some(({ seats }) => hasKey(seats, newcomer.signingKey));
 
 /**
  * True if this node is more than `LAG_MAX` blocks behind the highest block for which it has seen a valid certificate.

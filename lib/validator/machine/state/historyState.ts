@@ -173,13 +173,7 @@ export type HistoryInput =
    * A client wants `count` blocks starting at height `from`, but the block at `from` has not been downloaded yet.
    * `until` is the first height above the missing blocks.
    */
-  | {
-      readonly type: "read";
-      readonly reader: number;
-      readonly from: Height;
-      readonly count: number;
-      readonly until: Height;
-    }
+  | Extract<Task, { type: "read" }>
   /** A client wants a block that is stored, but the store has no certificate to prove that the block is final. */
   | { readonly type: "certify"; readonly reader: number; readonly height: Height }
   /** A read has found that the stored record of this block is damaged. */

@@ -5,6 +5,7 @@ import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "./effect";
 import { vouchedKeys } from "./requestState";
+import { hasKey } from "./sets";
 import type { Neighbour, NodeState } from "./state";
 
 /** Also while the first amendment is being decided, because release 1.1.0 crashes if it sees that block become final. */
@@ -65,6 +66,6 @@ export function withheld(node: NodeState, effects: NodeEffect[]): NodeEffect[] {
 /** The first height that a former validator has not decided; 0 for any other peer. */
 export function seatedUntil(node: NodeState, peer: Neighbour | undefined): Height {
   if (peer === undefined || isOutdated(node, peer)) return 0;
-  const last = node.sets.findLastIndex(({ seats }) => seats.some(({ signingKey }) => signingKey === peer.key));
+  const last = node.sets.findLastIndex(({ seats }) => hasKey(seats, peer.key));
   return last < 0 ? 0 : (node.sets[last + 1]?.from ?? 0);
 }

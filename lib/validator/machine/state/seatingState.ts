@@ -5,7 +5,7 @@
 
 import { fullBucket, type TokenBucket } from "@/lib/base/tokenBucket";
 import { VERSION } from "@/lib/base/version";
-import type { ChangeId, Height, PublicKey, Seat, SetHash, TxId } from "@/lib/protocol/chain/ids";
+import type { ChangeId, Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 import { createRequests, type OpenChange, type Requests } from "./requestState";
 
@@ -50,10 +50,7 @@ export interface SeatRequest extends OpenChange<SeatChange> {
   awaited?: readonly TxId[];
 }
 
-export interface OwnAsk {
-  readonly seat: Seat;
-  readonly before: SetHash;
-  readonly until: Height;
+export interface OwnAsk extends Pick<SeatChange, "seat" | "before" | "until"> {
   /** The ID of the requested change; null until the request is signed. */
   id: ChangeId | null;
   /** The ID of the transaction that carries the approved change; null until that transaction is submitted. */

@@ -34,9 +34,7 @@ export function finalTableAt({ table, sets }: Pick<NodeState, "table" | "sets">,
     sets.findLast(({ from }) => from <= height),
     "the set of a height above 0",
   );
-  const known = configs.get(set);
-  if (known !== undefined) return known;
-  const config = withSet(table, set);
+  const config = configs.get(set) ?? withSet(table, set);
   configs.set(set, config);
   return config;
 }
@@ -79,16 +77,18 @@ export function judgeChange(
   return { change, verdict: "checking" };
 }
 
+export const hasKey = (seats: ValidatorSet["seats"], key: PublicKey | null): boolean =>
+  seats.some(({ signingKey }) => signingKey === key);
+
 /** P17: true if this node's key is in a set that is large enough for a recovery from lost memory. */
 export const hasRecoverableSeat = ({ table, signingKey }: NodeState): boolean =>
-  canRecover(table.n) && signingKey !== null && seatOf(table, signingKey) !== null;
+  canRecover(table.n) && hasKey(table.validators, signingKey);
 
 /** Switches to a new validator set, and updates the seat numbers of this node and of its peers. */
 export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height = set.from - 1): Seating {
   // A validator stops voting if it detects data loss or a second process using its key (P16, P17). It must not resume
   // when the validator set changes, because the change removes neither risk.
-  const hadSeat = node.signingKey !== null && seatOf(node.table, node.signingKey) !== null;
-  const hasStoodDown = hadSeat && node.core.seat === null;
+  const hasStoodDown = hasKey(node.table.validators, node.signingKey) && node.core.seat === null;
   node.table = withSet(node.table, set);
   node.sets.push(set);
   node.bySeat = createBySeat();
@@ -123,8 +123,8 @@ export function isByFormerOwners(node: NodeState, certificate: FinalityCertifica
 /** P34: true if more than f signers of the certificate are current validators, so that at least one signer is honest. */
 export function hasHonestSigner(node: NodeState, { height, signers }: FinalityCertificate): boolean {
   const { validators } = finalTableAt(node, height);
-  const sitting = signers.filter(
-    (seat) => seatOf(node.table, present(validators[seat], "a signer").signingKey) !== null,
+  const sitting = signers.filter((seat) =>
+    hasKey(node.table.validators, present(validators[seat], "a signer").signingKey),
   );
   return sitting.length > node.table.f;
 }

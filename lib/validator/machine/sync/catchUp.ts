@@ -6,10 +6,10 @@
 
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
-import { certificateFault, type FinalityCertificate, votesIn } from "@/lib/protocol/chain/certificate";
+import { certificateFault, votesIn } from "@/lib/protocol/chain/certificate";
 import { signatureChecks } from "@/lib/protocol/chain/checks";
 import { blockIdOf } from "@/lib/protocol/chain/header";
-import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { logPartFault } from "@/lib/protocol/chain/logPart";
 import { namespacesFault } from "@/lib/protocol/chain/namespaces";
 import { windowStart } from "@/lib/protocol/chain/params";
@@ -136,14 +136,7 @@ function open({ node }: Context, range: Range | Outline): Opened | Rejection {
   let { tip } = start;
   let set: ValidatorSet | null = null;
   for (const { header, body } of blocksOf(range)) {
-    const fault =
-      headerFault(header, tip, table) ??
-      sizeFault(
-        header.txCount,
-        body.length,
-        body.reduce((sum, tx) => sum + encodedTxBytes(tx), 0),
-        table.params.maxBlockBytes,
-      );
+    const fault = headerFault(header, tip, table) ?? sizeFault(body, header.txCount, table.params.maxBlockBytes);
     if (fault !== undefined) return fault;
     const txIds = txIdsOf(table.networkId, body);
     // Only the last block of a range may change the validator set (P30). This node verifies only the last block's
@@ -230,12 +223,12 @@ function repeatedIn(ids: readonly TxId[], first: number, starts: readonly number
   });
 }
 
-const sizeFault = (count: number, got: number, bytes: number, bytesMax: number): Rejection | undefined =>
-  count !== got
-    ? reject("bad-body", `got ${got} transactions, want ${count}`)
-    : bytes > bytesMax
-      ? reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${bytesMax}`)
-      : undefined;
+function sizeFault(body: Assembled["body"], count: number, bytesMax: number): Rejection | undefined {
+  if (body.length !== count) return reject("bad-body", `got ${body.length} transactions, want ${count}`);
+  const bytes = body.reduce((sum, tx) => sum + encodedTxBytes(tx), 0);
+  if (bytes <= bytesMax) return undefined;
+  return reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${bytesMax}`);
+}
 
 /**
  * Identifies the range of blocks that an asynchronous result belongs to. A result is ignored unless its range is still
@@ -288,17 +281,15 @@ function finish(context: Context): void {
   node.applying = null;
   // Consensus may have finalized the range's first block while the range was being validated.
   if (applying.range.from !== node.core.tip.height + 1) return pumpSync(context);
-  const certificates = new Map<BlockId, FinalityCertificate>();
   const { skipped, blocks, grown, set } = applying;
-  for (const [i, { certificate }] of blocksOf(applying.range).entries()) {
-    const { blockId } = blocks[i] as Assembled;
-    // Keep a certificate only if it names the block that it came with. Only the last block's certificate has been
-    // verified, so `writeFinal` stores the rest as unverified.
-    if (certificate?.blockId === blockId) certificates.set(blockId, certificate);
-  }
+  // Keep a certificate only if it names the block that it came with. Only the last block's certificate has been
+  // verified, so `writeFinal` stores the rest as unverified.
+  const certificates = blocksOf(applying.range).map(({ certificate }, i) =>
+    certificate?.blockId === blocks[i]?.blockId ? certificate : null,
+  );
   const { trial } = node.joining;
   if (trial !== null) for (const { body } of blocks) for (const tx of body) trial.bytes += encodedTxBytes(tx);
-  const last = certificates.get((blocks.at(-1) as Assembled).blockId) as FinalityCertificate;
+  const last = present(certificates.at(-1), "the certificate of a verified range");
   writeFinal(context, { skipped, blocks, grown, synced: true, set }, last, certificates);
 }
 

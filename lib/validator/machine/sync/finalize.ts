@@ -8,7 +8,7 @@
 
 import { assert, present } from "@/lib/base/assert";
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { type ChainConfig, seatOf } from "@/lib/protocol/chain/genesis";
+import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
 import { setOfStep } from "@/lib/protocol/chain/seatStep";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
@@ -28,7 +28,7 @@ import { adaptSize } from "@/lib/validator/machine/state/blockSize";
 import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { WritePurpose } from "@/lib/validator/machine/state/effect";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
-import { enterSet, setAfter } from "@/lib/validator/machine/state/sets";
+import { enterSet, hasKey, setAfter } from "@/lib/validator/machine/state/sets";
 import { type NodeState, proposable, RECENT_IDS_MAX, type Writing } from "@/lib/validator/machine/state/state";
 import { noteUnstored, UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
@@ -50,9 +50,9 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
   const writing = { skipped: null, blocks: [block], grown, synced: false, set };
   // A validator set change must be on disk before the validator acts under the new set (P32). The validator also waits
   // for the disk if too many writes are pending.
-  if (set !== null || node.unstored.writes >= UNSTORED_MAX) return writeFinal(context, writing, certificate, new Map());
+  if (set !== null || node.unstored.writes >= UNSTORED_MAX) return writeFinal(context, writing, certificate);
   const tip = tipOf(block.header, blockId);
-  push(context, writing, certificate, new Map(), { type: "kept" });
+  push(context, writing, certificate, { type: "kept" });
   node.unstored.writes++;
   noteUnstored(node.unstored, present(node.assembly.blocks.get(blockId), "a block that is decided"));
   settleFinal(context, writing, tip, certificate);
@@ -61,13 +61,13 @@ export function decideBlock(context: Context, blockId: BlockId, certificate: Fin
 /**
  * Writes consecutive finalized blocks. The validator enters the next height once the write is durable.
  * @param certificate the last block's verified certificate, which also proves that the earlier blocks are final
- * @param beside the earlier blocks' certificates, not yet verified
+ * @param beside the earlier blocks' certificates in the same order, not yet verified
  */
 export function writeFinal(
   context: Context,
   writing: Writing,
   certificate: FinalityCertificate,
-  beside: ReadonlyMap<BlockId, FinalityCertificate>,
+  beside: readonly (FinalityCertificate | null)[] = [],
 ): void {
   const { node } = context;
   assert(node.writing === null, "one final write at a time");
@@ -78,24 +78,21 @@ export function writeFinal(
   // From here on `hasWindow` is false, until sync has downloaded the IDs that follow the anchor.
   if (writing.steps !== undefined)
     node.kept = { height: last.header.height, logIndex: last.header.logSize - last.header.txCount };
-  push(context, writing, certificate, beside, { type: "final", tip: tipOf(last.header, last.blockId), certificate });
+  push(context, writing, certificate, { type: "final", tip: tipOf(last.header, last.blockId), certificate }, beside);
 }
 
 function push(
   { node, out }: Context,
   writing: Writing,
   certificate: FinalityCertificate,
-  beside: ReadonlyMap<BlockId, FinalityCertificate>,
   purpose: WritePurpose,
+  beside: readonly (FinalityCertificate | null)[] = [],
 ): void {
   const last = present(writing.blocks.at(-1), "a block to make final");
   assert(last.blockId === certificate.blockId, "the certificate is the last block's");
-  const blocks = writing.blocks.map((block): FinalBlock => {
+  const blocks = writing.blocks.map((block, i): FinalBlock => {
     const certified = block === last;
-    return Object.assign({}, block, {
-      certificate: certified ? certificate : (beside.get(block.blockId) ?? null),
-      certified,
-    });
+    return Object.assign({}, block, { certificate: certified ? certificate : (beside[i] ?? null), certified });
   });
   const { skipped, steps, grown, set } = writing;
   // The store takes a change that the anchor itself makes in the same way as from any other final block.
@@ -134,10 +131,7 @@ const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
 /** True if this validator has a seat now but is not in the next validator set. */
 const isReplaced = ({ table, signingKey }: NodeState, set: Pick<ValidatorSet, "seats"> | null): boolean =>
-  set !== null &&
-  signingKey !== null &&
-  seatOf(table, signingKey) !== null &&
-  set.seats.every((seat) => seat.signingKey !== signingKey);
+  set !== null && hasKey(table.validators, signingKey) && !hasKey(set.seats, signingKey);
 
 /** Starts the next height. Called when the write that `writeFinal` started is durable. */
 export function onFinal(context: Context, tip: Tip, certificate: FinalityCertificate): void {

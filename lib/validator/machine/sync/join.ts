@@ -203,8 +203,7 @@ function adopt(context: Context, attempt: Attempt, opened: OpenedAnchor, needsHe
   const steps = attempt.steps.filter(({ header }) => header.height <= height);
   const last = steps.at(-1);
   const set = last === undefined ? null : setOfStep(last);
-  const writing = { skipped: null, steps, blocks: [block], grown, synced: true, set };
-  writeFinal(context, writing, certificate, new Map());
+  writeFinal(context, { skipped: null, steps, blocks: [block], grown, synced: true, set }, certificate);
 }
 
 function endAttempt({ node, now }: Context, { peer }: Attempt, wasLate: boolean): void {

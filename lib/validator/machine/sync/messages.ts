@@ -25,11 +25,11 @@ export function onSyncMessage(context: Context, peer: PeerId, message: SyncMessa
     case "outline":
       return onRange(context, peer, message);
     case "headers":
-      notePruned(node, peer, message);
-      return onAncestryResponse(context, peer, message);
     case "range":
-      notePruned(node, peer, message);
-      if (isAncestryResponse(node, peer, message)) return onAncestryResponse(context, peer, message);
+      if (node.table.params.dedupWindow !== undefined && message.prunedBelow > 0)
+        node.joining.prunedBelow.set(peer, message.prunedBelow);
+      if (message.type === "headers" || isAncestryResponse(node, peer, message))
+        return onAncestryResponse(context, peer, message);
       return (isHistoryResponse(node, peer, message) ? onHistoryResponse : onRange)(context, peer, message);
   }
 }
@@ -39,8 +39,4 @@ export function isRequested(node: NodeState, peer: PeerId, message: Range | Outl
   if (message.type === "anchor") return isAnchorResponse(node, peer, message);
   if (message.type !== "outline" && isAncestryResponse(node, peer, message)) return true;
   return message.type !== "headers" && (isAwaited(node.sync, peer, message) || isHistoryResponse(node, peer, message));
-}
-
-function notePruned({ table, joining }: NodeState, peer: PeerId, { prunedBelow }: Range | Headers): void {
-  if (table.params.dedupWindow !== undefined && prunedBelow > 0) joining.prunedBelow.set(peer, prunedBelow);
 }

@@ -25,7 +25,7 @@ const HELD_HEIGHTS = 16;
 
 /** Runs after every input. */
 export function pumpPruning(context: Context): void {
-  const { node, out } = context;
+  const { node } = context;
   const { retention, kept, joining } = node;
   const { logSize, height, timestampMs } = node.core.tip;
   const window = node.table.params.dedupWindow;
@@ -42,9 +42,13 @@ export function pumpPruning(context: Context): void {
   const holds = holdsOf(context, joining.isShort);
   if (logSizeMax <= kept.logIndex || lowest(holds, true) <= kept.height) return;
   if (lowest(holds, false) < height - HELD_HEIGHTS) joining.pruneAtHeight = height + HELD_HEIGHTS;
-  const until = Math.min(height, lowest(holds) + 1);
-  const timestampMaxMs = timestampMs - retention.ageMs;
-  out.push({ type: "historyIo", io: { type: "findAnchor", from: kept.height, until, logSizeMax, timestampMaxMs } });
+  findAnchor(context, kept.height, Math.min(height, lowest(holds) + 1), logSizeMax);
+}
+
+function findAnchor({ node, out }: Context, from: Height, until: Height, logSizeMax: number): void {
+  const { core, retention } = node;
+  const timestampMaxMs = core.tip.timestampMs - retention.ageMs;
+  out.push({ type: "historyIo", io: { type: "findAnchor", from, until, logSizeMax, timestampMaxMs } });
 }
 
 const keptEntries = (entries: number, window: number): number => Math.max(entries, window + Math.ceil(SLACK * window));
@@ -73,23 +77,13 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
  * the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
  */
 export function pruneLostBlocks(context: Context): void {
-  const { node, out } = context;
-  const { retention, kept, joining, table, core } = node;
-  const { missing } = node.history.backfill;
+  const { retention, kept, joining, table, core, history } = context.node;
+  const { missing } = history.backfill;
   if (!hasStateCertificates(table.params.evm) || !retention.maySkip || missing?.from !== kept.height + 1) return;
   const from = missing.until;
-  if (
-    seatedPeers(context).length <= table.f ||
-    !neighbours(context).every((peer) => hasPruned(joining, peer, from - 1))
-  )
-    return;
-  if (from > lowest(holdsOf(context, false))) return;
-  const { ageMs } = retention;
-  const limits = {
-    logSizeMax: windowStart(table.params, core.tip.logSize),
-    timestampMaxMs: core.tip.timestampMs - ageMs,
-  };
-  out.push({ type: "historyIo", io: { type: "findAnchor", from, until: from + 1, ...limits } });
+  const isLost = neighbours(context).every((peer) => hasPruned(joining, peer, from - 1));
+  if (!isLost || seatedPeers(context).length <= table.f || from > lowest(holdsOf(context, false))) return;
+  findAnchor(context, from, from + 1, windowStart(table.params, core.tip.logSize));
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
