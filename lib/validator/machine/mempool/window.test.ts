@@ -272,12 +272,7 @@ describe("at an anchor", () => {
     const block = childOf(childOf(TIP, [txOf("skipped")]), []);
     const out: NodeEffect[] = [];
     const writing = { skipped: null, steps: [], blocks: [block], grown: block.grown, synced: true, set: null };
-    writeFinal(
-      { node: node.node, now: NOW, out, queue: [], features: FEATURES },
-      writing,
-      block.certificate,
-      new Map(),
-    );
+    writeFinal({ node: node.node, now: NOW, out, queue: [], features: FEATURES }, writing, block.certificate);
     const written = present(answerTo(firstOf(out, "write"), table, node.tables), "the anchor's write");
     const expired = [idIn(table, A), idIn(table, B)];
     expect(bootImageOf(node.tables)).toMatchObject({ pool: [], expired });

@@ -262,7 +262,7 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
     const out: NodeEffect[] = [];
     const writing = { skipped: null, steps: [], blocks: [ANCHOR], grown: ANCHOR.grown, synced: true, set: null };
     const context = { node: node.node, now: { monotonicMs: 1_000, wallMs: 0 }, out, queue: [], features: FEATURES };
-    writeFinal(context, writing, { ...ANCHOR.certificate, signers: [0, 1, 3] }, new Map());
+    writeFinal(context, writing, { ...ANCHOR.certificate, signers: [0, 1, 3] });
     all(node, out);
     return node;
   }
