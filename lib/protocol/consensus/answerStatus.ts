@@ -15,7 +15,7 @@ import { carriable } from "./revival";
 import { postponeIdle } from "./rounds";
 import { noteLag } from "./silent";
 import { type PeerState, STATUS_RESPONSES_PER_SECOND_MAX } from "./state";
-import { draftState, emit, roundOf, type StepContext } from "./stepContext";
+import { changePeer, draftState, emit, roundOf, type StepContext } from "./stepContext";
 import { takeCertificate, votesOf } from "./tally";
 
 export function onStatus(context: StepContext, from: PeerId, status: Status): void {
@@ -65,8 +65,7 @@ function mayAnswer(context: StepContext, id: PeerId, peer: PeerState, kind: keyo
   const { monotonicMs } = context.now;
   const recent = peer.answeredAtMs[kind].filter((at) => monotonicMs - at < 1_000);
   if (recent.length >= STATUS_RESPONSES_PER_SECOND_MAX) return false;
-  const answeredAtMs = { ...peer.answeredAtMs, [kind]: [...recent, monotonicMs] };
-  draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, answeredAtMs });
+  changePeer(context, id, { answeredAtMs: { ...peer.answeredAtMs, [kind]: [...recent, monotonicMs] } });
   return true;
 }
 

@@ -1,16 +1,11 @@
 /** The blocks of the current height: asking the host to fetch and check them, and its verdicts (P8, P9, P12, P20). */
-import type { Header } from "@/lib/protocol/chain/header";
-import type { BlockId, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId } from "@/lib/protocol/chain/ids";
+import type { CheckBlock } from "./effect";
 import type { Input } from "./input";
 import type { BlockState } from "./state";
 import { draftHeight, emit, note, type StepContext } from "./stepContext";
 
-interface Wanted {
-  readonly blockId: BlockId;
-  readonly header: Header | null;
-  readonly txIds: readonly TxId[] | null;
-  readonly holders: readonly Seat[];
-}
+type Wanted = Pick<CheckBlock, "blockId" | "header" | "txIds" | "holders">;
 
 /** Asks the host to fetch and check a block, and once more when its header becomes known. */
 export function wantBlock(context: StepContext, { blockId, header, txIds, holders }: Wanted): void {

@@ -14,7 +14,7 @@ import type { Vote } from "@/lib/protocol/chain/votes";
 import { collectMs, timerFor } from "./clock";
 import { isLarge } from "./spread";
 import type { RoundState, State } from "./state";
-import { currentRound, draftPhase, draftState, emit, roundOf, type StepContext } from "./stepContext";
+import { changePeer, currentRound, draftPhase, draftState, emit, roundOf, type StepContext } from "./stepContext";
 
 /** A validator broadcasts a vote at least this often, so that its peers do not consider it absent (P31). */
 const HEARD_MS = 20_000;
@@ -88,9 +88,7 @@ export function judgeCollector(context: StepContext): void {
     let { uncollected } = peer;
     if (id === collector) uncollected = current.phase.isUncollected ? uncollected + 1 : 0;
     else if (uncollected >= UNCOLLECTED_MAX && monotonicMs - peer.uncollectedMs >= RETRY_MS) uncollected--;
-    if (uncollected === peer.uncollected) continue;
-    const state = draftState(context);
-    state.peers = new Map(state.peers).set(id, { ...peer, uncollected, uncollectedMs: monotonicMs });
+    if (uncollected !== peer.uncollected) changePeer(context, id, { uncollected, uncollectedMs: monotonicMs });
   }
 }
 

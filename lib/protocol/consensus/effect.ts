@@ -95,27 +95,25 @@ export type StandDownReason = "another-signer" | "memory-lost" | "replaced";
 
 /** What happened, for the trace and the page. No decision depends on a note. */
 export type Note =
+  | ({ readonly height: Height; readonly round: Round } & RoundNote)
+  | { readonly type: "certified"; readonly certificate: Certificate }
+  | { readonly type: "heardAgain"; readonly seat: Seat }
+  | { readonly type: "listening"; readonly heard: number; readonly needed: number }
+  | { readonly type: "voting" }
+  | { readonly type: "amnesia"; readonly heard: number; readonly needed: number };
+
+type RoundNote =
   | {
       readonly type: "entered";
-      readonly height: Height;
-      readonly round: Round;
       readonly cause: EntryCause;
       /** From now until the clearing phase ends, an empty block is due, and the round may be nullified. */
       readonly clearingMs: number;
       readonly idleMs: number;
       readonly deadlineMs: number;
     }
-  | {
-      readonly type: "drawn";
-      readonly height: Height;
-      readonly round: Round;
-      readonly committer: Seat;
-      readonly proposer: Seat;
-    }
+  | { readonly type: "drawn"; readonly committer: Seat; readonly proposer: Seat }
   | {
       readonly type: "proposed";
-      readonly height: Height;
-      readonly round: Round;
       readonly proposer: Seat;
       readonly blockId: BlockId;
       readonly carriedFrom: Round | null;
@@ -124,29 +122,15 @@ export type Note =
   | {
       readonly type: "counted";
       readonly kind: "attest" | "finality" | "nullify";
-      readonly height: Height;
-      readonly round: Round;
       readonly seat: Seat;
       readonly blockId: BlockId | null;
       readonly reason: NullifyReason | null;
     }
-  | { readonly type: "certified"; readonly certificate: Certificate }
-  | {
-      readonly type: "refused";
-      readonly height: Height;
-      readonly round: Round;
-      readonly blockId: BlockId;
-      readonly code: string;
-      readonly detail: string;
-    }
+  | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
   /** P44: this leader has let this round time out, and is skipped from now on. */
-  | { readonly type: "silent"; readonly height: Height; readonly round: Round; readonly seat: Seat }
+  | { readonly type: "silent"; readonly seat: Seat }
   /** P44: the nullification certificate that follows ends this silent leader's round early. */
-  | { readonly type: "skipped"; readonly height: Height; readonly round: Round; readonly seat: Seat }
-  | { readonly type: "heardAgain"; readonly seat: Seat }
-  | { readonly type: "listening"; readonly heard: number; readonly needed: number }
-  | { readonly type: "voting" }
-  | { readonly type: "amnesia"; readonly heard: number; readonly needed: number };
+  | { readonly type: "skipped"; readonly seat: Seat };
 
 /** Why a round was entered. `roused`: the same round again, because it left idle mode (P14). */
 export type EntryCause = "start" | "restart" | "decided" | "nullified" | "attested" | "grace" | "roused";

@@ -3,12 +3,14 @@
  * second one can come as a message, in the Status of a peer, or from votes that were tallied here.
  */
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
-import { finalityIn, type State } from "./state";
+import { finalityIn } from "./state";
 import { draftState, emit, type StepContext } from "./stepContext";
 
 /** Stops the validator and returns true if the certificate contradicts what is final here. */
 export function haltIfForked(context: StepContext, certificate: FinalityCertificate): boolean {
-  const held = finalityAt(context.state, certificate);
+  const { tip, tipCertificate, current } = context.state;
+  if (certificate.height !== tip.height && certificate.height !== current.height) return false;
+  const held = certificate.height === tip.height ? tipCertificate : finalityIn(current);
   if (held === null || held.blockId === certificate.blockId) return false;
   onForked(context, [held, certificate]);
   return true;
@@ -24,14 +26,4 @@ export function onForked(
   for (const certificate of certificates)
     emit(context, { type: "broadcast", message: { type: "certificate", certificate } });
   emit(context, { type: "halt", certificates });
-}
-
-/** The finality certificate known here for the height of the given one. */
-function finalityAt(
-  { tip, tipCertificate, current }: State,
-  { height }: FinalityCertificate,
-): FinalityCertificate | null {
-  if (height === tip.height) return tipCertificate;
-  if (height !== current.height) return null;
-  return finalityIn(current);
 }

@@ -40,14 +40,7 @@ export type Input =
   /** Answers `build`. */
   | { readonly type: "built"; readonly height: Height; readonly round: Round; readonly block: BuiltBlock }
   /** Answers `checkBlock`, once all transactions of the block are here. */
-  | {
-      readonly type: "blockChecked";
-      readonly blockId: BlockId;
-      readonly parentId: BlockId;
-      readonly header: Header;
-      readonly txIds: readonly TxId[];
-      readonly fault: Rejection | null;
-    }
+  | ({ readonly type: "blockChecked"; readonly parentId: BlockId; readonly fault: Rejection | null } & BuiltBlock)
   /** P38: this validator is far enough with its answers to attest this valid block. */
   | { readonly type: "answered"; readonly blockId: BlockId }
   /** Sends a Status: to all peers if this node asks for a seat (P31), or to a peer that may read from now on (P42). */

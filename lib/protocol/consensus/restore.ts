@@ -1,14 +1,13 @@
 /** P17: makes the first state from what the store holds, at the start of a chain and after every restart. */
 import { type Certificate, certificateKey, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Header } from "@/lib/protocol/chain/header";
-import type { BlockId, Height, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import type { Revival } from "@/lib/protocol/chain/standing";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
 import { wantBlock } from "./blocks";
 import { heightsUntilIdle } from "./clock";
-import type { Instant } from "./input";
+import type { BuiltBlock, Instant } from "./input";
 import { listenersNeeded } from "./memory";
 import { emptyHeight, enterRound, schedule } from "./rounds";
 import { NOTHING_BY_SEAT, type State } from "./state";
@@ -24,7 +23,7 @@ export interface Durable {
   readonly tipCertificate: FinalityCertificate | null;
   readonly slots: readonly SlotMessage[];
   readonly certificates: readonly Certificate[];
-  readonly blocks: readonly { readonly blockId: BlockId; readonly header: Header; readonly txIds: readonly TxId[] }[];
+  readonly blocks: readonly BuiltBlock[];
   readonly poolWaiting: number;
   /** False if the chain was started by this process: then the seat votes at once, without listening first. */
   readonly restarted: boolean;

@@ -8,7 +8,6 @@ import {
   deadlineMs,
   FIRST_PACE,
   firstStatusMs,
-  graceMs,
   hasIdleMode,
   heightsUntilIdle,
   idleMs,
@@ -23,16 +22,7 @@ import { markSilent } from "./silent";
 import { isToTell } from "./spread";
 import { freshPhase, type HeightState } from "./state";
 import { broadcastStatus, sendStatus, spreadStatus, tellSilent } from "./status";
-import {
-  changeBySeat,
-  currentRound,
-  draftHeight,
-  draftPhase,
-  draftState,
-  emit,
-  note,
-  type StepContext,
-} from "./stepContext";
+import { changeBySeat, draftHeight, draftState, emit, note, type StepContext } from "./stepContext";
 import { countNear } from "./tally";
 
 export function enterRound(context: StepContext, round: Round, cause: EntryCause): void {
@@ -85,13 +75,6 @@ export function postponeIdle(context: StepContext, height: Height): void {
 
 export const schedule = (context: StepContext, kind: TimerKind, delayMs: number): void =>
   emit(context, { type: "schedule", timer: timerFor(context.state.current, kind, delayMs) });
-
-/** P11: starts the grace period once per round, when the round's attestation certificate is known. */
-export function startGrace(context: StepContext): void {
-  if (currentRound(context).attested === null || context.state.current.phase.graceScheduled) return;
-  draftPhase(context).graceScheduled = true;
-  schedule(context, "grace", graceMs(context.table, context.state.current));
-}
 
 /**
  * P12: a block is final and stored, through votes or sync; the next height begins.

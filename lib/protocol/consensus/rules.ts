@@ -9,10 +9,10 @@ import type { BlockId, Round, Seat } from "@/lib/protocol/chain/ids";
 import { ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { type NullifyReason, REASON, type SlotMessage, slotOf, type Unsigned } from "@/lib/protocol/chain/votes";
 import { awaitsAnswers, isValid } from "./blocks";
-import { deadlineMs } from "./clock";
+import { deadlineMs, graceMs } from "./clock";
 import { earlyMs, objectionTo, UNJUSTIFIED } from "./objections";
 import { carriable, isSkipped, revivalAt } from "./revival";
-import { enterRound, schedule, startGrace } from "./rounds";
+import { enterRound, schedule } from "./rounds";
 import { isSkipping } from "./silent";
 import { spread } from "./spread";
 import { finalityIn, type RoundState, type State } from "./state";
@@ -111,7 +111,8 @@ function enterByCertificate(context: StepContext): boolean {
   if (here === null) return false;
   if (phase.graceOver || phase.deadlinePassed) return enter(context, current.round + 1, "grace", here);
   if (phase.graceScheduled) return false;
-  startGrace(context);
+  draftPhase(context).graceScheduled = true;
+  schedule(context, "grace", graceMs(context.table, current));
   return true;
 }
 

@@ -244,9 +244,11 @@ export const heldCertificate = (state: State, { type, height, round }: Certifica
   if (type === "finality" && height === state.tip.height) return state.tipCertificate;
   if (height !== state.current.height) return null;
   const at = state.current.rounds.get(round);
-  if (at === undefined) return null;
-  return type === "attest" ? at.attested : type === "nullify" ? at.nullified : at.finalized;
+  return at === undefined ? null : certificateIn(at, type);
 };
+
+export const certificateIn = (at: RoundState, type: Certificate["type"]): Certificate | null =>
+  type === "attest" ? at.attested : type === "nullify" ? at.nullified : at.finalized;
 
 /** P44: a leader that has let this round time out. */
 export interface SilentMark {

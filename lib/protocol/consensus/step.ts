@@ -20,7 +20,6 @@
  *       ({ state, effects } = step(state, await nextInput(), now(), table));
  *     }
  */
-import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { answerStatus } from "./answerStatus";
 import { onAnswered, onBlockChecked } from "./blocks";
@@ -35,9 +34,9 @@ import { onRevival } from "./revival";
 import { checkOwnVotes, enterHeight, postponeIdle } from "./rounds";
 import { settle } from "./rules";
 import { changeSeats } from "./seating";
-import type { PeerState, State } from "./state";
+import type { State } from "./state";
 import { broadcastStatus, sendStatus } from "./status";
-import { beginStep, draftState, type StepContext } from "./stepContext";
+import { beginStep, changePeer, draftState, type StepContext } from "./stepContext";
 import { onTimer } from "./timers";
 
 export interface StepResult {
@@ -118,9 +117,4 @@ function apply(context: StepContext, input: Input): void {
     case "forked":
       return onForked(context, input.certificates);
   }
-}
-
-function changePeer(context: StepContext, id: PeerId, change: Partial<PeerState>): void {
-  const peer = context.state.peers.get(id);
-  if (peer !== undefined) draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, ...change });
 }

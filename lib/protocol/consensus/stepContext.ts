@@ -3,6 +3,7 @@
  * draft and writes into that: `draftHeight(context).decision = …`. The step copies the state, its height and the map of
  * rounds once, and all else with each draft. No draft outlives the call, so `step` is pure to its callers.
  */
+import type { PeerId } from "@/lib/base/peer";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
 import type { Effect, Note } from "./effect";
@@ -12,6 +13,7 @@ import {
   emptyRound,
   type HeightState,
   type OwnRound,
+  type PeerState,
   type RoundPhase,
   type RoundState,
   type State,
@@ -56,6 +58,11 @@ export function draftState(context: StepContext): Draft<State> {
 export function changeBySeat(context: StepContext, change: Partial<BySeat>): void {
   const { silent, slowLeaders, reported } = context.state.bySeat;
   draftState(context).bySeat = { silent, slowLeaders, reported, ...change };
+}
+
+export function changePeer(context: StepContext, id: PeerId, change: Partial<PeerState>): void {
+  const peer = context.state.peers.get(id);
+  if (peer !== undefined) draftState(context).peers = new Map(context.state.peers).set(id, { ...peer, ...change });
 }
 
 export function draftHeight(context: StepContext): Draft<HeightState> {

@@ -13,7 +13,7 @@ import { sendCertificate } from "./collect";
 import { haltIfForked } from "./fork";
 import { failsDoubleSignCheck } from "./memory";
 import { clearSilent, noteSkipped } from "./silent";
-import { FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
+import { certificateIn, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
 import { type Draft, draftHeight, draftRound, draftVotes, emit, note, roundOf, type StepContext } from "./stepContext";
 
 /** Counts a vote of the current height, or sets it aside if its round is too far ahead (P23). */
@@ -46,17 +46,6 @@ function votesBySeat(at: RoundState, type: Vote["type"]): readonly (Vote | null)
       return at.finalities;
     case "nullify":
       return at.nullifications;
-  }
-}
-
-function certificateIn(at: RoundState, type: Certificate["type"]): Certificate | null {
-  switch (type) {
-    case "attest":
-      return at.attested;
-    case "finality":
-      return at.finalized;
-    case "nullify":
-      return at.nullified;
   }
 }
 
