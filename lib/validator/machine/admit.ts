@@ -58,13 +58,13 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
   if (peer === undefined || (peer.network !== "ours" && message.type !== "level")) return UNKNOWN_PEER;
   switch (message.type) {
     case "commitment":
-      return admitSigned(node, from, message, message.commitment);
+      return admitSigned(node, peer, message, message.commitment);
     case "proposal":
-      return admitSigned(node, from, message, message.bundle.proposal);
+      return admitSigned(node, peer, message, message.bundle.proposal);
     case "vote":
-      return admitSigned(node, from, message, message.vote);
+      return admitSigned(node, peer, message, message.vote);
     case "certificate":
-      return admitCertificate(node, from, message.certificate);
+      return admitCertificate(node, peer, message.certificate);
     case "evidence":
       return admitEvidence(node, peer, message);
     case "ask":
@@ -139,21 +139,15 @@ function admitEvidence(node: NodeState, peer: Neighbour, message: WireMessage & 
   return WAITS;
 }
 
-function admitSigned(node: NodeState, from: PeerId, message: ConsensusMessage, signed: SignedMessage): Admission {
+function admitSigned(node: NodeState, peer: Neighbour, message: ConsensusMessage, signed: SignedMessage): Admission {
   const { core } = node;
   const { height, round, seat } = signed;
   // Verify a message that claims to be signed by this validator, even if it is for a future height. If the signature is
   // valid, this validator signed at a height that it has no record of reaching, so it must have lost stored data (P17).
   if (seat === core.seat && signed.type !== "commitment" && height > core.current.height) return "verify";
   if (height < core.current.height) return LATE;
-  if (height > core.current.height) return holdAhead(node, from, height, message);
-  if (
-    signed.type !== "attest" &&
-    signed.type !== "finality" &&
-    signed.type !== "nullify" &&
-    round > core.current.round + FUTURE_ROUNDS_MAX
-  )
-    return EARLY;
+  if (height > core.current.height) return holdAhead(node, peer, height, message);
+  if (message.type !== "vote" && round > core.current.round + FUTURE_ROUNDS_MAX) return EARLY;
   return isKnown(node, message) ? KNOWN : "verify";
 }
 
@@ -177,13 +171,11 @@ export function mayBeOfFormerSet(node: NodeState, message: WireMessage): boolean
 }
 
 /** Buffers a message for the next height, in arrival order. The buffer of each peer is bounded (P23). */
-function holdAhead(node: NodeState, from: PeerId, height: number, message: WireMessage): Admission {
-  const peer = node.peers.get(from);
+function holdAhead(node: NodeState, peer: Neighbour, height: number, message: WireMessage): Admission {
   // Buffer VRF commitments up to two heights ahead, and other messages only one height ahead. A peer may be one height
   // ahead of this validator, and may already send the VRF commitment for the height after its own (P5).
   const heights = message.type === "commitment" ? 2 : 1;
-  if (height > node.core.current.height + heights || peer === undefined || peer.ahead.length >= AHEAD_PER_PEER_MAX)
-    return EARLY;
+  if (height > node.core.current.height + heights || peer.ahead.length >= AHEAD_PER_PEER_MAX) return EARLY;
   // Buffer at most one proposal per peer, because a proposal can be large (40,000 transaction IDs). Dropping a second
   // proposal is harmless: the peer sends it again after the next exchange of Status messages.
   if (message.type === "proposal" && peer.ahead.some(({ type }) => type === "proposal")) return EARLY;
@@ -211,15 +203,14 @@ function isKnown({ core }: NodeState, message: ConsensusMessage): boolean {
   return known !== null && sameValue(known, message.vote);
 }
 
-function admitCertificate(node: NodeState, from: PeerId, certificate: Certificate): Admission {
+function admitCertificate(node: NodeState, peer: Neighbour, certificate: Certificate): Admission {
   const { core } = node;
   const { height, type } = certificate;
   if (isHeld(node, certificate)) return KNOWN;
-  if (height === core.current.height || height === core.tip.height)
-    return type === "finality" || height === core.current.height ? "verify" : LATE;
-  if (height > core.current.height)
-    return type === "finality" ? "verify" : holdAhead(node, from, height, { type: "certificate", certificate });
-  if (type !== "finality") return LATE;
+  if (height === core.current.height) return "verify";
+  if (type !== "finality")
+    return height > core.current.height ? holdAhead(node, peer, height, { type: "certificate", certificate }) : LATE;
+  if (height >= core.tip.height) return "verify";
   return pastCertificate(node, { type: "certificate", certificate }) === null ? KNOWN : "compare";
 }
 

@@ -91,12 +91,11 @@ function introduce(context: Context, to: PeerId): void {
 /** P40: these peers get no further block if their release cannot apply an amendment, so they must learn why. */
 export function tellOutdated(context: Context, ids: readonly PeerId[]): void {
   const { node } = context;
-  const isTold = (peer: Neighbour | undefined): boolean => peer !== undefined && isOutdated(node, peer);
-  sendTo(
-    context,
-    ids.filter((id) => isTold(node.peers.get(id))),
-    { type: "upgrade" },
-  );
+  const outdated = ids.filter((id) => {
+    const peer = node.peers.get(id);
+    return peer !== undefined && isOutdated(node, peer);
+  });
+  sendTo(context, outdated, { type: "upgrade" });
 }
 
 /** P23: a peer's release cannot change while its link stays open, so its level only rises. */

@@ -1,7 +1,7 @@
 /** Builds, downloads and validates the blocks of the height being decided (P7, P8, P20). */
 
 import { present } from "@/lib/base/assert";
-import { type Bytes, equalBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { type Bytes, equalBytes, fromHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import { checkpointFault } from "@/lib/protocol/chain/checkpoint";
 import { committerOf } from "@/lib/protocol/chain/delegation";
@@ -19,6 +19,7 @@ import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transacti
 import { setHashOf } from "@/lib/protocol/chain/validatorSet";
 import { bodyFault, bytesFault, drawFault, envelopesFault, headerFault, idsFault } from "@/lib/protocol/chain/validity";
 import type { CheckBlock } from "@/lib/protocol/consensus/effect";
+import type { BuiltBlock } from "@/lib/protocol/consensus/input";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
 import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { heldTx } from "@/lib/protocol/mempool/early";
@@ -150,7 +151,7 @@ export function onBlockContent(context: Context, from: PeerId, header: Header, t
  * the IDs to the log does not give the Merkle root in the header. The block may still be valid in that case. The
  * proposer signs only the header (P7), so the peer that relayed the IDs could have altered them.
  */
-function take(context: Context, block: Content, holders: readonly PeerId[]): boolean {
+function take(context: Context, block: BuiltBlock, holders: readonly PeerId[]): boolean {
   const { node, out } = context;
   const { blockId, header, txIds } = block;
   const { tip } = node.core;
@@ -181,12 +182,6 @@ function take(context: Context, block: Content, holders: readonly PeerId[]): boo
   if (repeats === undefined) out.push({ type: "lookUp", ids: txIds, purpose: { type: "block", blockId } });
   proceed(context, blockId);
   return true;
-}
-
-interface Content {
-  readonly blockId: BlockId;
-  readonly header: Header;
-  readonly txIds: readonly TxId[];
 }
 
 /** Adds a received transaction to every incomplete block that lists the transaction. */
@@ -266,7 +261,7 @@ function fetchBodies({ node }: Context, { txIds, body }: Assembling, holders: re
  * rejection if it fails. Returns undefined if the proof must be verified first, and asks the runtime to verify it. A
  * proof that this validator already received in the round's VRF commitment needs no second verification.
  */
-function judgeDraw({ node, out }: Context, { blockId, header }: Content): Rejection | null | undefined {
+function judgeDraw({ node, out }: Context, { blockId, header }: BuiltBlock): Rejection | null | undefined {
   const { tip, current } = node.core;
   const seen = current.rounds.get(header.round)?.commitment;
   if (seen && equalBytes(seen.proof, header.commitmentProof))
@@ -283,10 +278,7 @@ export function onDrawVerified(context: Context, blockId: BlockId, beta: Bytes |
   const examination = node.examined.get(blockId);
   const header = node.assembly.blocks.get(blockId)?.header;
   if (examination === undefined || !header) return;
-  const wrong = reject(
-    "bad-vrf",
-    `got a VRF proof that does not verify in block ${toHex(fromHex(blockId).slice(0, 4))}`,
-  );
+  const wrong = reject("bad-vrf", `got a VRF proof that does not verify in block ${blockId.slice(0, 8)}`);
   examination.draw = beta === null ? wrong : (drawFault(header, node.core.tip, node.table, beta) ?? null);
   proceed(context, blockId);
 }

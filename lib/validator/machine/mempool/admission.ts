@@ -233,13 +233,10 @@ function write({ node, now, out }: Context, taken: readonly Storing[]): void {
 
 export function onSubmitted(context: Context, { taken }: Submitted): void {
   context.node.admission.writes--;
-  confirmStored(context, taken);
+  const ids = taken.map(({ id }) => id);
+  confirmStored(context, ids);
   for (const { request, at, id, duplicate } of taken) answer(context, request, at, { ok: true, id, duplicate });
-  if (context.node.table.isAmended)
-    expireReserved(
-      context,
-      taken.map(({ id }) => id),
-    );
+  if (context.node.table.isAmended) expireReserved(context, ids);
 }
 
 export function onNotWritten(context: Context, { taken }: Submitted): void {

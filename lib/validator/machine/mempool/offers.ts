@@ -4,12 +4,9 @@
  */
 import { proposerOf } from "@/lib/protocol/chain/delegation";
 import type { TxId } from "@/lib/protocol/chain/ids";
-import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { type Pool, pooledTx } from "@/lib/protocol/mempool/pool";
-import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { type Context, seatedPeers, towardsSeats } from "@/lib/validator/machine/state/context";
-import { goesThroughProposer, mayOffer, OFFERED_TXS_MAX } from "@/lib/validator/machine/state/pacing";
-import { forward, sendBodies } from "./spreading";
+import { goesThroughProposer, isSmall, mayOffer, OFFERED_TXS_MAX } from "@/lib/validator/machine/state/pacing";
+import { forward, pooledAmong, sendBodies } from "./spreading";
 
 /**
  * Runs after every input. Sends the outbox to the round's proposer, once that is known and has not yet proposed. The
@@ -22,7 +19,7 @@ export function offerToProposer(context: Context): void {
   const { rounds, round, decision } = node.core.current;
   const { commitment = null, proposal = null } = rounds.get(round) ?? {};
   if (commitment === null || proposal !== null || decision !== null) return;
-  const bodies = smallAmong(node.pool, node.outbox);
+  const bodies = pooledAmong(node.pool, node.outbox, isSmall);
   node.outbox = [...bodies.keys()];
   const proposer = proposerOf(node.table, commitment.beta);
   const to = seatedPeers(context, (seat) => seat === proposer);
@@ -35,14 +32,5 @@ export function offerToProposer(context: Context): void {
 export function pushProposed(context: Context, ids: readonly TxId[]): void {
   const { node } = context;
   if (ids.length <= OFFERED_TXS_MAX * node.table.n && goesThroughProposer(node))
-    sendBodies(context, towardsSeats(context), smallAmong(node.pool, ids));
-}
-
-function smallAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> {
-  const bodies = new Map<TxId, Transaction>();
-  for (const id of ids) {
-    const tx = pooledTx(pool, id);
-    if (tx !== undefined && encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX) bodies.set(id, tx);
-  }
-  return bodies;
+    sendBodies(context, towardsSeats(context), pooledAmong(node.pool, ids, isSmall));
 }

@@ -162,18 +162,21 @@ export function onRemind(context: Context): void {
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
   const { node } = context;
   // Peers ignore the announcements of a node that may not submit, and take only validator set changes from that node.
-  if (!maySubmit(node)) return sendBodies(context, to, changesAmong(node.pool, ids));
+  if (!maySubmit(node)) return sendBodies(context, to, pooledAmong(node.pool, ids, isChange));
   for (let at = 0; at < ids.length; at += IDS_PER_MESSAGE_MAX)
     sendTo(context, to, { type: "announce", ids: ids.slice(at, at + IDS_PER_MESSAGE_MAX) });
 }
 
-function changesAmong(pool: Pool, ids: readonly TxId[]): Map<TxId, Transaction> {
-  const changes = new Map<TxId, Transaction>();
+const isChange = (tx: Transaction): boolean => tx.namespace === CHANGES_NAMESPACE;
+
+/** Those of these transactions that are in the mempool and pass the test. */
+export function pooledAmong(pool: Pool, ids: readonly TxId[], isWanted: (tx: Transaction) => boolean) {
+  const bodies = new Map<TxId, Transaction>();
   for (const id of ids) {
     const tx = pooledTx(pool, id);
-    if (tx?.namespace === CHANGES_NAMESPACE) changes.set(id, tx);
+    if (tx !== undefined && isWanted(tx)) bodies.set(id, tx);
   }
-  return changes;
+  return bodies;
 }
 
 /**

@@ -109,9 +109,8 @@ function logRefusal(node: NodeState, id: TxId, isChange: boolean): Rejection | u
 }
 
 /** The submissions are durable: forwards them at once, and lets this node propose them. */
-export function confirmStored(context: Context, taken: readonly Storing[]): void {
+export function confirmStored(context: Context, all: readonly TxId[]): void {
   const { node, out } = context;
-  const all = taken.map(({ id }) => id);
   // A transaction became final before this write finished, so the store may have missed the reason to remove it. After
   // the window has passed, a restart could no longer find out that the transaction is final (P20).
   const gone = node.table.params.dedupWindow === undefined ? [] : all.filter((id) => !node.pool.laneOf.has(id));

@@ -50,11 +50,11 @@ export function mayOffer(node: NodeState): boolean {
   if (core.current.round > 0 || outbox.length > OFFERED_TXS_MAX || !goesThroughProposer(node)) return false;
   return outbox.every((id) => {
     const tx = pooledTx(pool, id);
-    return (
-      tx === undefined || (encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX && (roundsHeld.get(id) ?? 0) <= ROUNDS_HELD_MAX)
-    );
+    return tx === undefined || (isSmall(tx) && (roundsHeld.get(id) ?? 0) <= ROUNDS_HELD_MAX);
   });
 }
+
+export const isSmall = (tx: Transaction): boolean => encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
 
 /** With a longer backlog, an announcement costs no latency, and lets each peer fetch at the pace of its link. */
 const PUSHED_BACKLOG_BYTES_MAX = 1_048_576;

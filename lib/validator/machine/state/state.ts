@@ -248,11 +248,7 @@ export interface Writing {
   readonly set: ValidatorSet | null;
 }
 
-export interface Applying extends Arrived {
-  readonly skipped: LogPart | null;
-  readonly grown: Grown;
-  readonly blocks: readonly Assembled[];
-  readonly set: ValidatorSet | null;
+export interface Applying extends Arrived, Pick<Writing, "skipped" | "grown" | "blocks" | "set"> {
   verified: boolean;
   unrepeated: boolean;
 }
