@@ -79,3 +79,12 @@ test.each([
   seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
   expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
 });
+
+test("P32: a validator reports the loss of its seat, also if the same block shows a forgotten vote", () => {
+  const seat = createTestSeat({ seat: 1 });
+  const tip = { ...seat.state.tip, height: 27 };
+  const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
+  const seating = { seat: null, seatAtTip: 1, peers: new Map() };
+  const effects = seat.dispatch({ type: "decided", tip, certificate, seating });
+  expect(effects).toContainEqual({ type: "standDown", reason: "replaced" });
+});

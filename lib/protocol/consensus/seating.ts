@@ -23,7 +23,7 @@ export function changeSeats(context: StepContext, seating: Seating, certificate:
 }
 
 function renumber(context: StepContext, { seat, peers, mayHaveVoted }: Seating): void {
-  const { state } = context;
+  const state = { ...context.state }; // A copy, because `context.state` may already be the draft.
   const mustRecover = isAwaitingFloor(state, context.table);
   const renumbered = new Map<PeerId, PeerState>();
   for (const [id, peer] of state.peers) renumbered.set(id, { ...peer, seat: peers.get(id) ?? null });
