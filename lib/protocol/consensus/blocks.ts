@@ -24,15 +24,9 @@ export function onBlockChecked(
   const { current, tip } = context.state;
   if (parentId !== tip.id || current.blocks.get(blockId)?.verdict !== "checking") return;
   setBlock(context, blockId, { header, txIds, verdict: fault ?? "valid" });
+  const { height, round } = header;
   if (fault !== null)
-    note(context, {
-      type: "refused",
-      height: header.height,
-      round: header.round,
-      blockId,
-      code: fault.code,
-      detail: fault.detail,
-    });
+    note(context, { type: "refused", height, round, blockId, code: fault.code, detail: fault.detail });
 }
 
 export function onAnswered(context: StepContext, blockId: BlockId): void {

@@ -19,13 +19,8 @@ export function takeCommitment(context: StepContext, commitment: CheckedCommitme
   if (height !== current.height || round > current.round + FUTURE_ROUNDS_MAX) return;
   if (roundOf(context, round).commitment !== null) return;
   draftRound(context, round).commitment = commitment;
-  note(context, {
-    type: "drawn",
-    height,
-    round,
-    committer: seat,
-    proposer: proposerOf(context.table, commitment.beta),
-  });
+  const proposer = proposerOf(context.table, commitment.beta);
+  note(context, { type: "drawn", height, round, committer: seat, proposer });
   clearSilent(context, seat);
 }
 
@@ -90,23 +85,17 @@ function proposalFault(
 
 /** The proposal of a round with everything a peer needs to check it, or null if some of that is missing here. */
 export function bundleOf(context: StepContext, round: Round): ProposalBundle | null {
-  const { proposal, commitment } = roundOf(context, round);
-  if (proposal === null || commitment === null) return null;
-  const block = context.state.current.blocks.get(proposal.proposal.blockId);
+  const { proposal: received, commitment } = roundOf(context, round);
+  if (received === null || commitment === null) return null;
+  const { proposal } = received;
+  const block = context.state.current.blocks.get(proposal.blockId);
   if (!block?.header || block.txIds === null) return null;
-  const { carriedFrom } = proposal.proposal;
+  const { carriedFrom } = proposal;
   const attestation = carriedFrom === null ? null : roundOf(context, carriedFrom).attested;
   const nullifications = [];
   for (let k = round - 1; k > (carriedFrom ?? -1) && nullifications.length < BUNDLED_NULLIFICATIONS_MAX; k--) {
     const { nullified } = roundOf(context, k);
     if (nullified !== null) nullifications.push(nullified);
   }
-  return {
-    proposal: proposal.proposal,
-    header: block.header,
-    txIds: block.txIds,
-    commitment,
-    attestation,
-    nullifications,
-  };
+  return { proposal, header: block.header, txIds: block.txIds, commitment, attestation, nullifications };
 }

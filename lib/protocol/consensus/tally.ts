@@ -142,9 +142,7 @@ export function countNear(context: StepContext, round: Round): void {
   if (far.size === 0) return;
   const near = [...far].filter(([, vote]) => vote.round <= round + FUTURE_ROUNDS_MAX);
   if (near.length === 0) return;
-  const rest = new Map(far);
-  for (const [key] of near) rest.delete(key);
-  draftHeight(context).far = rest;
+  draftHeight(context).far = new Map([...far].filter(([, vote]) => vote.round > round + FUTURE_ROUNDS_MAX));
   for (const [, vote] of near) tally(context, vote);
 }
 

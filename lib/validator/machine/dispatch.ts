@@ -90,8 +90,6 @@ export function apply(context: Context, input: NodeInput): void {
       return onNotWritten(context, input.purpose);
     case "lookedUp":
       return onLookedUp(context, input);
-    case "proved":
-      return feed(context, { type: "proved", commitment: input.commitment });
     case "drawVerified":
       return onDrawVerified(context, input.blockId, input.beta);
     case "rangeVerified":
@@ -123,6 +121,7 @@ export function apply(context: Context, input: NodeInput): void {
       return heardClaim(context.node, input.peer, input.height);
     case "executed":
       return onExecuted(context.node, input) ? reviewAsks(context) : renewOwnAsk(context);
+    case "proved":
     case "forked":
     case "woke":
     case "rouse":

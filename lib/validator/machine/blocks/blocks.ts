@@ -23,7 +23,7 @@ import type { BuiltBlock } from "@/lib/protocol/consensus/input";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
 import { got, want } from "@/lib/protocol/gossip/fetcher";
 import { heldTx } from "@/lib/protocol/mempool/early";
-import { type Pooled, pooledTx } from "@/lib/protocol/mempool/pool";
+import { type Pooled, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { takeFromPool } from "@/lib/protocol/mempool/selection";
 import {
   awaitsAnswers,
@@ -35,10 +35,27 @@ import { txsNow } from "@/lib/validator/machine/state/blockSize";
 import { type Context, feed, seatedPeers } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
+import { proposalDelayMs } from "@/lib/validator/machine/state/pacing";
 import { judgeChange } from "@/lib/validator/machine/state/sets";
 import type { Build } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { awaitsVerdicts } from "./changes";
+
+/**
+ * P7: under CPU load, the proposer waits briefly for more transactions. state/pacing.ts computes this batching delay.
+ * Builds the block after the batching delay, which is measured from the start of the round. Builds it immediately if
+ * the mempool already holds enough transactions for a full block.
+ */
+export function gatherBlock(context: Context, build: Build): void {
+  const { node, now, out } = context;
+  node.answering.isAwaited = false;
+  const wholeMs = proposalDelayMs(node);
+  const leftMs = Math.ceil(Math.min(wholeMs, node.core.current.enteredAtMs + wholeMs - now.monotonicMs));
+  const isFull = poolSize(node.pool) >= txsNow(node);
+  if (leftMs <= 0 || isFull) return buildBlock(context, build);
+  node.gathering = build;
+  out.push({ type: "schedule", timer: { type: "gather" }, delayMs: leftMs });
+}
 
 /**
  * P7: builds a new block. The mempool has one queue (lane) per sender, and the queues take turns to supply

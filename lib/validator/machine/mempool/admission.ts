@@ -181,12 +181,8 @@ function take(context: Context, request: RequestId, { retryFrom, isCovered }: Re
   const refusal = isLate ? LATE_RETRY : (nodeRefusal(node) ?? submissionFault(tx, node.table.params));
   const added = isFinal ? null : (refusal ?? addSubmission(node, id, tx));
   if (typeof added === "string") return { request, at, id, duplicate: added === "duplicate" };
-  answer(
-    context,
-    request,
-    at,
-    added === null ? { ok: true, id, duplicate: true } : { ok: false, id, rejection: added },
-  );
+  if (added === null) answer(context, request, at, { ok: true, id, duplicate: true });
+  else answer(context, request, at, { ok: false, id, rejection: added });
   if (added?.code === "pool-full") refuseRest(context, request, added);
   return null;
 }

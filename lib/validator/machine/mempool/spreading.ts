@@ -87,13 +87,9 @@ export function forward(context: Context): void {
   if (node.roundsHeld.size > 0) node.roundsHeld = new Map();
   const to = towardsSeats(context);
   const forwarders = forwardersAmong(node, to);
+  const others = to.filter((peer) => !forwarders.includes(peer));
   sendBodies(context, forwarders, small);
-  sendBodies(
-    context,
-    to.filter((peer) => !forwarders.includes(peer)),
-    small,
-    true,
-  );
+  sendBodies(context, others, small, true);
   announce(context, to, large);
   node.hasForwarded ||= to.length > 0 && small.size + large.length > 0;
 }

@@ -18,12 +18,11 @@ import {
   noteAnswer,
   poolAnswer,
   recentBlock,
-  seatAt,
 } from "@/lib/validator/machine/sealing/rules/answerLanes";
 import type { AnsweringInput } from "@/lib/validator/machine/state/answeringState";
 import { type Context, type StoredBlock, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
-import { finalTableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt, seatAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 import type { TxPlace } from "@/lib/validator/records/blocks";

@@ -11,14 +11,15 @@ import type { VrfCheck } from "@/lib/protocol/chain/checks";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, ChangeId, Height, PublicKey, Round, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { LogPart } from "@/lib/protocol/chain/logPart";
-import type { CheckedCommitment, Verified } from "@/lib/protocol/chain/messages";
+import type { Verified } from "@/lib/protocol/chain/messages";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { Approval, SeatChange, VouchScope } from "@/lib/protocol/chain/seatChange";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import type { SignatureCheck, SlotMessage, Unsigned } from "@/lib/protocol/chain/votes";
-import type { Note, StandDownReason, Timer } from "@/lib/protocol/consensus/effect";
+import type { Effect, Note, Timer } from "@/lib/protocol/consensus/effect";
+import type { Input } from "@/lib/protocol/consensus/input";
 import type { LaneId } from "@/lib/protocol/mempool/pool";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import type { FinalBlock, TxPlace } from "@/lib/validator/records/blocks";
@@ -26,7 +27,7 @@ import type { WriteBatch } from "@/lib/validator/records/writes";
 import type { ClientId, RequestId, SubmitResponse } from "./admissionState";
 import type { AnsweringEffect, AnsweringInput } from "./answeringState";
 import type { HistoryInput, HistoryIo } from "./historyState";
-import type { NewestBlocks } from "./state";
+import type { NewestBlocks, RangeId } from "./state";
 
 export type NodeEffect =
   | AnsweringEffect
@@ -50,12 +51,7 @@ export type NodeEffect =
    * the same proof in the round's `commitment` message.
    */
   | { readonly type: "verifyDraw"; readonly blockId: BlockId; readonly check: VrfCheck }
-  | {
-      readonly type: "verifyRange";
-      readonly peer: PeerId;
-      readonly from: Height;
-      readonly checks: readonly SignatureCheck[];
-    }
+  | ({ readonly type: "verifyRange"; readonly checks: readonly SignatureCheck[] } & RangeId)
   /** Verify the signatures of the validator set change in transaction `id` (P29). */
   | { readonly type: "verifyChange"; readonly id: TxId; readonly checks: readonly SignatureCheck[] }
   /** Verify the signatures of a peer's answers (P38), and return `delivery` with the result. */
@@ -78,10 +74,9 @@ export type NodeEffect =
   | { readonly type: "respond"; readonly request: RequestId; readonly responses: readonly SubmitResponse[] }
   | { readonly type: "blame"; readonly peer: PeerId; readonly rejection: Rejection }
   | { readonly type: "trace"; readonly note: NodeNote }
-  | { readonly type: "standDown"; readonly reason: StandDownReason }
   /** The stored chain does not lead to the checkpoint, so the node must stop (P34). */
   | { readonly type: "wrongChain"; readonly rejection: Rejection }
-  | { readonly type: "halt"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] };
+  | Extract<Effect, { type: "standDown" | "halt" }>;
 
 export type SeatingPurpose =
   | { readonly type: "consent"; readonly change: SeatChange }
@@ -154,7 +149,7 @@ export type LookUpPurpose =
   | { readonly type: "answers"; readonly tip: Height }
   | { readonly type: "announce"; readonly from: PeerId }
   | { readonly type: "block"; readonly blockId: BlockId }
-  | { readonly type: "range"; readonly peer: PeerId; readonly from: Height };
+  | ({ readonly type: "range" } & RangeId);
 
 /** A peer's transactions on their way into the mempool, with the IDs to look up. */
 export interface Delivery {
@@ -208,10 +203,9 @@ export type NodeInput =
       readonly ids: readonly TxId[];
       readonly places: readonly (TxPlace | null)[];
     }
-  | { readonly type: "proved"; readonly commitment: CheckedCommitment }
   /** The result of `verifyDraw`. `beta` is the VRF output, or null if the proof is invalid. */
   | { readonly type: "drawVerified"; readonly blockId: BlockId; readonly beta: Bytes | null }
-  | { readonly type: "rangeVerified"; readonly peer: PeerId; readonly from: Height; readonly valid: boolean }
+  | ({ readonly type: "rangeVerified"; readonly valid: boolean } & RangeId)
   | { readonly type: "seatingSigned"; readonly purpose: SeatingPurpose; readonly signature: Bytes }
   /** The user vouches for (trusts) a newcomer (P31). */
   | { readonly type: "vouch"; readonly key: PublicKey; readonly seat: VouchScope }
@@ -228,7 +222,6 @@ export type NodeInput =
    * claim is unverified, because the peer's message may be signed by a validator set that this node does not know yet.
    */
   | { readonly type: "ahead"; readonly peer: PeerId; readonly height: Height }
-  | { readonly type: "forked"; readonly certificates: readonly [FinalityCertificate, FinalityCertificate] }
   | { readonly type: "history"; readonly input: HistoryInput }
   /** E19: a report of the executor of the Ethereum chain (`ExecutionProgress`). */
   | {
@@ -237,9 +230,7 @@ export type NodeInput =
       readonly isReady: boolean;
       readonly settledFrom?: Height | undefined;
     }
-  | { readonly type: "woke" }
-  | { readonly type: "rouse" }
-  | { readonly type: "forgot" }
+  | Extract<Input, { type: "proved" | "forked" | "woke" | "rouse" | "forgot" }>
   /** The disk has become almost full (`full` is true), or has free space again (`full` is false) (P22). */
   | { readonly type: "storageFull"; readonly full: boolean; readonly prune?: true };
 

@@ -93,24 +93,12 @@ export const createJoining = (): Joining => ({
 });
 
 /** P34: true while the node's validator set may be a former one, whose signatures prove nothing. */
-export const isBelowCheckpoint = ({
-  checkpoint,
-  core,
-}: {
-  readonly checkpoint: Checkpoint | null;
-  readonly core: State;
-}): boolean => checkpoint !== null && core.tip.height < checkpoint.height;
+export const isBelowCheckpoint = ({ checkpoint, core }: { checkpoint: Checkpoint | null; core: State }): boolean =>
+  checkpoint !== null && core.tip.height < checkpoint.height;
 
 /**
  * P20: true if the node has every ID of the deduplication window after its tip. A node that lacks some cannot detect a
  * repeated transaction, so it must not validate or build a block, or add a transaction to its mempool.
  */
-export const hasWindow = ({
-  kept,
-  table,
-  core,
-}: {
-  readonly kept: Kept;
-  readonly table: ChainConfig;
-  readonly core: State;
-}): boolean => kept.logIndex <= windowStart(table.params, core.tip.logSize);
+export const hasWindow = ({ kept, table, core }: { kept: Kept; table: ChainConfig; core: State }): boolean =>
+  kept.logIndex <= windowStart(table.params, core.tip.logSize);

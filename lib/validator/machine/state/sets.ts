@@ -77,6 +77,10 @@ export function judgeChange(
   return { change, verdict: "checking" };
 }
 
+/** The seat of this key in the set that decides a height; null if it has none there. */
+export const seatAt = (node: NodeState, key: PublicKey | null, height: Height): Seat | null =>
+  key === null ? null : seatOf(finalTableAt(node, height), key);
+
 export const hasKey = (seats: ValidatorSet["seats"], key: PublicKey | null): boolean =>
   seats.some(({ signingKey }) => signingKey === key);
 
@@ -93,19 +97,13 @@ export function enterSet(node: NodeState, set: ValidatorSet, tipHeight: Height =
   node.sets.push(set);
   node.bySeat = createBySeat();
   node.changes.clear();
-  const seatIn = (key: PublicKey | null): Seat | null => (key === null ? null : seatOf(node.table, key));
   const peers = new Map<PeerId, Seat | null>();
   for (const [id, peer] of node.peers) {
-    peer.seat = seatIn(peer.key);
+    peer.seat = seatAt(node, peer.key, set.from);
     peers.set(id, peer.seat);
   }
-  const seatAtTip = node.signingKey === null ? null : seatOf(finalTableAt(node, tipHeight), node.signingKey);
-  return {
-    seat: hasStoodDown ? null : seatIn(node.signingKey),
-    seatAtTip,
-    peers,
-    mayHaveVoted: node.seating.mayHaveVoted,
-  };
+  const seat = hasStoodDown ? null : seatAt(node, node.signingKey, set.from);
+  return { seat, seatAtTip: seatAt(node, node.signingKey, tipHeight), peers, mayHaveVoted: node.seating.mayHaveVoted };
 }
 
 /**

@@ -248,6 +248,15 @@ export interface Writing {
   readonly set: ValidatorSet | null;
 }
 
+/**
+ * Identifies the range of blocks that an asynchronous result belongs to. A result is ignored unless its range is still
+ * being processed.
+ */
+export interface RangeId {
+  readonly peer: PeerId;
+  readonly from: Height;
+}
+
 export interface Applying extends Arrived, Pick<Writing, "skipped" | "grown" | "blocks" | "set"> {
   verified: boolean;
   unrepeated: boolean;
@@ -257,9 +266,7 @@ export interface Applying extends Arrived, Pick<Writing, "skipped" | "grown" | "
  * The chain's newest headers, which a peer sent during catch-up. They are held here while their certificate is
  * verified.
  */
-export interface NewestBlocks {
-  readonly peer: PeerId;
-  readonly from: Height;
+export interface NewestBlocks extends RangeId {
   readonly headers: readonly Pick<Assembled, "blockId" | "header">[];
   /** The finality certificate of the highest block in `headers`. */
   readonly certificate: FinalityCertificate;

@@ -29,7 +29,7 @@ import { type Context, sendTo, trace } from "@/lib/validator/machine/state/conte
 import { skipIfLong } from "@/lib/validator/machine/state/executionState";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
-import type { Applying, NodeState } from "@/lib/validator/machine/state/state";
+import type { Applying, NodeState, RangeId } from "@/lib/validator/machine/state/state";
 import type { TxPlace } from "@/lib/validator/records/blocks";
 import { openAncestry } from "./checkpoint";
 import { writeFinal } from "./finalize";
@@ -50,7 +50,7 @@ export function pumpSync(context: Context): void {
   if (node.sync.heads.size === 0) node.settledHeight = height;
   tellUnserved(context);
   if (node.writing !== null) return;
-  if (node.applying !== null) return finish(context);
+  if (node.applying !== null) return finish(context, node.applying);
   const next = node.sync.ranges.size > 0 ? nextRange(node.sync, height) : null;
   if (next !== null) begin(context, next.peer, next.range);
 }
@@ -230,19 +230,10 @@ function sizeFault(body: Assembled["body"], count: number, bytesMax: number): Re
   return reject("block-too-large", `got ${bytes} bytes of transactions, want at most ${bytesMax}`);
 }
 
-/**
- * Identifies the range of blocks that an asynchronous result belongs to. A result is ignored unless its range is still
- * being processed.
- */
-interface About {
-  readonly peer: PeerId;
-  readonly from: Height;
-}
-
-const applyingNow = ({ applying }: NodeState, { peer, from }: About): Applying | null =>
+const applyingNow = ({ applying }: NodeState, { peer, from }: RangeId): Applying | null =>
   applying !== null && applying.peer === peer && applying.range.from === from ? applying : null;
 
-export function onRangeVerified(context: Context, about: About, valid: boolean): void {
+export function onRangeVerified(context: Context, about: RangeId, valid: boolean): void {
   if (about.from === ANCHOR_CHECK) return onAnchorVerified(context, valid);
   const { newest } = context.node;
   if (newest?.peer === about.peer && newest.from === about.from) return onNewestVerified(context, newest, valid);
@@ -256,7 +247,7 @@ export function onRangeVerified(context: Context, about: About, valid: boolean):
 
 export function onRangeLookedUp(
   context: Context,
-  about: About,
+  about: RangeId,
   ids: readonly TxId[],
   places: readonly (TxPlace | null)[],
 ): void {
@@ -274,10 +265,9 @@ export function onRangeLookedUp(
 }
 
 /** Stores the range as final once the signature check and the duplicate lookup have both passed. */
-function finish(context: Context): void {
+function finish(context: Context, applying: Applying): void {
   const { node } = context;
-  const { applying } = node;
-  if (applying === null || !applying.verified || !applying.unrepeated) return;
+  if (!applying.verified || !applying.unrepeated) return;
   node.applying = null;
   // Consensus may have finalized the range's first block while the range was being validated.
   if (applying.range.from !== node.core.tip.height + 1) return pumpSync(context);

@@ -1,12 +1,11 @@
 /** P38: which seat answers a block, which answers the mempool takes, and how long a block stays for late validators. */
 import { ANSWER_HEIGHTS_MAX } from "@/lib/protocol/chain/envelopeTags";
-import { seatOf } from "@/lib/protocol/chain/genesis";
-import type { Height, PublicKey, Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Answer, entriesPerAnswer } from "@/lib/protocol/envelope/answer";
 import { type Added, addToPool } from "@/lib/protocol/mempool/pool";
 import type { RecentBlock } from "@/lib/validator/machine/state/answeringState";
-import { finalTableAt } from "@/lib/validator/machine/state/sets";
+import { finalTableAt, seatAt } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSTORED_MAX } from "@/lib/validator/machine/state/unstored";
 
@@ -15,10 +14,6 @@ const COPIES_MAX = 2;
 
 /** The lowest height whose answers still count in the block after `tip`. */
 export const firstAnswerable = (tip: Height): Height => Math.max(1, tip + 1 - ANSWER_HEIGHTS_MAX);
-
-/** The seat of this key in the set that decides a height; null if it has none there. */
-export const seatAt = (node: NodeState, key: PublicKey | null, height: Height): Seat | null =>
-  key === null ? null : seatOf(finalTableAt(node, height), key);
 
 /**
  * True if this validator may have voted after a block whose answers still count at the table's height `head`. It may then be
