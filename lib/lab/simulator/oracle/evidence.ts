@@ -9,6 +9,7 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Evidence } from "@/lib/protocol/chain/evidence";
+import { isChanging } from "@/lib/protocol/chain/genesis";
 import type { Height, Seat } from "@/lib/protocol/chain/ids";
 import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
@@ -91,10 +92,11 @@ export function judgeVigilance(world: World, host: Host): void {
 const keptOf = (world: World, { node }: Host, seat: Seat, height: Height): ReadonlySet<Height> | undefined =>
   node?.accused.get(signerOf(keyAt(world, height, seat) ?? 0).publicKey)?.heights;
 
-/** A host checks evidence only once it knows the validators of that height (P33). */
+/** P33: if the set can change, a host cannot check evidence for a height that it has not reached. */
 function isMissing(world: World, host: Host, seat: Seat, height: Height): boolean {
+  if (host.node === null || (isChanging(world.table) && host.node.core.current.height < height)) return false;
   const kept = keptOf(world, host, seat, height) ?? new Set();
-  return (host.node?.core.current.height ?? 0) >= height && !kept.has(height) && kept.size < KEPT_PER_KEY;
+  return !kept.has(height) && kept.size < KEPT_PER_KEY;
 }
 
 /**
