@@ -105,4 +105,14 @@ export const SEAT_MUTANTS: readonly Mutant[] = [
     ],
     hunt: "changes",
   },
+  {
+    name: "evidence never forwarded",
+    edits: [edit("validator/machine/evidence", "sendTo(context, neighbours(context),", "sendTo(context, [],")],
+    hunt: "changes",
+  },
+  {
+    name: "newcomer overlooks a silent seat",
+    edits: [edit("validator/machine/requests/standIn", "[...invited, ...silentSeats(node, nowMs)]", "invited")],
+    hunt: "changes",
+  },
 ];
