@@ -1,3 +1,7 @@
+/**
+ * P44: the oracle's own marks of silent leaders, for each host, from the votes, commitments and Status messages that the host
+ * has taken. L19: the host has exactly these marks, and skips the rounds of marked leaders without waiting.
+ */
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
