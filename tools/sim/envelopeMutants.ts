@@ -133,7 +133,7 @@ const BUGS: readonly Mutant[] = [
       edit(
         LANES,
         "  if (entries.length > envelopes) return false;\n",
-        "  if (seatOf(node.table, signer) === null) return true;\n  if (entries.length > envelopes) return false;\n",
+        "  if (seatAt(node, signer, node.table.from) === null) return true;\n  if (entries.length > envelopes) return false;\n",
       ),
     ],
   },
