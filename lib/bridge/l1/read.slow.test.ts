@@ -118,6 +118,21 @@ test.each([5, 1])("finds a limit of %i blocks in eth_getLogs, and remembers it",
   expect(refused).toBe(0);
 });
 
+test("returns to the full range of eth_getLogs after a rate limit", async () => {
+  const { call, mine } = await createL1();
+  for (let block = 0; block < 8; block++) await mine(PAYMENT);
+  let requests = 0;
+  const limited: Call = (method, params) =>
+    method === "eth_getLogs" && ++requests <= 3
+      ? Promise.reject(new RpcRefusal("limit exceeded", { code: -32_005 }))
+      : call(method, params);
+  const reader = strict();
+  for (let reading = 0; reading < 4; reading++) await hashesFrom(limited, 0, 0, reader);
+  const before = requests;
+  expect(await hashesFrom(limited, 0, 0, reader)).toHaveLength(8);
+  expect(requests - before).toBe(1);
+});
+
 test("keeps the status and the first deposits when a later request fails", async () => {
   const { call, mine, expectedHashes } = await createL1();
   for (let block = 0; block < 12; block++) await mine(block % 11 === 0 ? PAYMENT : { to: BOB.address });

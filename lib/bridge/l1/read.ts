@@ -38,17 +38,29 @@ const ZERO = fromNumber(0, { size: 32 });
 const GET_OUTPUT = fromAbi(PORTAL_ABI, "getL2Output");
 /** A reading ends after this many ranges, so that it can succeed under a rate limit. The next reading continues. */
 const RANGES_MAX = 8;
+/** Most providers allow ten blocks or more in one `eth_getLogs`. */
+const RANGE_BLOCKS_MAX = 10;
+/**
+ * A rate limit or an outage also narrows the range, because its error can equal that for too wide a range. The reader
+ * therefore tries the full range again after this many answers, which costs at most four refused requests.
+ */
+const WIDEN_ANSWERS = 32;
 
 /** What a reader of logs keeps between its readings. */
 export interface LogReader {
   /** The most blocks that one `eth_getLogs` covers. It falls to what the endpoint allows. */
   blocks: number;
+  /** How many `eth_getLogs` have succeeded. */
+  answers: number;
   /** Gets the cause if a reading ends early. The reading then has the deposits up to there. */
   readonly onFault: (cause: unknown) => void;
 }
 
-/** Most providers allow ten blocks or more. */
-export const createLogReader = (onFault: LogReader["onFault"]): LogReader => ({ blocks: 10, onFault });
+export const createLogReader = (onFault: LogReader["onFault"]): LogReader => ({
+  blocks: RANGE_BLOCKS_MAX,
+  answers: 0,
+  onFault,
+});
 
 /** Null if the portal is not deployed. @param block a tag or a number */
 export async function readStatus(
@@ -178,7 +190,8 @@ async function readLogs(call: Call, address: Hex, blocks: readonly number[], rea
     const filter = { address, topics: [DEPOSITED], fromBlock: fromNumber(first), toBlock: fromNumber(upTo) };
     try {
       const found = await call("eth_getLogs", [filter]);
-      reader.blocks = range;
+      reader.answers++;
+      reader.blocks = reader.answers % WIDEN_ANSWERS === 0 ? RANGE_BLOCKS_MAX : range;
       const logs: Log[] = Array.isArray(found) ? found : [];
       return { upTo, logs: logs.sort((a, b) => Number(a.logIndex) - Number(b.logIndex)) };
     } catch (cause) {
