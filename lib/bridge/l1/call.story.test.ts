@@ -3,7 +3,7 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { encodeErrorResult, parseAbi } from "viem";
 import { expect, onTestFinished, test } from "vitest";
-import { checkL1, httpCall } from "./call";
+import { checkL1, httpCall, isVerdict } from "./call";
 
 const KEY = "0123456789abcdef";
 
@@ -76,4 +76,20 @@ test.each([
     message: `${host} refused eth_call: ${message}${added}`,
     isRevert,
   });
+});
+
+test.each([
+  [200, -32_005, "limit exceeded", false],
+  [200, 429, "slow down", false],
+  [429, -32_000, "slow down", false],
+  [503, -32_603, "no backend", false],
+  [200, -32_007, "request limit reached", false],
+  [200, -32_000, "exceeds block gas limit", true],
+  [400, -32_000, "replacement transaction underpriced", true],
+  [200, 3, "execution reverted: over quota", true],
+])("HTTP %i with the error %i %j is a verdict on the request: %s", async (status, code, message, expected) => {
+  const { call } = await serve((_, response) =>
+    response.writeHead(status).end(JSON.stringify({ error: { code, message } })),
+  );
+  expect(await call("eth_sendRawTransaction").catch(isVerdict)).toBe(expected);
 });

@@ -7,20 +7,31 @@ export type Call = (method: string, params?: readonly unknown[]) => Promise<unkn
 
 /** The standard code, and Nethermind's "VM execution error". Other nodes use a general code, and say "reverted". */
 const REVERT_CODES: readonly unknown[] = [3, -32_015];
+/** "Limit exceeded" and "resource unavailable" of EIP-1474, and HTTP statuses, which some providers also use as codes. */
+const BUSY_CODES: readonly unknown[] = [-32_005, -32_002, 429, 502, 503, 504];
+/** Other providers have their own codes. */
+const BUSY_WORDS = /(?:rate|request).?limit|too many requests|quota|credits|capacity|timed? ?out/i;
 
 /** The endpoint has answered with a JSON-RPC error. `data` can be that of a revert. */
 export class RpcRefusal extends Error {
   readonly code: unknown;
   readonly data: unknown;
   readonly isRevert: boolean;
+  /** The endpoint is at a limit or unavailable, so the refusal says nothing about the transaction or the chain. */
+  readonly isBusy: boolean;
 
-  constructor(message: string, { code, data }: { code?: unknown; data?: unknown }) {
+  constructor(message: string, { code, data }: { code?: unknown; data?: unknown }, httpStatus?: number) {
     super(message);
     this.code = code;
     this.data = data;
     this.isRevert = REVERT_CODES.includes(code) || /revert/i.test(message);
+    this.isBusy =
+      !this.isRevert && (BUSY_CODES.includes(code) || BUSY_CODES.includes(httpStatus) || BUSY_WORDS.test(message));
   }
 }
+
+/** True if a node has examined the request and refused it. Any other error says nothing about the request. */
+export const isVerdict = (error: unknown): error is RpcRefusal => error instanceof RpcRefusal && !error.isBusy;
 
 /** Callers repeat their work, so a slow endpoint is given up early. */
 const TIMEOUT_MS = 10_000;
@@ -70,6 +81,7 @@ export function httpCall(url: string, timeoutMs = TIMEOUT_MS): Call {
       throw new RpcRefusal(
         `${host} refused ${method}: ${quoted(withReason(String(answer.error.message ?? `HTTP ${status}`), answer.error.data))}`,
         answer.error,
+        status,
       );
     if (status === 429) throw new Error(`${host} limits the rate of requests (HTTP 429).`);
     if (answer?.result === undefined)

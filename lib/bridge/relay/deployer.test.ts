@@ -48,3 +48,10 @@ test("does not pay again if a lagging node lacks the payment that the relayer's 
   await expect(behind({ eth_getBalance: `0x${(10n ** 16n).toString(16)}` })).rejects.toThrow("insufficient funds");
   expect(await behind({ eth_getCode: "0x7f" })).toBeNull();
 });
+
+test.each(["rate limit exceeded", "quota already used", "your balance of credits is empty"])(
+  "reports %j, and neither pays nor blames the L1's genesis",
+  async (text) => {
+    await expect(refused(text)).rejects.toBeInstanceOf(RpcRefusal);
+  },
+);

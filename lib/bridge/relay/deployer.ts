@@ -1,6 +1,6 @@
 /** Creates the CREATE2 deployer on an L1 that lacks it, with the keyless transaction that has created it everywhere else. */
 import { fromNumber, type Hex } from "ox/Hex";
-import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
+import { type Call, isVerdict, type RpcRefusal } from "@/lib/bridge/l1/call";
 import { quantity, type Request } from "@/lib/bridge/user/sender";
 import { RelayerFault } from "./fault";
 
@@ -18,7 +18,7 @@ export async function createDeployer(l1: Call, deployer: Hex, block: number): Pr
     await l1("eth_sendRawTransaction", [CREATION]);
     return null;
   } catch (error) {
-    if (!(error instanceof RpcRefusal)) throw error;
+    if (!isVerdict(error)) throw error;
     const at = fromNumber(block);
     if ((await isOnItsWay(l1, deployer, error)) || (await l1("eth_getCode", [deployer, at])) !== "0x") return null;
     const value = COST - (await quantity(l1, "eth_getBalance", CREATOR, at));

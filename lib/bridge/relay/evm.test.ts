@@ -13,6 +13,6 @@ test.each([1, 3])("does not blame the EVM if the endpoint refuses %i calls in a 
   await expect(checkEvm(refusing(count, -32_000))).resolves.toBeUndefined();
 });
 
-test("decides nothing under a rate limit", async () => {
-  await expect(checkEvm(refusing(1, -32_005))).rejects.toBeInstanceOf(RpcRefusal);
+test.each([-32_005, -32_002, 429])("decides nothing while the endpoint is busy, with the code %i", async (code) => {
+  await expect(checkEvm(refusing(1, code))).rejects.toBeInstanceOf(RpcRefusal);
 });

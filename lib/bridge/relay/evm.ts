@@ -1,6 +1,6 @@
 /** Checks that the L1's EVM can run the portal. The deployment itself also succeeds where deposits would fail. */
 import { NOT_ON_ARBITRUM } from "@/lib/bridge/format/view";
-import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
+import { type Call, isVerdict } from "@/lib/bridge/l1/call";
 import { RelayerFault } from "./fault";
 
 /** Every chain with Arbitrum's software has code at this address. */
@@ -8,8 +8,6 @@ const ARB_SYS = "0x0000000000000000000000000000000000000064";
 /** MCOPY(0, 0, 0) and TLOAD(0). A header would not tell, because some chains have these instructions without blobs. */
 const CANCUN_CODE = "0x5f5f5f5e5f5c";
 const STOP = "0x00";
-/** The code of EIP-1474, and the HTTP status, which some providers use as a code. */
-const RATE_LIMITS: readonly unknown[] = [-32_005, 429];
 
 /** @throws RelayerFault if it cannot */
 export async function checkEvm(l1: Call): Promise<void> {
@@ -24,6 +22,5 @@ const unfit = (cause: string) => new RelayerFault("wrong-chain", `The relayer de
 const runs = (l1: Call, data: string): Promise<boolean> =>
   l1("eth_call", [{ data }, "latest"]).then(
     () => true,
-    (error: unknown) =>
-      error instanceof RpcRefusal && !RATE_LIMITS.includes(error.code) ? false : Promise.reject(error),
+    (error: unknown) => (isVerdict(error) ? false : Promise.reject(error)),
   );

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
 import { createOffers } from "./offers";
 
-/** An L1 that refuses every transaction, and makes two blocks between offers. The market's tip is 100 wei. */
+/** An L1 that refuses every transaction unless `text` is empty, and makes two blocks between offers. The market's tip is 100 wei. */
 function refusing(text: string, pendingNonce: number) {
-  const node = { pendingNonce, block: 0, balance: 10n ** 18n, tips: [] as unknown[], costs: [] as bigint[] };
+  const node = { text, pendingNonce, block: 0, balance: 10n ** 18n, tips: [] as unknown[], costs: [] as bigint[] };
   const l1: Call = async (method, [first, block] = []) => {
     if (method === "eth_getTransactionCount") return fromNumber(block === "pending" ? node.pendingNonce : 0);
     if (method === "eth_getBlockByNumber") return { number: fromNumber(node.block), baseFeePerGas: "0x1" };
@@ -15,7 +15,8 @@ function refusing(text: string, pendingNonce: number) {
     node.tips.push(maxPriorityFeePerGas);
     node.costs.push(gas * maxFeePerGas);
     node.block += 2;
-    throw new RpcRefusal(text, {});
+    if (node.text) throw new RpcRefusal(node.text, {});
+    return fromNumber(1, { size: 32 });
   };
   const offer = createOffers({ l1, privateKey: fromNumber(7, { size: 32 }), feeMax: 1_000n, patienceMs: 0 });
   return { node, offer: () => offer(5, { to: fromNumber(1, { size: 20 }) }, node.block) };
@@ -43,10 +44,36 @@ test("reports another refusal, and returns to the market's price, once the nonce
 
 test("returns to the market's price once a transaction that it cannot afford to outbid is dropped", async () => {
   const { node, offer } = refusing("rejected", 1);
-  for (let round = 0; round < 10; round++) await offer();
+  for (let round = 0; round < 5; round++) await offer();
   node.balance = node.costs[0] ?? 0n;
   await expect(offer()).rejects.toThrow("Send ether");
   node.pendingNonce = 0;
   await expect(offer()).rejects.toThrow("rejected");
   expect(node.tips.at(-1)).toBe(100n);
+});
+
+test.each(["rate limit exceeded", "quota already used", "rejected"])(
+  "reports %j while its own transaction waits, and raises its fees only once",
+  async (text) => {
+    const { node, offer } = refusing("", 0);
+    await offer();
+    Object.assign(node, { text, pendingNonce: 1 });
+    for (let round = 0; round < 5; round++) await expect(offer()).rejects.toThrow(text);
+    node.text = "";
+    expect(await offer()).not.toBeNull();
+    expect(node.tips.at(-1)).toBe(126n);
+  },
+);
+
+test("does not bid against a rate limit while a transaction from before a restart waits", async () => {
+  const { node, offer } = refusing("rate limit exceeded", 1);
+  for (let round = 0; round < 3; round++) await expect(offer()).rejects.toThrow("rate limit");
+  expect(node.tips).toEqual([100n, 100n, 100n]);
+});
+
+test("stops raising its fees, and reports an unknown refusal, if five bids have not ended it", async () => {
+  const { node, offer } = refusing("rejected", 1);
+  for (let round = 0; round < 5; round++) await offer();
+  for (let round = 0; round < 3; round++) await expect(offer()).rejects.toThrow("rejected");
+  expect(node.tips.slice(5)).toEqual([311n, 311n, 311n]);
 });

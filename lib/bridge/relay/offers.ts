@@ -5,7 +5,7 @@
 import { keccak256 } from "ox/Hash";
 import { fromNumber, type Hex } from "ox/Hex";
 import { formatEther, formatGwei } from "ox/Value";
-import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
+import { type Call, isVerdict } from "@/lib/bridge/l1/call";
 import { addressOf, type Fees, gasFor, marketOf, quantity, type Request, signed } from "@/lib/bridge/user/sender";
 import { RelayerFault } from "./fault";
 
@@ -26,15 +26,19 @@ interface Offer {
   readonly sentMs: number;
   /** The endpoint has refused it, because another transaction has this nonce. */
   readonly isRefused: boolean;
+  /** See `GUESSES_MAX`. Zero once the endpoint has accepted an offer, because that offer explains the pending nonce. */
+  readonly guessesLeft: number;
 }
 
 /** A transaction that this many blocks have left out gets higher fees. */
 const SKIPPED_BLOCKS = 2n;
-/**
- * The pending nonce shows that a nonce is taken, except in a private pool or at another node behind a load balancer.
- * There, only the wording of the refusal tells, which differs between clients.
- */
+/** How clients say that another transaction has the nonce. The pending nonce does not show one in a private pool. */
 const NONCE_TAKEN = /\bknown|already|underpriced|replace|nonce too low|OldNonce/i;
+/**
+ * While a transaction from before a restart is pending, a refusal in other words may also mean that the nonce is taken.
+ * The relayer raises its fees this often on that guess, which about triples them, and then reports the refusal.
+ */
+const GUESSES_MAX = 5;
 
 /** The function resolves to the hash of the transaction that it has sent, or to null while an earlier one waits. */
 export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms) {
@@ -62,17 +66,26 @@ export function createOffers({ l1, privateKey, feeMax, patienceMs }: OfferTerms)
     last = waiting && { ...waiting, isRefused: false };
     if (balance < cost) throw noFunds(from, balance, cost);
     const raw = signed(privateKey, { ...request, ...fees, chainId, nonce, gas });
+    let guessesLeft = waiting?.guessesLeft ?? GUESSES_MAX;
     const hash = await l1("eth_sendRawTransaction", [raw]).then(
       () => keccak256(raw),
       async (error: unknown) => {
-        if (!(error instanceof RpcRefusal)) throw error;
-        if (NONCE_TAKEN.test(error.message) || (await isPending())) return null;
-        throw error;
+        if (!isVerdict(error)) throw error;
+        if (NONCE_TAKEN.test(error.message)) return null;
+        if (guessesLeft === 0 || !(await isPending())) throw error;
+        if (!isEarly) guessesLeft--;
+        return null;
       },
     );
     // A refusal shows that the earlier transaction still waits at another node.
     const offered = hash === null && held === null && waiting !== null ? waiting : { fees, block };
-    last = { ...offered, nonce, sentMs: Date.now(), isRefused: hash === null };
+    last = {
+      ...offered,
+      nonce,
+      sentMs: Date.now(),
+      isRefused: hash === null,
+      guessesLeft: hash === null ? guessesLeft : 0,
+    };
     return hash;
   };
 }
