@@ -6,6 +6,7 @@
 import { WebSocket } from "ws";
 import type { RelaySocket } from "@/lib/network/links/ports";
 import { problemOf, refuse } from "@/lib/network/signaling/problem";
+import { httpRequest } from "./httpRequest";
 
 export interface ServerFetchOptions {
   /** The server's origin, without a slash at the end. */
@@ -52,7 +53,7 @@ export function createServerFetch(
   async function request(url: URL, init: RequestInit | undefined, redirects: number): Promise<Response> {
     const headers = new Headers(init?.headers);
     if (authorization !== undefined && isTrusted(url)) headers.set("authorization", authorization);
-    const response = await globalThis.fetch(url, { ...init, headers, redirect: "manual" }).catch(explain);
+    const response = await httpRequest(url, headers, init);
     const { status } = response;
     if (response.ok || response.headers.get("content-type")?.startsWith("application/problem+json")) {
       isJudged = true;
@@ -102,7 +103,7 @@ function targetOf({ headers }: Response, from: URL): URL | null {
   const location = headers.get("location");
   if (location === null || !URL.canParse(location, from.href)) return null;
   const target = new URL(location, from);
-  // `fetch` would refuse credentials with a message that repeats them.
+  // Only the operator's password is sent, and an error message must not repeat another.
   [target.username, target.password] = ["", ""];
   return target;
 }
@@ -122,12 +123,4 @@ function retryAfterOf(headers: Headers): number {
 function problemResponse(status: number, detail: string, retryAfterMs = 0): Response {
   const problem = problemOf(refuse(status === 429 ? "rate-limited" : "unreachable", detail, { retryAfterMs }));
   return Response.json(problem, { status: problem.status, headers: { "content-type": "application/problem+json" } });
-}
-
-/** Adds the cause to Node's message "fetch failed": a refused connection, a name that does not resolve. */
-function explain(fault: unknown): never {
-  if (!(fault instanceof TypeError && fault.cause instanceof Error)) throw fault;
-  // When every address of a host refuses the connection, the cause has a code and no message.
-  const why = fault.cause.message || ("code" in fault.cause ? String(fault.cause.code) : "");
-  throw new TypeError(`${fault.message}: ${why}`, { cause: fault.cause });
 }

@@ -1,0 +1,58 @@
+/**
+ * One request to the signaling server, with Node's HTTP client. The global `fetch` parses responses in WebAssembly, whose
+ * compilation takes each process a third of a CPU second. Redirects are left to the caller.
+ */
+import { type IncomingMessage, request as overHttp } from "node:http";
+import { request as overHttps } from "node:https";
+import { assert } from "@/lib/base/assert";
+
+const DEFAULT_HEADERS = { accept: "*/*", "accept-encoding": "identity", "user-agent": "node" };
+/** `Response` refuses a body with these statuses. */
+const WITHOUT_BODY: readonly number[] = [204, 205, 304];
+
+/** Rejects as `fetch` does: with the signal's reason, or with a TypeError, which here names its cause. */
+export function httpRequest(url: URL, headers: Headers, { method, body, signal }: RequestInit = {}): Promise<Response> {
+  assert(body === undefined || typeof body === "string", "a signaling request has a text body or none");
+  return new Promise((resolve, reject) => {
+    const options = {
+      method,
+      signal: signal ?? undefined,
+      headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) },
+    };
+    function fail(cause: NodeJS.ErrnoException): void {
+      // When every address of a host refuses the connection, the error has a code and no message.
+      reject(
+        signal?.aborted ? signal.reason : new TypeError(`fetch failed: ${cause.message || cause.code}`, { cause }),
+      );
+    }
+    const request = (url.protocol === "https:" ? overHttps : overHttp)(url, options, (response) => {
+      const { statusCode: status = 0, headersDistinct } = response;
+      const received = Object.entries(headersDistinct).map(([name, all = []]): [string, string] => [
+        name,
+        all.join(", "),
+      ]);
+      const content = WITHOUT_BODY.includes(status) ? null : streamOf(response);
+      if (content === null) response.resume();
+      try {
+        resolve(new Response(content, { status, headers: received }));
+      } catch (fault) {
+        // The status is outside 200 to 599.
+        fail(fault as Error);
+        request.destroy();
+      }
+    });
+    request.on("error", fail).end(body);
+  });
+}
+
+function streamOf(response: IncomingMessage): ReadableStream<Uint8Array> {
+  const chunks = response[Symbol.asyncIterator]();
+  return new ReadableStream({
+    async pull(controller) {
+      const { done, value } = await chunks.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: () => void response.destroy(),
+  });
+}
