@@ -12,7 +12,7 @@ const config: KnipConfig = {
   entry: [
     "e2e/**/*.{page,program}.ts",
     "{lib/cli,tools}/commands/*.ts",
-    "lib/cli/start.ts",
+    "lib/cli/{start,build/entry}.ts",
     "lib/cli/devnet/testing/{withoutPages,metamaskWallet}.ts",
     "lib/gateway/{evm/worker,testing/busyReaders}.ts",
     "lib/sdk/{index,viem}.ts",

@@ -23,10 +23,12 @@ const COMPILER_FLAGS = process.versions.node.startsWith("20.")
 /** Pending transactions survive a small young generation, and waking helper threads costs more than such a collection. */
 const HEAP_FLAGS = ["--min-semi-space-size=16", "--no-parallel-scavenge"];
 
-/** The arguments that make Node run the command. */
-export const commandArgs = (command: RestartedCommand): readonly string[] => [
-  ...COMPILER_FLAGS,
-  ...HEAP_FLAGS,
+/**
+ * The arguments that make Node run the command. A devnet's processes must start quickly, so they get no flags: with any
+ * V8 flag, Node compiles its built-in modules again.
+ */
+export const commandArgs = (command: RestartedCommand, isOfDevnet = command === "devnet"): readonly string[] => [
+  ...(isOfDevnet ? [] : [...COMPILER_FLAGS, ...HEAP_FLAGS]),
   ...(IS_PACKAGE ? [resolve(ROOT, "cli.mjs"), command] : programArgs(`lib/cli/commands/${command}.ts`)),
 ];
 

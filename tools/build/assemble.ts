@@ -5,21 +5,20 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
-import { build, type Plugin } from "esbuild";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { type Contents, fileName, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { readManualFiles } from "@/lib/page/manual/files";
-import { bundledIn, licensesOf, pageFiles } from "./licenses";
+import { bundleCommand } from "./command";
+import { licensesOf, pageFiles } from "./licenses";
 import { copyNext } from "./nextRuntime";
 import { packSdk } from "./sdkPackage";
 import { buildStaticSandbox } from "./staticSandbox";
 import { buildTestModules } from "./testModules";
 
 const BUILT = resolve(ROOT, ".next");
-const COMMAND = "lib/cli/commands/roundtable.ts";
 /** For those who read the manual as files. The server takes its pictures from `dist`. */
 const PICTURES = ["first-minute", "start-dark", "start-light"].map((name) => `public/shots/${name}.webp`);
 /** The files that npm packs in addition to `dist`. */
@@ -94,37 +93,4 @@ function removePrivate(next: string): void {
     const isConfig = path === "required-server-files.json";
     writeFileSync(join(next, path), isConfig ? text.replaceAll(JSON.stringify(ROOT).slice(1, -1), ".") : text);
   }
-}
-
-/** A dependency imports all of zod, so every process and thread would parse its messages in over fifty languages. */
-const ONLY_ENGLISH: Plugin = {
-  name: "only-english",
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /zod[\\/]v4[\\/]locales[\\/]index\.js$/ }, () => ({
-      contents: 'export { default as en } from "./en.js";',
-    })),
-};
-
-/** Resolves to the bundled files. */
-async function bundleCommand(dist: string): Promise<readonly string[]> {
-  const { metafile } = await build({
-    metafile: true,
-    absWorkingDir: ROOT,
-    entryPoints: { cli: COMMAND, evmWorker: "lib/gateway/evm/worker.ts" },
-    outdir: dist,
-    outExtension: { ".js": ".mjs" },
-    bundle: true,
-    splitting: true,
-    plugins: [ONLY_ENGLISH],
-    format: "esm",
-    platform: "node",
-    target: "node20.19",
-    // Next.js is copied beside the bundle. WebRTC and SQLite are native code. pg-native is an optional
-    // dependency of pg.
-    external: ["next", "@roamhq/wrtc", "libsql", "pg-native"],
-    // Some bundled packages are CommonJS, and load Node's built-in modules with `require`.
-    banner: { js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);' },
-    logLevel: "warning",
-  });
-  return bundledIn(metafile);
 }

@@ -1,4 +1,3 @@
-#!/usr/bin/env node
 /**
  * `roundtable`: the package's executable. It offers the same commands as `npm run`, and loads only the requested one.
  */

@@ -140,7 +140,7 @@ const spawnGateway = (
   restarts: number,
   { env, output, faults }: Launch,
 ): ChildProcess =>
-  spawn(process.execPath, [...commandArgs("gateway"), "--server", origin, "--data", folder], {
+  spawn(process.execPath, [...commandArgs("gateway", faults !== undefined), "--server", origin, "--data", folder], {
     env: {
       ...env,
       PORT: new URL(origin).port,

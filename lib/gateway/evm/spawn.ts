@@ -5,11 +5,11 @@ import { fileURLToPath } from "node:url";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 
 /**
- * The package has the worker as a bundle (tools/build/assemble.ts). In a checkout the launcher of all commands compiles
+ * The package's entry runs the worker (lib/cli/build/entry.ts). In a checkout the launcher of all commands compiles
  * it, because Node 20 cannot run TypeScript.
  */
 export function spawnWorker(options: WorkerOptions, folder = dirname(fileURLToPath(import.meta.url))): Worker {
-  const [bundle, launcher] = [join(folder, "evmWorker.mjs"), join(folder, "lib/cli/run.mjs")];
+  const [bundle, launcher] = [join(folder, "cli.mjs"), join(folder, "lib/cli/run.mjs")];
   if (existsSync(bundle)) return new Worker(bundle, options);
   if (existsSync(launcher) || folder === dirname(folder))
     return new Worker(launcher, { ...options, argv: [join(folder, "lib/gateway/evm/worker.ts")] });

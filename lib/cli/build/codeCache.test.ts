@@ -1,0 +1,46 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { compile } from "./codeCache";
+
+function afterFirstStart() {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-code-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [source, cache] = [join(folder, "program.js"), join(folder, "cache", "program")];
+  function start(cacheFile = cache) {
+    const { script, save } = compile(source, cacheFile);
+    const result: unknown = script.runInThisContext();
+    save?.();
+    return { result, isCached: save === null };
+  }
+  writeFileSync(source, "(() => 1)()");
+  expect(start()).toEqual({ result: 1, isCached: false });
+  return { source, cache, start };
+}
+
+test("a second start uses the cached code", () => {
+  expect(afterFirstStart().start()).toEqual({ result: 1, isCached: true });
+});
+
+test("another source of the same length does not run the cached code", () => {
+  const { source, start } = afterFirstStart();
+  writeFileSync(source, "(() => 2)()");
+  expect(start()).toEqual({ result: 2, isCached: false });
+});
+
+test.each([
+  ["is empty", (bytes: Buffer) => bytes.subarray(0, 0)],
+  ["is cut off", (bytes: Buffer) => bytes.subarray(0, -9)],
+  ["has a flipped bit", (bytes: Buffer) => bytes.map((byte, at) => (at === 60 ? byte ^ 1 : byte))],
+])("a cache file that %s is replaced", (_, damage) => {
+  const { cache, start } = afterFirstStart();
+  writeFileSync(cache, damage(readFileSync(cache)));
+  expect(start()).toEqual({ result: 1, isCached: false });
+  expect(start()).toEqual({ result: 1, isCached: true });
+});
+
+test("the script runs even if its cache cannot be written", () => {
+  const { source, start } = afterFirstStart();
+  expect(start(join(source, "below-a-file"))).toEqual({ result: 1, isCached: false });
+});
