@@ -20,17 +20,24 @@ interface NodeBuffer {
   toString(encoding: "base64url" | "hex", start?: number, end?: number): string;
 }
 
+interface PrivateKey {
+  /** `x` is the public key in base64url. */
+  export(to: { format: "jwk" }): { readonly x: string };
+}
+
 interface Modules {
   readonly "node:crypto": {
     hash(algorithm: "sha256", bytes: Uint8Array, encoding: "latin1" | "hex"): string;
     getCiphers(): readonly string[];
     readonly createCipheriv: CreateCipher;
     readonly createDecipheriv: CreateCipher;
-    createPrivateKey(from: { format: "der"; type: "pkcs8"; key: Uint8Array }): object;
+    createPrivateKey(from: { format: "der"; type: "pkcs8"; key: Uint8Array }): PrivateKey;
     createPublicKey(from: { format: "jwk"; key: { kty: "OKP"; crv: "X25519"; x: string } }): object;
     diffieHellman(keys: { privateKey: object; publicKey: object }): Uint8Array;
   };
-  readonly "node:buffer": { readonly Buffer: { from(bytes: Uint8Array): NodeBuffer } };
+  readonly "node:buffer": {
+    readonly Buffer: { from(bytes: Uint8Array): NodeBuffer; from(text: string, encoding: "base64url"): Uint8Array };
+  };
   readonly "node:zlib": { crc32?: (bytes: Uint8Array, before: number) => number };
 }
 

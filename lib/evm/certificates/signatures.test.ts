@@ -2,7 +2,8 @@ import { hashTypedData, recoverTypedDataAddress } from "viem";
 import { expect, test } from "vitest";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
-import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
+import { signWith } from "@/lib/protocol/crypto/signer";
 import { stateDigest } from "./format";
 import { createStateSigner, createVoteCheck, votesOfSeats } from "./signatures";
 

@@ -10,6 +10,7 @@ import { assert } from "@/lib/base/assert";
 import { type Bytes, compareBytes, concatBytes, equalBytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Curve, NOBLE_CURVE } from "./curve";
+import { publicKeyOf } from "./ed25519";
 import { POINT_BYTES, Point } from "./point";
 
 const VRF_SECRET_KEY_BYTES = 32;
@@ -34,8 +35,12 @@ export const vrfKeygen = (): Bytes => ed25519.utils.randomSecretKey();
 /** Derives x and Y = x·B from a 32-byte secret key. RFC 9381 §5.1 step 1. */
 export function vrfKey(secretKey: Uint8Array): VrfKey {
   assert(secretKey.length === VRF_SECRET_KEY_BYTES, "a VRF secret key has 32 bytes");
-  const { scalar, prefix, pointBytes } = ed25519.utils.getExtendedPublicKey(secretKey);
-  return { publicKey: pointBytes, x: scalar, noncePrefix: prefix };
+  const x = Point.Fn.create(bytesToNumberLE(ed25519.utils.toMontgomerySecret(secretKey))); // The clamped first half.
+  return {
+    publicKey: publicKeyOf(secretKey),
+    x,
+    noncePrefix: NOBLE_CURVE.sha512(secretKey).slice(VRF_SECRET_KEY_BYTES),
+  };
 }
 
 /** ECVRF_prove: π, 80 bytes, a function of key and alpha alone. RFC 9381 §5.1. */

@@ -5,6 +5,9 @@
  * way to the same result; signer.ts signs.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
+import { nodeBuffer, nodeCrypto } from "@/lib/base/builtins";
+import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { remember } from "@/lib/base/recent";
 import { decodeKey } from "./point";
 
 export const SECRET_KEY_BYTES = 32;
@@ -21,5 +24,26 @@ export function verifyZip215(signature: Uint8Array, message: Uint8Array, publicK
 
 /** Whether a genesis may contain this key: canonical encoding, on the curve, not of small order. // P1 */
 export function isAcceptableKey(publicKey: Uint8Array): boolean {
-  return decodeKey(publicKey) !== undefined;
+  if (publicKey.length !== PUBLIC_KEY_BYTES) return false;
+  const id = toHex(publicKey);
+  const isAcceptable = judged.get(id) ?? decodeKey(publicKey) !== undefined;
+  remember(judged, id, isAcceptable, JUDGED_KEYS_MAX);
+  return isAcceptable;
 }
+
+/** Every presence and every copy of a genesis repeats the same keys, and decoding one takes a square root. */
+const judged = new Map<string, boolean>();
+/** Twice the signing and VRF keys of the largest table. */
+const JUDGED_KEYS_MAX = 256;
+
+/** The public key of 32 raw bytes (RFC 8032 §5.1.5). Node's OpenSSL spares a process the table that noble first computes. */
+export function publicKeyOf(secretKey: Uint8Array): Bytes {
+  if (nodeCrypto === undefined || nodeBuffer === undefined || secretKey.length !== SECRET_KEY_BYTES)
+    return ed25519.getPublicKey(secretKey);
+  const key = nodeCrypto.createPrivateKey({ format: "der", type: "pkcs8", key: pkcs8Of(secretKey) });
+  return new Uint8Array(nodeBuffer.Buffer.from(key.export({ format: "jwk" }).x, "base64url"));
+}
+
+/** The PKCS #8 document of 32 raw bytes (RFC 8410 §7). */
+export const pkcs8Of = (secretKey: Uint8Array): Bytes =>
+  concatBytes(fromHex("302e020100300506032b657004220420"), secretKey);

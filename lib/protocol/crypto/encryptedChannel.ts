@@ -4,10 +4,16 @@
  * besides. WebCrypto is of no use, because a message must be encrypted within the call that sends it.
  */
 import { chacha20poly1305 } from "@noble/ciphers/chacha.js";
-import { x25519 } from "@noble/curves/ed25519.js";
+import { present } from "@/lib/base/assert";
 import { nodeCrypto } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
 import { taggedHash } from "./hash";
+import { withNativeX25519 } from "./nativeX25519";
+import { NOBLE_X25519, X25519_BYTES } from "./x25519";
+
+const { sharedSecret } = withNativeX25519(NOBLE_X25519);
+/** RFC 7748 §6.1: a public key is X25519(secret, 9). */
+const BASE_POINT = new Uint8Array(X25519_BYTES).fill(9, 0, 1);
 
 /** Of an encrypted message, beyond the plain one. */
 export const AUTH_TAG_BYTES = 16;
@@ -40,11 +46,11 @@ export interface LinkCipher {
 
 /** @param secret 32 fresh random bytes */
 export function createChannelHalf(secret: Bytes, cipher: LinkCipher = builtInCipher): ChannelHalf {
-  const publicKey = new Uint8Array(x25519.getPublicKey(secret));
+  const publicKey = present(sharedSecret(secret, BASE_POINT), "a public key");
   return {
     publicKey,
     join(remote, isFirst) {
-      const shared = agree(secret, remote);
+      const shared = sharedSecret(secret, remote);
       if (shared === null) return null;
       const ends = isFirst ? [publicKey, remote] : [remote, publicKey];
       const ofFirst = taggedHash("rt/sealed-channel/first/v1", shared, ...ends);
@@ -90,14 +96,6 @@ const builtInCipher: LinkCipher = {
     return new Uint8Array(plain.buffer as ArrayBuffer, plain.byteOffset, plain.length);
   },
 };
-
-function agree(secret: Bytes, remote: Bytes): Bytes | null {
-  try {
-    return new Uint8Array(x25519.getSharedSecret(secret, remote));
-  } catch {
-    return null;
-  }
-}
 
 const nonceBytes = new Uint8Array(12);
 const nonceView = new DataView(nonceBytes.buffer);

@@ -5,10 +5,11 @@
  * randomise signatures, so two signatures of the same message may differ (P16).
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
-import { type Bytes, concatBytes, fromHex } from "@/lib/base/bytes";
+import type { Bytes } from "@/lib/base/bytes";
 import { err, ok, type Result } from "@/lib/base/result";
-import { isAcceptableKey, SECRET_KEY_BYTES, verifyZip215 } from "./ed25519";
+import { isAcceptableKey, pkcs8Of, publicKeyOf, SECRET_KEY_BYTES } from "./ed25519";
 import { ascii } from "./hash";
+import { createVerifier } from "./verifier";
 
 /** What the store keeps. Both members can be structured-cloned into IndexedDB. */
 export type StoredSigningKey =
@@ -47,7 +48,7 @@ export async function openSigningKey(
     return imported ?? selfTested(rawKey(stored));
   }
   if (subtle === undefined) return fault("signing-key-unusable", "got a WebCrypto key where WebCrypto is missing");
-  if (isAcceptableKey(stored.publicKey)) return selfTested(webCryptoKey(stored, subtle));
+  if (isAcceptableKey(stored.publicKey)) return selfTested(webCryptoKey(stored, subtle), subtle);
   return fault("signing-key-malformed", "got a public key that is not an acceptable point");
 }
 
@@ -73,14 +74,11 @@ function webCryptoKey(stored: StoredSigningKey & { type: "webcrypto" }, subtle: 
 
 function rawKey(stored: StoredSigningKey & { type: "raw" }): SigningKey {
   return {
-    publicKey: ed25519.getPublicKey(stored.secretKey),
+    publicKey: publicKeyOf(stored.secretKey),
     stored,
     sign: async (message) => signWith(stored.secretKey, message),
   };
 }
-
-/** The PKCS #8 document of 32 raw bytes. */
-export const pkcs8Of = (secretKey: Bytes): Bytes => concatBytes(PKCS8_HEAD, secretKey);
 
 /** The raw key in WebCrypto, or undefined where the platform has no working Ed25519. */
 async function importedKey(
@@ -90,22 +88,22 @@ async function importedKey(
   try {
     const privateKey = await subtle.importKey("pkcs8", pkcs8Of(stored.secretKey), ALGORITHM, false, ["sign"]);
     const { publicKey } = rawKey(stored);
-    const opened = await selfTested({ ...webCryptoKey({ type: "webcrypto", publicKey, privateKey }, subtle), stored });
+    const opened = await selfTested(
+      { ...webCryptoKey({ type: "webcrypto", publicKey, privateKey }, subtle), stored },
+      subtle,
+    );
     return opened.ok ? opened : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** The public key of 32 raw bytes (RFC 8032 §5.1.5). */
-export const publicKeyOf = (secretKey: Bytes): Bytes => ed25519.getPublicKey(secretKey);
-
 /** Signs synchronously with 32 raw bytes (RFC 8032 §5.1.6), as the simulator needs it. */
 export const signWith = (secretKey: Bytes, message: Bytes): Bytes => ed25519.sign(message, secretKey);
 
-async function selfTested(key: SigningKey): Promise<Result<SigningKey, SigningKeyFault>> {
+async function selfTested(key: SigningKey, subtle?: SubtleCrypto): Promise<Result<SigningKey, SigningKeyFault>> {
   try {
-    if (verifyZip215(await key.sign(SELF_TEST), SELF_TEST, key.publicKey)) return ok(key);
+    if (await createVerifier(subtle).verify(await key.sign(SELF_TEST), SELF_TEST, key.publicKey)) return ok(key);
     return fault("signing-key-unusable", "got a signature that the public key does not verify");
   } catch (cause) {
     return fault("signing-key-unusable", `got ${String(cause)} when signing`);
@@ -115,9 +113,6 @@ async function selfTested(key: SigningKey): Promise<Result<SigningKey, SigningKe
 const fault = (code: SigningKeyFault["code"], detail: string) => err<SigningKeyFault>({ code, detail });
 
 const ALGORITHM = { name: "Ed25519" } as const;
-
-/** What stands before the 32 bytes in a PKCS #8 document of an Ed25519 key. RFC 8410 §7. */
-const PKCS8_HEAD = fromHex("302e020100300506032b657004220420");
 
 /** No signed message of the protocol starts with this tag (P26). */
 const SELF_TEST = ascii("rt/self-test/v1");

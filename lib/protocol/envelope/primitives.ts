@@ -2,11 +2,11 @@
 import { type Bytes, toHex } from "@/lib/base/bytes";
 import { remember } from "@/lib/base/recent";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
-import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
+import { publicKeyOf, verifyZip215 } from "@/lib/protocol/crypto/ed25519";
 import { plainHmac } from "@/lib/protocol/crypto/hkdf";
 import { type HpkeEngine, hpkeDecrypt, hpkeEncrypt, type KeyPair } from "@/lib/protocol/crypto/hpke";
 import { withNativeX25519 } from "@/lib/protocol/crypto/nativeX25519";
-import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { signWith } from "@/lib/protocol/crypto/signer";
 import { montgomerySecretOf, NOBLE_X25519, type X25519, type X25519Peer } from "@/lib/protocol/crypto/x25519";
 import type { Primitives } from "./types";
 

@@ -5,8 +5,8 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from "node:crypto";
 import type { Bytes } from "@/lib/base/bytes";
 import { UNSHARED } from "@/lib/protocol/chain/sharedChecks";
-import { SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
-import { pkcs8Of, type SigningKey } from "@/lib/protocol/crypto/signer";
+import { pkcs8Of, SIGNATURE_BYTES } from "@/lib/protocol/crypto/ed25519";
+import type { SigningKey } from "@/lib/protocol/crypto/signer";
 import { createVerifierOn, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { sodium } from "./sodium";
 

@@ -4,7 +4,8 @@ import { toHex } from "@/lib/base/bytes";
 import type { BlockId, PublicKey } from "@/lib/protocol/chain/ids";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { type SignatureCheck, signed, signedBytes } from "@/lib/protocol/chain/votes";
-import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
+import { signWith } from "@/lib/protocol/crypto/signer";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { verifyStoredEvidence } from "./storedEvidence";
 

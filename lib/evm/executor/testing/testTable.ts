@@ -11,8 +11,9 @@ import { createExecutor } from "@/lib/evm/executor/executor";
 import { type PeerMessage, peerMessageCodec } from "@/lib/evm/executor/messages";
 import { type Executor, type Policy, TICK_MS } from "@/lib/evm/executor/types";
 import { bindingBytes } from "@/lib/protocol/chain/stateBinding";
+import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
-import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { signWith } from "@/lib/protocol/crypto/signer";
 
 export interface TestNode {
   readonly executor: Executor;

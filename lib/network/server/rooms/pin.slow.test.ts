@@ -23,7 +23,7 @@ import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { type PinnedGenesis, timeOfAttempt } from "@/lib/protocol/chain/pinned";
-import { publicKeyOf } from "@/lib/protocol/crypto/signer";
+import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { keyOf as keyOfStream } from "./entry";
 import { listTables } from "./listing";
 import { ownsCode, withOwnCode } from "./ownCode";

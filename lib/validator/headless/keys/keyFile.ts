@@ -11,7 +11,7 @@ import { parse } from "@/lib/network/signaling/fields";
 import { identityLine, type PublicIdentity, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
-import { publicKeyOf } from "@/lib/protocol/crypto/signer";
+import { publicKeyOf } from "@/lib/protocol/crypto/ed25519";
 import { exposureOf, FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { createDocument, KEY_FORMAT, readDocument, replaceDocument } from "./document";
 

@@ -11,8 +11,8 @@ import { type SubmitterProof, submitterBytes } from "@/lib/protocol/chain/submit
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
-import { verifyZip215 } from "@/lib/protocol/crypto/ed25519";
-import { publicKeyOf, signWith } from "@/lib/protocol/crypto/signer";
+import { publicKeyOf, verifyZip215 } from "@/lib/protocol/crypto/ed25519";
+import { signWith } from "@/lib/protocol/crypto/signer";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { admit, checkContextOf } from "@/lib/validator/machine/admit";
 import { FEATURES } from "@/lib/validator/machine/features";
