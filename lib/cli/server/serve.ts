@@ -12,7 +12,8 @@ import { routes } from "@/lib/network/server/instance";
 import { setManualFolder } from "@/lib/page/manual/files";
 import { answerNotYet, type Listening } from "./listen";
 
-export interface Served extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying"> {
+export interface Served
+  extends Pick<FrontDeps, "hub" | "trustsProxy" | "hsts" | "rpcTable" | "relaying" | "isPatient"> {
   readonly pages: Handle;
   /** Handlers for further paths under /api, which only this command offers. */
   readonly endpoints?: ReadonlyMap<string, Handle>;

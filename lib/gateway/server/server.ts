@@ -58,7 +58,7 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);
   server.on("upgrade", (...handshake) => passesHandshakeBack(...handshake) || void sockets.upgrade(...handshake));
-  watchClients(server, answerClientError, STUCK_MS);
+  watchClients(server, answerClientError, STUCK_MS, deps.failing !== undefined);
   const inTurn = afterAccepting(server);
   deferContinue(server);
   server.listen(deps.settings.port, deps.settings.host);

@@ -16,9 +16,9 @@ const LINE = "POST / HTTP/1.1\r\nhost: table.example\r\nconnection: close\r\n";
 const headOf = (bytes: number): string => `${LINE}content-length: ${bytes}\r\n\r\n`;
 const respond: RequestListener = (request, response) => request.resume().on("end", () => response.end());
 
-async function open(options: ServerOptions = BRIEF, listener = respond, stuckMs = STUCK_MS) {
+async function open(options: ServerOptions = BRIEF, listener = respond, stuckMs = STUCK_MS, isPatient = false) {
   const server = createServer({ ...FRONT_OPTIONS, ...options }, listener).listen(0, "127.0.0.1");
-  watchClients(server, answerClientError, stuckMs);
+  watchClients(server, answerClientError, stuckMs, isPatient);
   await once(server, "listening");
   const client = connect((server.address() as AddressInfo).port, "127.0.0.1");
   onTestFinished(() => void server.close().closeAllConnections());
@@ -76,6 +76,16 @@ describe("a request gets its response", () => {
     while (accepted.bytesRead === 0) await nextTurn();
     await stall(200, () => client.write("upgrade: websocket\r\n\r\n"));
     expect(await status).toBe("101");
+  });
+
+  test.each([0, 1024 * 1024])("if a patient server leaves its %i bytes unanswered for long", async (bytes) => {
+    const late: RequestListener = (request, response) => {
+      request.socket.setTimeout(200);
+      setTimeout(respond, CHECKED_MS, request, response);
+    };
+    const { client, status } = await open({}, late, STUCK_MS, true);
+    client.write(headOf(bytes) + "x".repeat(bytes));
+    expect(await status).toBe("200");
   });
 
   test("if the server has stalled for longer than a connection may be stuck", async () => {

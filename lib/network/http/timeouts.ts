@@ -2,7 +2,7 @@
  * Timeouts that count only a client's own slowness. Node's timeouts also count the time in which the server was busy or had
  * paused the connection, and Node runs its timers before it reads the data that has arrived meanwhile.
  */
-import type { Server } from "node:http";
+import type { Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 
@@ -16,12 +16,16 @@ const overdue = new WeakSet<Duplex>();
  * Closes stuck connections, and calls `refuse` for data that is not HTTP and for requests that arrive too slowly.
  * @param server must have been created with `FRONT_OPTIONS`
  * @param stuckMs how long a client may neither send nor read
+ * @param isPatient whether a request may wait for its response without a limit, as during a devnet's faults
  */
 export function watchClients(
   server: Server,
   refuse: (fault: NodeJS.ErrnoException, socket: Socket) => void,
   stuckMs: number,
+  isPatient = false,
 ): void {
+  const responses = new WeakMap<Socket, ServerResponse>();
+  if (isPatient) server.on("request", ({ socket }, response) => responses.set(socket, response));
   server.on("clientError", (fault: NodeJS.ErrnoException, socket: Socket) => {
     if (fault.code !== "ERR_HTTP_REQUEST_TIMEOUT") refuse(fault, socket);
     // A busy client connects long before it writes, and would take a refusal for the response to its request. Node starts the
@@ -30,6 +34,9 @@ export function watchClients(
   });
   // Event streams are pinged more often than this.
   server.setTimeout(stuckMs, (socket) => {
+    const response = responses.get(socket);
+    // The response's first byte starts the timeout again. A paused socket has a body that the server does not read.
+    if (response?.headersSent === false && (response.req.complete || socket.isPaused())) return;
     const { bytesRead } = socket;
     setImmediate(() => socket.bytesRead === bytesRead && socket.destroy());
   });

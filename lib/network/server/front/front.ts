@@ -52,6 +52,8 @@ export interface FrontDeps {
   readonly socketsPerAddressMax?: number;
   /** If a response makes no progress for this long, its connection is closed. */
   readonly stuckMs?: number;
+  /** Whether a request may wait longer than that for the first byte of its response. */
+  readonly isPatient?: boolean;
 }
 
 /** The routes run on one thread, so more requests at once would only wait for each other. */
@@ -110,7 +112,12 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
   deps.hub.relay = front.relay;
   // Behind a proxy all connections come from the proxy's address.
   if (!deps.trustsProxy) boundSockets(server, deps.socketsPerAddressMax);
-  watchClients(server, (fault, socket) => onClientError(front, fault, socket), deps.stuckMs ?? STUCK_MS);
+  watchClients(
+    server,
+    (fault, socket) => onClientError(front, fault, socket),
+    deps.stuckMs ?? STUCK_MS,
+    deps.isPatient,
+  );
   server.on("checkExpectation", (request, response) =>
     answerRefusal(
       request,
