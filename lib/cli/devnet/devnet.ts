@@ -31,6 +31,7 @@ import { createRoomSchema } from "@/lib/network/signaling/messages";
 import { PRESETS, withSealing } from "@/lib/protocol/chain/params";
 import { type Announcement, announcementOf, announcementText, exposureWarning } from "./announcement";
 import { createControl } from "./control";
+import { type EarlyRequests, holdEarlyRequests } from "./earlyRequests";
 import { evmParamsOf, settledParamsOf } from "./ethereum";
 import { type DevnetFolder, openDevnetFolder } from "./folder";
 import { type FaultKeeper, keepFaults, SPARED_QUERY } from "./keepFaults";
@@ -47,20 +48,33 @@ export const logOutputOf = ({ json }: Wanted): NodeJS.WriteStream => (json ? pro
 
 /** Resolves to the exit code. */
 export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale): Promise<number> {
-  const environment = readEnvironment(process.env, wanted.host);
+  const environment = readEnvironment(process.env, wanted.host, wanted.port);
   if (!environment.ok) return giveUp(environment.error);
   const { hostname, port } = environment.value;
   if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
   // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
   process.env.HOSTNAME = hostname;
-  const listening = await listen(hostname, port, "devnet");
+  const listening = await listen(hostname, port, "devnet", wanted.port !== null);
   if (!listening.ok) return giveUp(listening.error);
-  if (!(await build(logOutputOf(wanted)))) return giveUp("The build failed.");
-  const stopped = untilStopped(log);
-  const folder = await openDevnetFolder(wanted);
-  if (!folder.ok) return giveUp(folder.error);
-  const devnet = { ...environment.value, wanted, listening: listening.value, folder: folder.value, stopped, log };
-  return run(devnet).finally(folder.value.close);
+  const early = holdEarlyRequests(listening.value.server);
+  try {
+    if (!(await build(logOutputOf(wanted)))) return giveUp("The build failed.");
+    const stopped = untilStopped(log);
+    const folder = await openDevnetFolder(wanted);
+    if (!folder.ok) return giveUp(folder.error);
+    const devnet = {
+      ...environment.value,
+      wanted,
+      listening: listening.value,
+      folder: folder.value,
+      early,
+      stopped,
+      log,
+    };
+    return await run(devnet).finally(folder.value.close);
+  } finally {
+    await early.close();
+  }
 }
 
 const publicKeysOn = (hostname: string): string =>
@@ -70,6 +84,7 @@ interface Devnet extends Environment {
   readonly wanted: Wanted;
   readonly listening: Listening;
   readonly folder: DevnetFolder;
+  readonly early: EarlyRequests;
   /** Resolves to the exit code when the devnet is told to stop. */
   readonly stopped: Promise<number>;
   readonly log: Log;
@@ -127,8 +142,10 @@ async function run(devnet: Devnet): Promise<number> {
     pages: pagesOnDemand(listening),
     relaying: { isOn: devnet.isRelayOn },
     rpcTable: code,
+    isPatient: true,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, faults)]]),
   });
+  void served.then(devnet.early.openL1);
   try {
     const refused = served.then(async (refusal) =>
       refusal === undefined ? stopped : err(`The devnet cannot start: ${refusal}.`),
@@ -141,7 +158,7 @@ async function run(devnet: Devnet): Promise<number> {
   } finally {
     ending.abort();
     // The children leave their room first, which needs the server.
-    await Promise.all([validators.end(), gateway.end()]);
+    await Promise.all([devnet.early.close(), validators.end(), gateway.end()]);
     stop();
   }
 }
@@ -164,6 +181,7 @@ async function whileReady(
     const l1 = table.l1 && portal && { rpc: withoutSecrets(rpc), chainId: table.l1.chainId, portal };
     const code = await Promise.race([ended, faults.start()]);
     if (typeof code === "number") return code;
+    devnet.early.open();
     await announce(devnet, table, l1 && { l1 });
     devnet.log.started(`listens at ${origin}`);
     return await ended;

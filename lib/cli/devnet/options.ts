@@ -35,6 +35,13 @@ const OPTIONS = {
     what: "address to listen on, in place of HOSTNAME; with --evm, the only way to listen beyond loopback",
     default: "",
   },
+  port: {
+    type: "integer",
+    what: "TCP port to listen on, in place of PORT; 0 for a free one",
+    min: 0,
+    max: 65_535,
+    default: 3_000,
+  },
   evm: {
     type: "flag",
     what: "add an Ethereum chain with JSON-RPC and funded accounts; the default preset is then fast",
@@ -91,6 +98,8 @@ export interface Wanted {
   readonly folder: string | null;
   /** Null leaves the address to HOSTNAME. */
   readonly host: string | null;
+  /** Null leaves the port to PORT. */
+  readonly port: number | null;
   readonly evm: boolean;
   readonly chainId: number;
   readonly workPerSecond: number;
@@ -146,6 +155,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     sealing: !noSealing,
     isTcpOnly: noWebRtc || tcpOnly.value,
     host: host === "" ? null : host.replace(/^\[(.*)\]$/, "$1"),
+    port: has("port") ? options.port : null,
     folder: data === "" ? null : data,
   });
 }
@@ -175,9 +185,13 @@ function transactionLogOf(env: NodeJS.ProcessEnv): Settings["devnet"] & string {
   return log.value.isJson ? "json" : "text";
 }
 
-/** @param host the option --host */
-export function readEnvironment(env: NodeJS.ProcessEnv, host: string | null = null): Result<Environment, string> {
-  const port = parsePort(env.PORT);
+/** The options `--host` and `--port` take precedence over their variables. */
+export function readEnvironment(
+  env: NodeJS.ProcessEnv,
+  host: string | null = null,
+  givenPort: number | null = null,
+): Result<Environment, string> {
+  const port = givenPort === null ? parsePort(env.PORT) : ok(givenPort);
   if (!port.ok) return port;
   const iceServers = readIceServers(env.ICE_SERVERS);
   if (!iceServers.ok) return err(iceServers.error.detail);

@@ -18,16 +18,26 @@ export interface Listening {
   readonly origin: string;
 }
 
-/** @param command is named in the error message */
-export async function listen(hostname: string, wanted: number, command: string): Promise<Result<Listening, string>> {
+/**
+ * @param command is named in the error message
+ * @param isOption whether the port comes from `--port`, and not from PORT
+ */
+export async function listen(
+  hostname: string,
+  wanted: number,
+  command: string,
+  isOption = false,
+): Promise<Result<Listening, string>> {
   if (process.versions.pnp !== undefined) return err(NO_PLUG_AND_PLAY);
-  if (await isTakenLocally(hostname, wanted)) return err(portInUse(wanted, typed(command)));
+  const hint: Hint = (port) =>
+    isOption ? ` ${typed(command, `--port ${port}`)}` : withVariable("PORT", port, typed(command));
+  if (await isTakenLocally(hostname, wanted)) return err(portInUse(wanted, hint));
   const server = createServer(FRONT_OPTIONS, answerNotYet);
   try {
     server.listen(wanted, hostname);
     await once(server, "listening");
   } catch (failure) {
-    return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, typed(command)));
+    return err(listenFailure(failure as NodeJS.ErrnoException, hostname, wanted, hint));
   }
   const address = server.address();
   const port = typeof address === "object" && address !== null ? address.port : 0;
@@ -40,12 +50,15 @@ export function answerNotYet(_request: IncomingMessage, response: ServerResponse
   response.end("Roundtable is starting. This page reloads automatically.");
 }
 
-const portInUse = (port: number, command: string): string =>
-  `Port ${port} is already in use. Choose another:${withVariable("PORT", port < 65_535 ? port + 1 : 3_000, command)}`;
+/** The command line that chooses this port. */
+type Hint = (port: number) => string;
 
-function listenFailure(failure: NodeJS.ErrnoException, hostname: string, port: number, command: string): string {
-  if (failure.code === "EADDRINUSE") return portInUse(port, command);
+const portInUse = (port: number, hint: Hint): string =>
+  `Port ${port} is already in use. Choose another:${hint(port < 65_535 ? port + 1 : 3_000)}`;
+
+function listenFailure(failure: NodeJS.ErrnoException, hostname: string, port: number, hint: Hint): string {
+  if (failure.code === "EADDRINUSE") return portInUse(port, hint);
   if (failure.code === "EACCES")
-    return `This user is not permitted to listen on port ${port}. Try:${withVariable("PORT", port === 3_000 ? 8_080 : 3_000, command)}`;
+    return `This user is not permitted to listen on port ${port}. Try:${hint(port === 3_000 ? 8_080 : 3_000)}`;
   return `Cannot listen on ${originOfAddress(hostname, port)}: ${failure.message}`;
 }
