@@ -8,6 +8,7 @@ import { rlpInteger as integer } from "@/lib/evm/chain/header";
 import { parseCall } from "@/lib/evm/rpc/callFields";
 import { invalidParams, refused } from "@/lib/evm/rpc/errors";
 import { SUGGESTED_TIP } from "@/lib/evm/rpc/fees";
+import { TRANSACTION_GAS_MAX } from "@/lib/evm/rpc/limits";
 import { isAbsent, parseCount, parseQuantity, parseRecord } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
 
@@ -18,7 +19,9 @@ export function signRequest({ chain, pool, methods }: Extended, request: unknown
   const { call, nonce } = parseCall(chain, request);
   const given = parseRecord(request, "transaction");
   const amount = (name: string) => (isAbsent(given[name]) ? null : parseQuantity(given[name], name));
-  const gas = amount("gas") ?? BigInt(String(present(methods.eth_estimateGas, "eth_estimateGas")([request])));
+  const wantedGas = amount("gas") ?? BigInt(String(present(methods.eth_estimateGas, "eth_estimateGas")([request])));
+  // Hardhat 2 sends its own network's block gas limit with every transaction, and means "enough".
+  const gas = Math.min(Number(wantedGas), TRANSACTION_GAS_MAX, chain.params().gasLimit);
   const [price, feeCap] = [amount("gasPrice"), amount("maxFeePerGas")];
   const tip =
     price ?? amount("maxPriorityFeePerGas") ?? (feeCap !== null && feeCap < SUGGESTED_TIP ? feeCap : SUGGESTED_TIP);
