@@ -18,7 +18,7 @@ export interface Command {
   stop(): Promise<void>;
   isStopped(): boolean;
   /** Ends the process, and starts another with the same folder. Resolves as `ready` does. */
-  restart(port: string, moreArgs: readonly string[]): Promise<string>;
+  restart(moreArgs: readonly string[]): Promise<string>;
 }
 
 /** Only these pass. An app's own `PORT` or `DATABASE_URL` must not configure Roundtable. */
@@ -44,8 +44,8 @@ export function startCommand(
   const lines: string[] = [];
   const note = (line: string): void => void (lines.push(line) > LOG_LINES_MAX && lines.shift());
   const log = (): string => lines.join("\n");
-  function start(port?: string, moreArgs: readonly string[] = []): Run {
-    const env = { ...inherited, ...LOOPBACK, ...more, ...(port && { PORT: port }), ...owned };
+  function start(moreArgs: readonly string[] = []): Run {
+    const env = { ...inherited, ...LOOPBACK, ...more, ...owned };
     const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, windowsHide: true });
     return runOf(child, isReady, note, () => `roundtable ${name} has ended before it was ready:\n${log()}`);
   }
@@ -55,10 +55,10 @@ export function startCommand(
     ready: run.ready,
     log,
     isStopped: () => stopped !== undefined,
-    async restart(port, moreArgs) {
+    async restart(moreArgs) {
       await run.end("restart");
       if (stopped !== undefined) throw new Error(`roundtable ${name} was stopped during its restart.`);
-      run = start(port, moreArgs);
+      run = start(moreArgs);
       return run.ready;
     },
     stop() {

@@ -19,7 +19,7 @@ export async function validatorsOf(announced: Announcement): Promise<Validator[]
 }
 
 export async function callRpc(url: string, method: string, params: readonly unknown[] = []): Promise<unknown> {
-  const { result, error } = await post<{ result?: unknown; error?: { code: number; message: string } }>(url, {
+  const { result, error } = await requestJson<{ result?: unknown; error?: { code: number; message: string } }>(url, {
     jsonrpc: "2.0",
     id: 1,
     method,
@@ -58,14 +58,17 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
 }
 
 async function send({ url, link }: Announcement, order: Order): Promise<Outcome> {
-  const outcome = await post<Outcome>(url + CONTROL_PATH, { secret: controlIn(new URL(link).hash.slice(1)), order });
+  const outcome = await requestJson<Outcome>(url + CONTROL_PATH, {
+    secret: controlIn(new URL(link).hash.slice(1)),
+    order,
+  });
   if (outcome.refused !== undefined) throw refusalOf(outcome.refused);
   return outcome;
 }
 
 /** Tests often replace `fetch`. Each request has its own connection, because outages and restarts close idle ones. */
-async function post<Reply>(url: string, body: object): Promise<Reply> {
-  const options = { method: "POST", agent: false, headers: { "content-type": "application/json" } };
+export async function requestJson<Reply>(url: string, body?: object): Promise<Reply> {
+  const options = { method: body ? "POST" : "GET", agent: false, headers: { "content-type": "application/json" } };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     request(url, options, resolve)
       .on("error", (cause) => reject(new Error(`The devnet does not respond: ${cause.message}.`, { cause })))

@@ -3,6 +3,7 @@ import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { type Command, startCommand } from "./command";
 import { callRpc, validatorsOf } from "./control";
 import { type DevnetOptions, devnetArgs } from "./options";
+import { settle } from "./settle";
 import { partition, type Several, type Validator } from "./validator";
 
 export type Outage = "refuse" | "hang" | "lose-response" | 429 | 503;
@@ -24,6 +25,8 @@ export interface Devnet<Seats extends number = number>
   restart(): Promise<void>;
   /** Resumes all validators, and ends all faults. Resolves when the chain works again. */
   heal(): Promise<void>;
+  /** Call this between tests that share a devnet. Heals, waits for the pending transactions, and drops those that cannot execute because of a missing nonce or a low fee cap. The chain keeps its state and its time. Resolves to false if it gives up waiting, for example because an app keeps submitting. */
+  settle(): Promise<boolean>;
   /** Resolves when all processes have ended, and a temporary folder is deleted. `await using` calls it too. */
   stop(): Promise<void>;
 }
@@ -34,7 +37,7 @@ export interface EvmDevnet<Seats extends number = number> extends Devnet<Seats>,
   readonly chainId: number;
   /** Funded accounts, whose keys are public. */
   readonly accounts: Several<NonNullable<Announcement["accounts"]>[number], 10>;
-  /** The transactions from or to this account stay pending, and others are not delayed. With a bare address, every validator leaves out the transactions that name it as recipient or in their data. */
+  /** The transactions from or to this account stay pending, and others are not delayed. With a bare address, every validator leaves out the transactions that name it as recipient or in their data. Each bare address adds to the earlier ones. */
   censor(target: { readonly from: string } | { readonly to: string } | string): Promise<void>;
 }
 
@@ -59,7 +62,7 @@ async function devnetOf(command: Command): Promise<Devnet> {
   const validators = await validatorsOf(announced);
   let last: Promise<unknown> = Promise.resolve();
   /** A call during a restart waits for it. After `stop`, the port may belong to another devnet. */
-  function inTurn(act: () => Promise<void>): Promise<void> {
+  function inTurn<T>(act: () => Promise<T>): Promise<T> {
     const done = last.then(() =>
       command.isStopped() ? Promise.reject(new Error("The devnet has been stopped.")) : act(),
     );
@@ -70,7 +73,7 @@ async function devnetOf(command: Command): Promise<Devnet> {
     inTurn(async () => void (await callRpc(announced.url, method, params)));
   async function restart(): Promise<void> {
     const faults = JSON.stringify(await callRpc(announced.url, "roundtable_faults"));
-    const line = await command.restart(new URL(announced.url).port || "80", [`--faults=${faults}`]);
+    const line = await command.restart([`--port=${new URL(announced.url).port || 80}`, `--faults=${faults}`]);
     if (JSON.parse(line).networkId !== announced.networkId)
       throw new Error(`The devnet has not stopped cleanly, and has lost its chain:\n${command.log()}`);
   }
@@ -84,6 +87,7 @@ async function devnetOf(command: Command): Promise<Devnet> {
     lag: (delayMs) => call("roundtable_lag", delayMs),
     outage: (kind) => call("roundtable_outage", kind),
     heal: () => call("roundtable_heal"),
+    settle: () => inTurn(() => callRpc(announced.url, "roundtable_heal").then(() => settle(announced, validators))),
     partition: (...groups) => inTurn(() => partition(...groups)),
     restart: () => inTurn(restart),
     stop: command.stop,

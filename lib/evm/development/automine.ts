@@ -11,6 +11,8 @@ import { createWaits } from "./waits";
 
 /** After this time the hash is returned anyway, for example while the validators lose their messages. viem waits 10 s. */
 const AUTOMINE_WAIT_MS = 8_000;
+/** For a backlog on a busy machine, within the minute that Playwright's fixture has after a test. */
+const SETTLE_WAIT_MS = 20_000;
 /** A fault that begins during a wait ends it, but no event tells of that. */
 const LOOK_MS = 100;
 
@@ -47,13 +49,24 @@ export function createAutomine({ pool }: Pick<Extended, "pool">, holding?: () =>
     return hash;
   }
 
+  const pooled = () => pool.content().map(({ transaction }) => transaction.hash);
+  const drain = (hashes: readonly Hex[], waitMs: number) =>
+    waits.until(() => {
+      const held = stuckIn(pool);
+      return hashes.every((hash) => pool.get(hash) === undefined || held.has(hash) || isDelayed(hash));
+    }, waitMs);
+
   return {
     /** Adds the transaction to the pool before it returns, so that the sender's next nonce counts the transaction. */
     send: (raw: unknown): Promise<Hex> => pool.add(bytesOf(parseData(raw, "transaction"))).then(executed),
     /** Waits for the transactions that are pending now, unless a new fault delays them. */
-    drained(): Promise<boolean> {
-      const hashes = pool.content().map(({ transaction }) => transaction.hash);
-      return waits.until(() => !hashes.some((hash) => pool.isSubmittable(hash) && !isDelayed(hash)), AUTOMINE_WAIT_MS);
+    drained: () => drain(pooled(), AUTOMINE_WAIT_MS),
+    /** Also drops those that cannot execute. Resolves to whether all of them have left the pool. */
+    async settle(): Promise<boolean> {
+      const hashes = pooled();
+      await drain(hashes, SETTLE_WAIT_MS);
+      for (const hash of stuckIn(pool)) pool.drop(hash, "roundtable_settle dropped the transaction");
+      return hashes.every((hash) => pool.get(hash) === undefined);
     },
     onDerived({ blocks, skipped }: Derived): void {
       for (const { transactions } of blocks) for (const { hash } of transactions) faults.delete(hash);
@@ -66,4 +79,14 @@ export function createAutomine({ pool }: Pick<Extended, "pool">, holding?: () =>
       waits.close();
     },
   };
+}
+
+/** The transactions that wait for a missing nonce or a lower base fee, and their senders' later ones. */
+function stuckIn(pool: Extended["pool"]): ReadonlySet<Hex> {
+  const [senders, hashes] = [new Set<Hex>(), new Set<Hex>()];
+  for (const { transaction, isPending } of pool.content().toSorted((a, b) => a.nonce - b.nonce)) {
+    if (!isPending || !pool.isSubmittable(transaction.hash)) senders.add(transaction.from);
+    if (senders.has(transaction.from)) hashes.add(transaction.hash);
+  }
+  return hashes;
 }

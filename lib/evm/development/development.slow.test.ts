@@ -78,8 +78,31 @@ test("gives the reason if the chain skips a transaction for good", async () => {
   await expect(node.sendTransaction(hugeLog)).rejects.toThrow("stores too many bytes");
 });
 
-test("names its instance", async () => {
+test.each([30_000_000n, 2n ** 53n - 1n])("lowers the gas limit %s to what a transaction can have", async (gas) => {
+  const { server, node } = await openNode();
+  const request = { from: account, to, gas: toHex(gas) };
+  expect(await server.call("eth_call", request)).toBe("0x");
+  expect(await server.call("eth_estimateGas", request)).toBe("0x5208");
+  await server.call("eth_sendRawTransaction", await server.call("eth_signTransaction", request));
+  const hash = await node.sendTransaction({ account, chain, to, gas });
+  expect(await node.getTransaction({ hash })).toMatchObject({ nonce: 1, gas: 2n ** 24n, transactionIndex: 0 });
+});
+
+test("settles by dropping a transaction with a low fee cap, its successor, and one behind a gap", async () => {
   const { server } = await openNode();
+  const send = (fields: object) => server.call("eth_sendTransaction", { from: account, to, gas: "0x5208", ...fields });
+  for (const fields of [{ nonce: "0x3" }, { nonce: "0x1" }, { nonce: "0x0", maxFeePerGas: "0x7" }]) await send(fields);
+  expect(await server.call("roundtable_settle")).toBe(true);
+  await send({});
+  expect(await server.call("eth_getTransactionCount", account, "pending")).toBe("0x1");
+});
+
+test("names itself and its instance, and no other node", async () => {
+  const { server } = await openNode();
+  const clientVersion = await server.call("web3_clientVersion");
+  expect(clientVersion).toMatch(/^Roundtable\/v[\d.]+$/);
+  expect(await server.call("hardhat_metadata")).toMatchObject({ clientVersion });
+  for (const method of ["anvil_nodeInfo", "anvil_metadata"]) await expect(server.call(method)).rejects.toThrow(method);
   expect(await server.call("hardhat_metadata")).toMatchObject({ instanceId: `0x${server.chain.genesis.networkId}` });
 });
 

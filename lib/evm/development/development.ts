@@ -29,6 +29,7 @@ export const developmentNode =
       methods: {
         eth_sendRawTransaction: ([raw]) => automine.send(raw),
         ...(holds && { roundtable_heal: automine.drained }),
+        roundtable_settle: automine.settle,
         ...calls,
         ...accountMethods(server, reverts.send),
         ...hardhatMethods(server, reverts.send, controlling.submit),

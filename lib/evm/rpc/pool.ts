@@ -48,6 +48,8 @@ export interface Pool {
   }[];
   /** Submits no transaction while `isHeldBack` is true of it or of a predecessor. For a devnet's faults. */
   holdBack(isHeldBack: (transaction: SignedTransaction) => boolean): void;
+  /** Does not recall a submission. */
+  drop(hash: Hex, reason: string): void;
   onDerived(derived: Derived): void;
   close(): void;
 }
@@ -107,6 +109,10 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
     },
     holdBack(isHeldBack) {
       pool.isHeldBack = isHeldBack;
+    },
+    drop(hash, reason) {
+      const entry = held.get(hash);
+      if (entry) drop(pool, entry, reason);
     },
     content: () => contentOf(held),
     onDerived: (derived) => onDerived(pool, derived),

@@ -1,0 +1,77 @@
+/** One devnet with a Layer 1, from the moment at which its port opens. */
+import { once } from "node:events";
+import { connect } from "node:net";
+import { afterAll, expect, test } from "vitest";
+import { WebSocket } from "ws";
+import { present } from "@/lib/base/assert";
+import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { freePorts } from "@/lib/network/testing/freePorts";
+import { post } from "@/tools/harness/devnetApp";
+import { callRpc, requestJson } from "./control";
+import { type EvmDevnet, launchDevnet } from "./devnet";
+
+const [{ address: from }, { address: to }, { address: other }, { address: shop }] = DEVELOPMENT_ACCOUNTS;
+const [port = 0] = await freePorts(1);
+const url = `http://127.0.0.1:${port}`;
+const launched = launchDevnet({ evm: true, seats: 1, args: ["--l1", "--no-webrtc", `--port=${port}`] });
+const ready = launched.ready as Promise<EvmDevnet>;
+afterAll(launched.stop);
+
+function isOpen(): Promise<boolean> {
+  const socket = connect(port, "127.0.0.1");
+  return once(socket, "connect")
+    .then(Boolean, () => false)
+    .finally(() => socket.destroy());
+}
+const untilOpen = (want: boolean) => expect.poll(isOpen, { timeout: 180_000, interval: 20 }).toBe(want);
+const pay = (fields: object, at = url) => callRpc(at, "eth_sendTransaction", [{ from, to, gas: "0x5208", ...fields }]);
+const find = (hash: unknown, at = url) => callRpc(at, "eth_getTransactionByHash", [hash]);
+
+test("the first requests to the open port find the chain and its funded accounts", async () => {
+  await untilOpen(true);
+  const socket = new WebSocket(url.replace("http", "ws"));
+  const [balance, l1] = await Promise.all([
+    callRpc(url, "eth_getBalance", [from, "latest"]),
+    callRpc(`${url}/api/v1/l1`, "eth_chainId"),
+    requestJson(`${url}/api/v1/ready`),
+    once(socket, "open"),
+  ]);
+  socket.close();
+  expect([Number(balance), Number(l1)]).toEqual([1e20, 900]);
+});
+
+test("each bare address adds to the censored ones", async () => {
+  const net = await ready;
+  await net.censor(to);
+  await net.censor(shop);
+  const hashes = [await pay({}), await pay({ from: other, to: shop })];
+  for (const hash of hashes) expect(await find(hash)).toMatchObject({ blockNumber: null });
+  await net.heal();
+});
+
+test("healing keeps the transactions that cannot execute, and settling drops them", async () => {
+  const net = await ready;
+  const l1 = present(net.l1, "the Layer 1").rpc;
+  const stuck = [await pay({ nonce: "0x9" }), await pay({ from: other, maxFeePerGas: "0x7" })];
+  const onL1 = await pay({ nonce: "0x9" }, l1);
+  await net.heal();
+  for (const hash of stuck) expect(await find(hash)).toMatchObject({ blockNumber: null });
+  await net.lag(3_600_000);
+  const late = await pay({});
+  const { id } = await (await post(`${net.api}/transactions`, { text: "late" })).json();
+  expect(await net.settle()).toBe(true);
+  expect(await net.validators[0]?.transaction(id)).toMatchObject({ type: "final" });
+  expect(await find(late)).toMatchObject({ blockNumber: expect.any(String) });
+  expect([await find(stuck[0]), await find(stuck[1]), await find(onL1, l1)]).toEqual([null, null, null]);
+});
+
+test("a request during a restart waits for the chain and its faults, and no dropped transaction returns", async () => {
+  const net = await ready;
+  await net.stall();
+  const restarted = net.restart();
+  await untilOpen(false);
+  await untilOpen(true);
+  expect(await find(await pay({}))).toMatchObject({ blockNumber: null });
+  await restarted;
+  expect(await callRpc(url, "txpool_status")).toEqual({ pending: "0x1", queued: "0x0" });
+});
