@@ -26,7 +26,7 @@ export async function withSharedDevnet(
 export async function afterTest(info: TestInfo): Promise<void> {
   for (const launched of shared) {
     await reportFailure(info, (await launched.ready).validators, [launched], "worker-");
-    await healDevnet(launched);
+    if (!launched.isStopped()) await (await launched.ready).settle();
   }
 }
 
