@@ -9,6 +9,7 @@ import { read } from "@/tools/checks/docPages";
 import { blocksIn } from "@/tools/checks/markdown";
 import { leftoversIn } from "./leftovers";
 import { must, type Shell } from "./people";
+import { SAME_NAMES } from "./sameNames";
 
 const STRICT = { strict: true, noUncheckedIndexedAccess: true, module: "nodenext", noEmit: true, types: ["node"] };
 
@@ -88,6 +89,7 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
   write("devnet.spec.ts", devnet);
   write("shared.spec.ts", SHARED);
   write("own.spec.ts", OWN);
+  write("names.spec.ts", SAME_NAMES);
   write("failing.spec.ts", FAILING);
   write("tsconfig.json", JSON.stringify({ compilerOptions: STRICT }));
   const config = { workers: 2, timeout: 120_000, reporter: "list", use: { launchOptions: await launchOptions() } };
@@ -98,7 +100,7 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
   mkdirSync(temporary);
   // An app's own variables must not reach Roundtable.
   const { said } = await shell.run(`TMPDIR="${temporary}" PORT=1 DATABASE_URL=none NO_COLOR=1 npx playwright test`);
-  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}8 passed/);
+  expect(said).toMatch(/1 failed\n.*one of two cannot go on.*\n {2}22 passed/);
   expect(said).toMatch(
     /not final at Ada\.\s+Ada: seat \d.*The transaction is \w+ here\.\s+Ben: seat \d.* It is paused\./,
   );
@@ -115,5 +117,5 @@ export async function expectOwnTests(shell: Shell, page: Page): Promise<void> {
 export async function expectOldestPlaywright(shell: Shell): Promise<void> {
   const range: string = JSON.parse(read("package.json")).peerDependencies["@playwright/test"];
   await must(shell, `npm install --save-dev @playwright/test@${range.replace(">=", "")}.0`);
-  await must(shell, "npx playwright test tabs.spec.ts shared.spec.ts");
+  await must(shell, "npx playwright test tabs.spec.ts shared.spec.ts names.spec.ts");
 }

@@ -1,6 +1,7 @@
 /** `roundtable/playwright`: Playwright's `test` with the fixtures `roundtable` and `devnet`, and its `expect` with two more matchers. */
 import {
   test as base,
+  type Fixtures,
   type PlaywrightTestArgs,
   type PlaywrightTestOptions,
   type PlaywrightWorkerArgs,
@@ -73,12 +74,14 @@ const withoutDevnet = base.extend<
   ],
 });
 
-const withDevnet = withoutDevnet.extend<object, Pick<WorkerFixtures, DevnetNames>>({
+const devnetFixtures: Fixtures<object, Pick<WorkerFixtures, DevnetNames>> = {
   devnetOptions: [{}, { scope: "worker", option: true }],
   devnet: [({ devnetOptions }, use) => withSharedDevnet(devnetOptions, use), { scope: "worker", timeout: DEVNET_MS }],
-});
+};
+const withDevnet = withoutDevnet.extend<object, Pick<WorkerFixtures, DevnetNames>>(devnetFixtures);
+allowOwnDevnet(withDevnet, devnetFixtures);
 
-export const test = allowOwnDevnet(withDevnet, withoutDevnet) as RoundtableTest<
+export const test = withDevnet as RoundtableTest<
   PlaywrightTestArgs & PlaywrightTestOptions & TestFixtures,
   PlaywrightWorkerArgs & PlaywrightWorkerOptions & WorkerFixtures
 >;
