@@ -3,7 +3,7 @@
 import { useSyncExternalStore } from "react";
 import { useOrigins } from "@/components/shell/origins";
 import { CopyButton } from "@/components/ui/copyButton";
-import { installCommand, npxCommand } from "@/lib/base/npmCommands";
+import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 
 export interface ProgramsProps {
   /** The origin of the request, as the server sees it. */
@@ -42,8 +42,8 @@ curl -sN "$table/stream/blocks?bodies=1"`,
   },
   {
     title: "Install the SDK",
-    text: "The module roundtable-sdk submits transactions and verifies every response, in Node and in browsers.",
-    code: sdkPath === null ? "npm run sdk" : installCommand(origin + sdkPath),
+    text: "The module roundtable-sdk submits transactions and verifies every response, in Node and in browsers. Commit the downloaded file.",
+    code: sdkPath === null ? "npm run sdk" : installCommands(origin + sdkPath).join("\n"),
   },
 ];
 

@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { must, openShell } from "@/e2e/package/people";
+import { installCommands } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { eventsOf } from "@/tools/harness/peers";
@@ -38,7 +39,10 @@ export async function install() {
   await must(shell, `npm init --yes && npm install ./roundtable-${VERSION}.tgz`);
   const server = await shell.serve("STUN_PORT=0 node_modules/.bin/roundtable start");
   const project = openShell(join(home, "project"));
-  await must(project, `npm init --yes && npm install --allow-remote=root ${server.origin}/packages/roundtable-sdk.tgz`);
+  await must(
+    project,
+    ["npm init --yes", ...installCommands(`${server.origin}/packages/roundtable-sdk.tgz`)].join(" && "),
+  );
   const entry = join(project.folder, "sdk.mjs");
   writeFileSync(entry, 'export * from "roundtable-sdk";');
   const sdk: typeof import("@/lib/sdk/index") = await import(pathToFileURL(entry).href);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "@playwright/test";
 import { test } from "@/e2e/actors";
 import { expectWholeManual } from "@/e2e/manualLinks";
-import { installCommand } from "@/lib/base/npmCommands";
+import { installCommands } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
 import { readManualFiles } from "@/lib/page/manual/files";
@@ -85,7 +85,10 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
   const prefix = join(packageHome(), "global");
   const shell = openShell(join(packageHome(), "anywhere"), [await newestNode(), join(prefix, "bin")]);
   expect(await must(shell, "node --version")).toMatch(new RegExp(`^v${NEWEST_NODE}\\.`));
-  await must(shell, `${installCommand(`${baseURL}/packages/roundtable.tgz`)} --global --prefix "${prefix}"`);
+  await must(
+    shell,
+    `${installCommands(`${baseURL}/packages/roundtable.tgz`).join(" && ")} --global --prefix "${prefix}"`,
+  );
   expect(await must(shell, "roundtable --version")).toBe(`${VERSION}\n`);
   expectNothingPrivate(join(prefix, "lib/node_modules/roundtable"));
   await expectToWork(shell, "roundtable", context);

@@ -1,7 +1,7 @@
 /** A table of known validators that prune, with an Ethereum chain. Its processes and its SDK come from installed packages. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { installCommand } from "@/lib/base/npmCommands";
+import { installCommands } from "@/lib/base/npmCommands";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";
@@ -75,8 +75,10 @@ export async function foundTable({ folder, start }: Workspace, offering: string,
 
 async function install(shell: Shell, offering: string): Promise<void> {
   const { version } = JSON.parse(readFileSync(join(ROOT, "node_modules/viem/package.json"), "utf8"));
-  const others = `${offering}/packages/roundtable-sdk.tgz viem@${version}`;
-  await must(shell, `npm init --yes && ${installCommand(`${offering}/packages/roundtable.tgz`)} ${others}`);
+  const commands = ["roundtable", "roundtable-sdk"].flatMap((name) =>
+    installCommands(`${offering}/packages/${name}.tgz`),
+  );
+  await must(shell, `npm init --yes && ${commands.join(" && ")} viem@${version}`);
   writeFileSync(join(shell.folder, "read.mjs"), READER);
 }
 

@@ -6,7 +6,11 @@ const ALLOW_ADDRESS = "--allow-remote=root";
 /** Runs the package's command. Double quotes work in sh, PowerShell and cmd. */
 export const npxCommand = (url: string): string => `npx --yes ${ALLOW_ADDRESS} "${url}"`;
 
-export const installCommand = (url: string): string => `npm install ${ALLOW_ADDRESS} "${url}"`;
+/** Installs from a downloaded file. npm would save an address in `package.json`, and `npm ci` would then need the server. */
+export const installCommands = (url: string): readonly string[] => [
+  `curl -fLO "${url}"`,
+  `npm install ./${url.slice(url.lastIndexOf("/") + 1)}`,
+];
 
 /** The package has its own `node_modules` for Next.js, and child processes, which cannot read Yarn's zip files. */
 export const NO_PLUG_AND_PLAY =

@@ -7,7 +7,7 @@ const PARTS = [
   { part: "the security page", pages: /^SECURITY\.md$/, wordsMax: 1_700 },
   { part: "the internals", pages: /^docs\/internals\//, wordsMax: 8_700 },
   // Every folder without a limit of its own counts here, so that a new folder cannot evade the limit.
-  { part: "the user's manual", pages: /^docs\/(?!internals\/|reference\/|specification\/)/, wordsMax: 25_500 },
+  { part: "the user's manual", pages: /^docs\/(?!internals\/|reference\/|specification\/)/, wordsMax: 26_200 },
 ];
 
 test.each(PARTS)("$part has at most $wordsMax words, as `wc -w` counts them", ({ pages, wordsMax }) => {

@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
-import { installCommand, npxCommand } from "@/lib/base/npmCommands";
+import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
 import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/network/server/front/packages";
 import { type Contents, LIST, readOffers } from "./offers";
@@ -66,8 +66,8 @@ async function shell(command: string): Promise<readonly string[]> {
   return stdout.trim().split(/\r?\n/);
 }
 
-test("after an upgrade neither npx nor npm install runs the old package", async () => {
-  const install = `${installCommand(`${origin}/packages/roundtable.tgz`)} --prefix . --silent`;
+test("after an upgrade neither npx nor npm install runs the old package, and npm ci needs no server", async () => {
+  const install = `${installCommands(`${origin}/packages/roundtable.tgz`).join(" && ")} --prefix . --silent`;
   const installed = "node node_modules/roundtable/dist/cli.mjs";
   const old = upgrade("old");
   const [name, dist = ""] = await shell(npxCommand(old));
@@ -80,6 +80,10 @@ test("after an upgrade neither npx nor npm install runs the old package", async 
   expect(await shell(npxCommand(current))).toContain("new");
   await expect(shell(npxCommand(old))).rejects.toThrow("404");
   expect(await shell(`${install} && ${installed}`)).toContain("new");
+
+  // As in the project's CI, which has neither the server nor npm's cache.
+  answer = offerPackages(null, () => undefined);
+  expect(await shell(`npm ci --prefix . --cache ../empty-cache && ${installed}`)).toContain("new");
 });
 
 test("a package that is not run from npx's cache names a command that cannot fetch another package", () => {
