@@ -1,4 +1,4 @@
-/** `roundtable/devnet` in a project without Playwright: its types, its faults, its end, and the guide's example. */
+/** `roundtable/devnet` in a project without Playwright: its types, its faults, its end, and the guide's examples. */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
@@ -62,11 +62,16 @@ export async function expectOwnDevnets(shell: Shell): Promise<void> {
   write("tsconfig.json", JSON.stringify({ compilerOptions: STRICT }));
   await must(shell, `node "${toolEntry("typescript")}" && ${node} --test faults.mjs`);
 
-  expect(blocksIn(read("docs/guides/failing-sequencer.md"), "js")).toEqual([read("examples/retry/checkout.test.mjs")]);
+  const [retry, deploy = "", suite = "", ...unknown] = blocksIn(read("docs/guides/failing-sequencer.md"), "js");
+  expect([retry, unknown]).toEqual([read("examples/retry/checkout.test.mjs"), []]);
   copyTree(join(ROOT, "examples/retry"), join(shell.folder, "retry"));
   expect((await shell.run(`${node} --test retry/checkout.test.mjs`)).said).toContain("200n !== 100n");
   write("retry/checkout.mjs", read("examples/retry/corrected.mjs"));
   await must(shell, `${node} --test retry/checkout.test.mjs`);
+
+  write("deploy.mjs", deploy);
+  for (const name of ["a.test.mjs", "b.test.mjs"]) write(name, suite);
+  await must(shell, `${node} deploy.mjs && ${node} --test --test-concurrency=2 a.test.mjs b.test.mjs`);
 
   write("killed.cjs", KILLED);
   expect((await shell.run(`${node} killed.cjs`)).said).toContain("restarted");
