@@ -6,7 +6,6 @@ import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { freePorts } from "@/lib/network/testing/freePorts";
-import { post } from "@/tools/harness/devnetApp";
 import { callRpc, requestJson } from "./control";
 import { type EvmDevnet, launchDevnet } from "./devnet";
 
@@ -58,7 +57,8 @@ test("healing keeps the transactions that cannot execute, and settling drops the
   for (const hash of stuck) expect(await find(hash)).toMatchObject({ blockNumber: null });
   await net.lag(3_600_000);
   const late = await pay({});
-  const { id } = await (await post(`${net.api}/transactions`, { text: "late" })).json();
+  const submission = { method: "POST", headers: { "content-type": "application/json" }, body: '{"text":"late"}' };
+  const { id } = await (await fetch(`${net.api}/transactions`, submission)).json();
   expect(await net.settle()).toBe(true);
   expect(await net.validators[0]?.transaction(id)).toMatchObject({ type: "final" });
   expect(await find(late)).toMatchObject({ blockNumber: expect.any(String) });
