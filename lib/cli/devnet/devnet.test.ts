@@ -37,6 +37,17 @@ describe("a devnet's folder", () => {
     await folder.close();
   });
 
+  test("forgets the ports of its last run, at which a copy of the folder may listen", async () => {
+    const path = folderWith(KEPT);
+    const nodes = [validatorFolder(path, 3), join(path, "gateway", table.code)];
+    for (const node of nodes) {
+      mkdirSync(node, { recursive: true });
+      for (const name of ["peers.json", "memory.json"]) writeFileSync(join(node, name), "{}");
+    }
+    await taken(await openDevnetFolder(taken(readWanted(["--data", path])))).close();
+    expect(nodes.map((node) => readdirSync(node))).toEqual([["memory.json"], ["memory.json"]]);
+  });
+
   test("resumes a table with an L1", async () => {
     const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(WITH_L1), ...L1_URL]))));
     expect(folder.kept?.l1).toEqual({ chainId: 31_337, deadlineSeconds: 600, isPractice: false });

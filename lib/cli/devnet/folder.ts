@@ -2,7 +2,7 @@
  * The folder of a devnet: a lock, `devnet.json`, and subfolders for the validators, the gateway and shared moments.
  * `devnet.json` is written once the table has started. A folder without that file gets a new table.
  */
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
@@ -59,6 +59,7 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
     renameSync(`${file}.new`, file);
   }
   if (kept.value !== null && needsLaterVersion(readFileSync(file, "utf8"), kept.value)) keep(kept.value);
+  if (kept.value !== null) forgetPeers(path);
   return ok({
     path,
     isTemporary,
@@ -71,6 +72,16 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
       if (temporary !== undefined && !isRestarting) removeFolder(temporary);
     },
   });
+}
+
+/**
+ * Copies of a folder have the same keys, so with the remembered ports they would link with each other and share one chain. A
+ * devnet's nodes need no remembered address, because their server always runs.
+ */
+function forgetPeers(root: string): void {
+  for (const nodes of [join(root, "validators"), join(root, "gateway")].filter((path) => existsSync(path)))
+    for (const node of readdirSync(nodes, { withFileTypes: true }))
+      if (node.isDirectory()) rmSync(join(nodes, node.name, "peers.json"), { force: true });
 }
 
 export const removeFolder = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
