@@ -2,14 +2,13 @@
 import { keccak256 } from "ox/Hash";
 import { fromNumber, fromString, type Hex } from "ox/Hex";
 import type { BridgeView } from "@/lib/bridge/format/view";
-import { type Call, checkL1, httpCall, RpcRefusal } from "@/lib/bridge/l1/call";
+import { type Call, checkL1, httpCall, isVerdict } from "@/lib/bridge/l1/call";
 import { readStatus } from "@/lib/bridge/l1/read";
 import { startRelayer } from "@/lib/bridge/relay/relayer";
 import { deposit } from "@/lib/bridge/user/actions";
 import { addressOf, quantity, receiptOf, send } from "@/lib/bridge/user/sender";
 import type { Log } from "@/lib/cli/log";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
-import { CODES } from "@/lib/evm/rpc/errors";
 import { DEPOSIT_ETHER } from "./ethereum";
 import { STEP_MS_MAX, until } from "./patience";
 
@@ -80,14 +79,11 @@ export const patient =
     if (method.startsWith("eth_send")) return call(method, params);
     const attempt = async () => {
       const response = call(method, params);
-      await response.catch((fault) => (isDefinite(fault) ? undefined : Promise.reject(fault)));
+      await response.catch((fault) => (isVerdict(fault) ? undefined : Promise.reject(fault)));
       return { response };
     };
     return (await until(`a response to ${method}`, attempt, signal)).response;
   };
-
-const isDefinite = (fault: unknown): boolean =>
-  fault instanceof RpcRefusal && fault.code !== CODES.timeout && fault.code !== CODES.limit;
 
 /** Gives the payer what it needs for this many deposits, and has it pay each account that has less than half of its due. */
 async function fund(l1: Call, deposits: number, untilMined: (hash: Hex) => Promise<unknown>): Promise<void> {
