@@ -86,7 +86,7 @@ interface Tarball {
   readonly etag: string;
 }
 
-/** All requests share one copy in memory, about 11 MB. */
+/** All requests share one copy in memory, about 20 MB. */
 function once({ read }: Offer): () => Promise<Tarball> {
   let made: Promise<Tarball> | undefined;
   return () => {
