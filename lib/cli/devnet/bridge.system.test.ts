@@ -1,6 +1,7 @@
 /** Unmodified viem uses the bridge of `roundtable devnet --evm --l1`, on the practice L1, on anvil and on geth. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -9,10 +10,11 @@ import { promisify } from "node:util";
 import { type Hex, parseEther } from "viem";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { httpCall } from "@/lib/bridge/l1/call";
-import { programArgs } from "@/lib/cli/tools";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { installAnvil, withAnvil } from "@/tools/bench/evm/nodes";
 import { findGeth, startDevGeth } from "@/tools/checks/geth/node";
+import { portalGas } from "@/tools/checks/geth/portalGas";
 import { bridgeUser } from "@/tools/harness/bridgeUser";
 import { startEvmDevnet } from "@/tools/harness/devnet";
 import { withWorkspace } from "@/tools/harness/workspace";
@@ -115,8 +117,28 @@ describe("the bridge of a devnet", () => {
     });
   });
 
-  test("works on geth", { tags: "long", timeout: 900_000 }, async ({ skip }) => {
-    const program = (await findGeth()) ?? skip("neither GETH nor Go is available");
-    await useElevenActions(await start(["--evm", "--l1-url", await startDevGeth(program)]));
-  });
+  test.for(["default", "Amsterdam"] as const)(
+    "works on geth under the %s rules",
+    { tags: "long", timeout: 900_000 },
+    async (fork, { skip }) => {
+      const program = (await findGeth()) ?? skip("neither GETH nor Go is available");
+      const started = await start(["--evm", "--l1-url", await startDevGeth(program, fork)]);
+      await useElevenActions(started);
+      const { rpc, l1 } = started.devnet;
+      const gas = await portalGas(l1.rpc, l1.portal);
+      // The examples have fixed gas limits for their withdrawals.
+      const env = { ...process.env, RPC_URL: rpc, L1_URL: l1.rpc, PRIVATE_KEY: ALICE.privateKey };
+      for (const name of ["ether", "token"])
+        await promisify(execFile)(process.execPath, [`examples/bridge/${name}.mjs`], {
+          cwd: ROOT,
+          env,
+          timeout: 300_000,
+        });
+      if (fork !== "Amsterdam") return;
+      const guide = readFileSync(join(ROOT, "docs/guides/bridge.md"), "utf8");
+      const stated = (pattern: string) => Number(new RegExp(pattern).exec(guide)?.[1]?.replaceAll(",", ""));
+      expect(Number(gas.submit) / stated("([\\d,]+) gas under Amsterdam")).toBeCloseTo(1, 1);
+      expect(Number(gas.deployment) / stated("deployment costs about ([\\d,]+)")).toBeCloseTo(1, 1);
+    },
+  );
 });

@@ -78,7 +78,7 @@ const FLAGS = `--nodiscover --maxpeers=0 --nat=none --bootnodes= --ipcdisable --
   --rpc.txfeecap=0 --datadir.minfreedisk=0 --config=config.toml --authrpc.jwtsecret=secret`.split(/\s+/);
 
 /** Starts geth in a temporary folder. Both are gone when the test ends. @param chain null for geth's own development chain */
-async function launch(program: string, chain: EvmChain | null) {
+async function launch(program: string, chain: EvmChain | null, flags: readonly string[] = []) {
   const folder = await mkdtemp(join(tmpdir(), "roundtable-geth-"));
   const secret = randomBytes(32);
   await writeFile(join(folder, "secret"), secret.toString("hex"));
@@ -87,7 +87,7 @@ async function launch(program: string, chain: EvmChain | null) {
   if (chain !== null) await writeFile(join(folder, "genesis.json"), JSON.stringify(genesisOf(chain)));
   // geth inherits no environment variables, because it also reads its flags from them.
   const env = { NODE_ENV: process.env.NODE_ENV };
-  const child = spawn(resolve(program), [...FLAGS, "--datadir=data", ...own], {
+  const child = spawn(resolve(program), [...FLAGS, "--datadir=data", ...own, ...flags], {
     cwd: folder,
     env,
     stdio: ["ignore", "ignore", "pipe"],
@@ -113,8 +113,15 @@ async function launch(program: string, chain: EvmChain | null) {
   return { urls, secret };
 }
 
+/**
+ * By default, `geth --dev` has only Amsterdam's prices for instructions, so its costs match no public network. Under all of
+ * Amsterdam, the portal's deployment exceeds the default block gas limit.
+ */
+const FORK_FLAGS = { default: [], Amsterdam: ["--override.amsterdam=0", "--dev.gaslimit=60000000"] } as const;
+
 /** Resolves to the URL of `geth --dev`. */
-export const startDevGeth = async (program: string): Promise<string> => (await launch(program, null)).urls.open;
+export const startDevGeth = async (program: string, fork: keyof typeof FORK_FLAGS): Promise<string> =>
+  (await launch(program, null, FORK_FLAGS[fork])).urls.open;
 
 /** Starts geth with the chain's genesis. */
 export async function startGeth(program: string, chain: EvmChain) {
