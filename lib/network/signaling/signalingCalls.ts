@@ -75,7 +75,8 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
       return response.ok ? understood(parse(signalResponseSchema, response.value)) : response;
     },
     sendLast(room, body) {
-      post(room, "signal", toJson(signalSchema, body), { keepalive: true }).catch(() => {
+      const signal = AbortSignal.timeout(REQUEST_MS);
+      post(room, "signal", toJson(signalSchema, body), { keepalive: true, signal }).catch(() => {
         // The server removes the session after its timeout instead.
       });
     },

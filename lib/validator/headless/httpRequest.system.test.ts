@@ -1,6 +1,8 @@
-import { once } from "node:events";
+import { getEventListeners, once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setImmediate } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
 import { httpRequest } from "./httpRequest";
 
@@ -41,4 +43,23 @@ test("a signal ends the wait for the headers, and the wait for the body", async 
   const response = await ask((_, reply) => reply.write("open"), { signal: stop.signal });
   stop.abort();
   await expect(response.text()).rejects.toThrow();
+});
+
+test("aborting a complete but unread response, such as a proxy's page, causes no uncaught error", async () => {
+  const stop = new AbortController();
+  const response = await ask((_, reply) => reply.end("<html>"), { signal: stop.signal });
+  stop.abort();
+  await setImmediate();
+  await expect(response.text()).rejects.toBe(stop.signal.reason);
+});
+
+test("a finished request leaves no listener on its signal", async () => {
+  const { signal } = new AbortController();
+  await (await ask((_, reply) => reply.end("done"), { signal })).text();
+  await expect.poll(() => getEventListeners(signal, "abort")).toEqual([]);
+});
+
+test("a body is readable if a proxy compresses it unasked", async () => {
+  const response = await ask((_, reply) => reply.writeHead(200, { "content-encoding": "gzip" }).end(gzipSync("text")));
+  expect(await response.text()).toBe("text");
 });

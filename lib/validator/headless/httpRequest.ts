@@ -14,16 +14,11 @@ const WITHOUT_BODY: readonly number[] = [204, 205, 304];
 export function httpRequest(url: URL, headers: Headers, { method, body, signal }: RequestInit = {}): Promise<Response> {
   assert(body === undefined || typeof body === "string", "a signaling request has a text body or none");
   return new Promise((resolve, reject) => {
-    const options = {
-      method,
-      signal: signal ?? undefined,
-      headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) },
-    };
+    signal?.throwIfAborted();
+    const options = { method, headers: { ...DEFAULT_HEADERS, ...Object.fromEntries(headers) } };
     function fail(cause: NodeJS.ErrnoException): void {
       // When every address of a host refuses the connection, the error has a code and no message.
-      reject(
-        signal?.aborted ? signal.reason : new TypeError(`fetch failed: ${cause.message || cause.code}`, { cause }),
-      );
+      reject(new TypeError(`fetch failed: ${cause.message || cause.code}`, { cause }));
     }
     const request = (url.protocol === "https:" ? overHttps : overHttp)(url, options, (response) => {
       const { statusCode: status = 0, headersDistinct } = response;
@@ -31,7 +26,7 @@ export function httpRequest(url: URL, headers: Headers, { method, body, signal }
         name,
         all.join(", "),
       ]);
-      const content = WITHOUT_BODY.includes(status) ? null : streamOf(response);
+      const content = WITHOUT_BODY.includes(status) ? null : streamOf(response, signal);
       if (content === null) response.resume();
       try {
         resolve(new Response(content, { status, headers: received }));
@@ -41,18 +36,27 @@ export function httpRequest(url: URL, headers: Headers, { method, body, signal }
         request.destroy();
       }
     });
+    // Node's option `signal` destroys the socket with an error, which is uncaught if the response has just completed.
+    const abort = (): void => {
+      reject(signal?.reason);
+      request.destroy();
+    };
+    signal?.addEventListener("abort", abort);
+    request.on("close", () => signal?.removeEventListener("abort", abort));
     request.on("error", fail).end(body);
   });
 }
 
-function streamOf(response: IncomingMessage): ReadableStream<Uint8Array> {
+function streamOf(response: IncomingMessage, signal: RequestInit["signal"]): ReadableStream<Uint8Array> {
   const chunks = response[Symbol.asyncIterator]();
-  return new ReadableStream({
+  const stream = new ReadableStream({
     async pull(controller) {
-      const { done, value } = await chunks.next();
+      const { done, value } = await chunks.next().finally(() => signal?.throwIfAborted());
       if (done) controller.close();
       else controller.enqueue(value);
     },
     cancel: () => void response.destroy(),
   });
+  // A proxy can ignore Accept-Encoding.
+  return response.headers["content-encoding"] === "gzip" ? stream.pipeThrough(new DecompressionStream("gzip")) : stream;
 }
