@@ -11,6 +11,8 @@ const REVERT_CODES: readonly unknown[] = [3, -32_015];
 const BUSY_CODES: readonly unknown[] = [-32_005, -32_002, 429, 502, 503, 504];
 /** Other providers have their own codes. */
 const BUSY_WORDS = /(?:rate|request).?limit|too many requests|quota|credits|capacity|timed? ?out/i;
+/** Only a node's pool says this, whichever code or status a proxy adds. */
+const POOL_WORDS = /underpriced|already known|nonce too low/i;
 
 /** The endpoint has answered with a JSON-RPC error. `data` can be that of a revert. */
 export class RpcRefusal extends Error {
@@ -26,7 +28,9 @@ export class RpcRefusal extends Error {
     this.data = data;
     this.isRevert = REVERT_CODES.includes(code) || /revert/i.test(message);
     this.isBusy =
-      !this.isRevert && (BUSY_CODES.includes(code) || BUSY_CODES.includes(httpStatus) || BUSY_WORDS.test(message));
+      !this.isRevert &&
+      !POOL_WORDS.test(message) &&
+      (BUSY_CODES.includes(code) || BUSY_CODES.includes(httpStatus) || BUSY_WORDS.test(message));
   }
 }
 

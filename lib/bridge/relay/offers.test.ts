@@ -5,7 +5,7 @@ import { type Call, RpcRefusal } from "@/lib/bridge/l1/call";
 import { createOffers } from "./offers";
 
 /** An L1 that refuses every transaction unless `text` is empty, and makes two blocks between offers. The market's tip is 100 wei. */
-function refusing(text: string, pendingNonce: number) {
+function refusing(text: string, pendingNonce: number, httpStatus = 200) {
   const node = { text, pendingNonce, block: 0, balance: 10n ** 18n, tips: [] as unknown[], costs: [] as bigint[] };
   const l1: Call = async (method, [first, block] = []) => {
     if (method === "eth_getTransactionCount") return fromNumber(block === "pending" ? node.pendingNonce : 0);
@@ -15,7 +15,7 @@ function refusing(text: string, pendingNonce: number) {
     node.tips.push(maxPriorityFeePerGas);
     node.costs.push(gas * maxFeePerGas);
     node.block += 2;
-    if (node.text) throw new RpcRefusal(node.text, {});
+    if (node.text) throw new RpcRefusal(node.text, {}, httpStatus);
     return fromNumber(1, { size: 32 });
   };
   const offer = createOffers({ l1, privateKey: fromNumber(7, { size: 32 }), feeMax: 1_000n, patienceMs: 0 });
@@ -76,4 +76,10 @@ test("stops raising its fees, and reports an unknown refusal, if five bids have 
   for (let round = 0; round < 5; round++) await offer();
   for (let round = 0; round < 3; round++) await expect(offer()).rejects.toThrow("rejected");
   expect(node.tips.slice(5)).toEqual([311n, 311n, 311n]);
+});
+
+test("outbids a waiting transaction if a proxy passes on the node's refusal with status 502", async () => {
+  const { node, offer } = refusing("replacement transaction underpriced", 1, 502);
+  expect([await offer(), await offer()]).toEqual([null, null]);
+  expect(node.tips).toEqual([100n, 126n]);
 });
