@@ -68,7 +68,8 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
     async close() {
       await lock.release();
       const temporary = isTemporary ? path : owned;
-      const isRestarting = owned !== undefined && process.stdin.bytesRead > 0;
+      // In Bun, `bytesRead` stays 0.
+      const isRestarting = owned !== undefined && process.stdin.readableDidRead;
       if (temporary !== undefined && !isRestarting) removeFolder(temporary);
     },
   });
