@@ -26,7 +26,9 @@ export async function withSharedDevnet(
 export async function afterTest(info: TestInfo): Promise<void> {
   for (const launched of shared) {
     await reportFailure(info, (await launched.ready).validators, [launched], "worker-");
-    if (!launched.isStopped()) await (await launched.ready).settle();
+    if (launched.isStopped() || (await (await launched.ready).settle())) continue;
+    const description = "The devnet still has pending transactions, which can become final during the next test.";
+    info.annotations.push({ type: "warning", description });
   }
 }
 
