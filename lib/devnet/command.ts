@@ -37,6 +37,8 @@ export function startCommand(
   if (process.versions.pnp !== undefined) throw new Error(NO_PLUG_AND_PLAY);
   const folder = resolve(mkdtempSync(join(tmpdir(), "roundtable-test-")));
   const inherited = Object.fromEntries(Object.entries(process.env).filter(([key]) => INHERITED.test(key)));
+  // Each Node.js process parses these certificates at its start, and a devnet uses TLS only for another program's Layer 1.
+  if (name === "devnet" && !args.some((arg) => arg.startsWith("--l1-url"))) delete inherited.NODE_EXTRA_CA_CERTS;
   // The command ends when its standard input closes, and so also if this process is killed.
   const owned = { NODE_ENV: "production", [OWNED_VARIABLE]: "1", [OWNED_FOLDER_VARIABLE]: folder } as const;
   // A server writes into its working directory. A devnet only resolves the user's paths there.

@@ -21,12 +21,17 @@ export interface Served
 
 /** Returns a function that stops the server. Event streams stay open for hours, so it closes them forcibly. */
 export function serve({ server }: Listening, { pages, endpoints, ...deps }: Served): () => void {
-  const files = createFiles(resolve(ROOT, ".next", "static"));
+  const readFiles = () => createFiles(resolve(ROOT, ".next", "static"));
+  // Most installed devnets never serve a page. Other servers read the files now, before a build or an upgrade replaces them.
+  let files = IS_PACKAGE && deps.rpcTable !== undefined ? null : readFiles();
   const stopping = new AbortController();
   const packages = offerPackages(openOffers(stopping.signal), (line) => console.error(line));
   const front = createFront(server, {
     ...deps,
-    answerFile: (request, response) => files(request, response) || packages(request, response),
+    answerFile(request, response) {
+      if (!isForApi(request.url ?? "")) files ??= readFiles();
+      return files?.(request, response) || packages(request, response);
+    },
   });
   const api: Handle = (request, response) => answerApi(routes, request, response);
   const handlerOf = (url = ""): Handle => (isForApi(url) ? (endpoints?.get(url) ?? api) : pages);

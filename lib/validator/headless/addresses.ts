@@ -75,7 +75,7 @@ export function dialableIn(announcement: string, isLocal: boolean): Address[] {
 function subnets(...ranges: readonly string[]): BlockList {
   const list = new BlockList();
   for (const [host = "", bits] of ranges.map((range) => range.split("/")))
-    list.addSubnet(host, Number(bits), isIP(host) === 6 ? "ipv6" : "ipv4");
+    list.addSubnet(host, Number(bits), host.includes(":") ? "ipv6" : "ipv4");
   return list;
 }
 

@@ -1,5 +1,7 @@
 /** Compiles the module and calls its exports. `npm run wasm` builds module.json from the Rust sources in this folder. */
 import { fromBytes } from "ox/Hex";
+import { fromBase64 } from "@/lib/base/base64";
+import { nodeZlib } from "@/lib/base/builtins";
 import type { Bytes } from "@/lib/base/bytes";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine, Rehearsal, StateReader } from "@/lib/evm/engine/types";
@@ -19,7 +21,7 @@ type Exports = Record<keyof Engine, () => number> & {
 };
 
 export async function loadModule(): Promise<Invoke> {
-  const module = await WebAssembly.compile(await inflate(built.base64));
+  const module = await WebAssembly.compile(await inflate(fromBase64(built.base64)));
   let idle: Invoke | undefined;
   return (...request) => {
     // An exception leaves the instance's stack and heap in an unknown state, so only a call that returns gives it back.
@@ -36,15 +38,10 @@ export async function loadModule(): Promise<Invoke> {
   };
 }
 
-async function inflate(base64: string): Promise<ArrayBuffer> {
-  const text = atob(base64);
-  const gzipped = new Uint8Array(text.length);
-  for (let i = 0; i < gzipped.length; i++) gzipped[i] = text.charCodeAt(i);
-  // For `Response`, Node would load its HTTP client in each thread that starts an engine.
-  const reader = new Blob([gzipped]).stream().pipeThrough(new DecompressionStream("gzip")).getReader();
-  const parts = [];
-  for (let part = await reader.read(); !part.done; part = await reader.read()) parts.push(part.value);
-  return new Blob(parts).arrayBuffer();
+async function inflate(gzipped: Bytes): Promise<Bytes | ArrayBuffer> {
+  // Node would load its streams and its HTTP client in each thread that starts an engine.
+  if (nodeZlib !== undefined) return nodeZlib.gunzipSync(gzipped);
+  return new Response(new Blob([gzipped]).stream().pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
 }
 
 function instantiate(module: WebAssembly.Module): Invoke {

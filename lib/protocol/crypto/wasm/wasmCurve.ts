@@ -3,6 +3,7 @@
  * that noble gives, several times as quickly. exports.rs says how they are called; `npm run wasm` makes module.json of it.
  */
 import { assert, present } from "@/lib/base/assert";
+import { fromBase64 } from "@/lib/base/base64";
 import type { Brand } from "@/lib/base/brand";
 import type { Bytes } from "@/lib/base/bytes";
 import type { Curve } from "@/lib/protocol/crypto/curve";
@@ -65,9 +66,7 @@ type Exports = Record<Name, () => number> & { readonly memory: WebAssembly.Memor
 type Call = (name: Name, args: readonly Uint8Array[]) => Bytes;
 
 async function instantiate(): Promise<Call> {
-  const text = atob(built.base64);
-  const code = new Uint8Array(text.length);
-  for (let i = 0; i < code.length; i++) code[i] = text.charCodeAt(i);
+  const code = fromBase64(built.base64);
   const random = (at: number, length: number) => void crypto.getRandomValues(memory().subarray(at, at + length));
   const { instance } = await WebAssembly.instantiate(code, { host: { random } });
   const exported = instance.exports as Exports;
