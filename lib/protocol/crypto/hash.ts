@@ -9,9 +9,16 @@ import { type Bytes, concatBytes, toHex } from "@/lib/base/bytes";
 
 export const HASH_BYTES = 32;
 
+let portable: (bytes: Uint8Array) => Bytes = nobleSha256;
+
+/** Replaces noble in this thread. A validator hashes five times for each transaction, and hidden tabs optimize JavaScript late. */
+export function hashWith(faster: (bytes: Uint8Array) => Bytes): void {
+  portable = faster;
+}
+
 /** SHA-256 (FIPS 180-4): 32 bytes. */
 export function sha256(bytes: Uint8Array): Bytes {
-  if (nodeCrypto?.hash === undefined) return nobleSha256(bytes);
+  if (nodeCrypto?.hash === undefined) return portable(bytes);
   // A string costs a fraction of what a Buffer with memory of its own costs.
   const text = nodeCrypto.hash("sha256", bytes, "latin1");
   const digest = new Uint8Array(HASH_BYTES);
@@ -29,7 +36,7 @@ export function taggedHash(tag: string, ...parts: readonly Uint8Array[]): Bytes 
 
 /** {@link sha256} in hexadecimal. */
 export const sha256Hex = (bytes: Uint8Array): string =>
-  nodeCrypto?.hash?.("sha256", bytes, "hex") ?? toHex(nobleSha256(bytes));
+  nodeCrypto?.hash?.("sha256", bytes, "hex") ?? toHex(portable(bytes));
 
 /** The bytes of a tag. TextEncoder is a platform API, which the type checker does not offer to pure code. */
 export function ascii(text: string): Bytes {

@@ -1,5 +1,7 @@
 /** The entry of the validator's Web Worker: passes the browser's APIs to serve.ts. */
 import type { FromNode, ToNode } from "@/lib/port/port";
+import { hashWith } from "@/lib/protocol/crypto/hash";
+import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { browserSeats } from "./browserSeats";
 import { createDefer } from "./gather";
 import { removeLeftovers } from "./leftovers";
@@ -9,6 +11,8 @@ declare const self: DedicatedWorkerGlobalScope;
 
 // Undefined on plain http: @noble/curves is used instead, with the same validity rule.
 const subtle: SubtleCrypto | undefined = globalThis.crypto?.subtle;
+
+void loadWasmCurve().then((curve) => curve && hashWith(curve.sha256));
 
 const seats = browserSeats(navigator.locks, subtle);
 const served = serveHost({

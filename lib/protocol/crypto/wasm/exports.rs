@@ -99,6 +99,11 @@ extern "C" fn difference() -> usize {
 }
 
 #[unsafe(no_mangle)]
+extern "C" fn sha256() -> usize {
+    call::<[u8; 32]>(|args| Some(Sha256::digest(args.0).into()))
+}
+
+#[unsafe(no_mangle)]
 extern "C" fn sha512() -> usize {
     call::<[u8; 64]>(|args| Some(Sha512::digest(args.0).into()))
 }

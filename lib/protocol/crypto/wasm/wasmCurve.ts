@@ -1,5 +1,5 @@
 /**
- * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, and HMAC, in WebAssembly. They give the results
+ * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, SHA-2 and HMAC, in WebAssembly. They give the results
  * that noble gives, several times as quickly. exports.rs says how they are called; `npm run wasm` makes module.json of it.
  */
 import { assert, present } from "@/lib/base/assert";
@@ -30,6 +30,7 @@ export interface WasmCurve extends Curve<RawPoint> {
   /** Ed25519, RFC 8032 §5.1.5 and §5.1.6. */
   publicKeyOf(secretKey: Bytes): Bytes;
   sign(secretKey: Bytes, message: Bytes): Bytes;
+  sha256(bytes: Uint8Array): Bytes;
   readonly x25519: X25519;
   readonly hmac: Hmac;
 }
@@ -52,6 +53,7 @@ type Name =
   | "clear_cofactor"
   | "multiply"
   | "difference"
+  | "sha256"
   | "sha512"
   | "hmac_sha256"
   | "x25519_base"
@@ -103,6 +105,7 @@ function curveOf(call: Call): WasmCurve {
     clearCofactor: (point) => call("clear_cofactor", [point]) as RawPoint,
     multiply: (k, P) => call("multiply", [Point.Fn.toBytes(k), P]) as RawPoint,
     difference: (s, P, c, Q) => call("difference", [s, P, c, Q]) as RawPoint,
+    sha256: (bytes) => call("sha256", [bytes]),
     sha512: (bytes) => call("sha512", [bytes]),
     verifyBatch: (batch) => batch.every(hasLengths) && call("verify_batch", batch.flatMap(argumentsOf))[0] === 1,
     verify: (signed) => hasLengths(signed) && call("verify", [signed.key, signed.signature, signed.bytes])[0] === 1,
