@@ -2,7 +2,8 @@
  * The view as a function of the trace: one event in, the next view out. The worker, the live page, a replay and the
  * sandbox all use this function, so they draw the same view of the same moment.
  */
-import type { BlockId, Height, Seat } from "@/lib/protocol/chain/ids";
+import { dropOldest } from "@/lib/base/recent";
+import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { ActiveFault } from "./fault";
 import { closerBy, NO_BLOCKS, reduceBehind } from "./reduceBehind";
 import { countCheck } from "./reduceChecks";
@@ -90,20 +91,26 @@ export const reduce = (view: View, event: TraceEvent): View => reduceAll(view, [
 export function reduceAll(before: View, events: readonly TraceEvent[]): View {
   if (events.length === 0) return before;
   let view: DraftView = { ...before };
+  /** Under load most events are steps of transactions, so their list is copied once too. */
+  let tracked: Tracked | null = null;
   for (const event of events) {
-    if (event.type === "began") view = onBegan(view, event);
-    else apply(view, event);
+    if (event.type === "began") [view, tracked] = [onBegan(view, event), null];
+    else if (event.type === "tx") {
+      tracked ??= new Map(view.transactions.map((tx) => [tx.id, tx]));
+      onTx(tracked, event);
+    } else apply(view, event);
     countCheck(view, event);
     countDelay(view, event);
     view.seq = event.seq;
     view.at = event.at;
   }
+  if (tracked !== null) view.transactions = [...tracked.values()];
   return view;
 }
 
 const set: (view: DraftView, fields: Partial<View>) => void = Object.assign;
 
-function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" }>): void {
+function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx" }>): void {
   switch (event.type) {
     case "message":
       if (event.verified === false) noteUnverified(view, event);
@@ -144,8 +151,6 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" }>): 
     case "pool":
     case "pooled":
       return set(view, { pool: reducePool(view.pool, event) });
-    case "tx":
-      return onTx(view, event);
     case "mode":
       if (view.mode.type === "paused") hearAll(view, event.at);
       return set(view, { mode: event.mode });
@@ -218,15 +223,13 @@ function onFinal(view: DraftView, block: BlockSummary): void {
   view.final = block.logSize;
 }
 
-function onTx(view: DraftView, { id, status, at }: Extract<TraceEvent, { type: "tx" }>): void {
-  const { transactions } = view;
-  // What happens mostly concerns the newest ones.
-  const place = transactions.findLastIndex((tx) => tx.id === id);
-  const known = transactions[place];
+type Tracked = Map<TxId, View["transactions"][number]>;
+
+function onTx(tracked: Tracked, { id, status, at }: Extract<TraceEvent, { type: "tx" }>): void {
+  const known = tracked.get(id);
   const finalAt = status.type === "final" ? at : (known?.finalAt ?? null);
-  const changed = { id, status, at: known?.at ?? at, finalAt };
-  view.transactions =
-    known === undefined ? [...transactions, changed].slice(-TRACKED_TXS_MAX) : transactions.with(place, changed);
+  tracked.set(id, { id, status, at: known?.at ?? at, finalAt });
+  if (known === undefined) dropOldest(tracked, TRACKED_TXS_MAX);
 }
 
 /** Rounded to a second, because a view that changed with every message would be sent and drawn for each. */

@@ -7,7 +7,11 @@ import { POOL_SHOWN_MAX, type PoolView } from "./view";
 type PoolChange = EventOf<"pooled" | "pool"> | BlockSummary;
 
 export function reducePool(pool: PoolView, change: PoolChange): PoolView {
-  if ("txIds" in change) return { ...pool, shown: pool.shown.filter(({ id }) => !change.txIds.includes(id)) };
+  if ("txIds" in change) {
+    if (pool.shown.length === 0) return pool;
+    const final = new Set(change.txIds);
+    return { ...pool, shown: pool.shown.filter(({ id }) => !final.has(id)) };
+  }
   if (change.type === "pooled") {
     const { ids, sizes, own, at } = change;
     const fresh = ids.map((id, i) => ({ id, bytes: sizes[i] ?? 0, at, own }));

@@ -6,7 +6,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { Session } from "@/lib/validator/session/session";
 import { concernsOwn, type Submission, type Submissions } from "./submissions";
 
-/** Maximum number of events that a hidden page buffers before it applies them. */
+/** A hidden page keeps at least this many of the newest events, ten for each transaction that the page lists. */
 export const WAITING_MAX = 2_000;
 
 /** Returns a function that unsubscribes. */
@@ -35,7 +35,8 @@ export function followOwn(
       waiting.push(...events.filter(concernsOwn));
       if (visibility.isVisible()) return;
       // A hidden page does not render, but the user is still notified when a typed transaction is final (news.ts).
-      if (waiting.length > WAITING_MAX || submissions.store.getState().some(isAwaited)) tell();
+      if (submissions.store.getState().some(isAwaited)) tell();
+      else if (waiting.length > 2 * WAITING_MAX) waiting = waiting.slice(-WAITING_MAX);
     }),
   ];
   return () => {
