@@ -280,7 +280,7 @@ export function createApi(
     async submit(payload, namespace = 0) {
       // A wrong argument is named also where there is no validator to ask.
       const given = { payload: parsePayload(payload), namespace: parseNamespace(namespace) };
-      const { txId, duplicate } = await session.node().ask({ type: "submit", ...given, salt: new Uint8Array(0) });
+      const { txId, duplicate } = await session.node().ask({ type: "submit", ...given, salt: NO_SALT });
       return { id: txId, duplicate };
     },
     async submitSealed(payload, namespace = 0) {
@@ -371,3 +371,6 @@ function statusOf(state: TabState): Status {
     trouble,
   };
 }
+
+/** A message to the worker copies a shared array only once. */
+const NO_SALT = new Uint8Array(0);

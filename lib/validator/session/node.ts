@@ -1,7 +1,8 @@
 /** The page's client of the worker: posts commands, awaits responses, passes on reports. */
 import type { Bytes } from "@/lib/base/bytes";
 import { createCalls } from "@/lib/base/calls";
-import type { Asked, FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
+import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
+import { createSender } from "./sender";
 
 export interface NodeClient {
   /** Receives the worker's reports. Those that came before it was set are delivered when it is. */
@@ -40,33 +41,16 @@ export interface WorkerLike {
 /** Questions without a response at one time; more are refused with `busy`. */
 const QUESTIONS_MAX = 20_000;
 
-/** Sends what is asked in one task together: at its end, or before the next command, so that all keep their order. */
-function createSender(worker: WorkerLike): Pick<NodeClient, "post"> & { ask(asked: Asked): void } {
-  let unsent: Asked[] = [];
-  function sendAsked(): void {
-    if (unsent.length > 0) worker.postMessage({ type: "ask", asked: unsent }, []);
-    unsent = [];
-  }
-  return {
-    post(message, transfer = []) {
-      sendAsked();
-      worker.postMessage(message, transfer);
-    },
-    ask(asked) {
-      if (unsent.push(asked) === 1) queueMicrotask(sendAsked);
-    },
-  };
-}
-
 export function createNodeClient(worker: WorkerLike): NodeClient {
   const asked = createCalls<NodeResponse>();
   const signing = createCalls<Bytes>();
-  const { post, ask } = createSender(worker);
+  const { post, ask, answered } = createSender((message, transfer) => worker.postMessage(message, transfer));
   let handler: NodeClient["onReport"] = null;
   let early: Report[] = [];
   const onReport = (report: Report) => (handler === null ? void early.push(report) : handler(report));
 
   function settle(id: number, response: NodeResponse): void {
+    answered(id);
     if (response.type === "error") asked.fail(id, new NodeError(response.code, response.detail, response.first));
     else asked.settle(id, response);
   }

@@ -1,8 +1,9 @@
 /**
- * Sends the trace to the page in batches: about 30 a second while the page is visible, one a second while it is hidden,
+ * Sends the trace to the page in batches: up to 30 a second while the page is visible, one a second while it is hidden,
  * and never more than two that the page has not acknowledged. A page that lags gets a snapshot instead of a backlog.
  */
 
+import { fullBucket, spend, type TokenRate } from "@/lib/base/tokenBucket";
 import type { FromNode } from "@/lib/port/port";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { Tracer } from "@/lib/validator/recording/tracer";
@@ -10,6 +11,8 @@ import type { Clock } from "@/lib/validator/runtime/timers";
 import { type Defer, gather } from "./gather";
 
 const VISIBLE_MS = 33;
+/** Each batch runs all selectors of the page. The events of a few rounds arrive promptly, and a lasting stream in larger batches. */
+const BATCH_RATE: TokenRate = { burst: 20, perSecond: 5 };
 const HIDDEN_MS = 1_000;
 const UNDRAWN_MAX = 2;
 /** With more events than this waiting, a snapshot is cheaper: about ten frames at full load. */
@@ -37,6 +40,7 @@ export function createBatches(
   let waiting: TraceEvent[] = [];
   let gap = true; // The first batch is a snapshot.
   let undrawn = 0;
+  const budget = fullBucket();
   let periodMs = VISIBLE_MS;
   let cancel: (() => void) | null = null;
   let watched: ReadonlySet<TraceEvent["type"]> = new Set();
@@ -47,13 +51,16 @@ export function createBatches(
     tracer.settle();
     if (undrawn >= UNDRAWN_MAX || (waiting.length === 0 && !gap)) return;
     undrawn++;
+    if (!isHeadless) spend(budget, BATCH_RATE, 1, clock.now().monotonicMs);
     post({ type: "batch", snapshot: gap ? tracer.view : null, events: gap ? [] : waiting });
     waiting = [];
     gap = false;
   }
 
   function schedule(): void {
-    if (cancel === null && undrawn < UNDRAWN_MAX) cancel = clock.schedule(periodMs, flush);
+    if (cancel !== null || undrawn >= UNDRAWN_MAX) return;
+    const owed = -spend(budget, BATCH_RATE, 0, clock.now().monotonicMs);
+    cancel = clock.schedule(Math.max(periodMs, (1_000 * owed) / BATCH_RATE.perSecond), flush);
   }
 
   tracer.onEvent = (event) => {

@@ -1,0 +1,54 @@
+/**
+ * Posts the page's questions and commands to the worker, in their order. A message between threads costs more than the
+ * transaction in it, so the questions of one task share a message, and so does a stream of submissions.
+ */
+import type { Asked, ToNode } from "@/lib/port/port";
+
+export interface Sender {
+  post(message: ToNode, transfer?: Transferable[]): void;
+  ask(asked: Asked): void;
+  /** Call for each response. */
+  answered(id: number): void;
+}
+
+/**
+ * While the worker has not answered a submission, later submissions are sent at most this often, and with each response. They
+ * would wait for the next write anyway. No timer is used, because a hidden page's timers fire only once a second.
+ */
+export const STREAM_MS = 30;
+
+export function createSender(
+  postMessage: (message: ToNode, transfer: Transferable[]) => void,
+  nowMs = (): number => performance.now(),
+): Sender {
+  let unsent: Asked[] = [];
+  let isDue = false;
+  let sentMs = 0;
+  /** The IDs of the submissions that the worker has not answered. */
+  const awaited = new Set<number>();
+  function send(): void {
+    const asked = unsent;
+    [unsent, isDue] = [[], false];
+    if (asked.length === 0) return;
+    postMessage({ type: "ask", asked }, []);
+    for (const { id, question } of asked) if (question.type === "submit") awaited.add(id);
+    sentMs = nowMs();
+  }
+  function sendSoon(): void {
+    if (!isDue) queueMicrotask(send);
+    isDue = true;
+  }
+  return {
+    post(message, transfer = []) {
+      send();
+      postMessage(message, transfer);
+    },
+    ask(asked) {
+      unsent.push(asked);
+      if (asked.question.type !== "submit" || awaited.size === 0 || nowMs() - sentMs >= STREAM_MS) sendSoon();
+    },
+    answered(id) {
+      if (awaited.delete(id) && unsent.length > 0) sendSoon();
+    },
+  };
+}
