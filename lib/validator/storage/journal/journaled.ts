@@ -16,7 +16,11 @@ import { createScopes } from "./scopes";
 
 /** How long changes wait for others before the database gets them. */
 const MOVE_AFTER_MS = 2_000;
-/** Or until there are so many bytes of them. */
+/** While changes keep coming, they wait this many times as long, because each move is a durable transaction. */
+const BUSY_WAITS = 4;
+/** A journal that has fewer new records after a wait is not busy. A block takes about three. */
+const BUSY_RECORDS = 6;
+/** Changes also move once there are so many bytes of them. */
 const MOVE_BYTES = 2 ** 21;
 /** A journal of this size waits for the database. */
 const JOURNAL_BYTES_MAX = 2 ** 24;
@@ -74,7 +78,13 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
     clearTimeout(timer);
     // Whoever writes next is told.
     settleOrRest(state).catch(() => undefined);
-    timer = state.isAhead ? setTimeout(tidy, MOVE_AFTER_MS) : undefined;
+    timer = undefined;
+    if (state.isAhead) wait();
+  }
+
+  function wait(left = BUSY_WAITS): void {
+    const busyFrom = journal.last() + BUSY_RECORDS;
+    timer = setTimeout(() => (left > 1 && journal.last() >= busyFrom ? wait(left - 1) : tidy()), MOVE_AFTER_MS);
   }
 
   const inScope = createScopes();
@@ -100,7 +110,7 @@ export async function openJournaled(database: Closable, files: JournalFiles): Pr
           journal.append(changes);
           for (const change of changes) state.fresh.add(change);
           if (journal.size() > MOVE_BYTES && state.moving === null) tidy();
-          else timer ??= setTimeout(tidy, MOVE_AFTER_MS);
+          else if (timer === undefined) wait();
         }
         return value;
       }),
