@@ -26,14 +26,16 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, motion: 
   const port = handOver(canvas);
   const isCostly = motion === "full" && !hasGpu();
   document.documentElement.toggleAttribute("data-no-gpu", isCostly);
+  const isRacing = (): boolean => displayed.racingMs() !== undefined;
   const tell = (message: ToPainter) => port.postMessage(message);
 
   function tellScene(): void {
     const { view, lingers } = displayed.store.getState();
     const time = { displayedMs: displayed.nowMs(), wallMs: Date.now(), pace: displayed.pace() };
     const scene = sceneOf(view, time, handMotion(motion), displayed.isBusy());
-    // The clock of a finished round has no hand.
-    tell({ type: "scene", scene: { ...scene, round: lingers ? null : scene.round, isCostly } });
+    // The clock of a finished round has no hand. At a racing table, the displayed round has finished before the next frame.
+    const isOver = lingers || isRacing();
+    tell({ type: "scene", scene: { ...scene, round: isOver ? null : scene.round, isCostly } });
   }
 
   // The observer reports the size after layout; reading it earlier would force a layout.
@@ -54,7 +56,7 @@ export function openBrush(place: HTMLElement, displayed: DisplayedView, motion: 
       if (displayed.store.getState().held || document.visibilityState === "hidden") return;
       // In a sandbox the clock may stand still, so each event updates the scene.
       if (displayed.pace() !== 1) tellScene();
-      if (motion !== "full") return;
+      if (motion !== "full" || (isRacing() && (isCostly || displayed.isBusy()))) return;
       const departures = departuresOf(events);
       if (departures.length > 0) tell({ type: "departures", departures });
     },

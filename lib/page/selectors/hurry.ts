@@ -19,3 +19,21 @@ export function isHurried({ blocks }: Pick<View, "blocks">, isBusy = false): boo
     last.finalAtMs - first.finalAtMs < (isBusy ? BUSY_WITHIN_MS : WITHIN_MS)
   );
 }
+
+const RACING_BLOCKS = 8;
+const RACING_WITHIN_MS = 2_000;
+/** After this long without a block, the table has calmed down or a round is failing, and the page must show that. */
+const RACING_ENDS_MS = 1_000;
+/** With this many transactions in `BUSY_WITHIN_MS`, a program submits, and no person. */
+const STREAM_TXS = 200;
+
+/**
+ * The time between two renders while a table races, or else undefined. No visitor reads single rounds there, and each render takes
+ * as much CPU time as a block.
+ */
+export function racingIntervalMs({ blocks }: Pick<View, "blocks">, nowMs: number, isBusy: boolean): number | undefined {
+  const within = (ms: number) => blocks.filter(({ finalAtMs }) => Math.abs(nowMs - finalAtMs) < ms);
+  const recent = within(isBusy ? BUSY_WITHIN_MS : RACING_WITHIN_MS);
+  if (isBusy && recent.reduce((sum, { txCount }) => sum + txCount, 0) >= STREAM_TXS) return 2_000;
+  return recent.length >= RACING_BLOCKS && within(RACING_ENDS_MS).length > 0 ? 1_000 : undefined;
+}

@@ -7,8 +7,9 @@
 /** Twice a second is enough for countdowns and lists. */
 export const RENDER_INTERVAL_MS = 500;
 
-/** Milliseconds until the next half second, more than 0. @param nowMs since the Unix epoch */
-export const untilRenderMs = (nowMs: number): number => RENDER_INTERVAL_MS - (nowMs % RENDER_INTERVAL_MS);
+/** Milliseconds until the next multiple of the interval, more than 0. @param nowMs since the Unix epoch */
+export const untilRenderMs = (nowMs: number, intervalMs = RENDER_INTERVAL_MS): number =>
+  intervalMs - (nowMs % intervalMs);
 
 /** Drawing more often would cost React's work without being readable. */
 export const UPDATE_INTERVAL_MS = 100;

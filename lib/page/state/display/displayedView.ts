@@ -3,6 +3,7 @@
  * that is held. Holding a view affects only the page; the validator goes on. (`session.pause` pauses the validator.)
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { racingIntervalMs } from "@/lib/page/selectors/hurry";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs } from "@/lib/page/selectors/renderInterval";
 import { lingerMs } from "@/lib/page/selectors/shownRound";
 import { ALWAYS_VISIBLE, type Visibility } from "@/lib/page/state/browser/visibility";
@@ -24,12 +25,12 @@ const LATE_MS = 10;
 /** After this many punctual renders in a row, the page no longer counts as overloaded. */
 const ON_TIME_AGAIN = 4;
 /**
- * While the page is overloaded, the view renders only in the frames of time-driven updates, twice a second. This leaves
+ * While the page is overloaded or the table races, the view renders only in the frames of time-driven updates. This leaves
  * more CPU to the validators.
  */
-function untilSharedMs(nowMs: number, drawnMs: number): number {
-  const waitMs = untilRenderMs(nowMs);
-  return nowMs + waitMs - drawnMs < RENDER_INTERVAL_MS / 2 ? waitMs + RENDER_INTERVAL_MS : waitMs;
+function untilSharedMs(nowMs: number, drawnMs: number, intervalMs: number): number {
+  const waitMs = untilRenderMs(nowMs, intervalMs);
+  return nowMs + waitMs - drawnMs < RENDER_INTERVAL_MS / 2 ? waitMs + intervalMs : waitMs;
 }
 
 export interface DisplayedView {
@@ -53,6 +54,8 @@ export interface DisplayedView {
   pace(): number;
   /** True while renders are late because the page is overloaded. */
   isBusy(): boolean;
+  /** The time between two renders while blocks come faster than a visitor reads; otherwise, and for a held view, undefined. */
+  racingMs(): number | undefined;
   close(): void;
 }
 
@@ -86,6 +89,11 @@ export function createDisplayedView(
   let onTime = ON_TIME_AGAIN;
   const besides = new Set<() => void>();
   const isBusy = (): boolean => onTime < ON_TIME_AGAIN;
+  // A sandbox has its own pace, and no validators that need the CPU.
+  const racingMs = () =>
+    clock.pace !== undefined || store.getState().held
+      ? undefined
+      : racingIntervalMs(tab.getState().view, clock.dateMs(), isBusy());
 
   function draw(): void {
     cancel = null;
@@ -117,7 +125,8 @@ export function createDisplayedView(
     const nowMs = clock.dateMs();
     const restMs = untilDrawnMs(nowMs);
     const dueMs = Math.min(UPDATE_INTERVAL_MS, drawnMs + UPDATE_INTERVAL_MS - nowMs);
-    const waitMs = isBusy() ? restMs + untilSharedMs(nowMs + restMs, drawnMs) : Math.max(restMs, dueMs);
+    const everyMs = racingMs() ?? (isBusy() ? RENDER_INTERVAL_MS : 0);
+    const waitMs = everyMs ? restMs + untilSharedMs(nowMs + restMs, drawnMs, everyMs) : Math.max(restMs, dueMs);
     if (waitMs <= 0) draw();
     else cancel = clock.after(waitMs, () => drawDue(nowMs + waitMs));
   }
@@ -153,6 +162,7 @@ export function createDisplayedView(
     nowMs: () => (store.getState().held ? heldAtMs : clock.dateMs()),
     pace: () => (store.getState().held ? 0 : (clock.pace?.() ?? 1)),
     isBusy,
+    racingMs,
     close() {
       stop();
       stopVisibility();

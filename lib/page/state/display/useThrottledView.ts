@@ -19,7 +19,7 @@ export function useThrottledView(): View {
       setView(displayed.store.getState().view);
     };
     const stop = displayed.store.subscribe(({ held }) => {
-      if (held) setView(displayed.store.getState().view);
+      if (held || displayed.racingMs() !== undefined) setView(displayed.store.getState().view);
       else cancel ??= pageTimers.after(untilRenderMs(Date.now()), look);
     });
     look();

@@ -38,7 +38,7 @@ export function createTimeTravel(
 ): TimeTravel {
   const history = createHistory(createArchive(databases, pageName(), clock.dateMs));
   let whenVisible: (() => void) | null = null;
-  const atNextRender = (run: () => void) => void clock.after(untilRenderMs(clock.dateMs()), run);
+  const atNextRender = (run: () => void) => void clock.after(untilRenderMs(clock.dateMs(), displayed.racingMs()), run);
   const log = createTraceLog((run) => {
     if (visibility.isVisible()) atNextRender(run);
     else whenVisible = run;
