@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type BesideRun, besideTable, headlineTable } from "./beside";
+import { type BesideRun, besideTable, fileOf, headlineTable } from "./beside";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
 
@@ -20,6 +20,14 @@ const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
   way: "api",
   path: "webServer",
   ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
+});
+
+test("results without tabs are stored apart from the whole comparison", () => {
+  expect([fileOf(["tabs", "api"]), fileOf(["sites", "api"]), fileOf(["far"])]).toEqual([
+    "beside",
+    "headless",
+    "distance",
+  ]);
 });
 
 test("each way has its own row, and a ratio is the ratio of the two medians beside it", () => {

@@ -35,7 +35,15 @@ export type BesideRun = Source &
   };
 
 export interface BesideResults extends Machine {
+  /** Absent if the runs had no warm-up. */
+  readonly warmUpSeconds?: number;
   readonly runs: readonly BesideRun[];
+}
+
+/** The file in bench/ for the results of these ways. Results without tabs never replace the README's figures. */
+export function fileOf(ways: readonly Way[]): "beside" | "distance" | "headless" {
+  if (ways.includes("tabs")) return "beside";
+  return ways.every((way) => way === "far") ? "distance" : "headless";
 }
 
 const wayOf = ({ way = "tabs" }: BesideRun): Way => way;

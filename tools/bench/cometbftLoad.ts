@@ -20,15 +20,27 @@ const DRAIN_MS = 30_000;
 /** The key-value store expects `key=value`. Keys of this length are unique within a run. */
 const KEY_LENGTH = 16;
 
-export async function loadCometBft(
-  urls: readonly string[],
-  { rate, seconds, bytes }: { readonly rate: number; readonly seconds: number; readonly bytes: number },
+type Load = Readonly<Record<"rate" | "seconds" | "warmUpSeconds" | "bytes", number>>;
+
+/** The transactions of the warm-up count only if they are lost. */
+export async function loadCometBft(urls: readonly string[], load: Load): Promise<LoadFigures> {
+  const sockets = await Promise.all(urls.map(subscribe));
+  const warmUp = await sendUntilFinal(sockets, { ...load, seconds: load.warmUpSeconds }, "_");
+  const figures = await sendUntilFinal(sockets, load, "0");
+  for (const socket of sockets) socket.terminate();
+  return { ...figures, lost: warmUp.lost + figures.lost };
+}
+
+/** @param padding fills the keys, and must differ between two loads because a node drops a repeated transaction */
+async function sendUntilFinal(
+  sockets: readonly WebSocket[],
+  { rate, seconds, bytes }: Load,
+  padding: string,
 ): Promise<LoadFigures> {
   /** The node and the send time of each pending transaction, by key. */
   const sent = new Map<string, { readonly node: number; readonly atMs: number }>();
   const finalityMs: number[] = [];
   let lastMs = 0;
-  const sockets = await Promise.all(urls.map(subscribe));
   for (const [node, socket] of sockets.entries())
     socket.on("message", (data) => {
       const nowMs = performance.now();
@@ -45,14 +57,14 @@ export async function loadCometBft(
   for (let id = 0; id < total; await pause(TICK_MS)) {
     const due = Math.min(total, Math.floor(((performance.now() - startMs) / 1_000) * rate));
     for (; id < due; id++) {
-      const [key, node] = [id.toString(36).padStart(KEY_LENGTH, "0"), id % urls.length];
+      const [key, node] = [id.toString(36).padStart(KEY_LENGTH, padding), id % sockets.length];
       const tx = Buffer.from(`${key}=`.padEnd(bytes, "x")).toString("base64");
       sent.set(key, { node, atMs: performance.now() });
       sockets[node]?.send(JSON.stringify({ jsonrpc: "2.0", id, method: "broadcast_tx_sync", params: { tx } }));
     }
   }
   for (const endMs = performance.now() + DRAIN_MS; sent.size > 0 && performance.now() < endMs; ) await pause(TICK_MS);
-  for (const socket of sockets) socket.terminate();
+  for (const socket of sockets) socket.removeAllListeners("message");
   return {
     tps: Math.round((1_000 * finalityMs.length) / Math.max(1, lastMs - startMs)),
     lost: sent.size,

@@ -12,7 +12,7 @@ import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { degradedTable, seatsTable } from "@/tools/bench/seats/results";
-import { besideTable, headlineTable } from "./beside";
+import { type BesideResults, besideTable, headlineTable } from "./beside";
 import { bridgeTable } from "./bridge";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
@@ -30,8 +30,9 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
   return {
     "README.md": { headline: captioned(headlineTable, readFigures("beside")) },
     "docs/internals/benchmarks.md": {
-      beside: captioned(besideTable, readFigures("beside")),
-      distance: captioned(besideTable, readFigures("distance")),
+      beside: comparison(readFigures("beside")),
+      headless: comparison(readFigures("headless")),
+      distance: comparison(readFigures("distance")),
       demo: captioned(demoTable, readFigures("demo")),
       api: captioned(apiTable, readFigures("api")),
       evm: captioned(evmTable, readFigures("evm")),
@@ -43,6 +44,14 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };
+}
+
+/** A comparison with CometBFT, whose caption also states the warm-up. */
+function comparison(results: BesideResults): string {
+  if (results.runs.length === 0) return "No results are stored.";
+  const { warmUpSeconds } = results;
+  const warmUp = warmUpSeconds ? `Both systems had a warm-up of ${warmUpSeconds} s.` : "Neither system had a warm-up.";
+  return `${captioned(besideTable, results)} ${warmUp}`;
 }
 
 /** A simulated result has no machine. A file whose runs are saved one at a time has a source in each run. */

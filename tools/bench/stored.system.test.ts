@@ -33,10 +33,10 @@ test("a new run shares its table only with runs of the same release and machine"
   expect(comparableRuns({ ...stored, node: "1.0.0" })).toEqual([]);
 });
 
-test("a full run saves every result and is planned for less than 45 minutes, and a smoke test saves nothing", () => {
+test("a full run saves every result and is planned for less than 50 minutes, and a smoke test saves nothing", () => {
   for (const smoke of [false, true])
     for (const command of commandsOf(BENCHMARKS, { smoke })) expect(command.includes("--save"), command).toBe(!smoke);
-  expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(45);
+  expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(50);
 });
 
 test("the suite's commands exist and take their flags", async () => {

@@ -23,6 +23,8 @@ export interface Stored {
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
   readonly distance: BesideResults;
+  /** Measured with the newest Node LTS, so `bench:all` leaves it out. */
+  readonly headless: BesideResults;
   readonly demo: DemoResults;
   readonly api: ApiResults;
   readonly evm: EvmResults;

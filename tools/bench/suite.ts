@@ -22,7 +22,7 @@ const EVM_PARTS = "--parts transfers,latency";
 
 export const SUITE: Readonly<Record<Benchmark, Plan>> = {
   beside: {
-    minutes: 19,
+    minutes: 24,
     commands: ["bench:beside --rates 50,500,4000 --seconds 8 --times 3"],
     smoke: "bench:beside --rates 50 --seconds 1 --times 1",
   },

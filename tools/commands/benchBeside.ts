@@ -9,7 +9,7 @@ import type { Rate } from "@/tools/bench/api/loads";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
-import { type BesideRun, besideTable, type Ours, PATHS, USUAL_WAYS, WAYS } from "@/tools/bench/beside";
+import { type BesideRun, besideTable, fileOf, type Ours, PATHS, USUAL_WAYS, WAYS } from "@/tools/bench/beside";
 import { buildCometBft, parseSettings, type Settings, settingsAt, startCometBft } from "@/tools/bench/cometbft";
 import { type LoadFigures, loadCometBft } from "@/tools/bench/cometbftLoad";
 import { machineNow, sourceNow } from "@/tools/bench/origin";
@@ -18,6 +18,9 @@ import { FAR_DELAY_MS, type Sites, withSites } from "@/tools/bench/sites";
 import { EXIT_UNAVAILABLE } from "@/tools/browser/stage";
 import { runDemo } from "@/tools/demo/run";
 import { runWith } from "@/tools/help";
+
+/** Both systems get this much untimed load first, so that a short run does not measure cold code and caches. */
+const WARM_UP_SECONDS = 3;
 
 const OPTIONS = {
   ways: {
@@ -42,7 +45,7 @@ const OPTIONS = {
   json: { type: "flag", what: "print the results as JSON" },
   save: {
     type: "flag",
-    what: "replace the results in bench/beside.json, or bench/distance.json for the way far alone, and update the docs",
+    what: "update the docs and bench/beside.json; without tabs, headless.json; for far alone, distance.json",
   },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -66,7 +69,7 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
   const runs: BesideRun[] = [];
   for (const rate of rates.value)
     for (let time = 0; time < options.times; time++) {
-      const load = { rate, seconds };
+      const load = { rate, seconds, warmUpSeconds: WARM_UP_SECONDS };
       /** The ways without a delay share one run of CometBFT. */
       let near: LoadFigures | undefined;
       for (const way of ways.value) {
@@ -77,7 +80,7 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
         const theirs = isFar || near === undefined ? await far() : near;
         const half: Ours =
           way === "tabs"
-            ? await runTabs(rate, options)
+            ? await runTabs(load, options.visible)
             : way === "api"
               ? { way, path, ours: await measurePath(folder, path, load) }
               : { way, ours: await withSites((sites) => measurePath(folder, "gateway", load, sites), layout) };
@@ -87,12 +90,17 @@ async function benchBeside(options: Options<typeof OPTIONS>): Promise<number> {
     }
   console.log(options.json ? JSON.stringify(runs, null, 1) : besideTable({ runs }));
   // The README's ratios must all come from one run of this command, so no stored run is kept.
-  if (options.save) keepFigures(options.ways === "far" ? "distance" : "beside", { ...machineNow(), runs });
+  if (options.save) keepFigures(fileOf(ways.value), { ...machineNow(), warmUpSeconds: WARM_UP_SECONDS, runs });
   return runs.every((run) => run.ours.lost === 0 && !("duplicated" in run.ours && run.ours.duplicated > 0)) ? 0 : 1;
 }
 
 /** With sites, the client is at the first one and uses only that site's node. */
-async function runNodes(program: string, overrides: Settings, load: Rate, sites?: Sites): Promise<LoadFigures> {
+async function runNodes(
+  program: string,
+  overrides: Settings,
+  load: Required<Rate>,
+  sites?: Sites,
+): Promise<LoadFigures> {
   const network = await startCometBft(program, { ...settingsAt(load.rate), ...overrides }, sites);
   try {
     return await loadCometBft(sites ? network.urls.slice(0, 1) : network.urls, { ...load, bytes: TX_BYTES });
@@ -101,8 +109,8 @@ async function runNodes(program: string, overrides: Settings, load: Rate, sites?
   }
 }
 
-async function runTabs(rate: number, { seconds, visible }: Options<typeof OPTIONS>): Promise<Ours> {
-  const figures = await runDemo({ validators: 4, rate, seconds, bytes: TX_BYTES, visible });
+async function runTabs(load: Rate, visible: boolean): Promise<Ours> {
+  const figures = await runDemo({ validators: 4, ...load, bytes: TX_BYTES, visible });
   const { tps, lost, finalityMs, roundsNullified, longestTaskMs } = figures;
   return { way: "tabs", ours: { tps, lost, finalityMs, roundsNullified, longestTaskMs } };
 }

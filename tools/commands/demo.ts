@@ -20,6 +20,13 @@ import { runWith } from "@/tools/help";
 const OPTIONS = {
   validators: { type: "integer", what: "number of tabs", min: 1, max: 16, default: 4 },
   seconds: { type: "integer", what: "duration of the load, in seconds", min: 1, max: 3_600, default: 30 },
+  "warm-up": {
+    type: "integer",
+    what: "duration of an untimed load that runs first, in seconds",
+    min: 0,
+    max: 600,
+    default: 0,
+  },
   rate: { type: "integer", what: "transactions per second, over all tabs", min: 0, max: 20_000, default: 200 },
   bytes: { type: "integer", what: "size of each transaction, in bytes", min: 16, max: 60_000, default: 250 },
   preset: {
@@ -66,13 +73,17 @@ async function launchBrowser(launch: BrowserLaunch): Promise<Pick<OwnBrowser, "c
 async function run(
   context: BrowserContext,
   table: Table,
-  options: { readonly seconds: number; readonly rate: number; readonly bytes: number },
+  options: Options<typeof OPTIONS>,
   say: ((line: string) => void) | null,
 ): Promise<PrintedFigures> {
   say?.(
     `${countOf(table.tabs.length, "tab is validating", "tabs are validating")}; submitting ${countOf(options.rate, "transaction")} per second for ${options.seconds} s`,
   );
   const perTab = options.rate / table.tabs.length;
+  if (options["warm-up"] > 0) {
+    await Promise.all(table.tabs.map((tab) => tab.load(perTab, options.bytes, options["warm-up"])));
+    await table.drain(QUIET_MS);
+  }
   const first = await table.height();
   const usedPer = await countProcessorTime(context);
   await Promise.all(table.tabs.map((tab) => tab.load(perTab, options.bytes, options.seconds)));

@@ -7,6 +7,7 @@ const report = (about: Partial<PageReport> = {}): PageReport => ({
   submitted: 2,
   accepted: ["a", "b"],
   refused: {},
+  untimed: 0,
   finalityMs: [100, 300],
   blockTimesMs: [500, 900],
   roundsNullified: 1,
@@ -52,6 +53,10 @@ describe("the figures of a demo", () => {
     ["tabs that refused everything", [report({ accepted: [], refused: { "pool-full": 2 }, final: 0, order: "" })]],
   ])("do not forgive %s", (_, reports) => {
     expect(isAsPromised(judge(reports, 1, 2))).toBe(false);
+  });
+
+  test("leave the warm-up out of the throughput", () => {
+    expect(judge([report({ untimed: 1, finalityMs: [100] })], 1, 2)).toMatchObject({ tps: 1, final: 2, lost: 0 });
   });
 
   test("of a table without load promise nothing about transactions", () => {

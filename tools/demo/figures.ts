@@ -14,7 +14,7 @@ export interface Figures {
   readonly lost: number;
   /** Transaction IDs that appear more than once in a tab's log. */
   readonly duplicated: number;
-  /** Finalized transactions per second, from the first submission to the last finalization. */
+  /** Finalized transactions per second, from the first submission after any warm-up to the last finalization. */
   readonly tps: number;
   /** The time from the submit call until the transaction is final in the submitting tab. */
   readonly finalityMs: Readonly<Record<"p50" | "p95" | "p99", number | null>>;
@@ -42,6 +42,7 @@ export function judge(reports: readonly PageReport[], seconds: number, height: n
   const first = reports[0] as PageReport;
   const blockMs = first.blockTimesMs.slice(1).map((atMs, i) => atMs - (first.blockTimesMs[i] as number));
   const accepted = reports.flatMap((report) => report.accepted);
+  const timed = reports.reduce((rest, { untimed }) => rest - untimed, first.final);
   return {
     validators: reports.length,
     seconds,
@@ -54,7 +55,7 @@ export function judge(reports: readonly PageReport[], seconds: number, height: n
       0,
     ),
     duplicated: Math.max(...reports.map(({ repeated }) => repeated)),
-    tps: Math.round(first.final / loadSeconds(reports)),
+    tps: Math.round(timed / loadSeconds(reports)),
     finalityMs: percentiles(
       reports.flatMap((report) => report.finalityMs),
       50,

@@ -9,6 +9,8 @@ export interface PageReport {
   readonly submitted: number;
   readonly accepted: readonly string[];
   readonly refused: Readonly<Record<string, number>>;
+  /** The number of final transactions that this tab submitted before its last load. They are not timed. */
+  readonly untimed: number;
   readonly finalityMs: readonly number[];
   /** When each block became final in this tab, in milliseconds since the page's time origin. */
   readonly blockTimesMs: readonly number[];
@@ -129,6 +131,8 @@ export function installLoad(): void {
   demo.load = (clockUrl, rate, bytes, seconds) => {
     const startMs = performance.now();
     demo.loadStartedAtMs = performance.timeOrigin + startMs;
+    demo.longestTaskMs = 0;
+    const earlier = demo.submitted;
     return new Promise((resolve, reject) => {
       const clock = new Worker(clockUrl);
       // Ticks about once per transaction and no more often, because each tick takes CPU time from the validators.
@@ -136,7 +140,7 @@ export function installLoad(): void {
       clock.onerror = () => reject(new Error("The load generator's tick worker did not start."));
       clock.onmessage = () => {
         const elapsed = Math.min(seconds, (performance.now() - startMs) / 1_000);
-        while (demo.submitted < elapsed * rate) void submitOne(bytes);
+        while (demo.submitted - earlier < elapsed * rate) void submitOne(bytes);
         if (elapsed < seconds) return;
         clock.terminate();
         resolve();
@@ -155,6 +159,7 @@ export function installReport(): void {
     const { submitted, submittedAt, refused, finalAt } = demo;
     const { roundsNullified, longestTaskMs, validatingAtMs, loadStartedAtMs } = demo;
     let lastFinalAtMs = 0;
+    let untimed = 0;
     for (let at = 1; at <= height; at++) {
       const { txIds } = (await api().block(at)) ?? { txIds: [] };
       ids.push(...txIds);
@@ -162,7 +167,8 @@ export function installReport(): void {
       for (const id of txIds) {
         const submittedMs = submittedAt.get(id);
         if (submittedMs === undefined) continue;
-        finalityMs.push(finalMs - submittedMs);
+        if (performance.timeOrigin + submittedMs < loadStartedAtMs) untimed++;
+        else finalityMs.push(finalMs - submittedMs);
         lastFinalAtMs = performance.timeOrigin + finalMs;
       }
     }
@@ -174,6 +180,7 @@ export function installReport(): void {
       submitted,
       accepted,
       refused,
+      untimed,
       finalityMs,
       blockTimesMs: [...finalAt.values()],
       tip,

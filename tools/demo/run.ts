@@ -10,6 +10,7 @@ export interface DemoLoad {
   /** Transactions per second. */
   readonly rate: number;
   readonly seconds: number;
+  readonly warmUpSeconds?: number;
   readonly bytes: number;
   /** True to make all tabs visible, false for only one. */
   readonly visible: boolean;
@@ -19,8 +20,11 @@ export interface DemoLoad {
  * Returns the results even if the demo fails because of a lost transaction.
  * @throws Error if the demo prints no results
  */
-export async function runDemo({ visible, ...load }: DemoLoad): Promise<PrintedFigures> {
-  const options = Object.entries(load).flatMap(([name, value]) => [`--${name}`, String(value)]);
+export async function runDemo({ visible, warmUpSeconds = 0, ...load }: DemoLoad): Promise<PrintedFigures> {
+  const options = Object.entries({ ...load, "warm-up": warmUpSeconds }).flatMap(([name, value]) => [
+    `--${name}`,
+    String(value),
+  ]);
   const args = [...programArgs("tools/commands/demo.ts"), ...options, "--json"];
   const demo = promisify(execFile)(process.execPath, visible ? args : [...args, "--hidden"], { cwd: ROOT });
   endWithUs(demo.child);

@@ -17,6 +17,17 @@ test("latency runs from sending to seeing, and throughput from the first sending
   expect(ledger.figures()).toEqual({ tps: 4, sent: 2, refused: 0, lost: 0, duplicated: 0, finalityMs });
 });
 
+test("a transaction of the warm-up is not timed, even if it is late, but can be lost", () => {
+  const ledger = createLedger(20);
+  const see = ledger.addReader();
+  const [early, late] = [ledger.send(0), ledger.send(0), ledger.send(0)];
+  see(prefixOf(early), 900);
+  ledger.endWarmUp();
+  see(prefixOf(ledger.send(1_000)), 1_100);
+  see(prefixOf(late), 2_000);
+  expect(ledger.figures()).toMatchObject({ tps: 10, lost: 1, finalityMs: { p50: 100, p99: 100 } });
+});
+
 test("a refused transaction is not lost, and does not hide a lost one if it becomes final anyway", () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();

@@ -29,6 +29,8 @@ export interface Ledger {
   refuse(number: number): void;
   /** Adds a reader that must see every transaction exactly once, including those that were sent earlier. */
   addReader(): Reader;
+  /** Excludes the transactions sent so far from latency and throughput. All other figures still count them. */
+  endWarmUp(): void;
   figures(): ApiFigures;
 }
 
@@ -47,6 +49,7 @@ export function createLedger(bytes: number): Ledger {
   const readers: Progress[] = [];
   const latenciesMs: number[] = [];
   let lastMs = 0;
+  let firstTimed = 0;
   const worst = (of: (reader: Progress) => number): number => Math.max(0, ...readers.map(of));
   const pending = (): number => worst(({ settled }) => sentMs.length - settled);
   return {
@@ -75,13 +78,18 @@ export function createLedger(bytes: number): Ledger {
         else {
           reader.seen.add(number);
           if (!refused.has(number)) reader.settled++;
+          if (number < firstTimed) return;
           latenciesMs.push(nowMs - atMs);
           lastMs = nowMs;
         }
       };
     },
+    endWarmUp() {
+      firstTimed = sentMs.length;
+      latenciesMs.length = 0;
+    },
     figures: () => ({
-      tps: Math.round((1_000 * latenciesMs.length) / readers.length / Math.max(1, lastMs - (sentMs[0] ?? 0))),
+      tps: Math.round((1_000 * latenciesMs.length) / readers.length / Math.max(1, lastMs - (sentMs[firstTimed] ?? 0))),
       sent: sentMs.length,
       refused: refused.size,
       lost: pending(),

@@ -7,6 +7,8 @@ export interface Rate {
   /** Transactions per second. */
   readonly rate: number;
   readonly seconds: number;
+  /** The duration of an untimed load at the same rate, which becomes final before the measurement starts. */
+  readonly warmUpSeconds?: number;
 }
 
 const TICK_MS = 5;

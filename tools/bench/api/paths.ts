@@ -2,7 +2,7 @@
 import type { Sites } from "@/tools/bench/sites";
 import { httpSubmitter, readStream, type Submit, sdkSubmitter, watchVerified } from "./clients";
 import { type ApiFigures, createLedger, type Ledger } from "./ledger";
-import { finish, type Rate, sendAtRate } from "./loads";
+import { finish, type Rate, sendAtRate, untilFinal } from "./loads";
 import { type RunningTable, withTable } from "./table";
 
 /** The payload size of every benchmark except the one for large transactions. */
@@ -16,6 +16,9 @@ export const measurePath = (packageFolder: string, path: Path, rate: Rate, sites
 async function measure(table: RunningTable, path: Path, rate: Rate): Promise<ApiFigures> {
   const ledger = createLedger(TX_BYTES);
   const [submit, close] = await connect(table, path, ledger);
+  await sendAtRate(submit, { ...rate, seconds: rate.warmUpSeconds ?? 0 });
+  await untilFinal(ledger);
+  ledger.endWarmUp();
   await sendAtRate(submit, rate);
   return finish(ledger).finally(close);
 }
