@@ -13,9 +13,11 @@ export interface Sender {
 
 /**
  * While the worker has not answered a submission, later submissions are sent at most this often, and with each response. They
- * would wait for the next write anyway. No timer is used, because a hidden page's timers fire only once a second.
+ * would wait for the next write anyway. This does not rely on a timer, because a hidden page's timers fire only once a second.
  */
 export const STREAM_MS = 30;
+/** A timer sends the end of a stream, because a response may wait many seconds for room in the mempool. */
+export const HELD_MS_MAX = 100;
 
 export function createSender(
   postMessage: (message: ToNode, transfer: Transferable[]) => void,
@@ -24,11 +26,13 @@ export function createSender(
   let unsent: Asked[] = [];
   let isDue = false;
   let sentMs = 0;
+  let timer: ReturnType<typeof setTimeout> | undefined;
   /** The IDs of the submissions that the worker has not answered. */
   const awaited = new Set<number>();
   function send(): void {
     const asked = unsent;
-    [unsent, isDue] = [[], false];
+    clearTimeout(timer);
+    [unsent, isDue, timer] = [[], false, undefined];
     if (asked.length === 0) return;
     postMessage({ type: "ask", asked }, []);
     for (const { id, question } of asked) if (question.type === "submit") awaited.add(id);
@@ -46,6 +50,7 @@ export function createSender(
     ask(asked) {
       unsent.push(asked);
       if (asked.question.type !== "submit" || awaited.size === 0 || nowMs() - sentMs >= STREAM_MS) sendSoon();
+      else timer ??= setTimeout(send, HELD_MS_MAX);
     },
     answered(id) {
       if (awaited.delete(id) && unsent.length > 0) sendSoon();
