@@ -17,6 +17,10 @@ const HIDDEN_MS = 1_000;
 const UNDRAWN_MAX = 2;
 /** With more events than this waiting, a snapshot is cheaper: about ten frames at full load. */
 const BACKLOG_MAX = 2_000;
+/** This many events do not wait for `BATCH_RATE`, which would otherwise turn them into a snapshot and a gap in the page's history. */
+const FULL_BATCH = BACKLOG_MAX / 2;
+/** Nor do the results of a user's commands. */
+const PROMPT: ReadonlySet<TraceEvent["type"]> = new Set(["mode", "fault"]);
 
 export interface Batches {
   drawn(): void;
@@ -40,27 +44,23 @@ export function createBatches(
   let waiting: TraceEvent[] = [];
   let gap = true; // The first batch is a snapshot.
   let undrawn = 0;
-  const budget = fullBucket();
   let periodMs = VISIBLE_MS;
-  let cancel: (() => void) | null = null;
+  const timer = createBatchTimer(clock, flush);
   let watched: ReadonlySet<TraceEvent["type"]> = new Set();
   const told = gather<TraceEvent>(defer, (events) => post({ type: "events", events }));
 
   function flush(): void {
-    cancel = null;
     tracer.settle();
     if (undrawn >= UNDRAWN_MAX || (waiting.length === 0 && !gap)) return;
     undrawn++;
-    if (!isHeadless) spend(budget, BATCH_RATE, 1, clock.now().monotonicMs);
+    if (!isHeadless) timer.count();
     post({ type: "batch", snapshot: gap ? tracer.view : null, events: gap ? [] : waiting });
     waiting = [];
     gap = false;
   }
 
   function schedule(): void {
-    if (cancel !== null || undrawn >= UNDRAWN_MAX) return;
-    const owed = -spend(budget, BATCH_RATE, 0, clock.now().monotonicMs);
-    cancel = clock.schedule(Math.max(periodMs, (1_000 * owed) / BATCH_RATE.perSecond), flush);
+    if (undrawn < UNDRAWN_MAX) timer.start(periodMs);
   }
 
   tracer.onEvent = (event) => {
@@ -69,6 +69,7 @@ export function createBatches(
       waiting = [];
       gap = true;
     }
+    if (PROMPT.has(event.type) || waiting.length === FULL_BATCH) timer.waive();
     schedule();
   };
   tracer.onGathered = schedule;
@@ -83,8 +84,7 @@ export function createBatches(
       periodMs = visible ? VISIBLE_MS : HIDDEN_MS;
       if (!visible) return;
       // A page that becomes visible gets the present state, not the events since it was hidden.
-      cancel?.();
-      cancel = null;
+      timer.stop();
       gap = gap || waiting.length > 0;
       waiting = [];
       schedule();
@@ -94,9 +94,38 @@ export function createBatches(
       if (isHeadless) tracer.details = watched;
     },
     close() {
-      cancel?.();
+      timer.stop();
       tracer.onEvent = null;
       tracer.onGathered = null;
+    },
+  };
+}
+
+/** The timer of the next batch, which keeps to `BATCH_RATE`. */
+function createBatchTimer(clock: Clock, flush: () => void) {
+  const budget = fullBucket();
+  let cancel: (() => void) | null = null;
+  let isDelayed = false;
+  function stop(): void {
+    cancel?.();
+    cancel = null;
+  }
+  return {
+    stop,
+    start(periodMs: number): void {
+      if (cancel !== null) return;
+      const owedMs = (-1_000 * spend(budget, BATCH_RATE, 0, clock.now().monotonicMs)) / BATCH_RATE.perSecond;
+      isDelayed = owedMs > periodMs;
+      cancel = clock.schedule(Math.max(periodMs, owedMs), () => {
+        cancel = null;
+        flush();
+      });
+    },
+    count: (): void => void spend(budget, BATCH_RATE, 1, clock.now().monotonicMs),
+    /** Exempts the next batch from the rate. Call `start` afterwards. */
+    waive(): void {
+      budget.tokens = Math.max(1, budget.tokens);
+      if (isDelayed) stop();
     },
   };
 }
