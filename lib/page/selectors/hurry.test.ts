@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BlockSummary } from "@/lib/trace/trace";
-import { isHurried } from "./hurry";
+import { isHurried, racingIntervalMs } from "./hurry";
 
 const blocksAt = (...times: readonly number[]) => ({
   blocks: times.map((finalAtMs) => ({ finalAtMs }) as BlockSummary),
@@ -19,4 +19,15 @@ test.each<readonly [string, boolean, readonly number[]]>([
 test("an overloaded page also skips the animations of slower blocks, but not those of a lecture", () => {
   const [slow, lecture] = [blocksAt(0, 800, 1_600), blocksAt(0, 4_000, 8_000)];
   expect([isHurried(slow), isHurried(slow, true), isHurried(lecture, true)]).toEqual([false, true, false]);
+});
+
+test.each([
+  { name: "quick blocks", everyMs: 100, isBusy: false, sinceMs: 0, expected: 1_000 },
+  { name: "a stream on a busy page", everyMs: 500, isBusy: true, sinceMs: 0, expected: 2_000 },
+  { name: "a failing round after a stream", everyMs: 100, isBusy: true, sinceMs: 1_000, expected: undefined },
+  { name: "full blocks at the steady pace", everyMs: 1_500, isBusy: true, sinceMs: 0, expected: undefined },
+  { name: "a second after a sync", everyMs: 0, isBusy: true, sinceMs: 1_000, expected: undefined },
+])("$name: the racing interval is $expected", ({ everyMs, isBusy, sinceMs, expected }) => {
+  const blocks = Array.from({ length: 11 }, (_, i) => ({ finalAtMs: i * everyMs, txCount: 200 }) as BlockSummary);
+  expect(racingIntervalMs({ blocks }, 10 * everyMs + sinceMs, isBusy)).toBe(expected);
 });

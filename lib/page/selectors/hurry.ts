@@ -26,6 +26,8 @@ const RACING_WITHIN_MS = 2_000;
 const RACING_ENDS_MS = 1_000;
 /** With this many transactions in `BUSY_WITHIN_MS`, a program submits, and no person. */
 const STREAM_TXS = 200;
+/** The steady pace makes fewer blocks in that time, and a visitor follows its rounds however full they are. */
+const STREAM_BLOCKS = 5;
 
 /**
  * The time between two renders while a table races, or else undefined. No visitor reads single rounds there, and each render takes
@@ -33,7 +35,9 @@ const STREAM_TXS = 200;
  */
 export function racingIntervalMs({ blocks }: Pick<View, "blocks">, nowMs: number, isBusy: boolean): number | undefined {
   const within = (ms: number) => blocks.filter(({ finalAtMs }) => Math.abs(nowMs - finalAtMs) < ms);
+  if (within(RACING_ENDS_MS).length === 0) return undefined;
   const recent = within(isBusy ? BUSY_WITHIN_MS : RACING_WITHIN_MS);
-  if (isBusy && recent.reduce((sum, { txCount }) => sum + txCount, 0) >= STREAM_TXS) return 2_000;
-  return recent.length >= RACING_BLOCKS && within(RACING_ENDS_MS).length > 0 ? 1_000 : undefined;
+  const txs = recent.reduce((sum, { txCount }) => sum + txCount, 0);
+  if (isBusy && recent.length >= STREAM_BLOCKS && txs >= STREAM_TXS) return 2_000;
+  return recent.length >= RACING_BLOCKS ? 1_000 : undefined;
 }

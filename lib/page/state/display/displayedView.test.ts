@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { UPDATE_INTERVAL_MS, untilUpdateMs } from "@/lib/page/selectors/renderInterval";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
+import { blockAt } from "@/lib/trace/testing/fixtures";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState } from "@/lib/validator/session/state";
@@ -195,4 +196,17 @@ describe("what the page draws", () => {
     expect(timers).toEqual([]);
     expect(displayed.store.getState().view.seq).toBe(1);
   });
+});
+
+test("a racing table renders once a second, and a pause at once", () => {
+  const { tab, displayed, pass } = stage();
+  const shown = () => displayed.store.getState().view;
+  const blocks = Array.from({ length: 8 }, (_, i) => ({ ...blockAt(i + 1), finalAtMs: 1_100 }));
+  tab.setState({ view: { ...shown(), blocks } });
+  pass(999);
+  expect(shown().blocks).toEqual([]);
+  pass(1);
+  expect(shown().blocks).toEqual(blocks);
+  tab.setState({ view: { ...shown(), mode: { type: "paused" } as View["mode"] } });
+  expect(shown().mode.type).toBe("paused");
 });

@@ -76,12 +76,7 @@ export function createDisplayedView(
   visibility: Visibility = ALWAYS_VISIBLE,
   untilDrawnMs: (nowMs: number) => number = () => 0,
 ): DisplayedView {
-  const store = createStore<DisplayedState>(() => ({
-    view: tab.getState().view,
-    held: false,
-    behind: 0,
-    lingers: false,
-  }));
+  const store = createStore<DisplayedState>(() => liveState(tab.getState().view));
   let cancelLinger: (() => void) | undefined;
   let cancel: (() => void) | null = null;
   let drawnMs = Number.NEGATIVE_INFINITY;
@@ -89,11 +84,7 @@ export function createDisplayedView(
   let onTime = ON_TIME_AGAIN;
   const besides = new Set<() => void>();
   const isBusy = (): boolean => onTime < ON_TIME_AGAIN;
-  // A sandbox has its own pace, and no validators that need the CPU.
-  const racingMs = () =>
-    clock.pace !== undefined || store.getState().held
-      ? undefined
-      : racingIntervalMs(tab.getState().view, clock.dateMs(), isBusy());
+  const racingMs = () => (store.getState().held ? undefined : racingMsOf(tab.getState().view, clock, isBusy()));
 
   function draw(): void {
     cancel = null;
@@ -117,7 +108,15 @@ export function createDisplayedView(
     return leftMs > 0;
   }
 
-  const stop = tab.subscribe((state, before) => state.view !== before.view && schedule());
+  function drawNow(): void {
+    cancel?.();
+    draw();
+  }
+
+  const stop = tab.subscribe(({ view }, { view: before }) => {
+    if (isPauseToggled(view, before) && racingMs() !== undefined && visibility.isVisible()) drawNow();
+    else if (view !== before) schedule();
+  });
 
   function schedule(): void {
     if (cancel !== null || !visibility.isVisible()) return;
@@ -138,10 +137,7 @@ export function createDisplayedView(
     draw();
   }
 
-  const stopVisibility = visibility.onVisible(() => {
-    cancel?.();
-    draw();
-  });
+  const stopVisibility = visibility.onVisible(drawNow);
 
   return {
     store,
@@ -157,7 +153,7 @@ export function createDisplayedView(
     },
     release() {
       const { view } = tab.getState();
-      store.setState({ view, held: false, behind: 0, lingers: linger(view) });
+      store.setState(liveState(view, linger(view)));
     },
     nowMs: () => (store.getState().held ? heldAtMs : clock.dateMs()),
     pace: () => (store.getState().held ? 0 : (clock.pace?.() ?? 1)),
@@ -171,6 +167,15 @@ export function createDisplayedView(
     },
   };
 }
+
+const liveState = (view: View, lingers = false): DisplayedState => ({ view, held: false, behind: 0, lingers });
+
+/** A sandbox has its own pace, and no validators that need the CPU. */
+const racingMsOf = (view: View, clock: DisplayClock, isBusy: boolean): number | undefined =>
+  clock.pace === undefined ? racingIntervalMs(view, clock.dateMs(), isBusy) : undefined;
+
+const isPauseToggled = (view: View, before: View): boolean =>
+  (view.mode.type === "paused") !== (before.mode.type === "paused");
 
 /** Whether a seat shows as connecting or offline depends only on time. The display of that may lag by this much. */
 const TIME_SHOWN_MS = 4_000;
