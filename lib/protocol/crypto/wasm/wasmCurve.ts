@@ -2,6 +2,7 @@
  * The arithmetic of curve25519-dalek, the signatures of ed25519-zebra, SHA-2 and HMAC, in WebAssembly. They give the results
  * that noble gives, several times as quickly. exports.rs says how they are called; `npm run wasm` makes module.json of it.
  */
+import { sha256 } from "@noble/hashes/sha2.js";
 import { assert, present } from "@/lib/base/assert";
 import { fromBase64 } from "@/lib/base/base64";
 import type { Brand } from "@/lib/base/brand";
@@ -91,6 +92,9 @@ async function instantiate(): Promise<Call> {
   };
 }
 
+/** Longer inputs go to noble, because they would be copied into the module's memory, which never shrinks. */
+const HASHED_BYTES_MAX = 2 ** 20;
+
 function curveOf(call: Call): WasmCurve {
   function decode(bytes: Uint8Array): RawPoint | undefined {
     if (bytes.length !== POINT_BYTES) return undefined;
@@ -105,7 +109,7 @@ function curveOf(call: Call): WasmCurve {
     clearCofactor: (point) => call("clear_cofactor", [point]) as RawPoint,
     multiply: (k, P) => call("multiply", [Point.Fn.toBytes(k), P]) as RawPoint,
     difference: (s, P, c, Q) => call("difference", [s, P, c, Q]) as RawPoint,
-    sha256: (bytes) => call("sha256", [bytes]),
+    sha256: (bytes) => (bytes.length > HASHED_BYTES_MAX ? sha256(bytes) : call("sha256", [bytes])),
     sha512: (bytes) => call("sha512", [bytes]),
     verifyBatch: (batch) => batch.every(hasLengths) && call("verify_batch", batch.flatMap(argumentsOf))[0] === 1,
     verify: (signed) => hasLengths(signed) && call("verify", [signed.key, signed.signature, signed.bytes])[0] === 1,
