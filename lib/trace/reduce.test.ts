@@ -2,8 +2,10 @@ import { describe, expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { reduce, reduceAll } from "./reduce";
 import { BLOCK, blockAt, certified, counted, drawn, entered, final, proposed, TABLE, viewOf } from "./testing/fixtures";
-import type { TraceFact, TxStatus } from "./trace";
+import { txId } from "./testing/samples";
+import type { TraceEvent, TraceFact, TxStatus } from "./trace";
 import { RECENT_BLOCKS_MAX, TRACKED_TXS_MAX } from "./view";
 
 describe("the view of one height", () => {
@@ -232,4 +234,15 @@ describe("what is around the height", () => {
     expect([view.blocks.length, view.blocks[0]?.height]).toEqual([RECENT_BLOCKS_MAX, 31]);
     expect(view.seats[0]?.recent).toHaveLength(RECENT_BLOCKS_MAX);
   });
+});
+
+test("steps of transactions give the same view in one batch as one by one, also for dropped transactions", () => {
+  const numbers = [...Array(TRACKED_TXS_MAX + 20).keys(), 100, 0, 20, 100];
+  const events = numbers.map((number, seq): TraceEvent => {
+    const status: TxStatus = seq % 3 === 0 ? { type: "unknown" } : { type: "pooled", own: true };
+    return { type: "tx", id: txId(number), status, seq, at: seq, causeSeq: null };
+  });
+  const before = reduceAll(viewOf([]), events.slice(0, 10));
+  expect(reduceAll(before, events.slice(10))).toEqual(events.reduce(reduce, viewOf([])));
+  expect(before.transactions).toHaveLength(10);
 });

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { UPDATE_INTERVAL_MS } from "@/lib/page/selectors/renderInterval";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { txId } from "@/lib/trace/testing/samples";
@@ -47,6 +47,7 @@ function stage() {
   submissions.store.subscribe(() => changes++);
   return {
     changes: () => changes,
+    take: vi.spyOn(submissions, "take"),
     known: () => submissions.store.getState().map(({ id, doneAt }) => [id, doneAt]),
     hide() {
       isVisible = false;
@@ -54,12 +55,12 @@ function stage() {
     show: () => show(),
     type: (number: number) => submissions.add(txId(number), "pay ada", 0, 0),
     draw: () => draw(),
-    report(number: number) {
+    report(number: number, times = 1) {
       const { id, status, at } = pooled(number) as Extract<TraceEvent, { type: "tx" }>;
       const { view } = store.getState();
       const transactions = [...view.transactions, { id, status, at, finalAt: null }];
       store.setState({ view: { ...view, seq: number, transactions } });
-      for (const listener of listeners) listener([pooled(number)]);
+      for (const listener of listeners) listener(Array(times).fill(pooled(number)));
     },
   };
 }
@@ -94,6 +95,11 @@ test("a hidden page follows at once while a typed transaction is not final", () 
 test("a hidden page keeps a bounded list of what happened", () => {
   const page = stage();
   page.hide();
-  for (let count = 0; count <= WAITING_MAX; count++) page.report(1);
-  expect(page.known()).toEqual([[txId(1), { stored: 1 }]]);
+  page.report(1, WAITING_MAX + 1);
+  page.report(2);
+  page.report(3, WAITING_MAX - 1);
+  expect(page.changes()).toBe(0);
+  page.show();
+  expect(page.take.mock.calls.map(([events]) => [events.length, events[0]])).toEqual([[WAITING_MAX, pooled(2)]]);
+  expect(page.known()).toContainEqual([txId(1), { stored: 1 }]);
 });

@@ -35,6 +35,25 @@ test("whichever steps two runs crash at, the next runs have every write", async 
     }
 });
 
+test.each([
+  [1_000, 2_000],
+  [100, 8_000],
+])("with a write every %i ms, the database has the first after %i ms", async (everyMs, afterMs) => {
+  const rows = createPatch();
+  const engine = await openJournaled(
+    databaseOn(rows, () => {}),
+    [createMemoryFile(), createMemoryFile()],
+  );
+  const first = () => rows.over(NOTHING).get("slots", numberKey(0));
+  for (let ms = 0; ms < afterMs; ms += everyMs) {
+    const changes = [{ type: "put", table: "slots", key: numberKey(ms), value: new Uint8Array(1) }] as const;
+    await engine.write(["slots"], "strict", async () => ({ changes, value: undefined }));
+    expect(await first()).toBeUndefined();
+    await vi.advanceTimersByTimeAsync(everyMs);
+  }
+  expect(await first()).toBeDefined();
+});
+
 /** One run, which crashes after so many steps that touch the disk. */
 async function live(disk: Disk, steps: number, story: string): Promise<void> {
   let left = steps;
