@@ -31,5 +31,5 @@ export function spawnHere(seats: Seats, isDevnet = false, delay?: Delay): Worker
   });
   here.onmessage = ({ data }) => served.receive(data);
   // There is no `onerror` event: an error here ends the process.
-  return Object.assign(page, { onerror: null, terminate: page.close });
+  return Object.assign(page, { onerror: null, terminate: page.close, isInThread: true });
 }

@@ -22,6 +22,7 @@ export const HELD_MS_MAX = 100;
 export function createSender(
   postMessage: (message: ToNode, transfer: Transferable[]) => void,
   nowMs = (): number => performance.now(),
+  streamMs = STREAM_MS,
 ): Sender {
   let unsent: Asked[] = [];
   let isDue = false;
@@ -49,7 +50,7 @@ export function createSender(
     },
     ask(asked) {
       unsent.push(asked);
-      if (asked.question.type !== "submit" || awaited.size === 0 || nowMs() - sentMs >= STREAM_MS) sendSoon();
+      if (asked.question.type !== "submit" || awaited.size === 0 || nowMs() - sentMs >= streamMs) sendSoon();
       else timer ??= setTimeout(send, HELD_MS_MAX);
     },
     answered(id) {
