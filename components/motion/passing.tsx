@@ -6,7 +6,6 @@
 import { useRef } from "react";
 import { cn } from "@/components/ui/cn";
 import { countdown } from "@/lib/page/selectors/explain";
-import { RENDER_INTERVAL_MS } from "@/lib/page/selectors/renderInterval";
 import { useTab } from "@/lib/page/state/useTab";
 import { useTick } from "./ticker";
 
@@ -54,10 +53,7 @@ interface PassingProps {
 
 function Passing({ text, className }: PassingProps) {
   const element = useRef<HTMLSpanElement>(null);
-  const { displayed } = useTab();
   useTick(() => {
-    // A frame between two renders would count down a round that has long ended.
-    if (Date.now() % (displayed.racingMs() ?? RENDER_INTERVAL_MS) >= RENDER_INTERVAL_MS) return;
     const next = text();
     // Changes the existing text node, because a new one would cause a layout of its surroundings.
     const node = element.current?.firstChild;

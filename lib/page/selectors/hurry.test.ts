@@ -26,8 +26,12 @@ test.each([
   { name: "a stream on a busy page", everyMs: 500, isBusy: true, sinceMs: 0, expected: 2_000 },
   { name: "a failing round after a stream", everyMs: 100, isBusy: true, sinceMs: 1_000, expected: undefined },
   { name: "full blocks at the steady pace", everyMs: 1_500, isBusy: true, sinceMs: 0, expected: undefined },
+  { name: "a backlog", everyMs: 1_500, isBusy: true, sinceMs: 1_000, waiting: 200, expected: 2_000 },
+  { name: "a stalled backlog", everyMs: 100, isBusy: true, sinceMs: 5_000, waiting: 200, expected: undefined },
   { name: "a second after a sync", everyMs: 0, isBusy: true, sinceMs: 1_000, expected: undefined },
-])("$name: the racing interval is $expected", ({ everyMs, isBusy, sinceMs, expected }) => {
+])("$name: the racing interval is $expected", ({ everyMs, isBusy, sinceMs, waiting = 0, expected }) => {
   const blocks = Array.from({ length: 11 }, (_, i) => ({ finalAtMs: i * everyMs, txCount: 200 }) as BlockSummary);
-  expect(racingIntervalMs({ blocks }, 10 * everyMs + sinceMs, isBusy)).toBe(expected);
+  expect(racingIntervalMs({ blocks, pool: { waiting, own: 0, shown: [] } }, 10 * everyMs + sinceMs, isBusy)).toBe(
+    expected,
+  );
 });

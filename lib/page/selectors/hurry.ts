@@ -33,8 +33,14 @@ const STREAM_BLOCKS = 5;
  * The time between two renders while a table races, or else undefined. No visitor reads single rounds there, and each render takes
  * as much CPU time as a block.
  */
-export function racingIntervalMs({ blocks }: Pick<View, "blocks">, nowMs: number, isBusy: boolean): number | undefined {
+export function racingIntervalMs(
+  { blocks, pool }: Pick<View, "blocks" | "pool">,
+  nowMs: number,
+  isBusy: boolean,
+): number | undefined {
   const within = (ms: number) => blocks.filter(({ finalAtMs }) => Math.abs(nowMs - finalAtMs) < ms);
+  // Overloaded validators make few blocks, and need the CPU most.
+  if (isBusy && pool.waiting >= STREAM_TXS && within(BUSY_WITHIN_MS).length > 0) return 2_000;
   if (within(RACING_ENDS_MS).length === 0) return undefined;
   const recent = within(isBusy ? BUSY_WITHIN_MS : RACING_WITHIN_MS);
   const txs = recent.reduce((sum, { txCount }) => sum + txCount, 0);

@@ -204,8 +204,9 @@ test("a racing table renders once a second, and a pause at once", () => {
   const blocks = Array.from({ length: 8 }, (_, i) => ({ ...blockAt(i + 1), finalAtMs: 1_100 }));
   tab.setState({ view: { ...shown(), blocks } });
   pass(999);
-  expect(shown().blocks).toEqual([]);
+  expect([shown().blocks, displayed.nowMs()]).toEqual([[], 1_000]);
   pass(1);
+  expect(displayed.nowMs()).toBe(2_000);
   expect(shown().blocks).toEqual(blocks);
   tab.setState({ view: { ...shown(), mode: { type: "paused" } as View["mode"] } });
   expect(shown().mode.type).toBe("paused");

@@ -81,13 +81,15 @@ export function createDisplayedView(
   let cancel: (() => void) | null = null;
   let drawnMs = Number.NEGATIVE_INFINITY;
   let heldAtMs = 0;
+  /** Between two renders of a racing table the time stands still, or the displayed round would seem to miss its deadline. */
+  let stillAtMs: number | null = null;
   let onTime = ON_TIME_AGAIN;
   const besides = new Set<() => void>();
   const isBusy = (): boolean => onTime < ON_TIME_AGAIN;
   const racingMs = () => (store.getState().held ? undefined : racingMsOf(tab.getState().view, clock, isBusy()));
 
   function draw(): void {
-    cancel = null;
+    [cancel, stillAtMs] = [null, null];
     for (const run of besides) run();
     drawnMs = clock.dateMs();
     const { view: newest } = tab.getState();
@@ -124,6 +126,7 @@ export function createDisplayedView(
     const nowMs = clock.dateMs();
     const restMs = untilDrawnMs(nowMs);
     const dueMs = Math.min(UPDATE_INTERVAL_MS, drawnMs + UPDATE_INTERVAL_MS - nowMs);
+    if (racingMs() !== undefined) stillAtMs = nowMs;
     const everyMs = racingMs() ?? (isBusy() ? RENDER_INTERVAL_MS : 0);
     const waitMs = everyMs ? restMs + untilSharedMs(nowMs + restMs, drawnMs, everyMs) : Math.max(restMs, dueMs);
     if (waitMs <= 0) draw();
@@ -155,7 +158,7 @@ export function createDisplayedView(
       const { view } = tab.getState();
       store.setState(liveState(view, linger(view)));
     },
-    nowMs: () => (store.getState().held ? heldAtMs : clock.dateMs()),
+    nowMs: () => (store.getState().held ? heldAtMs : (stillAtMs ?? clock.dateMs())),
     pace: () => (store.getState().held ? 0 : (clock.pace?.() ?? 1)),
     isBusy,
     racingMs,
