@@ -51,6 +51,9 @@ export function expectNothingPrivate(folder: string): void {
   expect(readdirSync(folder).toSorted()).toEqual(
     "CONTRIBUTING.md LICENSE README.md SECURITY.md dist docs examples node_modules package.json public".split(" "),
   );
+  const templates = (name: string) => readdirSync(join(folder, "dist/templates", name)).toSorted();
+  expect(templates("compose")).toEqual(["Dockerfile", "compose.yaml", "createTable.mjs"]);
+  expect(templates("systemd")).toEqual(["gateway", "server", "validator"].map((name) => `roundtable-${name}.service`));
   const files = readdirSync(join(folder, "dist"), { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
   const telling = files
     .map(({ parentPath, name }) => join(parentPath, name))

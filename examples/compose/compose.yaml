@@ -1,8 +1,9 @@
-# A development network: a web server, four validators and a gateway, each in its own container.
+# A development network: a web server, four validators and a gateway, each in its own container. In this folder, run:
 #
-#   docker compose -f examples/compose/compose.yaml up --build --detach
+#   docker compose up --build --detach
 #
-# See docs/guides/compose.md. The tests read each `command`, `environment` and `volumes` of a service as JSON.
+# See the manual, which every server has at /docs/guides/compose.
+# The tests read each `command`, `environment` and `volumes` of a service as JSON.
 name: roundtable
 
 x-service: &service

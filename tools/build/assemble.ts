@@ -1,6 +1,7 @@
 /**
  * Assembles `dist`, the content of the package: the built page, the `roundtable` command, the modules for tests, the
- * static sandbox, the SDK's tarball, and the file list from which an installed package can repack itself (offers.ts). A server offers these packages for download.
+ * static sandbox, the SDK's tarball, the deployment templates, and the file list from which an installed package can
+ * repack itself (offers.ts). A server offers these packages for download.
  */
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -16,6 +17,7 @@ import { licensesOf, pageFiles } from "./licenses";
 import { copyNext } from "./nextRuntime";
 import { packSdk } from "./sdkPackage";
 import { buildStaticSandbox } from "./staticSandbox";
+import { writeTemplates } from "./templates";
 import { buildTestModules } from "./testModules";
 
 const BUILT = resolve(ROOT, ".next");
@@ -42,6 +44,7 @@ export async function assemblePackage(folder: string): Promise<void> {
   copy(ownParts(BUILT), join(dist, ".next", "static"));
   copy(resolve(ROOT, "public"), join(dist, "public"));
   if (folder !== ROOT) copyBeside(folder);
+  for (const warning of writeTemplates(ROOT, join(dist, "templates"))) console.warn(warning);
   removePrivate(join(dist, ".next"));
   // The nearest package.json marks the folder that is served.
   writeFileSync(join(dist, "package.json"), `${JSON.stringify({ type: "module" })}\n`);

@@ -1,0 +1,32 @@
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { copyTree } from "@/lib/cli/copyTree";
+import { ROOT } from "@/lib/cli/tools";
+import { writeTemplates } from "./templates";
+
+test("the package has every template, and builds its image without the sources", () => {
+  const folder = temporaryFolder();
+  expect(writeTemplates(ROOT, folder), "update HASHES in tools/build/templates.ts").toEqual([]);
+  const read = (name: string): string => readFileSync(join(folder, "compose", name), "utf8");
+  expect(read("compose.yaml")).not.toMatch(/\.\.\/|examples\//);
+  expect(read("Dockerfile").match(/^COPY .*/gm)).toEqual(["COPY roundtable.tgz /package/"]);
+  expect(read("Dockerfile")).toContain("from=package,source=/package,");
+});
+
+test("the package has neither an edited template nor an operator's own file", () => {
+  const [root, folder] = [temporaryFolder(), temporaryFolder()];
+  for (const path of ["Dockerfile", "examples/compose", "examples/systemd"])
+    copyTree(join(ROOT, path), join(root, path));
+  for (const name of [".env", "compose.override.yaml", "compose.yaml"])
+    appendFileSync(join(root, "examples/compose", name), "secret");
+  expect(writeTemplates(root, folder)).toEqual([expect.stringContaining("omits examples/compose/compose.yaml")]);
+  expect(readdirSync(join(folder, "compose")).toSorted()).toEqual(["Dockerfile", "createTable.mjs"]);
+});
+
+function temporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-templates-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}

@@ -1,0 +1,46 @@
+/**
+ * Writes the Compose file and the systemd units for users who have only the package. Operators write secrets into these
+ * files, and a checkout's server offers its package to every visitor. So a file is packed only with its known content.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+
+/** The start of each file's SHA-256. After an edit, templates.test.ts prints the new value. */
+const HASHES = {
+  Dockerfile: "1e9f5a93ea5ed98c",
+  "examples/compose/compose.yaml": "dab5bd5296522a7b",
+  "examples/compose/createTable.mjs": "68ac9b4016061833",
+  "examples/systemd/roundtable-gateway.service": "3f013795235205cd",
+  "examples/systemd/roundtable-server.service": "f503a36b47e713df",
+  "examples/systemd/roundtable-validator.service": "203823bcff1189f1",
+};
+
+/**
+ * @param root the checkout
+ * @returns a warning for each file that was left out
+ */
+export function writeTemplates(root: string, folder: string): readonly string[] {
+  const warnings: string[] = [];
+  for (const [source, known] of Object.entries(HASHES)) {
+    const path = join(root, source);
+    const text = existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "";
+    const hash = createHash("sha256").update(text).digest("hex").slice(0, known.length);
+    if (hash !== known) {
+      warnings.push(`The package omits ${source}, because an edit may have added a secret. Its hash is now ${hash}.`);
+      continue;
+    }
+    const isImage = source === "Dockerfile";
+    const target = join(folder, isImage ? "compose/Dockerfile" : source.replace("examples/", ""));
+    mkdirSync(dirname(target), { recursive: true });
+    writeFileSync(target, isImage ? fromTarball(text) : text.replaceAll("build: ../..", "build: ."));
+  }
+  return warnings;
+}
+
+/** Replaces the stage that builds the package from the sources. */
+const fromTarball = (dockerfile: string): string =>
+  `# Put the package into this folder, as roundtable.tgz.
+FROM scratch AS package
+COPY roundtable.tgz /package/
+${dockerfile.slice(dockerfile.lastIndexOf("\nFROM "))}`;
