@@ -6,7 +6,7 @@ import {
   nullifyVote,
   sampleIdentity,
   samplePublicKey,
-} from "@/lib/validator/storage/contract/samples";
+} from "@/lib/validator/storage/testing/samples";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 
 export interface Signer {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { emptyView } from "@/lib/trace/reduce";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
-import { finalOf, sampleChain } from "@/lib/validator/storage/contract/samples";
+import { finalOf, sampleChain } from "@/lib/validator/storage/testing/samples";
 import { createContinuity, fillingGap } from "./continuity";
 
 const CHAIN = sampleChain(6, (i) => [`${i}`]).map(finalOf);

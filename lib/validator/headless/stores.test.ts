@@ -14,7 +14,7 @@ import {
   samplePoolEntry,
   samplePublicKey,
   signedGenesisOf,
-} from "@/lib/validator/storage/contract/samples";
+} from "@/lib/validator/storage/testing/samples";
 import { type Opened, openIdentity } from "@/lib/validator/worker/identity";
 import { openFolder, type SeatFolder } from "./folder";
 import { createSqliteSeat, openSqliteSeat } from "./seats/sqliteSeat";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
-import { sampleTx } from "@/lib/validator/storage/contract/samples";
+import { sampleTx } from "@/lib/validator/storage/testing/samples";
 import { createTestNetwork } from "./testing/testNetwork";
 
 const WINDOW = 1_024;

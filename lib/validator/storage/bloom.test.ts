@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { addTo, emptyFilter, mayHold } from "./bloom";
-import { bytesOf, sampleTx, sampleTxId } from "./contract/samples";
+import { bytesOf, sampleTx, sampleTxId } from "./testing/samples";
 import { FANOUT, filterBits, idsOf, type Key, keyMaker, SHAPE } from "./runs";
 
 const keyOf = keyMaker(bytesOf("index"));

@@ -1,9 +1,9 @@
 /** P12, P16–P22, P25: one contract for every kind of store; lib/validator/headless tries it on SQLite. */
 import "fake-indexeddb/auto";
 import { describe, test } from "vitest";
-import { CONTRACT } from "./contract/contract";
-import { skippedChecks } from "./contract/skipped";
-import { indexedDbSubject, journaledSubject, memorySubject } from "./contract/subjects";
+import { CONTRACT } from "./testing/contract";
+import { skippedChecks } from "./testing/skipped";
+import { indexedDbSubject, journaledSubject, memorySubject } from "./testing/subjects";
 import { SHAPE } from "./runs";
 
 /** Runs of four ids: a log of a few dozen has runs of every level. */

@@ -2,9 +2,9 @@
 import "fake-indexeddb/auto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Subject } from "./contract/check";
-import { follow, type Part, type Step } from "./contract/histories";
-import { indexedDbSubject, journaledSubject, memorySubject } from "./contract/subjects";
+import type { Subject } from "./testing/check";
+import { follow, type Part, type Step } from "./testing/histories";
+import { indexedDbSubject, journaledSubject, memorySubject } from "./testing/subjects";
 
 const height = fc.integer({ min: 1, max: 5 });
 const value = fc.integer({ min: 0, max: 5 });

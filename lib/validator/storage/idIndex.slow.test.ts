@@ -13,8 +13,8 @@ import {
   samplePublicKey,
   sampleTx,
   sampleTxId,
-} from "./contract/samples";
-import { flipBits } from "./contract/subjects";
+} from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 import type { DurableStore } from "./durable";
 import { runKey } from "./runs";
 import { createSeat, openSeat, seatName } from "./seats";

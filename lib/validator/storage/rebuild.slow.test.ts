@@ -19,8 +19,8 @@ import {
   samplePublicKey,
   sampleTx,
   signedGenesisOf,
-} from "./contract/samples";
-import { flipBits } from "./contract/subjects";
+} from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 import type { TableName } from "./engine";
 import { numberOf } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";

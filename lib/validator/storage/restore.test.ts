@@ -1,8 +1,8 @@
 /** P22: ids of blocks that were skipped lie together in records, and one of these is damaged. */
 import "fake-indexeddb/auto";
 import { beforeEach, describe, expect, test } from "vitest";
-import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./contract/samples";
-import { flipBits } from "./contract/subjects";
+import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 import type { DurableStore } from "./durable";
 import { numberKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";

@@ -12,8 +12,8 @@ import {
   sampleIdentity,
   samplePoolEntry,
   samplePublicKey,
-} from "./contract/samples";
-import { flipBits } from "./contract/subjects";
+} from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 import { blockKey } from "./keys";
 import { createSeat, deleteSeat, listSeats, openSeat, seatName } from "./seats";
 import type { Identity, StorageError } from "./store";

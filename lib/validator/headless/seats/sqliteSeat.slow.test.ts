@@ -5,10 +5,10 @@ import { join } from "node:path";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sqliteSubject } from "@/lib/validator/headless/testing/sqliteSubject";
-import { CONTRACT } from "@/lib/validator/storage/contract/contract";
-import { follow } from "@/lib/validator/storage/contract/histories";
-import { randomHistory } from "@/lib/validator/storage/contract/randomHistory";
-import { randomFrom } from "@/lib/validator/storage/contract/sampleHistory";
+import { CONTRACT } from "@/lib/validator/storage/testing/contract";
+import { follow } from "@/lib/validator/storage/testing/histories";
+import { randomHistory } from "@/lib/validator/storage/testing/randomHistory";
+import { randomFrom } from "@/lib/validator/storage/testing/sampleHistory";
 import {
   attestation,
   finalOf,
@@ -16,7 +16,7 @@ import {
   sampleIdentity,
   samplePoolEntry,
   sampleTx,
-} from "@/lib/validator/storage/contract/samples";
+} from "@/lib/validator/storage/testing/samples";
 import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
 import { StorageError } from "@/lib/validator/storage/store";
 import { openSqliteEngine } from "./sqliteEngine";

@@ -2,8 +2,8 @@
 import * as fs from "node:fs/promises";
 import Sqlite from "libsql";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
-import type { Subject } from "@/lib/validator/storage/contract/check";
-import { sampleIdentity } from "@/lib/validator/storage/contract/samples";
+import type { Subject } from "@/lib/validator/storage/testing/check";
+import { sampleIdentity } from "@/lib/validator/storage/testing/samples";
 import type { DurableOptions } from "@/lib/validator/storage/durable";
 import { slotKey } from "@/lib/validator/storage/keys";
 

@@ -1,6 +1,6 @@
 /** P17: on a disk that keeps what was flushed, crashes lose no acknowledged write and never mark a seat as forgetful. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/contract/files";
+import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import type { Reader, TableName } from "@/lib/validator/storage/engine";
 import { numberKey } from "@/lib/validator/storage/keys";
 import { readForgot } from "@/lib/validator/storage/readSet";

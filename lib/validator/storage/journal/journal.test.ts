@@ -1,7 +1,7 @@
 /** P17: what a journal keeps over crashes, and what it notices. */
 import { describe, expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
-import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/contract/files";
+import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import type { Change } from "@/lib/validator/storage/engine";
 import { continueJournal, type JournalFile, readJournal } from "./journal";
 

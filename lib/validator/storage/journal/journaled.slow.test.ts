@@ -3,7 +3,7 @@ import "fake-indexeddb/auto";
 import { deleteDB, openDB } from "idb";
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from "vitest";
 import { slotOf } from "@/lib/protocol/chain/votes";
-import { createMemoryFiles } from "@/lib/validator/storage/contract/files";
+import { createMemoryFiles } from "@/lib/validator/storage/testing/files";
 import {
   attestation,
   finalOf,
@@ -11,8 +11,8 @@ import {
   sampleIdentity,
   samplePoolEntry,
   samplePublicKey,
-} from "@/lib/validator/storage/contract/samples";
-import { flipBits } from "@/lib/validator/storage/contract/subjects";
+} from "@/lib/validator/storage/testing/samples";
+import { flipBits } from "@/lib/validator/storage/testing/subjects";
 import type { DurableStore } from "@/lib/validator/storage/durable";
 import { slotKey } from "@/lib/validator/storage/keys";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
