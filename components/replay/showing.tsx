@@ -3,10 +3,10 @@
 import { NuqsAdapter } from "nuqs/adapters/next/app";
 import { type ReactNode, useEffect, useState } from "react";
 import { Shell } from "@/components/shell/shell";
+import { prove } from "@/lib/page/state/history/prove";
 import { createProof, openReplay } from "@/lib/page/state/history/replay";
 import type { Tab } from "@/lib/page/state/tab";
 import { TabProvider } from "@/lib/page/state/useTab";
-import { prove } from "@/lib/trace/prove";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import { ReplayControls } from "./replayControls";
 

@@ -37,12 +37,16 @@ describe("the folders in the architecture", () => {
     expect(found).toEqual([]);
   });
 
+  const product = sources.filter(({ path }) => order.includes(topOf(path)) && !isTestCode(path));
+  /** The files that a source imports, or starts as workers. */
+  const usedBy = ({ path, text }: (typeof sources)[number]): readonly string[] => [
+    ...(text.match(/(?<=(?:from |import ?\(?)"@\/)[^"]+/g) ?? []),
+    ...(text.match(/(?<=new URL\(")\.[^"]+\.ts(?=")/g) ?? []).map((file) => posix.join(posix.dirname(path), file)),
+  ];
+
   // The table allows some folders all of lib, so only their sources show where they belong.
-  test("do import only earlier folders", () => {
-    const found = sources
-      .filter(({ path }) => order.includes(topOf(path)) && !isTestCode(path))
-      .flatMap(({ path, text }) => upward(path, text.match(/(?<=(?:from |import ?\(?)"@\/)[^"]+/g) ?? []));
-    expect(found).toEqual([]);
+  test("import files and start workers only from earlier folders", () => {
+    expect(product.flatMap((source) => upward(source.path, usedBy(source)))).toEqual([]);
   });
 });
 

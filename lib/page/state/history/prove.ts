@@ -4,9 +4,9 @@
  */
 import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
-import type { Proof } from "./proof";
-import { RULES_VERSION } from "./rules";
-import type { TraceFile } from "./traceFile";
+import type { Proof } from "@/lib/trace/proof";
+import { RULES_VERSION } from "@/lib/trace/rules";
+import type { TraceFile } from "@/lib/trace/traceFile";
 
 /** What lib/validator/worker/replay.ts answers. */
 type Checked =
@@ -65,9 +65,9 @@ export const underRules = (proof: Proof, recorded = RULES_VERSION): Proof =>
     : proof;
 
 const spawnReplay = (): Worker =>
-  new Worker(new URL("../validator/worker/replay.ts", import.meta.url), { type: "module", name: "replay" });
+  new Worker(new URL("../../../validator/worker/replay.ts", import.meta.url), { type: "module", name: "replay" });
 const spawnRun = (): Worker =>
-  new Worker(new URL("../lab/simulator/traces/replayWorker.ts", import.meta.url), {
+  new Worker(new URL("../../../lab/simulator/traces/replayWorker.ts", import.meta.url), {
     type: "module",
     name: "simulated run",
   });

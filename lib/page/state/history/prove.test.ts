@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { manyEvents } from "@/lib/trace/testing/testFacts";
 import { proofOf, underRules } from "./prove";
-import { BEFORE_ALL } from "./reduce";
-import { RULES_FIRST, RULES_VERSION } from "./rules";
-import type { TraceFile } from "./traceFile";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { RULES_FIRST, RULES_VERSION } from "@/lib/trace/rules";
+import type { TraceFile } from "@/lib/trace/traceFile";
 
 const EVENTS = manyEvents(30);
 const FILE: TraceFile = {
