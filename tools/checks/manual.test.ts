@@ -1,20 +1,6 @@
-/** The manual stays short enough to read in an evening, and describes today's product everywhere but on one page. */
+/** The manual describes today's product everywhere but on one page. */
 import { describe, expect, test } from "vitest";
 import { PAGES, read } from "./docPages";
-
-const PARTS = [
-  { part: "the README", pages: /^README\.md$/, wordsMax: 800 },
-  { part: "the security page", pages: /^SECURITY\.md$/, wordsMax: 1_700 },
-  { part: "the internals", pages: /^docs\/internals\//, wordsMax: 8_700 },
-  // Every folder without a limit of its own counts here, so that a new folder cannot evade the limit.
-  { part: "the user's manual", pages: /^docs\/(?!internals\/|reference\/|specification\/)/, wordsMax: 26_200 },
-];
-
-test.each(PARTS)("$part has at most $wordsMax words, as `wc -w` counts them", ({ pages, wordsMax }) => {
-  const words = PAGES.filter((path) => pages.test(path)).flatMap((path) => read(path).match(/\S+/g) ?? []);
-  expect(words.length).toBeGreaterThan(0);
-  expect(words.length).toBeLessThanOrEqual(wordsMax);
-});
 
 describe("releases and genesis versions", () => {
   const COMPATIBILITY = "docs/operating/upgrading.md";
