@@ -6,6 +6,7 @@ import { type HelpRow, helpText as helpTextWithTitle, SUMMARIES } from "@/lib/cl
 /** The summaries of the product commands and the developer commands, by the name that follows `npm run`. */
 export const ALL_SUMMARIES = {
   ...SUMMARIES,
+  help: "Lists every script by purpose.",
   dev: "Starts the Next.js development server.",
   build: "Creates the production build.",
   test: "Runs the checks and tests, cheapest first, and stops at the first step that fails.",
