@@ -33,8 +33,8 @@ test("results without tabs are stored apart from the whole comparison", () => {
 test("each way has its own row, and a ratio is the ratio of the two medians beside it", () => {
   const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
   expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| tabs | 50 | 100 / 400 (0.25) | 200 / 400 (0.50) | 50 / 100 (0.50) | 100–300 |",
-    "| HTTP | 50 | 20 / 40 (0.50) | 20 / 40 (0.50) | 50 / 100 (0.50) | 20 |",
+    "| browser tabs, no delay | 50 | 100 / 400 (0.25) | 200 / 400 (0.50) | 50 / 100 (0.50) | 100–300 |",
+    "| Node processes, no delay | 50 | 20 / 40 (0.50) | 20 / 40 (0.50) | 50 / 100 (0.50) | 20 |",
   ]);
 });
 
@@ -47,18 +47,32 @@ test("a stored run without a way is a run of the tabs, and a row shows its lost 
   };
   const rows = besideTable({ runs: [apiRun(50, 1), run(50, 1, 1, true), run(500, 1, 1), old, lossy] }).split("\n");
   expect(rows.slice(2).map((row) => row.split(/ *\| */, 3).slice(1))).toEqual([
-    ["tabs, 3 / 0 lost", "50"],
-    ["tabs", "500"],
-    ["tabs, all visible", "50"],
-    ["HTTP", "50"],
+    ["browser tabs, no delay, 3 / 0 lost", "50"],
+    ["browser tabs, no delay", "500"],
+    ["browser tabs, no delay, all visible", "50"],
+    ["Node processes, no delay", "50"],
   ]);
 });
 
-test("the README's headline covers every load of each way, also if a middle load is the worst", () => {
-  const runs = [apiRun(8_000, 10), apiRun(4_000, 120, 1_600), apiRun(50, 20), run(50, 60, 40), run(50, 1, 40, true)];
-  expect(headlineTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
-    "| tabs | 50 | 1.50 × | 0.50 × |",
-    "| HTTP | 50–8,000 | 0.25–3.00 × | 0.20–0.50 × |",
+const headlineRows = (...runs: BesideRun[]) => headlineTable({ runs }).replace(/ +/g, " ").split("\n").slice(2);
+
+test("the README's headline gives latency for every sustained load, and throughput for the highest overload", () => {
+  const sustained = [apiRun(50, 20), apiRun(200, 90), apiRun(500, 30, 450)];
+  expect(headlineRows(apiRun(8_000, 900, 1_500), apiRun(4_000, 700, 1_600), ...sustained)).toEqual([
+    "| Node processes, no delay | 50–500 | 20–90 / 40 | 8,000 | 1,500 / 16,000 |",
+  ]);
+});
+
+test("the README's headline gives no latency for a load that only Roundtable sustains", () => {
+  const load = apiRun(500, 10);
+  expect(headlineRows({ ...load, theirs: { ...load.theirs, tps: 449 } })).toEqual([
+    "| Node processes, no delay | none | – | 500 | 500 / 449 |",
+  ]);
+});
+
+test("the README's headline gives no throughput without an overload, and omits runs with all tabs visible", () => {
+  expect(headlineRows(run(50, 60, 40), run(50, 1, 40, true))).toEqual([
+    "| browser tabs, no delay | 50 | 60 / 40 | none | – |",
   ]);
 });
 
@@ -69,7 +83,7 @@ test("the comparison across sites is the first row of the README's headline", ()
     ours: { ...API_FIGURES, finalityMs: { p50: 300, p99: 1 } },
   };
   const [, , first] = headlineTable({ runs: [apiRun(50, 20), far] }).split("\n");
-  expect(first).toMatch(/^\| HTTP, sites 50 ms apart +\| +50 \| +0\.75 × /);
+  expect(first).toMatch(/^\| Node processes, 50 ms apart +\| +50 \| +300 \/ 400 /);
 });
 
 test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {

@@ -71,34 +71,58 @@ export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
   return markdownTable([["way", "offered, tx/s", "p50, ms", "p99, ms", "final, tx/s", "spread, ms"], ...rows]);
 }
 
-/** The README's figures: for each way, the range of the ratios over all its loads. */
+/**
+ * The README's figures. For each way, latency covers the loads that both systems sustain. Under overload, latency
+ * measures only a queue, so the highest such load shows its throughput instead.
+ */
 export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
   const loads = loadsOf(runs).filter(({ visible }) => !visible);
   const rows = WAYS.flatMap((way) => {
     const own = loads.filter((load) => wayOf(load) === way);
     const [first] = own;
     if (first === undefined) return [];
-    const rates = own.map(({ rate }) => rate);
-    const ratios = [p50, tps].map((of) => own.map((load) => compare(runs, load, of).ratio));
-    return [[nameOf(first), range(rates), ...ratios.map((all) => `${range(all, (ratio) => ratio.toFixed(2))} ×`)]];
+    const sustained = own.filter((load) => isSustained(runs, load));
+    const overload = own.findLast((load) => !isSustained(runs, load));
+    return [[nameOf(first), ...latencyCells(runs, sustained), ...throughputCells(runs, overload)]];
   });
   return markdownTable([
-    ["relative to CometBFT", "offered, tx/s", "median latency (lower is better)", "throughput (higher is better)"],
+    ["validators", "sustained load, tx/s", "median latency, ms", "overload, tx/s", "finalized, tx/s"],
     ...rows,
   ]);
 }
 
-function range(values: readonly number[], format = figure): string {
-  const [least, most] = [format(Math.min(...values)), format(Math.max(...values))];
+/** Below 1, because a run's time includes the wait for its last transactions. */
+const SUSTAINED_SHARE_MIN = 0.9;
+const NOT_MEASURED = ["none", "–"] as const;
+
+function isSustained(runs: readonly BesideRun[], load: BesideRun): boolean {
+  const { ours, theirs } = compare(runs, load, tps);
+  return Math.min(ours, theirs) >= SUSTAINED_SHARE_MIN * load.rate;
+}
+
+function latencyCells(runs: readonly BesideRun[], loads: readonly BesideRun[]): readonly string[] {
+  if (loads.length === 0) return NOT_MEASURED;
+  const sides = (["ours", "theirs"] as const).map((side) => range(loads.map((load) => compare(runs, load, p50)[side])));
+  return [range(loads.map(({ rate }) => rate)), sides.join(" / ")];
+}
+
+function throughputCells(runs: readonly BesideRun[], load: BesideRun | undefined): readonly string[] {
+  if (load === undefined) return NOT_MEASURED;
+  const { ours, theirs } = compare(runs, load, tps);
+  return [figure(load.rate), `${figure(ours)} / ${figure(theirs)}`];
+}
+
+function range(values: readonly number[]): string {
+  const [least, most] = [figure(Math.min(...values)), figure(Math.max(...values))];
   return least === most ? least : `${least}–${most}`;
 }
 
 function nameOf(run: BesideRun): string {
-  if (run.way === "sites") return `HTTP, sites ${SITE_DELAY_MS} ms apart`;
-  if (run.way === "far") return `HTTP, sites ${FAR_DELAY_MS} ms apart`;
-  if (run.way === "down") return "sites, one of four stopped";
-  if (run.way === "api") return run.path === "gateway" ? "HTTP, gateway's port" : "HTTP";
-  return run.visible ? "tabs, all visible" : "tabs";
+  if (run.way === "sites") return `Node processes, ${SITE_DELAY_MS} ms apart`;
+  if (run.way === "far") return `Node processes, ${FAR_DELAY_MS} ms apart`;
+  if (run.way === "down") return `Node processes, ${SITE_DELAY_MS} ms apart, one stopped`;
+  if (run.way === "api") return `Node processes, no delay${run.path === "gateway" ? ", gateway's port" : ""}`;
+  return `browser tabs, no delay${run.visible ? ", all visible" : ""}`;
 }
 
 /** A lost transaction has no latency, so a row that hid the losses would look better than its runs were. */
