@@ -37,6 +37,12 @@ describe("the folders in the architecture", () => {
     expect(found).toEqual([]);
   });
 
+  test("begin with the core, which therefore imports neither Ethereum nor the bridge", () => {
+    const rows: string[] = read("docs/internals/architecture.md").match(/^\|[^|\n]+(?=\| core +\|)/gm) ?? [];
+    const firstOptional = Math.min(order.indexOf("lib/evm"), order.indexOf("lib/bridge"));
+    expect(rows.flatMap(codeIn)).toEqual(order.slice(0, firstOptional));
+  });
+
   const product = sources.filter(({ path }) => order.includes(topOf(path)) && !isTestCode(path));
   /** The files that a source imports, or starts as workers. */
   const usedBy = ({ path, text }: (typeof sources)[number]): readonly string[] => [
