@@ -73,7 +73,7 @@ test.each([
   expect(await readArtifact(file)).toEqual({ ok: false, error: expect.stringContaining(reason) });
 });
 
-test("a name is one bounded line without invisible marks", async () => {
+test("a contract name is truncated to one line without invisible characters", async () => {
   const artifact = await read({ ...HARDHAT, contractName: `A\u202e\n${"b".repeat(500)}` });
   expect(artifact.ok && artifact.value.name).toMatch(/^A[ -~]{1,63}…$/);
 });

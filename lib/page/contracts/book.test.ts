@@ -24,7 +24,7 @@ function browser() {
 
 const names = (book: Book) => book.contracts().map(({ name }) => name);
 
-test("contracts survive a reload at their own table, until they are removed or the table is forgotten", () => {
+test("saved contracts are per table, and survive a reload until they or the table are removed", () => {
   const { local, open } = browser();
   const [ada, ben] = [open(), open()];
   ada.add(ADDRESS, { name: "First", abi });

@@ -110,7 +110,7 @@ test("attaches only to an address with code, and notices a result that does not 
   expect(await readResult(provider, query)).toMatchObject({ error: expect.stringContaining("does not fit the ABI") });
 });
 
-test("guestbook.json holds what solc makes of Guestbook.sol", () => {
+test("guestbook.json matches the output of solc for Guestbook.sol", () => {
   const sources = { "Guestbook.sol": { content: readFileSync("lib/page/contracts/testing/Guestbook.sol", "utf8") } };
   const settings = {
     optimizer: { enabled: true },

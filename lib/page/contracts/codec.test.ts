@@ -61,7 +61,7 @@ test.each([
   [encodeErrorResult({ abi, errorName: "Shut" }), "Shut()"],
   ["0x08c379a0" as const, null],
   ["0x" as const, null],
-])("words revert data (%#)", (data, words) => {
+])("formats revert data as a readable reason (%#)", (data, words) => {
   expect(revertWords(data, abiOf(...ERRORS.slice(2)).errors)).toBe(words);
 });
 
@@ -72,6 +72,6 @@ test.each([
     "The call reverts with an error that is not in the ABI: 0x12345678",
   ],
   [{ message: "out of gas" }, "Out of gas."],
-])("words a refusal that has no known reason (%#)", (cause, words) => {
+])("describes a failed call that has no decodable revert reason (%#)", (cause, words) => {
   expect(callRefusal(cause, [])).toBe(words);
 });

@@ -58,7 +58,7 @@ test.each([
   expect(cause.type === "traced" && causeWords(cause, abiOf("error Late(uint256 by)").errors)).toBe(words);
 });
 
-test("a node without the method or the state has no trace, but a silent node is asked again", async () => {
+test("a node that lacks the trace method or the state gives no trace; an unavailable node throws", async () => {
   expect(await readTrace(refusing(-32601), "0x01")).toBeNull();
   expect(await causeAt(refusing(-32000))).toEqual({ type: "pruned" });
   await expect(readTrace(refusing(PROVIDER_CODES.unavailable), "0x01")).rejects.toThrow("refused");

@@ -52,11 +52,11 @@ test.each([
   ["a\n\nb\u0000", "a b\ufffd"],
   [`e${"\u0301".repeat(9)}`, `e${"\u0301".repeat(3)}`],
   ["x".repeat(50_000), `${"x".repeat(12)}…`],
-])("a contract's string is one bounded line without hidden marks (%#)", (text, line) => {
+])("a decoded string is truncated to one line without invisible characters (%#)", (text, line) => {
   expect(decodeString(stringOf(text), 12)).toBe(line);
 });
 
-test("any output of a contract is a short line or nothing", () => {
+test("decoding arbitrary return data as a string gives a short line or null", () => {
   const lengths = fc.oneof(fc.bigInt(0n, 80n), fc.bigInt(0n, 2n ** 256n - 1n));
   fc.assert(
     fc.property(lengths, fc.uint8Array({ maxLength: 80, size: "max" }), (length, bytes) => {

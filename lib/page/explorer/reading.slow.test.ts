@@ -49,7 +49,7 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
   };
 }
 
-test("lists blocks down to block 0, and finds those of each block of the table", async () => {
+test("lists Ethereum blocks down to block 0, and finds the blocks derived from each table block", async () => {
   // Two of these transactions do not fit into one block.
   const { provider, execute, order } = await setUp({ gasLimit: 1_000_000 });
   await execute({ to: BOB.address });
@@ -83,7 +83,7 @@ test("finds the reason of a failure, also one that an earlier transaction of the
 });
 
 test.each(["eth_getBalance", "eth_call"])(
-  "a node that stops at %s is not taken for the chain's response",
+  "if the node disconnects during %s, the read throws instead of returning a result",
   async (at) => {
     const { provider, execute, deploy, outcomeOf } = await setUp();
     const token = await deploy(TOKEN_CODE);

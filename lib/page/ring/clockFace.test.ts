@@ -7,7 +7,7 @@ type Steps = Parameters<typeof viewOf>[0];
 const roundOf = (steps: Steps) => viewOf(steps).rounds[0] as NonNullable<ReturnType<typeof viewOf>["rounds"][number]>;
 const pass = (ms: number) => ({ type: "pass", ms }) as const;
 
-describe("the clock of a round", () => {
+describe("the clock face of a round", () => {
   test.each<[string, Steps, string]>([
     ["a fresh round", [entered()], "clearing 0–0.125, commit 0.125–…"],
     ["after the draw", [entered(), pass(1_999), drawn(2)], "clearing 0–0.125, commit 0.125–0.25, propose 0.25–…"],
@@ -17,12 +17,12 @@ describe("the clock of a round", () => {
       "clearing 0–0.125, commit 0.125–0.25, propose 0.25–0.5, attest 0.5–…",
     ],
     ["a draw that came early", [drawn(2), entered()], "clearing 0–0.125, commit 0.125–0.125, propose 0.125–…"],
-  ])("%s", (_what, steps, expected) => {
+  ])("has one arc per phase: %s", (_what, steps, expected) => {
     const arcs = arcsOf(roundOf(steps)).map(({ kind, from, to }) => `${kind} ${from}–${to ?? "…"}`);
     expect(arcs.join(", ")).toBe(expected);
   });
 
-  test("has every message where it arrived", () => {
+  test("marks each message at its arrival time", () => {
     const round = roundOf([
       entered(),
       pass(1_999),
@@ -39,7 +39,7 @@ describe("the clock of a round", () => {
     ]);
   });
 
-  test("begins at 0 and ends at 1", () => {
+  test("clamps the elapsed fraction of the round to the range 0 to 1", () => {
     const round = roundOf([entered()]);
     expect(fractionOf(round, STARTED_MS - 5)).toBe(0);
     expect(fractionOf(round, STARTED_MS + 60_000)).toBe(1);

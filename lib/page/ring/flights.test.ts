@@ -23,7 +23,7 @@ const message = (kind: string, about: Partial<MessageFact> = {}): TraceEvent => 
   ...about,
 });
 
-describe("flights", () => {
+describe("message animations", () => {
   test.each([
     ["commitment", "", "commit"],
     ["proposal", "", "propose"],
@@ -34,26 +34,26 @@ describe("flights", () => {
     ["transactions", "", "transactions"],
     ["status", "", undefined],
     ["hello", "", undefined],
-  ])("a message %s %s flies as %s", (kind, of, expected) => {
+  ])("a message %s %s is animated as %s", (kind, of, expected) => {
     const flights = createFlights();
     flights.take(departuresOf([message(kind, { of })]), 0);
     expect(flights.current(1)[0]?.kind).toBe(expected);
   });
 
-  test("land after a while and are forgotten", () => {
+  test("are removed after FLIGHT_MS", () => {
     const flights = createFlights();
     flights.take(departuresOf([message("proposal")]), 1_000);
     expect(flights.current(1_000 + FLIGHT_MS - 1)).toHaveLength(1);
     expect(flights.current(1_000 + FLIGHT_MS)).toHaveLength(0);
   });
 
-  test("need a seat at both ends", () => {
+  test("are omitted unless both sender and recipient are validators", () => {
     const flights = createFlights();
     flights.take(departuresOf([message("proposal", { from: null }), message("proposal", { to: null })]), 0);
     expect(flights.current(1)).toEqual([]);
   });
 
-  test("a busy link is one pulse with a count, the others stay as they are", () => {
+  test("on a busy link are merged and counted, without affecting other links", () => {
     const flights = createFlights();
     for (let ms = 0; ms < 200; ms++) flights.take(departuresOf([message("transactions")]), ms);
     flights.take(departuresOf([message("vote", { of: "attest", to: 2 })]), 199);
@@ -64,7 +64,7 @@ describe("flights", () => {
     expect(drawn.filter(({ to }) => to === 2)).toHaveLength(1);
   });
 
-  test("there are never too many", () => {
+  test("are limited to 120 at a time", () => {
     const flights = createFlights();
     for (let at = 0; at < 1_000; at++) flights.take(departuresOf([message("proposal", { to: at % 64 })]), at / 100);
     expect(flights.current(11).length).toBeLessThanOrEqual(120);

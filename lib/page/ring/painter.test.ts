@@ -86,7 +86,7 @@ function stage(frameMs = FRAME_MS) {
 
 const fly = { type: "departures", departures: [{ kind: "propose", from: 0, to: 1 }] } as const;
 
-describe("the painter of the ring", () => {
+describe("the canvas painter of the validator ring", () => {
   test("waits until it knows size, colours and scene", () => {
     const { painter, surface, pass } = stage();
     painter.take({ type: "size", pixels: 500 });
@@ -97,7 +97,7 @@ describe("the painter of the ring", () => {
     expect(pass(100)).toBe(1);
   });
 
-  test("stands still when nothing moves, and draws every frame while a message flies", () => {
+  test("does not repaint a static scene, and paints every frame while a message is animated", () => {
     const { painter, begin, pass, painted } = stage();
     begin(scene({ type: "stands" }));
     expect(pass(1_000)).toBe(1);
@@ -110,7 +110,7 @@ describe("the painter of the ring", () => {
     expect(pass(1_000)).toBeLessThanOrEqual(1);
   });
 
-  test("lets the hand glide by pixels or step with the beat, and leaves it alone when time is up", () => {
+  test("moves the clock hand smoothly or in steps, and stops repainting at the round's deadline", () => {
     const glides = stage();
     glides.begin(scene({ type: "glides" }));
     const steps = stage();
@@ -123,7 +123,7 @@ describe("the painter of the ring", () => {
     expect(glides.painted(), "at the end of its round").toContain("line to 500 278");
   });
 
-  test("ticks by the second in a round of a minute, however it may move", () => {
+  test("repaints the clock hand once a second in a one-minute round, unless playback is faster", () => {
     const long = { enteredAt: 1_000, deadlineMs: 60_000, arcs: [] };
     for (const hand of [{ type: "glides" }, { type: "steps", everyMs: 500 }] as const) {
       const { begin, pass } = stage();
@@ -136,7 +136,7 @@ describe("the painter of the ring", () => {
     expect(hurried.pass(1_600)).toBeGreaterThan(15);
   });
 
-  test("shows the time of a sandbox at its pace", () => {
+  test("moves the clock hand at the sandbox's playback speed", () => {
     const { begin, pass, painted } = stage();
     begin(scene({ type: "glides" }, { time: { displayedMs: 1_000, wallMs: 0, pace: 10 } }));
     pass(160 + FRAME_MS);
@@ -149,7 +149,7 @@ describe("the painter of the ring", () => {
     expect(Number(hand?.split(" ")[2])).toBeLessThan(500);
   });
 
-  test("forgets what flew when a moment is held", () => {
+  test("drops message animations when the view is frozen", () => {
     const { painter, begin, pass, painted } = stage();
     begin(scene({ type: "glides" }));
     painter.take(fly);
@@ -162,7 +162,7 @@ describe("the painter of the ring", () => {
     expect(painted()).not.toContain("rect");
   });
 
-  test("paints messages less often while the page is short of time, so that validators get it", () => {
+  test("lowers the frame rate while the page is busy, to leave CPU time for validators", () => {
     const { painter, begin, pass } = stage();
     const passing = (isBusy: boolean): number => {
       painter.take({ type: "scene", scene: scene({ type: "stands" }, { isBusy }) });
@@ -180,7 +180,7 @@ describe("the painter of the ring", () => {
     expect(passing(false)).toBeGreaterThan(50);
   });
 
-  test("paints no more when its canvas has gone", () => {
+  test("stops painting once closed", () => {
     const { painter, begin, pass } = stage();
     begin(scene({ type: "glides" }));
     painter.take(fly);

@@ -8,7 +8,7 @@ const edges = fc
   .chain((n) => fc.tuple(fc.constant(n), fc.nat({ max: n - 1 }), fc.nat({ max: n - 1 })))
   .filter(([, from, to]) => from !== to);
 
-describe("the ring", () => {
+describe("the layout of the validator ring", () => {
   test("has seat 0 at the top and the others clockwise", () => {
     const [top, right, bottom, left] = [0, 1, 2, 3].map((seat) => seatPoint(seat, 4));
     expect(top?.y).toBeLessThan(right?.y ?? 0);
@@ -16,7 +16,7 @@ describe("the ring", () => {
     expect(bottom?.y).toBeGreaterThan(left?.y ?? 0);
   });
 
-  test("a chord goes from seat to seat, leaves the clock free and stays on the picture", () => {
+  test("a link's curve joins two seats, avoids the clock face and stays within the canvas", () => {
     fc.assert(
       fc.property(edges, fc.double({ min: 0, max: 1, noNaN: true }), ([n, from, to], t) => {
         const chord = chordOf(from, to, n);
@@ -29,7 +29,7 @@ describe("the ring", () => {
     );
   });
 
-  test("there and back is the same line", () => {
+  test("a link has the same curve in both directions", () => {
     fc.assert(
       fc.property(edges, ([n, from, to]) => {
         const [there, back] = [chordOf(from, to, n), chordOf(to, from, n)];

@@ -12,7 +12,7 @@ test.each([
   ["America/New_York", WINTER_MS, "22:04:05", "2026-01-01 22:04:05.006"],
   ["America/New_York", SUMMER_MS, "23:04:05", "2026-07-01 23:04:05.678"],
   ["Asia/Kathmandu", SUMMER_MS, "08:49:05", "2026-07-02 08:49:05.678"],
-])("in %s the moment %d is %s, and the day says when", (zone, atMs, clock, date) => {
+])("in time zone %s, timestamp %d is shown as %s, with the local date", (zone, atMs, clock, date) => {
   vi.stubEnv("TZ", zone);
   expect(clockWords(atMs)).toBe(clock);
   expect(dateWords(atMs)).toBe(date);

@@ -6,7 +6,7 @@ const table = tableOf(4);
 const called = (seat: number) => table.validators[seat]?.name;
 const beta = `9f${"0".repeat(124)}c2`;
 
-test("the draw is told in three sentences, with its numbers", () => {
+test("proposer selection is explained in three sentences, with the actual numbers", () => {
   expect(drawSentences(table, { height: 6, round: 1, beta })).toEqual([
     `It was the turn of ${called(2)} (seat 2) to commit: height 6 − 1 + round 1, mod 4, is 2.`,
     "Its secret key yields exactly one 512-bit random value for this round: 0x9f…c2.",
@@ -21,6 +21,6 @@ test("by the whitepaper's rule the height does not count, and the last seat is n
   expect(drawn).toMatch(/^That value mod 3 is [0-2], so/);
 });
 
-test("without a random value nobody is drawn", () => {
+test("without a VRF output, the explanation omits the sentence about the proposer", () => {
   expect(drawSentences(table, { height: 1, round: 0, beta: null })).toHaveLength(2);
 });

@@ -23,7 +23,7 @@ test("an amount that is not shortened reads back exactly", () => {
   );
 });
 
-test("gas, counts and hashes", () => {
+test("formats gas, counts and shortened hashes", () => {
   expect(gweiWords(875_000_000n)).toBe("0.875 gwei");
   expect(gasWords(21_000, 30_000_000)).toBe("21,000 of 30,000,000 (0.07 %)");
   expect([0, 1, 1000].map((count) => countWords(count, "log"))).toEqual(["0 logs", "1 log", "1,000 logs"]);

@@ -35,8 +35,8 @@ const someTerm: fc.Arbitrary<Term> = fc.oneof(
   }),
 );
 
-describe("a query", () => {
-  test("as it is typed means what it meant", () => {
+describe("an event query", () => {
+  test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(fc.array(someTerm, { maxLength: 6 }), (terms) => {
         const typed = formatQuery(terms);
@@ -46,7 +46,7 @@ describe("a query", () => {
     );
   });
 
-  test("of any characters is understood or refused, never more", () => {
+  test("with arbitrary characters is parsed or rejected, and never throws", () => {
     fc.assert(
       fc.property(fc.string({ maxLength: 80 }), (text) => {
         const parsed = parseQuery(text);
@@ -65,7 +65,7 @@ describe("a query", () => {
     ["type:atest", 0, "got type:atest, want attest"],
     ['seq:1 "open', 6, 'got "open, want a closing quote'],
     ["round:>1,2", 0, "got round:>1,2, want one number after >"],
-  ])("%s is refused with its place and what was wanted", (text, at, detail) => {
+  ])("%s is rejected with the error's position and the expected input", (text, at, detail) => {
     expect(parseQuery(text, SEATS)).toMatchObject({ ok: false, error: { at, detail } });
   });
 
@@ -91,7 +91,7 @@ describe("a query", () => {
     expect(parsed.ok && formatQuery(parsed.value)).toBe(plain);
   });
 
-  test("marks a mistake where it was typed", () => {
+  test("reports an error's position in the original input", () => {
     expect(parseQuery("\u200e“a” Round: two", SEATS)).toMatchObject({ ok: false, error: { at: 5, length: 10 } });
   });
 
@@ -111,7 +111,7 @@ describe("a query", () => {
   });
 });
 
-describe("the events that a query asks for", () => {
+describe("filtering events by a query", () => {
   const vote: TraceFact = {
     type: "message",
     kind: "vote",
@@ -139,12 +139,12 @@ describe("the events that a query asks for", () => {
     ['"refused"', true],
     ["nonsense", false],
     ["seq:1 seat:3", true],
-  ])("%s: %s", (text, want) => {
+  ])("the query '%s' matches a rejected attestation: %s", (text, want) => {
     const parsed = parseQuery(text);
     expect(parsed.ok && event !== undefined && matches(parsed.value, event, TEST_TABLE)).toBe(want);
   });
 
-  test("are found by an id, or its beginning, as it is pasted", () => {
+  test("finds a transaction's events by its ID or ID prefix, in any pasted format", () => {
     const [id, other] = [hexId(0x5a), hexId(0x6b)];
     const facts: readonly TraceFact[] = [
       { type: "pooled", count: 2, ids: [txId(0x6b), txId(0x5a)], own: true, sizes: [9, 9] },
@@ -172,14 +172,14 @@ describe("the events that a query asks for", () => {
     { type: "fault", id: 1, seat: 2, fault: { type: "delay", delayMs: 200 }, sinceMs: 0, untilMs: 1_000 },
     { type: "healed", id: 1, seat: 2, why: "asked" },
   ];
-  test("are found by their type, whichever they are", () => {
+  test("finds every event by its type", () => {
     for (const each of [...numbered(faults), ...manyEvents(200)]) {
       const parsed = parseQuery(`type:${each.type}`);
       expect([each.type, parsed.ok && matches(parsed.value, each, TEST_TABLE)]).toEqual([each.type, true]);
     }
   });
 
-  test("a term and its opposite part them", () => {
+  test("each event matches either a term or its negation, never both", () => {
     const events = manyEvents(500);
     fc.assert(
       fc.property(someTerm, (term) => {

@@ -8,7 +8,7 @@ import { eventLine, isMainEvent } from "./eventWords";
 const quorum = { height: 1, round: 0, signers: [0], signatures: [] };
 const lineOf = (fact: TraceFact) => eventLine({ ...fact, seq: 1, at: 0, causeSeq: null }, tableOf());
 
-describe("events in words", () => {
+describe("event descriptions", () => {
   test.each<[TraceFact, string, string | null]>([
     [entered(1, "nullified"), "Round 1 begins: the previous round was skipped", "#1 round 1"],
     [drawn(2), "Ada committed, Cai is drawn", "#1 round 0"],
@@ -77,9 +77,9 @@ describe("events in words", () => {
       "vote attest from Ben, 180 B",
       "#1 round 0",
     ],
-  ])("%#", (fact, text, place) => expect(lineOf(fact)).toMatchObject({ text, place }));
+  ])("text and round of event %#", (fact, text, place) => expect(lineOf(fact)).toMatchObject({ text, place }));
 
-  test("the story goes without single votes and messages", () => {
+  test("individual votes do not count as main events", () => {
     const telling = (fact: TraceFact) => isMainEvent({ ...fact, seq: 1, at: 0, causeSeq: null });
     expect([drawn(1), proposed(1), peerUp(1), counted("attest", 1)].map(telling)).toEqual([true, true, true, false]);
   });

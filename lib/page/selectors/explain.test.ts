@@ -17,24 +17,24 @@ import { announcement, countdown, explain, plain } from "./explain";
 const said = (steps: Parameters<typeof viewOf>[0], ms: number) =>
   plain(explain(viewOf(steps), STARTED_MS + ms), STARTED_MS + ms);
 
-describe("the sentence", () => {
+describe("the status sentence", () => {
   test.each<[Mode, string]>([
     [{ type: "paused" }, "is paused"],
     [{ type: "halted" }, "has halted"],
     [{ type: "stopped", code: "crash", detail: "got x" }, "has stopped"],
-  ])("of a validator that takes nothing in claims nothing about the present: %j", (mode, words) => {
+  ])("of an inactive validator describes only the last known state: %j", (mode, words) => {
     expect(said([entered(), drawn(2), { type: "mode", mode }], 60_000)).toBe(
       `Your validator ${words}. This was the state in round 0 of #1.`,
     );
   });
 
-  test("guesses nothing while nobody is there to be heard", () => {
+  test("says that the height is unknown while an observer has no peers", () => {
     const watching = (steps: Parameters<typeof viewOf>[0]) => explain(viewOf(steps, { seat: null }), STARTED_MS)[0];
     expect(watching([entered()])).toBe("Connecting to the validators. The table's current height is not known yet.");
     expect(watching([entered(), peerUp(1)])).toBe("The round begins with a wait of ");
   });
 
-  test("takes no height for the present that the table has left", () => {
+  test("shows sync progress instead of the round when the tab is 3 blocks behind", () => {
     const behind = (by: number) => said([entered(), { type: "behind", by }], 1_100);
     expect(behind(3)).toBe("Catching up: 0 of 3 blocks downloaded.");
     expect(behind(2)).toMatch(/^Ada is the committer/);
@@ -141,7 +141,7 @@ describe("the sentence", () => {
     ],
   ])("%s", (sentence, steps, ms) => expect(said(steps, ms)).toBe(sentence));
 
-  test("is said aloud when a round ends, and only then", () => {
+  test("is announced to screen readers only when a round ends", () => {
     const first = viewOf([entered(0), counted("nullify", 1, { reason: 1 })]);
     const second = viewOf([entered(0), counted("nullify", 1, { reason: 1 }), entered(1, "nullified")]);
     const done = viewOf([entered(1), { type: "final", block: block(1, { txCount: 1 }), synced: false }]);
@@ -152,7 +152,7 @@ describe("the sentence", () => {
     expect(announcement(done, done)).toBeNull();
   });
 
-  test("is not said aloud of an empty block, unless a round has failed before it", () => {
+  test("is not announced for an empty block, unless a round failed at that height", () => {
     const before = viewOf([entered(0)]);
     const having = (...blocks: readonly Parameters<typeof block>[]) =>
       viewOf([entered(0), ...blocks.map((of) => ({ type: "final", block: block(...of), synced: false }) as const)]);
@@ -172,6 +172,6 @@ test.each([
   [140, "0.1 s"],
   [3, "0.1 s"],
   [-200, "0.1 s"],
-])("with %i ms left a countdown says %s: never more than there is, and never nothing", (leftMs, words) => {
+])("with %i ms left, a countdown shows %s: rounded down, but never zero", (leftMs, words) => {
   expect(countdown(STARTED_MS + leftMs, STARTED_MS)).toBe(words);
 });

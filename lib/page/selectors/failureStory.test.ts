@@ -19,7 +19,7 @@ test.each([
     5,
     "Cai proposed a block, but it got only 2 of the 3 signatures that it needed. None arrived from Ben and Dee.",
   ],
-] as const)("edge case %#: the cause names who was silent", (facts, reason, cause) => {
+] as const)("edge case %#: the cause of a failed round names the silent validators", (facts, reason, cause) => {
   expect(failureStory(viewOf([entered(), ...facts]))).toBeNull();
   expect(causeAfter(...facts, ...skipped(reason))).toBe(cause);
 });
@@ -29,7 +29,7 @@ function causeAfter(...facts: Parameters<typeof viewOf>[0]): string {
   return failureOf(view, present(view.rounds[0], "the failed round")).cause;
 }
 
-test("the cause does not deny what this tab has seen, nor name what it has not", () => {
+test("the stated cause of a failed round agrees with the messages that this tab received", () => {
   expect(causeAfter(drawn(2), ...skipped(1))).toBe(
     "Ada was the committer, but its VRF commitment did not arrive at the others in time, or they refused it.",
   );
@@ -38,14 +38,14 @@ test("the cause does not deny what this tab has seen, nor name what it has not",
   expect(causeAfter(...skipped(5))).toMatch(/^A validator proposed a block/);
 });
 
-test("the last failure says who is paused", () => {
+test("the explanation of the last failed round names the paused validator", () => {
   const view = viewOf([entered(), drawn(2), ...skipped(2)]);
   expect(failureStory(view, [2])).toMatchObject({ text: "no proposal from Cai. Cai is paused.", isStuck: false });
 });
 
 const TIMED_OUT = [{ type: "pass", ms: 8_000 }, counted("nullify", 0, { reason: 2 })] as const;
 
-test("without a quorum, the round that has timed out is the failed one", () => {
+test("without a quorum, a round that has timed out is reported as failed and stuck", () => {
   const view = viewOf([entered(), drawn(2), ...TIMED_OUT]);
   expect(failureStory(view, [2])).toBeNull();
   expect(failureStory(viewOf([entered(), drawn(2)]), [2], true)).toBeNull();
@@ -102,7 +102,7 @@ test("P5: a commitment that may have been made early for another block is not ca
   expect([0, 1].map(wordsAfter)).toEqual(["an invalid commitment from Ben", "a refused commitment from Ben"]);
 });
 
-test("a refusal counts only against the proposer of the refused block", () => {
+test("a rejected block is blamed only on the validator that proposed it", () => {
   const refused = (code: string, byte = 0x9f) =>
     ({ type: "refused", height: 1, round: 0, blockId: hexId(byte), code, detail: code }) as TraceFact;
   const carried = { ...proposed(3, { round: 1, carriedFrom: 0 }), blockId: hexId(0xb0) } as TraceFact;

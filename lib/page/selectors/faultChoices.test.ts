@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { faultProblem } from "@/lib/trace/fault";
 import { faultChoices, splitOf } from "./faultChoices";
 
-test("every choice is one that a worker takes, and only practice seats are offered lies", () => {
+test("every offered fault is valid, and Byzantine faults are offered only for practice validators", () => {
   for (const n of [1, 2, 4, 16])
     for (const isPractice of [true, false]) {
       const choices = faultChoices({ seat: 0, n, isPractice });
@@ -13,7 +13,7 @@ test("every choice is one that a worker takes, and only practice seats are offer
     }
 });
 
-test("a split whose one side is this page's needs no more than that side", () => {
+test("if this page runs one whole side of a partition, only that side has to cut its links", () => {
   expect(splitOf([0, 1], 4, [0, 1])).toEqual({
     cuts: [
       { seat: 0, seats: [2, 3] },
@@ -24,7 +24,7 @@ test("a split whose one side is this page's needs no more than that side", () =>
   expect(splitOf([0, 1, 2], 4, [3]).cuts).toEqual([{ seat: 3, seats: [0, 1, 2] }]);
 });
 
-test("no message crosses a split but between the seats it names (property)", () => {
+test("a partition cuts every link between its sides, except the reported leaks (property)", () => {
   const tables = fc.integer({ min: 2, max: 9 }).chain((n) => {
     const seats = Array.from({ length: n }, (_, seat) => seat);
     return fc.record({

@@ -14,8 +14,8 @@ import {
 import { blockWords, groundsOf } from "./finality";
 import { linkOf, seatSummaries } from "./seatSummary";
 
-describe("what is called final", () => {
-  test("is verified where this tab has the signatures, else only by descent (P22)", () => {
+describe("a block's finality", () => {
+  test("counts as verified if this tab has the signatures, otherwise as implied by a descendant (P22)", () => {
     expect(groundsOf(block(3))).toBe("verified");
     expect(groundsOf(block(3, { signers: null }))).toBe("descent");
   });
@@ -34,9 +34,9 @@ describe("what is called final", () => {
       block(3, { finalRound: 1, txCount: 1, signers: [0] }),
       "Block 3, 1 transaction, proposed by Ada, final with 1 signature, after 1 failed round",
     ],
-  ])("is said with its grounds", (of, words) => expect(blockWords(of, "Ada")).toBe(words));
+  ])("is described with its evidence", (of, words) => expect(blockWords(of, "Ada")).toBe(words));
 
-  test("is no block before its certificate is here, however many votes are counted", () => {
+  test("is not shown before the certificate arrives, even if all finality votes are counted", () => {
     const votes = [0, 1, 2, 3].map((seat) => counted("finality", seat));
     const view = viewOf([entered(), drawn(2), proposed(2), attestedByQuorum, ...votes]);
     expect(view.blocks).toEqual([]);
@@ -45,17 +45,17 @@ describe("what is called final", () => {
   });
 });
 
-describe("what is unknown", () => {
+describe("a validator whose state is unknown", () => {
   const alone = viewOf([entered()]);
 
   test.each([
-    ["with the server silent", null],
-    ["with the server lost", false],
-  ])("is not drawn as connected %s", (_, online) => {
+    ["before the server responds", null],
+    ["while the server is unreachable", false],
+  ])("is not shown as connected %s", (_, online) => {
     expect(linkOf(alone, 2, { members: [], online })).toBe("unknown");
   });
 
-  test("is no vote, no head and no response time", () => {
+  test("is shown without votes, head block or round-trip time", () => {
     const pictures = seatSummaries(viewOf([entered(), peerUp(1)]), { members: [], online: null });
     for (const { attested, votedFinal, hasCommitted, hasProposed, head, rttMs } of pictures)
       expect([attested, votedFinal, hasCommitted, hasProposed, head, rttMs]).toEqual([
@@ -65,7 +65,7 @@ describe("what is unknown", () => {
       ]);
   });
 
-  test("is the head of a seat whose signature nobody checked here", () => {
+  test("gets no head block from a synced block whose signatures this tab has not verified", () => {
     const view = viewOf([{ type: "final", block: block(1, { signers: null }), synced: true }]);
     expect(seatSummaries(view, { members: [], online: true }).map(({ head }) => head)).toEqual(Array(4).fill(null));
   });

@@ -16,7 +16,7 @@ const { id } = block(2);
 const name = (seat: number) => view.table?.validators[seat]?.name ?? "";
 const found = (text: string) => findsAtOnce(text, view, own).map(keyOf);
 
-describe("what a search finds at once", () => {
+describe("instant search results", () => {
   test.each<[string, readonly string[]]>([
     ["2", ["block 2"]],
     ["Block #2", ["block 2"]],
@@ -31,9 +31,9 @@ describe("what a search finds at once", () => {
     ["pay ada", [MINE]],
     ["nobody", []],
     ["", []],
-  ])("%j", (text, keys) => expect(found(text)).toEqual(keys));
+  ])("for the query %j", (text, keys) => expect(found(text)).toEqual(keys));
 
-  test("each result is listed once, as the first search has it", () => {
+  test("are merged without duplicates, keeping the entry from the first list", () => {
     const short = { type: "transaction", id: MINE, height: 2, line: null } as const;
     const long = { ...short, line: "pay Ada 5" };
     expect(merged([long], [short, { type: "block", height: 1 }])).toEqual([long, { type: "block", height: 1 }]);

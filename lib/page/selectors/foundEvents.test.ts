@@ -18,18 +18,18 @@ const event = (seq: number, life = 1): TraceEvent => ({
 const range = (from: number, until: number, life = 1) =>
   Array.from({ length: until - from + 1 }, (_, at) => event(from + at, life));
 
-describe("what a query finds", () => {
+describe("incremental event search", () => {
   const growing = range(1, 90);
   const missing = [...range(1, 20), ...range(51, 90)];
   test.each([
     ["grows", [growing.slice(0, 40), growing.slice(0, 41), growing]],
-    ["forgets its oldest", [growing.slice(0, 40), growing.slice(30, 60), growing.slice(59)]],
-    ["has forgotten all that was looked at", [growing.slice(0, 40), growing.slice(70)]],
-    ["misses numbers", [missing.slice(0, 25), missing.slice(0, 40), missing.slice(5)]],
-    ["is of another life", [growing, range(1, 25, 2)]],
-    ["begins again with nothing", [growing, [], range(41, 85, 2)]],
-    ["has gone back, and on again beyond where it was", [growing, range(41, 100, 2)]],
-  ])("is each event once, whether a trace %s or is looked through anew", (_what, traces) => {
+    ["drops its oldest events", [growing.slice(0, 40), growing.slice(30, 60), growing.slice(59)]],
+    ["has dropped all searched events", [growing.slice(0, 40), growing.slice(70)]],
+    ["has sequence gaps", [missing.slice(0, 25), missing.slice(0, 40), missing.slice(5)]],
+    ["is from a new session", [growing, range(1, 25, 2)]],
+    ["is cleared and refilled", [growing, [], range(41, 85, 2)]],
+    ["is rewound and then grows past its old end", [growing, range(41, 100, 2)]],
+  ])("matches a full search when the trace %s", (_what, traces) => {
     let found: FoundEvents | null = null;
     for (const trace of traces) {
       found = findEvents(trace, terms, TEST_TABLE, found);
@@ -37,7 +37,7 @@ describe("what a query finds", () => {
     }
   });
 
-  test("of no query is everything", () => {
+  test("returns all events for an empty query", () => {
     expect(findEvents(growing, [], TEST_TABLE, null).found).toBe(growing);
   });
 });

@@ -6,8 +6,8 @@ import { ghostBefore } from "./ghosts";
 const PROPOSED = hexId(0x9f);
 const failing = [entered(), drawn(2), proposed(2), counted("attest", 0), counted("nullify", 1, { reason: 5 })];
 
-describe("the ghost of a failed block", () => {
-  test("stands for the last failed round of the current height, also where no block came", () => {
+describe("the placeholder for a failed block", () => {
+  test("shows the last failed round of the current height, even if no block was proposed", () => {
     expect(ghostBefore(viewOf([entered()]), 1, null)).toBeNull();
     const silent = viewOf([entered(), counted("nullify", 1, { reason: 1 }), entered(1, "nullified")]);
     expect(ghostBefore(silent, 1, null)).toEqual({
@@ -20,7 +20,7 @@ describe("the ghost of a failed block", () => {
     expect(ghostBefore(viewOf([...failing, entered(1, "nullified")]), 1, null)?.blockId).toBe(PROPOSED);
   });
 
-  test("stays where another block took its height, and not where the same was adopted later", () => {
+  test("remains if another block is finalized at its height, but not if the same block is", () => {
     const after = viewOf([
       ...failing,
       entered(1, "nullified"),
@@ -32,7 +32,7 @@ describe("the ghost of a failed block", () => {
     expect(ghostBefore(after, 2, null)).toBeNull();
   });
 
-  test("is none of a block that is carried on", () => {
+  test("is not shown for an attested block that will be proposed again", () => {
     const attested = [0, 1, 2].map((seat) => counted("attest", seat));
     const view = viewOf([entered(), drawn(2), proposed(2), ...attested, attestedByQuorum, entered(1, "nullified")]);
     expect(ghostBefore(view, 1, null)).toBeNull();

@@ -12,12 +12,12 @@ describe("hashes on screen", () => {
     ["ffff", 320],
   ])("the hue of %s… is %i°", (digits, hue) => expect(hueOf(digits.padEnd(64, "0"))).toBe(hue));
 
-  test("are named by their first digits, long numbers by both ends", () => {
+  test("are shortened to their first digits, and long numbers to both ends", () => {
     expect(shortHash("55a393607a9d")).toBe("55a3");
     expect(ends("9f00000000c2")).toBe("0x9f…c2");
   });
 
-  test("a hue is an angle, and a face is symmetric, whatever the hash", () => {
+  test("every hash gives a hue from 0° to 360° and a symmetric identicon", () => {
     fc.assert(
       fc.property(hash, (key) => {
         expect(hueOf(key)).toBeGreaterThanOrEqual(0);
@@ -28,7 +28,7 @@ describe("hashes on screen", () => {
     );
   });
 
-  test("different bits make different faces", () => {
+  test("each 15-bit value gives a different identicon", () => {
     const faces = new Set(
       Array.from({ length: 2 ** 15 }, (_, bits) => JSON.stringify(faceOf(bits.toString(16).padStart(4, "0")))),
     );

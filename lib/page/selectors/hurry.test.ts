@@ -12,11 +12,11 @@ test.each<readonly [string, boolean, readonly number[]]>([
   ["a block every half a second", false, [0, 500, 1_000]],
   ["a block every third of a second", true, [0, 5_000, 5_333, 5_666]],
   ["a pause after quick blocks", false, [0, 100, 200, 3_000]],
-])("%s: hurried is %s", (_, hurried, times) => {
+])("%s: skipping animations is %s", (_, hurried, times) => {
   expect(isHurried(blocksAt(...times))).toBe(hurried);
 });
 
-test("an overloaded page also skips the animations of slower blocks, but not those of a lecture", () => {
+test("an overloaded page skips animations for blocks 0.8 s apart, but not for blocks 4 s apart", () => {
   const [slow, lecture] = [blocksAt(0, 800, 1_600), blocksAt(0, 4_000, 8_000)];
   expect([isHurried(slow), isHurried(slow, true), isHurried(lecture, true)]).toEqual([false, true, false]);
 });
@@ -29,7 +29,7 @@ test.each([
   { name: "a backlog", everyMs: 1_500, isBusy: true, sinceMs: 1_000, waiting: 200, expected: 2_000 },
   { name: "a stalled backlog", everyMs: 100, isBusy: true, sinceMs: 5_000, waiting: 200, expected: undefined },
   { name: "a second after a sync", everyMs: 0, isBusy: true, sinceMs: 1_000, expected: undefined },
-])("$name: the racing interval is $expected", ({ everyMs, isBusy, sinceMs, waiting = 0, expected }) => {
+])("$name: the throttled interval is $expected", ({ everyMs, isBusy, sinceMs, waiting = 0, expected }) => {
   const blocks = Array.from({ length: 11 }, (_, i) => ({ finalAtMs: i * everyMs, txCount: 200 }) as BlockSummary);
   expect(racingIntervalMs({ blocks, pool: { waiting, own: 0, shown: [] } }, 10 * everyMs + sinceMs, isBusy)).toBe(
     expected,

@@ -22,20 +22,20 @@ function marksOf(rounds: number): readonly Mark[] {
 
 const mark = (sign: Mark["sign"], seq: number): Mark => ({ seq, at: seq, seat: 0, sign, column: 0 });
 
-describe("with more marks in sight than are drawn", () => {
-  test("all are drawn while they fit", () => {
+describe("limiting the number of timeline marks", () => {
+  test("keeps all marks while they are within the limit", () => {
     const all = marksOf(55);
     expect(chooseMarks(all, MARKS_MAX)).toEqual({ marks: all, missing: null });
   });
 
-  test("votes go first, all of them, and are counted", () => {
+  test("omits all votes first, and reports their count", () => {
     const all = marksOf(100);
     const { marks, missing } = chooseMarks(all, MARKS_MAX);
     expect(missing).toBe("600 votes");
     expect(marks).toEqual(all.filter(({ sign }) => sign !== "attest" && sign !== "finality"));
   });
 
-  test("the rest is thinned alike from beginning to end, and counted by itself", () => {
+  test("samples the other marks evenly, and reports their omitted count separately", () => {
     const all = marksOf(300);
     const { marks, missing } = chooseMarks(all, MARKS_MAX);
     expect(missing).toBe("1800 votes and 400 other signs");
@@ -53,7 +53,7 @@ describe("with more marks in sight than are drawn", () => {
     [["attest", "commit"], 1, "1 vote"],
     [["attest", "commit", "commit"], 1, "1 vote and 1 other sign"],
     [["commit", "final"], 1, "1 sign"],
-  ] as const)("of %j with room for %i it says: %s", (signs, max, words) => {
+  ] as const)("%j with a limit of %i omits %s", (signs, max, words) => {
     expect(chooseMarks(signs.map(mark), max).missing).toBe(words);
   });
 });

@@ -20,8 +20,8 @@ const memory = () => {
   };
 };
 
-describe("names", () => {
-  test("a made-up name is one that a genesis takes", () => {
+describe("validator names", () => {
+  test("a generated name is valid in a genesis", () => {
     fc.assert(
       fc.property(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (dice) => {
         expect(nameFault(friendlyName(() => dice))).toBeUndefined();
@@ -29,7 +29,7 @@ describe("names", () => {
     );
   });
 
-  test("a person keeps theirs", () => {
+  test("a user's name is stored and reused", () => {
     const remembers = memory();
     const first = ownName(remembers, () => 0.3);
     expect(ownName(remembers, () => 0.9)).toBe(first);
@@ -39,7 +39,7 @@ describe("names", () => {
     expect(ownName(remembers, () => 0.9)).toBe("Am\u00e9lie");
   });
 
-  test("nobody passes for a practice validator, and none of those for somebody", () => {
+  test("a user cannot take a practice validator's name, nor a practice validator a user's name", () => {
     expect(nameFaultWords("Ada (practice)")).toMatch(/practice validators/);
     expect(nameFaultWords("Ada")).toBeUndefined();
     expect(nameFaultWords("\u3164")).toMatch(/visible character/);
@@ -49,7 +49,7 @@ describe("names", () => {
     expect(practiceName(["Ada", "Ben (practice)"])).toBe("Cai (practice)");
   });
 
-  test("of two people with one name each is told with the number of the seat", () => {
+  test("duplicate names are shown with their seat numbers", () => {
     const named = (...names: string[]) => names.map((name) => ({ name }));
     expect(calledIn(named("Ada", "Ben", "Ada (practice)"), 0)).toBe("Ada (seat 0)");
     expect(calledIn(named("Ada", "Ben", "Ada (practice)"), 1)).toBe("Ben");
@@ -58,7 +58,7 @@ describe("names", () => {
     expect(calledIn(undefined, 3)).toBe("seat 3");
   });
 
-  test("a sentence begins with a capital letter, unless somebody writes their name without", () => {
+  test("a seat label is capitalized at the start of a sentence, but a user's lowercase name is not", () => {
     expect(["seat 2", "seat 0 and seat 1", "seat of power", "ada"].map(atStart)).toEqual([
       "Seat 2",
       "Seat 0 and seat 1",
@@ -67,17 +67,17 @@ describe("names", () => {
     ]);
   });
 
-  test("a name that no genesis would take is made anew", () => {
+  test("an invalid stored name is replaced with a generated name", () => {
     const remembers = memory();
     rememberName(remembers, "‮");
     expect(ownName(remembers, () => 0)).toBe("Amber Badger");
   });
 
-  test("where nothing can be stored there is a name all the same", () => {
+  test("a name is generated even without storage", () => {
     expect(ownName(null, () => 0)).toBe("Amber Badger");
   });
 
-  test("practice validators are told apart, and say what they are", () => {
+  test("practice validators get unique names that are marked as practice", () => {
     const names: string[] = [];
     for (let seat = 0; seat < 16; seat++) names.push(practiceName(names));
     expect(new Set(names).size).toBe(16);

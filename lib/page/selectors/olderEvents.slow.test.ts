@@ -23,15 +23,15 @@ function stage(factory: IDBFactory | null = new IDBFactory()) {
   return history;
 }
 
-describe("older events than the list holds", () => {
-  test("are found out of memory and out of the archive, in their order, down to the first", async () => {
+describe("the search for older events", () => {
+  test("reads memory and the archive back to the first event, and returns matches in order", async () => {
     const before = SEGMENT_EVENTS_MAX * 5 + 321;
     const older = await searchOlder(stage(), before, isRare);
     expect(older.from).toBe(1);
     expect(seqs(older.found)).toEqual(seqs(EVENTS.filter((event) => event.seq < before && isRare(event))));
   });
 
-  test("are found a bounded number at once, and the next search goes on from there", async () => {
+  test("returns a bounded page of matches, and the next search continues from there", async () => {
     const history = stage();
     const before = 3 * SEGMENT_EVENTS_MAX + 1;
     const found: TraceEvent[] = [];
@@ -47,7 +47,7 @@ describe("older events than the list holds", () => {
     expect(seqs(found)).toEqual(seqs(EVENTS.slice(0, before - 1)));
   });
 
-  test("are looked for in a bounded part of the history", async () => {
+  test("scans a bounded number of segments per call", async () => {
     const asked: number[] = [];
     const endless = {
       range: () => ({ first: 1, last: 1_000_000 }),
@@ -61,7 +61,7 @@ describe("older events than the list holds", () => {
     expect(older).toEqual({ found: [], from: 900_000 - 10 * PIECES_AT_ONCE_MAX, isLost: false });
   });
 
-  test("end where the archive has lost them", async () => {
+  test("stops and reports a loss where the archive lacks events", async () => {
     const older = await searchOlder(stage(null), 5 * SEGMENT_EVENTS_MAX, isRare);
     expect(older).toMatchObject({ from: 3 * SEGMENT_EVENTS_MAX + 1, isLost: true });
   });

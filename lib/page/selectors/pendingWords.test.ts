@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { block, counted, entered, viewOf } from "@/lib/trace/testing/samples";
 import { pendingWords } from "./pendingWords";
 
-test("the next block is counted until it is final, and fetched where the table is far ahead", () => {
+test("the pending block shows its vote count, or 'being fetched' if the tab is far behind", () => {
   const attested = [0, 1, 2].map((seat) => counted("attest", seat));
   expect(pendingWords(viewOf([entered(), ...attested.slice(1)]))).toBe("attested 2/4");
   expect(pendingWords(viewOf([entered(), ...attested, counted("finality", 1)]))).toBe("final votes 1/4");

@@ -21,7 +21,7 @@ const round = (fromMs: number, [draw, propose, attest, final]: readonly [number,
   ] as const;
 
 describe("the median time of each phase", () => {
-  test("is that of the decided rounds", () => {
+  test("is computed over the finalized rounds", () => {
     const events = at([
       ...round(0, [10, 30, 60, 100]),
       ...round(1_000, [20, 120, 130, 140]),
@@ -37,7 +37,7 @@ describe("the median time of each phase", () => {
     });
   });
 
-  test("leaves out rounds whose beginning was not seen, and counts a phase that was overtaken as none", () => {
+  test("ignores rounds whose start was not seen, and counts a phase whose message came early as 0 ms", () => {
     const final = (ms: number) => [ms, { type: "final", block: block(1), synced: true }] as const;
     expect(phaseTimes(at([final(5)]), 99)).toEqual({
       rounds: 0,

@@ -19,8 +19,8 @@ const own = (byte: number, type: "pooled" | "final"): TraceFact => ({
   status: type === "pooled" ? { type, own: true } : { type, height: 1, index: 0 },
 });
 
-describe("the pool, second by second", () => {
-  test("counts what came in, what became final, and what waited at the end", () => {
+describe("the mempool meter", () => {
+  test("records submitted, finalized and pending transactions for each second", () => {
     const meter = meterOf(
       [100, pooled(3)],
       [900, pooled(2)],
@@ -35,19 +35,19 @@ describe("the pool, second by second", () => {
     ]);
   });
 
-  test("a second that nobody saw is a gap", () => {
+  test("reports a second without events as a gap", () => {
     const seconds = meterOf([0, pooled(1)], [3_000, pooled(1)]).seconds(T0 + 4_000, 60);
     expect(seconds.map(({ submitted }) => submitted)).toEqual([1, null, null, 1]);
   });
 
-  test("measures own transactions from accepted to final", () => {
+  test("measures the latency of local transactions from acceptance to finality", () => {
     const begun = Array.from({ length: 20 }, (_, i) => [i, own(i, "pooled")] as const);
     const done = Array.from({ length: 20 }, (_, i) => [100 + i * 11, own(i, "final")] as const);
     // Latencies of 100, 110 … 290 milliseconds.
     expect(meterOf(...begun, ...done).seconds(T0 + 1_000, 60)).toMatchObject([{ p50: 190, p95: 280 }]);
   });
 
-  test("P23: goes on to measure when more were lost sight of than it waits for", () => {
+  test("P23: still measures latency after 5,000 transactions whose finality it never saw", () => {
     const event = (atMs: number, id: string, status: TxStatus): TraceEvent => ({
       type: "tx",
       id: id as TxId,
@@ -66,7 +66,7 @@ describe("the pool, second by second", () => {
     expect(meter.seconds(T0 + 2_000, 1)).toMatchObject([{ p50: 200, p95: 200 }]);
   });
 
-  test("shows an earlier moment as it was then", () => {
+  test("returns the samples up to a given past time", () => {
     const meter = meterOf([0, pooled(1)], [1_000, pooled(2)], [2_000, pooled(3)]);
     expect(meter.seconds(T0 + 2_000, 60).map(({ submitted }) => submitted)).toEqual([1, 2]);
     expect(meter.seconds(T0 + 3_000, 1).map(({ submitted }) => submitted)).toEqual([3]);

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs, untilUpdateMs } from "./renderInterval";
 
-test("all wait for the same moment, whenever they begin to wait", () => {
+test("waits that start within one render interval end at the same time", () => {
   const begin = 1_800_000_000_123;
   const moments = [0, 1, 250, 376].map((later) => begin + later + untilRenderMs(begin + later));
   expect(new Set(moments)).toEqual(new Set([1_800_000_000_500]));
 });
 
-test("whoever asks at a beat waits for the next one", () => {
+test("a wait that starts exactly on a render tick lasts until the next tick", () => {
   expect(untilRenderMs(4 * RENDER_INTERVAL_MS)).toBe(RENDER_INTERVAL_MS);
 });
 
-test("news wait for what comes with them, and are drawn at a tenth of a second, which every beat is", () => {
+test("updates are batched and aligned to 100 ms ticks, which include every render tick", () => {
   for (const later of [0, 1, 39, 40, 41, 99, 100, 377]) {
     const nowMs = 1_800_000_000_000 + later;
     const waitMs = untilUpdateMs(nowMs);

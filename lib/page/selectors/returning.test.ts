@@ -17,24 +17,24 @@ const told = (facts: readonly TraceFact[], left = LEFT) => {
   return absence === null ? null : absenceWords(absence).replace("This tab was hidden for 4 min: ", "");
 };
 
-describe("coming back to a hidden tab", () => {
-  test("tells what happened meanwhile", () => {
+describe("the summary on returning to a hidden tab", () => {
+  test("gives the time away, the new blocks and the failed rounds", () => {
     const absence = absenceSince(LEFT, view, 240_000);
     expect(absence && absenceWords(absence)).toBe("This tab was hidden for 4 min: 3 blocks, 1 failed round.");
   });
 
-  test("says seconds below a minute", () => {
+  test("gives an absence of less than a minute in seconds", () => {
     expect(absenceWords({ awayMs: 35_900, blocks: 1, failedRounds: 2, isExact: true })).toBe(
       "This tab was hidden for 35 s: 1 block, 2 failed rounds.",
     );
   });
 
-  test("a glance elsewhere, or nothing new, is not worth a word", () => {
+  test("is omitted after a short absence, or if nothing has happened", () => {
     expect(absenceSince(LEFT, view, 19_000)).toBeNull();
     expect(absenceSince({ ...LEFT, height: 4 }, view, 240_000)).toBeNull();
   });
 
-  test("of blocks that are forgotten here it does not claim to know how many rounds they took", () => {
+  test("gives no exact count of failed rounds if the tab lacks the rounds of some blocks", () => {
     const hour = Array.from({ length: 3_600 }, (_, i) => final(i + 1, 1));
     expect(told(hour)).toBe("3599 blocks, at least 50 failed rounds.");
     const calm = Array.from({ length: 60 }, (_, i) => final(i + 1));
@@ -42,7 +42,7 @@ describe("coming back to a hidden tab", () => {
     expect(told([final(1), final(2, 1), final(3, null)])).toBe("2 blocks, at least 1 failed round.");
   });
 
-  test("counts rounds that are over: none that was not entered, and none that had failed before", () => {
+  test("counts only the rounds that failed while the tab was hidden", () => {
     const ahead = { ...counted("attest", 2, { round: 1 }), height: 3 } as TraceFact;
     expect(told([final(1), final(2), entered(0, "decided", 3), ahead])).toBe("1 block, 0 failed rounds.");
     const failing = [final(1), entered(0, "decided", 2), entered(3, "nullified", 2)];

@@ -10,7 +10,7 @@ const HEARSAY = { members: [0, 1, 2, 3].map(memberOf), online: true };
 const sessionOf = (seat: number) => hexId(0x50 + seat);
 const linkedTo = (...seats: number[]) => seats.map(peerUp);
 
-describe("the roster", () => {
+describe("the validator list", () => {
   test("tells where each validator runs, as far as this browser knows", () => {
     const view = viewOf([...linkedTo(1, 2)]);
     const wheres = (local: ReadonlySet<string> | null) => rosterOf(view, HEARSAY, local).map(({ where }) => where);
@@ -18,7 +18,7 @@ describe("the roster", () => {
     expect(wheres(null)).toEqual(["you", "unknown", "unknown", "unknown"]);
   });
 
-  test("P12: knows another's head by its verified votes, and nothing of who never voted", () => {
+  test("P12: derives a peer's head from its verified votes, and shows no head if it never voted", () => {
     const view = viewOf([
       entered(),
       { type: "final", block: block(1), synced: false },
@@ -34,7 +34,7 @@ describe("the roster", () => {
     ]);
   });
 
-  test("who is linked but silent is neither online nor out of this browser", () => {
+  test("counts a connected but silent local validator as in this browser, but not as online", () => {
     const view = viewOf([...linkedTo(1, 2, 3), entered(), { type: "pass", ms: 7_000 }, heard(2)]);
     const rows = rosterOf(view, HEARSAY, new Set([1, 3].map(sessionOf)));
     expect(rows.map(({ status }) => status)).toEqual(["validating", "not voting", "connected", "not voting"]);
@@ -42,7 +42,7 @@ describe("the roster", () => {
     expect(health).toMatchObject({ seats: [0, 2], spare: -1, here: { all: 3, online: 1 } });
   });
 
-  test("says what each does in the round", () => {
+  test("shows each validator's role in the round", () => {
     const view = viewOf([entered(), drawn(2), counted("attest", 1), counted("nullify", 3)]);
     expect(rosterOf(view, HEARSAY, null).map(({ role }) => role)).toEqual([
       "committed",
@@ -53,7 +53,7 @@ describe("the roster", () => {
   });
 });
 
-describe("how much may still be lost", () => {
+describe("the remaining fault tolerance", () => {
   const healthWith = (seats: readonly number[], local: readonly number[] | null) => {
     const view = viewOf(linkedTo(...seats));
     const sessions = local === null ? null : new Set(local.map(sessionOf));
@@ -71,12 +71,12 @@ describe("how much may still be lost", () => {
       "2 of 4 seats are in this browser: the table stops if this browser closes",
     ],
     [[], null, "2 more are needed: rounds will fail", null],
-  ] as const)("linked to %j, of which %j are here", (seats, local, spare, browser) => {
+  ] as const)("with links to seats %j, of which %j run in this browser", (seats, local, spare, browser) => {
     const health = healthWith(seats, local);
     expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
   });
 
-  test("who only watches counts those that the server sees, and without it says that the rest is unknown", () => {
+  test("an observer counts the validators that the server lists, or only its peers if the server is down", () => {
     const view = viewOf([peerUp(1), peerUp(2)], { seat: null });
     const health = healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null);
     expect([health.seats.length, spareWords(health)]).toEqual([4, "can lose 1 more"]);
@@ -89,7 +89,7 @@ describe("how much may still be lost", () => {
     expect([alone.seats.length, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
   });
 
-  test("a watcher whose links all lead to stopped validators claims nothing of the others", () => {
+  test("an observer whose peers have all stopped voting shows the other validators as unknown", () => {
     const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "pass", ms: 15_000 }], { seat: null });
     expect(rosterOf(view, HEARSAY, null).map(({ status }) => status)).toEqual([
       "unknown",

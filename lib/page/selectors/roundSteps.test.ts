@@ -34,7 +34,7 @@ const FINAL = [
 const FINAL_WORDS = "Ada, Ben and Cai voted for finality. Block #1 is final.";
 const told = (view: View, last = view) => roundSteps({ first: view, events: [], view, hasFailed: view !== last }, last);
 
-test("P28: a round whose block changes the seats names those who had them", () => {
+test("P28: a round whose block changes the validator set is described with the old set's names", () => {
   const seated: TraceFact = { type: "seated", from: 2, seat: 0, validators: tableOf(5).validators.slice(1), peers: [] };
   expect(told(viewOf([...ATTESTED, ...FINAL, seated])).steps.at(-1)?.text).toBe(FINAL_WORDS);
 });

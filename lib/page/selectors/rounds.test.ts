@@ -21,7 +21,7 @@ const failing = (...steps: Parameters<typeof viewOf>[0]) => {
   return round === undefined ? undefined : failureOf(view, round);
 };
 
-describe("rounds in words", () => {
+describe("round descriptions", () => {
   test.each<[string, Parameters<typeof viewOf>[0]]>([
     ["no commitment from Ada", [counted("nullify", 1, { reason: 1 }), counted("nullify", 2, { reason: 1 })]],
     ["no proposal from Cai", [drawn(2), counted("nullify", 1, { reason: 2 }), counted("nullify", 3, { reason: 6 })]],
@@ -42,9 +42,9 @@ describe("rounds in words", () => {
     ],
     ["the others had skipped it", [counted("nullify", 1, { reason: 6 })]],
     ["the others had skipped it", []],
-  ])("P10: %s", (words, steps) => expect(failing(...steps)?.words).toBe(words));
+  ])("P10: a failure reads: %s", (words, steps) => expect(failing(...steps)?.words).toBe(words));
 
-  test("P11: a round that was attested and left says which votes were missing", () => {
+  test("P11: a round that was attested but not finalized reports too few finality votes", () => {
     const attested = [0, 1, 2].map((seat) => counted("attest", seat));
     const words = failing(drawn(2), proposed(2), ...attested, attestedByQuorum, counted("finality", 0))?.words;
     expect(words).toBe("only 1 of 3 finality votes");
@@ -65,7 +65,7 @@ describe("rounds in words", () => {
     ).toMatchObject({ height: 2 });
   });
 
-  test("a tally counts seats, not votes, and names who is missing", () => {
+  test("a tally counts each validator once, and lists the validators that have not voted", () => {
     const view = viewOf([
       entered(),
       drawn(2),
@@ -78,7 +78,7 @@ describe("rounds in words", () => {
     expect(tally).toEqual({ count: 2, need: 3, of: 4, isReached: false, missing: [1, 3] });
   });
 
-  test("nobody is missing before a vote is due, nor once there are enough", () => {
+  test("no validator is listed as missing before its vote is due, or once there is a quorum", () => {
     const attested = [drawn(2), proposed(2), ...[0, 1, 2].map((seat) => counted("attest", seat))];
     const said = (steps: Parameters<typeof viewOf>[0], isOver = false) => {
       const view = viewOf([entered(), ...steps]);
@@ -98,18 +98,18 @@ describe("rounds in words", () => {
     expect(said([...begun, attestedByQuorum], true)[0]).toBe("a quorum signed; this tab saw fewer votes");
   });
 
-  test("P11: votes for finality that came after the round are not said to have been too few", () => {
+  test("P11: a quorum of finality votes in a failed round is reported as late, not as too few", () => {
     const votes = [0, 1, 2, 3].flatMap((seat) => [counted("attest", seat), counted("finality", seat)]);
     expect(failing(drawn(2), proposed(2), ...votes, attestedByQuorum)?.words).toBe("the finality votes came too late");
   });
 
-  test("a vote of a round that nobody here entered does not make it the current one", () => {
+  test("a vote for a round that this tab has not entered does not change the current round", () => {
     const view = viewOf([entered(0), counted("nullify", 3, { round: 1 })]);
     expect(failedRounds(view)).toEqual([]);
     expect(phaseOf(view, STARTED_MS + 2)).toBe("clearing");
   });
 
-  test("a round that this tab jumped over has the committer of the rule, and no end that this tab knows", () => {
+  test("a round that this tab jumped over has its scheduled committer, and is not reported as failed", () => {
     const jump = [entered(0), counted("attest", 3, { round: 1 }), entered(2)] as const;
     const now = viewOf(jump);
     expect(now.rounds.map(({ committer }) => committer)).toEqual([0, 1, 2]);
@@ -119,11 +119,11 @@ describe("rounds in words", () => {
     }
   });
 
-  test("a vote of a round that nobody here entered fails none of a height that is over", () => {
+  test("a vote for a round that this tab never entered adds no failed round to a finalized height", () => {
     expect(viewOf([entered(0), counted("nullify", 3, { round: 1 }), entered(0, "decided", 2)]).failed).toEqual([]);
   });
 
-  test("P14: a table at rest waits for nobody until a block is due", () => {
+  test("P14: an idle table is not shown as waiting for a proposal until a block is due", () => {
     const idle = viewOf([IDLE, drawn(2)]);
     const entered = STARTED_MS + 1;
     expect(phaseOf(idle, entered + 59_999)).toBe("rest");

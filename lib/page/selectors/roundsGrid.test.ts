@@ -52,7 +52,7 @@ test("a round that decides after this tab left it has not failed", () => {
   expect(heads(viewOf([...HEALTHY, entered(1, "nullified"), final(1)]), 9)).toEqual(["1/0 final"]);
 });
 
-test("blocks alone, as after a reload, show only what they prove", () => {
+test("with blocks but no recorded votes, as after a reload, the grid shows only what the blocks prove", () => {
   const view = viewOf([final(1), final(2, { finalRound: 1 }), final(3, { finalRound: null, signers: null })]);
   expect(heads(view, 9)).toEqual(["1/0 final", "2/0 failed", "2/1 final", "3/null final"]);
   expect(firstCells(view)).toEqual(["propose finality", "finality", "finality", ""]);
@@ -60,12 +60,12 @@ test("blocks alone, as after a reload, show only what they prove", () => {
   expect(rowsOf(view, 1)[1]).toMatchObject({ note: "paused", lastVote: 2 });
 });
 
-test("a paused validator's gap begins after its last vote", () => {
+test("a paused validator is shown as paused from the height after its last vote", () => {
   const view = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
   expect(rowsOf(view, 3)[3]).toMatchObject({ note: "paused since #2", since: 2, lastVote: 1 });
 });
 
-test("a held round shows a validator as paused only within its gap", () => {
+test("a past round shows a paused validator as paused only after the validator's last vote", () => {
   const live = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
   expect(pausedAt(viewOf(HEALTHY), live, [2, 3])).toEqual([]);
   expect(pausedAt(viewOf([...HEALTHY, ...decided(1)]), live, [2, 3])).toEqual([3]);
@@ -79,7 +79,7 @@ test("marks and buttons follow a validator to its new seat", () => {
   expect(rowsOf(viewOf(before), 1, view).map(({ control }) => control?.seat ?? null)).toEqual([null, null, 1, null]);
 });
 
-test("a held round stays in sight, and the grid stands still once its height is decided", () => {
+test("a selected round stays visible, and the grid freezes once that height is finalized", () => {
   const open = viewOf(HEALTHY);
   const next = viewOf([...HEALTHY, ...decided(1)]);
   const late = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
@@ -114,7 +114,7 @@ test("a missing vote is called not needed only if its validator is known to foll
   expect(cellsOfDee(viewOf(facts), NOBODY)).toEqual([""]);
 });
 
-test("a pause begins where the page saw it begin, and keeps its gap after Resume", () => {
+test("a pause is marked from the height at which the page saw it start, and stays marked after Resume", () => {
   const [paused, resumed] = [
     [1, 2, 3],
     [1, 2, 3, 4, 5],
@@ -126,14 +126,14 @@ test("a pause begins where the page saw it begin, and keeps its gap after Resume
   expect(cellsOfDee(resumed, NOBODY, gaps)).toEqual(["attest spareFinality", spare, "paused", "paused", spare]);
 });
 
-test("a pause that the page has not seen shows as the gap around a missed turn", () => {
+test("a validator that missed its turn is marked as stopped between its last and next votes", () => {
   const missed = [{ ...counted("nullify", 1), height: 4 } as TraceFact, entered(1, "nullified", 4)];
   const after = [final(4, { finalRound: 1 }), entered(0, "decided", 5), final(5, { signers: [0, 1, 3] })];
   const view = viewOf([...LINKED, ...HEALTHY, ...[1, 2, 3].flatMap(decided), ...missed, ...after]);
   expect(gapsAroundMissedTurns(view)).toEqual([{ signingKey: keyOf(3), from: 2, to: 4, mark: "stopped" }]);
 });
 
-test("columns that a person aims at keep their places and their votes, however far the table runs on", () => {
+test("frozen grid columns keep their positions and votes while the chain advances", () => {
   const drawn = gridColumns(viewOf([...HEALTHY, ...decided(1)]), 3);
   const later = (blocks: number) =>
     viewOf([...HEALTHY, ...Array.from({ length: blocks }, (_, at) => decided(at + 1)).flat()]);

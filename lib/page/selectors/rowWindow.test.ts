@@ -6,14 +6,14 @@ const SIGHT_PX = 700;
 const ROW_PX = 56;
 const at = (rows: number, abovePx: number) => rowWindow(rows, ROW_PX, { abovePx, sightPx: SIGHT_PX });
 
-describe("a long list", () => {
-  test("renders what is in sight and a little more, each line at its place", () => {
+describe("a virtualized list", () => {
+  test("renders the visible rows plus a margin, at the correct offset", () => {
     expect(at(100_000, 56_000)).toEqual({ heightPx: 5_600_000, first: 994, until: 1_019, topPx: 994 * ROW_PX });
     expect(at(3, 0)).toEqual({ heightPx: 168, first: 0, until: 3, topPx: 0 });
     expect(at(0, 0)).toEqual({ heightPx: 0, first: 0, until: 0, topPx: 0 });
   });
 
-  test("can be scrolled from its first line to its last, also where a browser could not draw it as high as it is", () => {
+  test("scrolls to its last row even if its full height exceeds the browser's limit", () => {
     const rows = 10_000_000;
     const { heightPx } = at(rows, 0);
     expect(heightPx).toBeLessThan(17_800_000);
@@ -23,7 +23,7 @@ describe("a long list", () => {
     expect(end.topPx + (end.until - end.first) * ROW_PX).toBeCloseTo(heightPx, 3);
   });
 
-  test("covers all that is in sight, with as many lines whatever its length", () => {
+  test("fills the viewport with a bounded number of rows, whatever its length", () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: 50_000_000 }), fc.double({ min: 0, max: 1, noNaN: true }), (rows, part) => {
         const { heightPx } = at(rows, 0);

@@ -29,15 +29,15 @@ const standIns = (approvals: readonly { seat: number; vouched: boolean }[], isAw
   away: isAway ? [{ seat: 1, sinceMs: STARTED_MS }] : [],
 });
 
-describe("P31: of seats that change hands a page tells", () => {
-  test("nothing while everybody is here and nobody waits", () => expect(told([])).toEqual([]));
+describe("P31: the notice about validator set changes", () => {
+  test("is absent if all validators are online and no newcomer waits", () => expect(told([])).toEqual([]));
 
-  test("validators who would stand in", () => {
+  test("names a newcomer that is waiting for a seat", () => {
     const [news] = told([standIns([], false)]);
     expect(news).toEqual(["Eve is waiting for a seat. A new seat needs the approval of 3 of 4 validators.", 4]);
   });
 
-  test("the one thing to press when another validator has begun a change", () => {
+  test("offers the matching action when another validator has begun a change", () => {
     const asking = (seat: number): TraceFact => ({
       type: "standIns",
       standIns: [{ ...EVE, seat, approvals: [word(1)] }],
@@ -49,7 +49,7 @@ describe("P31: of seats that change hands a page tells", () => {
     expect(told([asking(1)])).toEqual([["Eve is taking over the seat of Ben. Vouch if you know Eve.", "handover"]]);
   });
 
-  test("one new seat at a time, because a vouch for a second newcomer would replace the first", () => {
+  test("offers one new seat at a time, because a vouch for a second newcomer would replace the first", () => {
     const eve = { ...EVE, seat: 4, approvals: [] };
     const fay = { ...eve, name: "Fay", signingKey: hexId(8) as PublicKey };
     const own = { isVouched: true, vouchedFor: 4, approvals: [word(0)] };
@@ -65,7 +65,7 @@ describe("P31: of seats that change hands a page tells", () => {
     ]);
   });
 
-  test("no choice that cannot succeed", () => {
+  test("offers no action if too few validators are online for the change", () => {
     const down = (seat: number): TraceFact => ({
       type: "peerDown",
       peer: `peer ${seat}`,
@@ -85,19 +85,19 @@ describe("P31: of seats that change hands a page tells", () => {
     [[word(2)], 2, "In 8 min Eve takes over, if 1 more person vouches."],
     [[word(2), word(3)], 5.5, "In 5 min Eve takes over."],
     [[word(2), word(3)], 11, "Eve takes over."],
-  ])("who is away, and what has to happen: %j after %d min", (approvals, afterMin, words) => {
+  ])("says when an offline validator is replaced: approvals %j after %d min", (approvals, afterMin, words) => {
     expect(told([standIns(approvals, true)], { afterMs: afterMin * MINUTE_MS })).toEqual([
       [`Ben is offline. ${words}`, 1],
     ]);
   });
 
-  test("that a table without a time for it wants a quorum of clicks", () => {
+  test("asks for a quorum of approvals if the table has no timeout for offline validators", () => {
     expect(told([standIns([], true)], { awayMs: 0 })).toEqual([
       ["Ben is offline. Eve takes over as soon as 3 validators agree.", 1],
     ]);
   });
 
-  test("who has which seat since when", () => {
+  test("names a seat's new validator and its first height", () => {
     const { validators } = tableOf();
     const after = validators.map((each, seat) => (seat === 1 ? { name: "Eve", signingKey: EVE.signingKey } : each));
     const seated: TraceFact = {
@@ -111,7 +111,7 @@ describe("P31: of seats that change hands a page tells", () => {
   });
 });
 
-test("P28: what was done before a change was done by the former owner", () => {
+test("P28: at heights before a validator set change, a seat has its former validator's name", () => {
   const { validators } = tableOf();
   const after = validators.map((each, seat) => (seat === 1 ? { name: "Eve", signingKey: EVE.signingKey } : each));
   const seated: TraceFact = { type: "seated", from: 101, seat: 0, validators: after, peers: [] };

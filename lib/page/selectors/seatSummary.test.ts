@@ -17,8 +17,8 @@ import { isShort, isSilent, linkOf, onlineOf, type SeatLink, seatSummaries, seat
 
 const nobody = { members: [], online: true };
 
-describe("a seat as it is drawn", () => {
-  test("shows its part in the round and nothing that this tab has not seen", () => {
+describe("a validator's displayed status", () => {
+  test("includes only the actions in the round that this tab has seen", () => {
     const view = viewOf([
       peerUp(2),
       entered(),
@@ -37,7 +37,7 @@ describe("a seat as it is drawn", () => {
     ]);
   });
 
-  test("is called absent only after the first links had time to be made", () => {
+  test("becomes offline only after a grace period for the first connections", () => {
     const since = (ms: number) => {
       const view = viewOf([peerUp(2), entered(), drawn(1), { type: "pass", ms }]);
       return { ...view, beganAt: STARTED_MS };
@@ -53,7 +53,7 @@ describe("a seat as it is drawn", () => {
     expect(linkOf({ ...since(2_000), seat: null }, 1, nobody)).toBe("away");
   });
 
-  test("P14: nobody was silent because the table was idle", () => {
+  test("P14: does not become silent while the table is idle and no block is due", () => {
     const rest = [peerUp(1), IDLE, heard(1), { type: "pass", ms: 20_000 }] as const;
     expect(linkOf(viewOf(rest), 1, nobody)).toBe("linked");
     // Until an empty block is due nobody has to say anything.
@@ -63,12 +63,12 @@ describe("a seat as it is drawn", () => {
     expect(linkOf(viewOf([...rest, EXITED_IDLE, { type: "pass", ms: 20_000 }]), 1, nobody)).toBe("suspect");
   });
 
-  test("who is called by the seat alone is named once", () => {
+  test("does not repeat the seat number if that is also the validator's name", () => {
     const [summary] = seatSummaries(viewOf([]), nobody);
     expect(summary && seatWords({ ...summary, name: "seat 0" })).toBe("Seat 0, you");
   });
 
-  test("a seat has the head it is known to have voted for, and no other", () => {
+  test("has as its head the last final block that the validator is known to have voted for", () => {
     const heads = (signers: readonly number[] | null) =>
       seatSummaries(viewOf([{ type: "final", block: block(1, { signers }), synced: false }]), nobody).map(
         ({ head }) => head !== null,
@@ -89,14 +89,14 @@ describe("a seat as it is drawn", () => {
   });
 
   test.each<[string, SeatLink, Parameters<typeof linkOf>[2]]>([
-    ["the server says that it is here", "reported", { members: [memberOf(1)], online: true }],
-    ["the server says nothing of it", "away", { members: [memberOf(3)], online: true }],
-    ["the server is not there", "unknown", { members: [memberOf(1)], online: false }],
+    ["the server lists the validator", "reported", { members: [memberOf(1)], online: true }],
+    ["the server does not list the validator", "away", { members: [memberOf(3)], online: true }],
+    ["the server is unreachable", "unknown", { members: [memberOf(1)], online: false }],
   ])("without a link, and %s: %s", (_what, link, serverPresence) => {
     expect(linkOf(viewOf([entered()]), 1, serverPresence)).toBe(link);
   });
 
-  test("who has just come back is not called cut off before its links had time to be made", () => {
+  test("is connecting, not unreachable, for a grace period after the validator rejoins", () => {
     const linkAfter = (ms: number, issuedAtMs: number) =>
       linkOf(viewOf([entered(), { type: "pass", ms }]), 1, {
         members: [{ ...memberOf(1), issuedAtMs: STARTED_MS + issuedAtMs }],
@@ -108,7 +108,7 @@ describe("a seat as it is drawn", () => {
     expect(linkAfter(60_000, 600_000)).toBe("reported");
   });
 
-  test("who only watches wants few links: a seat without one is present, and not cut off", () => {
+  test("is present for an observer that has no link to the validator, if the server lists it", () => {
     const view = viewOf([entered(), peerUp(2)], { seat: null });
     expect(linkOf(view, 1, { members: [memberOf(1)], online: true })).toBe("present");
     expect(linkOf(view, 1, { members: [], online: true })).toBe("away");
@@ -122,7 +122,7 @@ describe("a seat as it is drawn", () => {
     [true, ["self", "linked", "reported", "reported"]],
     [false, ["self", "linked", "linking", "away"]],
     [true, ["self", "linking", "away", "away"]],
-  ])("fewer than three are here: %s of %j", (short, links) => expect(isShort(links, 3)).toBe(short));
+  ])("a quorum of 3 is missing: %s for %j", (short, links) => expect(isShort(links, 3)).toBe(short));
 
   test.each([
     ["validating", { type: "validating" }, 3],
@@ -130,11 +130,11 @@ describe("a seat as it is drawn", () => {
     ["listening", { type: "listening", heard: 0, needed: 2 }, 2],
     ["amnesiac", { type: "amnesiac", heard: 0, needed: 2 }, 2],
     ["halted", { type: "halted" }, 2],
-  ] as const)("its own seat takes part as long as it votes: %s", (_what, mode, online) => {
+  ] as const)("counts the local validator as online only while it votes: %s", (_what, mode, online) => {
     expect(onlineOf(["self", "linked", "linked", "suspect"], { mode })).toBe(online);
   });
 
-  test("a link is believed whatever the server says", () => {
+  test("is connected if a link exists, whatever the server reports", () => {
     expect(linkOf(viewOf([peerUp(1)]), 1, { members: [], online: true })).toBe("linked");
     expect(linkOf(viewOf([]), 0, { members: [], online: false })).toBe("self");
   });
@@ -143,7 +143,7 @@ describe("a seat as it is drawn", () => {
     linkOf(viewOf([peerUp(1), entered(), ...steps]), 1, nobody);
   const pass = (ms: number) => ({ type: "pass", ms }) as const;
 
-  test("P13: a validator that is not heard for as long as it takes one to say something is silent, linked or not", () => {
+  test("P13: becomes silent if no valid message arrives in time, even while the link is up", () => {
     expect(linkAfter(pass(6_900))).toBe("linked");
     expect(linkAfter(pass(7_100))).toBe("suspect");
     expect(linkAfter(pass(7_100), heard(1))).toBe("linked");
@@ -151,18 +151,18 @@ describe("a seat as it is drawn", () => {
     expect(linkAfter(pass(4_000), heard(1, false), heard(2), pass(3_100))).toBe("suspect");
   });
 
-  test("the wait for an empty block is no silence, also when a transaction has just arrived", () => {
+  test("does not become silent during the wait for an empty block, even if a transaction just arrived", () => {
     const view = viewOf([peerUp(1), entered(), pass(6_500)]);
     const table = view.table && { ...view.table, params: { ...view.table.params, idleMs: 4_000 } };
     expect(linkOf({ ...view, table, pool: { ...view.pool, waiting: 1 } }, 1, nobody)).toBe("linked");
   });
 
-  test("P13: long after the deadline Status is rare, and that is no silence", () => {
+  test("P13: allows longer gaps between Status messages long after the round's deadline", () => {
     expect(linkAfter(pass(40_000), heard(1), pass(20_000))).toBe("linked");
     expect(linkAfter(pass(20_000), heard(1), pass(40_000))).toBe("suspect");
   });
 
-  test("who reads nothing itself says of nobody that it is silent", () => {
+  test("does not become silent because the local validator is or was paused", () => {
     const paused = [{ type: "mode", mode: { type: "paused" } }, pass(60_000)] as const;
     expect(linkAfter(...paused)).toBe("linked");
     expect(linkAfter(...paused, { type: "mode", mode: { type: "validating" } })).toBe("linked");

@@ -34,7 +34,7 @@ test("a final round has each signer of its certificate once", () => {
   expect(shownAt(900, NEXT).finality?.map(({ seat }) => seat)).toEqual([1, 0, 2]);
 });
 
-test("the headline says who drew whom, and stays until the next round is shown", () => {
+test("the headline names the committer and the proposer, and stays until the next round is shown", () => {
   expect(shownAt(0, [entered()]).headline).toBe("Block 1: Ada is due to draw the proposer.");
   expect(shownAt(0, [entered(), { type: "mode", mode: { type: "paused" } }]).headline).toBe("");
   expect(shownAt(0, [entered(), drawn(0)]).headline).toBe("Block 1: Ada drew itself as the proposer.");

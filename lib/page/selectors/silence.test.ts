@@ -9,8 +9,8 @@ const final = (height: number, finalRound = 0): TraceFact => ({
   synced: false,
 });
 
-describe("the seat to silence", () => {
-  test("commits next, and is never the one through which the page looks", () => {
+describe("the validator chosen for a pause demo", () => {
+  test("is the next committer, but never the page's own validator", () => {
     const chosen = (height: number, seat: number) => nextToSilence(viewOf([entered(0, "decided", height)], { seat }));
     expect([1, 2, 3, 4, 5].map((height) => chosen(height, 0))).toEqual([1, 2, 3, 1, 1]);
     expect(chosen(1, 1)).toBe(2);
@@ -18,21 +18,21 @@ describe("the seat to silence", () => {
   });
 });
 
-describe("a silence", () => {
+describe("a paused validator", () => {
   const begun = [entered(), drawn(2), proposed(2), final(1), entered(0, "decided", 2)];
   const silence = silenceOf(viewOf([entered(), drawn(2)]), 1);
 
   test.each<[string, readonly TraceFact[], object]>([
     ["has no effect before its turn", [entered(), drawn(2)], { type: "before", who: "Ben" }],
     ["is waited for in its turn to commit", begun, { type: "awaited", who: "Ben" }],
-    ["and in its turn to propose", [entered(), drawn(1)], { type: "awaited", who: "Ben" }],
+    ["is waited for in its turn to propose", [entered(), drawn(1)], { type: "awaited", who: "Ben" }],
   ])("%s", (_, facts, stage) => {
     expect(silenceStage(viewOf(facts), silence)).toEqual(stage);
   });
 
   const failing = [entered(), drawn(1), ...[0, 2, 3].map((seat) => counted("nullify", seat, { reason: 2 }))];
 
-  test("makes a round fail, and the next one decides", () => {
+  test("makes its round fail, and the next round finalizes the block", () => {
     const failed = [...failing, entered(1, "nullified")];
     expect(silenceStage(viewOf(failed), silence)).toEqual({ type: "failed", height: 1, why: "Ben was paused" });
     expect(silenceStage(viewOf([...failed, final(1, 1)]), silence)).toEqual({
@@ -42,7 +42,7 @@ describe("a silence", () => {
     });
   });
 
-  test("is not blamed for what failed before it, nor for another's fault", () => {
+  test("is not blamed for earlier failures, or for another validator's fault", () => {
     const failed = viewOf([...failing, entered(1, "nullified")]);
     expect(silenceStage(failed, silenceOf(failed, 3))).toEqual({ type: "before", who: "Dee" });
     expect(silenceStage(failed, { seat: 3, height: 1, round: 0 })).toMatchObject({ why: "no proposal from Ben" });

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { block, counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
 import { failedWords, silencesOf } from "./silences";
 
-describe("rounds that failed, and whose silence it was", () => {
-  test("are counted by the seat that had to act", () => {
+describe("failed rounds", () => {
+  test("are attributed to the validator that missed its turn", () => {
     const view = viewOf([
       entered(0),
       counted("nullify", 1, { reason: 1 }),
@@ -25,7 +25,7 @@ describe("rounds that failed, and whose silence it was", () => {
     });
   });
 
-  test("are counted without a cause where this tab was not there", () => {
+  test("are counted without a cause if this tab did not observe them", () => {
     const view = viewOf([{ type: "final", block: block(1, { finalRound: 3 }), synced: true }]);
     expect(silencesOf(view)).toEqual({
       rounds: 4,
@@ -42,6 +42,6 @@ test.each([
   [1, 1, "The last round failed"],
   [2, 0, "None of the last 2 rounds failed"],
   [50, 1, "1 of the last 50 rounds failed"],
-])("%i rounds, of which %i failed", (rounds, failed, words) =>
+])("summarizes %i rounds, of which %i failed", (rounds, failed, words) =>
   expect(failedWords({ rounds, failed, skipped: 0 })).toBe(words),
 );

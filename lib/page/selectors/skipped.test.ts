@@ -19,7 +19,7 @@ const failure: TraceFact[] = [
 const skipping = [...failure, drawn(2, 1)];
 const skipped: TraceFact[] = [...skipping, { type: "skipped", height: 1, round: 1, seat: 2 }, entered(2, "nullified")];
 
-test("the first failure is explained and announced as any other", () => {
+test("the first round that a silent leader misses is announced as an ordinary failure", () => {
   expect(announcement(viewOf(failure.slice(0, 3)), viewOf(failure))).toBe(
     "Round 0 of block 1 failed: no proposal from Cai.",
   );
@@ -40,7 +40,7 @@ test("the scrubber stops at the failure, and not at the skipped round", () => {
   expect(events.reduce(pushMark, []).map(({ afterFailure }) => afterFailure)).toEqual([false, true, false]);
 });
 
-test("a seat is silent until it is heard again", () => {
+test("a validator counts as silent until its next message arrives", () => {
   expect(
     [skipped, [...skipped, { type: "heardAgain", seat: 2 } as const]].map((it) => silentSeats(viewOf(it))),
   ).toEqual([1, 0]);

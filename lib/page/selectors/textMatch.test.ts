@@ -26,7 +26,7 @@ describe("a text within a payload", () => {
 
   test.each(["", " ", "a", "\u200b\u200ba"])("%j is too short", (text) => expect(matcherOf(text)).toBeNull());
 
-  test("a long text is read quickly", () => {
+  test("a query of 200,000 quotation marks does not hang the matcher", () => {
     expect(finds(`${'"'.repeat(200_000)}x`, "y")).toBe(false);
   });
 });

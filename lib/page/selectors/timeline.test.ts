@@ -66,7 +66,7 @@ describe("a timeline", () => {
     ["nullified", 0, 3, "left", "ended: a later round was skipped"],
     ["attested", 0, 2, "left", "ended: a later round is attested"],
     ["restart", 1, 1, "left", "cut short by a restart"],
-  ] as const)("says of a round no more than is known when another begins: %s, after %i comes %i", (...of) => {
+  ] as const)("labels a round by why the next began: cause %s, from round %i to %i", (...of) => {
     const [cause, before, round, outcome, words] = of;
     const next: TraceFact = { ...ENTERED, round, cause };
     const { columns } = timelineOf(events({ ...ENTERED, round: before }, next), TEST_TABLE, 1);
@@ -76,7 +76,7 @@ describe("a timeline", () => {
     ]);
   });
 
-  test("has one column for a round whose clock began anew when the table was woken", () => {
+  test("has one column for a round whose timer restarted when the table left idle mode", () => {
     const roused = { ...ENTERED, cause: "roused" } as const;
     const { columns } = timelineOf(
       events(ENTERED, roused, { ...ENTERED, round: 1, cause: "nullified" }),
@@ -87,12 +87,12 @@ describe("a timeline", () => {
     expect(timelineOf(events(roused), TEST_TABLE, 1).columns).toHaveLength(1); // Its beginning is not kept any more.
   });
 
-  test("says why a round failed also after events that the page was not sent", () => {
+  test("says why a round failed, even after a gap in the event sequence", () => {
     const late = STORY.map((event, i) => (i === 0 ? event : { ...event, seq: event.seq + 20_000 }));
     expect(timelineOf(late, TEST_TABLE, 1).columns[0]?.words).toBe("✕ no commitment from Ada");
   });
 
-  test("has a mark in the lane of each who did something", () => {
+  test("marks each action in the lane of the validator that acted", () => {
     expect(timeline.marks.map(({ seat, sign, column }) => [seat, sign, column])).toEqual([
       [1, "failed", 0],
       [2, "failed", 0],
@@ -104,22 +104,22 @@ describe("a timeline", () => {
     ]);
   });
 
-  test("shows who was gone, and since when", () => {
+  test("shows which validator was offline, and since when", () => {
     expect(timeline.stretches).toEqual([{ seat: 0, type: "offline", fromMs: 5_000, untilMs: null }]);
   });
 
   const up = (peer: string): TraceFact => ({ type: "peerUp", peer, seat: 2, session: peer });
   const down = (peer: string, code: LinkDownCode): TraceFact => ({ type: "peerDown", peer, seat: 2, code, detail: "" });
   test.each([
-    ["is linked anew before the old link is broken", [up("old"), up("new"), down("old", "replaced")]],
-    ["is linked anew before the other side breaks the old link", [up("old"), up("new"), down("old", "closed")]],
-    ["was linked anew before the first event that is kept", [down("old", "replaced"), entered(0)]],
-    ["had an older link, which broke later, before that event", [up("new"), down("old", "silent")]],
-  ] as const)("does not show as gone who %s", (_which, facts) => {
+    ["reconnects before the old link is closed", [up("old"), up("new"), down("old", "replaced")]],
+    ["reconnects and then closes the old link", [up("old"), up("new"), down("old", "closed")]],
+    ["reconnected before the oldest retained event", [down("old", "replaced"), entered(0)]],
+    ["has a new link and loses a link that predates the trace", [up("new"), down("old", "silent")]],
+  ] as const)("does not show a validator as offline if it %s", (_which, facts) => {
     expect(timelineOf(events(...facts), TEST_TABLE, 0).stretches).toEqual([]);
   });
 
-  test("shows as gone who has no link left, until there is one again, also after this validator's own restart", () => {
+  test("shows a validator as offline only while it has no link, even across a local restart", () => {
     const began: TraceFact = { type: "began", table: TEST_TABLE, seat: 0, tip: BEFORE_ALL.tip, logSize: 0, blocks: [] };
     const story = [
       up("a"),
@@ -163,7 +163,7 @@ describe("a timeline", () => {
     for (const { column } of any.marks) expect(any.columns[column]).toBeDefined();
   });
 
-  test("keeps something in sight, wherever it is moved and however it is scaled", () => {
+  test("keeps the viewport on the trace after any pan or zoom", () => {
     fc.assert(
       fc.property(
         fc.constantFrom<Scale>("true", "aligned", "order"),
@@ -180,7 +180,7 @@ describe("a timeline", () => {
     );
   });
 
-  test("stays where it is while the trace grows at its end and is forgotten at its beginning", () => {
+  test("keeps its scroll position while new events are added and old events are dropped", () => {
     const trace = manyEvents(3_000);
     const before = timelineOf(trace.slice(0, 2_000), TEST_TABLE, 0);
     const after = timelineOf(trace.slice(500), TEST_TABLE, 0);
@@ -195,7 +195,7 @@ describe("a timeline", () => {
     expect(edgeOf(anchorAt(0, before, "aligned"), after)).toBe(0);
   });
 
-  test("shows a moment of the past in sight, with what led to it, in every scale", () => {
+  test("scrolls to a past time and shows the period before it, in every scale", () => {
     for (const scale of ["true", "aligned", "order"] as const) {
       const whole = extentOf(timeline, scale);
       const placeIn = (ms: number) => {
@@ -209,7 +209,7 @@ describe("a timeline", () => {
     }
   });
 
-  test("in order, gives a round's votes equal steps inside their column, however close they came", () => {
+  test("in the 'order' scale, spaces a round's votes evenly in their column, whatever their timing", () => {
     // One vote came before its round, one at the round's start, two together, and one after the round's end.
     const times = [-5, 0, 1_990, 1_991, 1_991, 1_999, 2_040];
     const marks = times.map((at, seq) => ({ seq, at, seat: 0, sign: "attest", column: 0 }) as const);
@@ -219,7 +219,7 @@ describe("a timeline", () => {
     expect(places.map((place) => Math.round(100 * place))).toEqual([14, 28, 42, 56, 56, 70, 84]);
   });
 
-  test("finds the moment of a place again", () => {
+  test("converts a time to a position and back, in every scale", () => {
     for (const scale of ["true", "aligned", "order"] as const)
       for (const ms of [1_000, 3_200, 7_500, 9_900])
         expect(Math.abs(momentAt(whereIs(ms, timeline, scale), timeline, scale) - ms)).toBeLessThanOrEqual(100);

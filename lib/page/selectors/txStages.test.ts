@@ -32,12 +32,12 @@ describe("the stages of a transaction", () => {
     ]);
   });
 
-  test("are known without their times to a tab that came later", () => {
+  test("have no times in a tab that got the block by sync", () => {
     const stages = txStages(eventsOf(final(true)), ID, ITS, null, VALIDATORS);
     expect(stages.map(({ atMs }) => atMs)).toEqual([null, null, null, null]);
   });
 
-  test("begin with the submission where it was submitted, and wait without a block", () => {
+  test("start with the submission in the submitting tab, and have no time until they are reached", () => {
     const own = { submittedAt: 900, doneAt: { proposed: 1_900 } };
     const stages = txStages([], ID, null, own, VALIDATORS);
     expect(stages.map(({ words, sinceMs }) => [words, sinceMs])).toEqual([

@@ -4,8 +4,8 @@ import { counted, entered } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered } from "@/lib/trace/testing/testFacts";
 import { CHANGES_MAX, changesOf } from "./viewDiff";
 
-describe("what an event changed", () => {
-  test("is told field by field", () => {
+describe("the diff between two views", () => {
+  test("lists each changed field", () => {
     const [begin, vote] = numbered([entered(0), counted("attest", 2)]);
     if (begin === undefined || vote === undefined) throw new Error("two events");
     const before = reduce(BEFORE_ALL, begin);
@@ -16,7 +16,7 @@ describe("what an event changed", () => {
     });
   });
 
-  test("is nothing where the view stayed, and never more than can be read", () => {
+  test("is empty for equal views, and has at most CHANGES_MAX entries", () => {
     expect(changesOf(BEFORE_ALL, BEFORE_ALL)).toEqual([]);
     const far = manyEvents(2_000).reduce(reduce, BEFORE_ALL);
     expect(changesOf(BEFORE_ALL, far).length).toBeLessThanOrEqual(CHANGES_MAX);

@@ -43,7 +43,7 @@ describe("why a round failed", () => {
     ]);
   });
 
-  test("those who followed others do not outvote who saw it", () => {
+  test("a directly observed reason takes priority over nullify votes that only follow other votes", () => {
     const followers = [0, 3].map((seat) => counted("nullify", seat, { reason: 6 }));
     const found = why(
       entered(0),
@@ -55,14 +55,14 @@ describe("why a round failed", () => {
     expect(found).toMatchObject({ reason: 2, seat: 1 });
   });
 
-  test("P4: whose turn it was is known of a round that these events do not begin with", () => {
+  test("P4: names the committer even if the events lack the start of the round", () => {
     expect(why(...givenUp(1))).toMatchObject({ words: "no commitment from Ada", seat: 0 });
     const jumped = [1, 2, 3].map((seat) => counted("nullify", seat, { round: 1, reason: 1 }));
     const seen = numbered([entered(0), ...jumped, entered(2, "nullified")]);
     expect(whyFailed(seen, 1, 1, TEST_TABLE)).toMatchObject({ words: "no commitment from Ben", seat: 1 });
   });
 
-  test("tells what is known of the silent seat", () => {
+  test("mentions the silent validator's lost link and injected faults", () => {
     const down: TraceFact = { type: "peerDown", peer: "p", seat: 0, code: "silent", detail: "" };
     const fault: TraceFact = { type: "fault", id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: 9 };
     const found = why(down, fault, entered(0), ...givenUp(1));
@@ -70,7 +70,7 @@ describe("why a round failed", () => {
     expect(found?.steps).toContainEqual({ text: "Ada had injected faults: paused.", seq: 2 });
   });
 
-  test("tells the faults still at work, and nothing of a link that was replaced", () => {
+  test("mentions only active faults, and does not report a replaced link as down", () => {
     const fault = (id: number, type: "pause" | "lie"): TraceFact => ({
       type: "fault",
       id,
@@ -100,7 +100,7 @@ describe("why a round failed", () => {
     ]);
   });
 
-  test("a round that was not given up has not failed", () => {
+  test("gives no explanation for a round that was not abandoned", () => {
     expect(why(entered(0), drawn(1), counted("attest", 1))).toBeNull();
     expect(why(entered(0), counted("nullify", 1))).toBeNull();
     expect(whyFailed(events(entered(0), ...givenUp(1)), 7, 0, TEST_TABLE)).toBeNull();

@@ -32,19 +32,19 @@ function viewWith(agenda: Partial<AgendaView> = {}, facts: readonly TraceFact[] 
 const table = present(viewWith().table, "a table");
 const pending = (motion: Motion) => viewWith({ motions: [{ id: hexId(1), motion, seats: [1], obstacle: null }] });
 
-describe("the form of an amendment", () => {
-  test("asks only for the values that differ, so that it agrees with the command", () => {
+describe("the amendment form", () => {
+  test("includes only the changed values, as the CLI command does", () => {
     const draft = draftOf(table, { ...EMPTY_FORM, values: { roundMs: " 2000 ", idleMs: `${PARAMS.idleMs}` } });
     expect(draft).toMatchObject({ value: { amendment: amend("roundMs", 2_000).amendment } });
   });
 
-  test("takes a key on each line, also from Windows", () => {
+  test("accepts one key per line, including with CRLF line endings", () => {
     const added = { readers: `\r\n${KEY.toUpperCase()}\r\n`, submitters: "" };
     const changes = [{ name: "readers", after: "listed" }, { name: `reader ${KEY}` }];
     expect(draftOf(table, { ...EMPTY_FORM, added })).toMatchObject({ value: { changes } });
   });
 
-  test.each(["", "soon", "-1", "1.5", "1"])("says what is wrong with a round of %j", (roundMs) => {
+  test.each(["", "soon", "-1", "1.5", "1"])("rejects a roundMs of %j with a reason", (roundMs) => {
     expect(draftOf(table, { ...EMPTY_FORM, values: { roundMs } })).toEqual({
       ok: false,
       error: expect.stringMatching(/got .*want /),
@@ -52,7 +52,7 @@ describe("the form of an amendment", () => {
   });
 });
 
-test("a peer's invalid amendment has no changes, and its text cannot disguise itself", () => {
+test("a peer's invalid amendment lists no changes, and bidi controls in its text are escaped", () => {
   const [card] = motionCards(pending(amend("round\u202eMs", 1)));
   expect(card).toMatchObject({ changes: [], obstacle: expect.stringContaining('"round\\u202eMs"') });
 });
@@ -80,12 +80,12 @@ test("a pending amendment names the request that an approval would replace, and 
   expect(card?.older).toBe(table.validators[3]?.name);
 });
 
-test("a pending removal warns that f falls", () => {
+test("a pending validator removal warns that the fault tolerance f decreases", () => {
   const key = present(table.validators[2], "a seat").signingKey;
   expect(motionCards(pending({ type: "remove", key }))[0]?.notes.join()).toContain("Warning: f falls from 1 to 0.");
 });
 
-test("the news and the events tell an amendment from a removal", () => {
+test("notices and event descriptions distinguish an amendment from a validator removal", () => {
   const params = { ...PARAMS, roundMs: 2_000 };
   const seated = { type: "seated", from: 5, seat: 0, peers: [], params } as const;
   const amended = { ...seated, validators: table.validators, paramsBefore: PARAMS };
@@ -101,7 +101,7 @@ test("the news and the events tell an amendment from a removal", () => {
   ]);
 });
 
-test("a block that only contains an amendment is not said to amend the table", () => {
+test("a block is shown as amending the table only if its seed is stamped with the parameters", () => {
   const change = { ...amend("roundMs", 2_000), before: hexId(2) as SetHash, until: 9 };
   const body = [changeTransaction({ change, consent: NO_CONSENT, approvals: [] })];
   const withSeed = (seedAfter: Seed) => amendedBy({ header: { seedAfter } as Header, body });

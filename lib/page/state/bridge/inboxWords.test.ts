@@ -15,6 +15,6 @@ test.each<readonly [Partial<InboxRow>, string, string]>([
   [{ call: undefined }, "unknown", "does not have the call's result"],
   [{ stage: "refundable" }, "void", "The portal froze"],
   [{ stage: "refundable", mint: 1n }, "refundable", "1 ETH"],
-])("the words of inbox row %#", (changes, state, detail) => {
+])("describes the state and details of a bridge inbox entry (%#)", (changes, state, detail) => {
   expect(inboxWords({ ...FORCED, ...changes }, OWN, 4)).toEqual({ state, detail: expect.stringContaining(detail) });
 });

@@ -27,7 +27,7 @@ describe("preferences", () => {
     expect(written.map((text) => readPreferences(holding(text)))).toMatchObject([{ motion: "off", prune: true }]);
   });
 
-  test("own keys are read as far as they are keys", () => {
+  test("valid shortcut keys and column settings are loaded, and malformed values are dropped", () => {
     expect(readPreferences(holding('{"notify":true,"prune":true,"keys":{"share":"x","live":5}}'))).toMatchObject({
       notify: true,
       prune: true,
@@ -46,7 +46,7 @@ describe("preferences", () => {
     ["full", true, "full"],
     ["reduced", false, "reduced"],
     ["off", false, "off"],
-  ])("%s with a system that reduces: %s → %s", (motion, reduces, level) => {
+  ])("motion setting %s with prefers-reduced-motion %s gives %s", (motion, reduces, level) => {
     expect(motionLevel(motion, reduces)).toBe(level);
   });
 });

@@ -34,7 +34,7 @@ function stage() {
 }
 
 describe("timers of a page", () => {
-  test("that are due at the same moment are one timer, whenever they began", () => {
+  test("share one browser timer if they are due at the same time", () => {
     const { timers, waiting, pass } = stage();
     const done: string[] = [];
     timers.after(100, () => done.push("a"));
@@ -49,7 +49,7 @@ describe("timers of a page", () => {
     expect(done).toEqual(["a", "b", "c", "later"]);
   });
 
-  test("called off leave the others, and the last of them the browser's timer", () => {
+  test("are cancelled individually, and cancelling the last also clears the browser timer", () => {
     const { timers, waiting, pass } = stage();
     const done: string[] = [];
     const stopA = timers.after(10, () => done.push("a"));
@@ -64,7 +64,7 @@ describe("timers of a page", () => {
     expect(waiting).toEqual([]);
   });
 
-  test("may call each other off while they run, and begin anew", () => {
+  test("can cancel and start other timers from a callback", () => {
     const { timers, pass } = stage();
     const done: string[] = [];
     let stopB = () => {};
@@ -80,7 +80,7 @@ describe("timers of a page", () => {
     expect(done).toEqual(["a", "again"]);
   });
 
-  test("do not take each other down: what one throws is reported by itself", () => {
+  test("still run if another callback throws, and the error is rethrown separately", () => {
     const { timers, pass } = stage();
     const done: string[] = [];
     timers.after(10, () => {

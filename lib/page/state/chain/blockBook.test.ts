@@ -22,8 +22,8 @@ function book(tip = Number.POSITIVE_INFINITY) {
   return { asked, ...createBlockBook(ask) };
 }
 
-describe("the book of final blocks", () => {
-  test("asks for a block once, and knows its line of the list from then on", async () => {
+describe("the cache of final blocks", () => {
+  test("requests a block once, and then also serves its summary row", async () => {
     const { asked, block, row } = book();
     expect(row(7)).toBeUndefined();
     expect((await block(7))?.header.height).toBe(7);
@@ -38,7 +38,7 @@ describe("the book of final blocks", () => {
     expect(asked).toEqual([1, 1]);
   });
 
-  test("P23: keeps few whole blocks, and more of their lines", async () => {
+  test("P23: evicts whole blocks when full, and serves their summary rows", async () => {
     const { asked, block, row } = book();
     for (let height = 1; height <= 30; height++) await block(height);
     await block(30);

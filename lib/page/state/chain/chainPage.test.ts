@@ -11,8 +11,8 @@ const pages: fc.Arbitrary<ChainPage> = fc.oneof(
   fc.constant({ type: "file" as const }),
 );
 
-describe("what is open in the chain, in the address", () => {
-  test("is read as it was written", () => {
+describe("the chain page parameter in the URL", () => {
+  test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(pages, (page) => {
         expect(parseChainPage(formatChainPage(page))).toEqual(page);
@@ -20,7 +20,7 @@ describe("what is open in the chain, in the address", () => {
     );
   });
 
-  test.each(["", "b", "b-1", "b1.2", "p3", `p3.${ID}0`, `b3.${ID}`, "files"])("%j is nothing", (text) => {
+  test.each(["", "b", "b-1", "b1.2", "p3", `p3.${ID}0`, `b3.${ID}`, "files"])("%j is rejected", (text) => {
     expect(parseChainPage(text)).toBeNull();
   });
 

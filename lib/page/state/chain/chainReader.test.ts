@@ -25,14 +25,14 @@ async function heightsRead(read: ReturnType<typeof chain>["read"], from: number,
 
 const fallingTo = (from: number, until = 1) => Array.from({ length: from - until + 1 }, (_, i) => from - i);
 
-describe("reading a chain from its end", () => {
-  test("gives every block once, and takes a question for hundreds of small ones", async () => {
+describe("reading a chain backwards from the tip", () => {
+  test("returns every block once, and fetches hundreds of small blocks per request", async () => {
     const { questions, read } = chain(10_000, 256);
     expect(await heightsRead(read, 10_000)).toEqual(fallingTo(10_000));
     expect(questions.length).toBeLessThan(10_000 / 256 + 6);
   });
 
-  test("gives those that are there where nobody has the ones before them", async () => {
+  test("returns the available blocks when older blocks are unavailable", async () => {
     const questions: string[] = [];
     const blocks: AskBlocks = async (from, count) => {
       questions.push(`${from}+${count}`);
@@ -45,7 +45,7 @@ describe("reading a chain from its end", () => {
     expect(questions.length).toBeLessThan(256 + 20);
   });
 
-  test("asks for few at first, and for those before them while these are used", async () => {
+  test("starts with a small batch, and prefetches the next older batch", async () => {
     const { questions, read } = chain(10_000, 256);
     await read(10_000);
     expect(questions).toEqual(["9985+16", "9953+32"]);
@@ -53,13 +53,13 @@ describe("reading a chain from its end", () => {
     expect(questions).toHaveLength(2);
   });
 
-  test("asks for no more large blocks than a response holds, or hardly", async () => {
+  test("reduces the batch size when only a few large blocks fit in a response", async () => {
     const { questions, read } = chain(1_000, 3);
     expect(await heightsRead(read, 1_000)).toEqual(fallingTo(1_000));
     expect(questions.slice(6).every((question) => Number(question.split("+")[1]) <= 6)).toBe(true);
   });
 
-  test("says what is not there", async () => {
+  test("returns null for a height above the tip", async () => {
     const { read } = chain(5, 256);
     expect(await read(8)).toBeNull();
   });

@@ -72,24 +72,24 @@ async function search(text: string) {
 
 const transaction = (height: number, line: string | null) => ({ type: "transaction", id: txOf(height), height, line });
 
-describe("the search in the chain", () => {
+describe("chain search", () => {
   test.each<[string, string, readonly object[]]>([
     ["a word of a payload, in either letter case", "LEMONS", [transaction(7, payloadOf(7))]],
-    ["several words as they stand there", " for the lemons ", [transaction(7, payloadOf(7))]],
+    ["an exact phrase", " for the lemons ", [transaction(7, payloadOf(7))]],
     ["the beginning of a block's id", hexId(9).slice(0, 12), [{ type: "block", height: 9 }]],
     ["a block's id as it is pasted", `0x${hexId(9).toUpperCase()}`, [{ type: "block", height: 9 }]],
     ["the beginning of a transaction's id", txOf(3), [transaction(3, null)]],
-    ["nothing", "limes", []],
+    ["a word that no payload has", "limes", []],
     ["one letter, which every payload has", "a", []],
-  ])("finds by %s", async (_what, text, wanted) => {
+  ])("handles a query for %s", async (_what, text, wanted) => {
     expect((await search(text)).found).toEqual(wanted);
   });
 
-  test("asks for no block where a whole id of a transaction says where it is", async () => {
+  test("fetches no block when the query is a full transaction ID", async () => {
     expect(await search(txOf(12))).toEqual({ found: [transaction(12, null)], asked: [] });
   });
 
-  test("begins with the newest, and reads no further than somebody wants", async () => {
+  test("starts at the newest block, and stops when the caller needs no more results", async () => {
     const { asked, source } = chainOf();
     const results = searchChain("load", source, () => true);
     const heights: unknown[] = [];
@@ -107,13 +107,13 @@ describe("the search in the chain", () => {
     expect(looked).toHaveLength(5);
   });
 
-  test("looks at later blocks only, where those before them were searched", async () => {
+  test("reads only newer blocks if the older blocks were already searched", async () => {
     const { asked, source } = chainOf();
     expect(await searchChain("limes", source, () => true, TIP - 30).next()).toMatchObject({ done: true });
     expect(asked.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 30 }, (_, i) => TIP - 29 + i));
   });
 
-  test("finds the next text without asking for a block again", async () => {
+  test("answers a second query from its cache, and fetches only the matching block", async () => {
     const { asked, source } = chainOf();
     for await (const _ of searchChain("limes", source, () => true));
     expect(asked).toHaveLength(TIP);

@@ -3,8 +3,8 @@ import { createChainTexts, type SearchedBlock } from "./chainTexts";
 
 const blockOf = (chars: number): SearchedBlock => ({ hashes: [], txIds: [], texts: ["x".repeat(chars)] });
 
-describe("the texts of a chain", () => {
-  test("are kept of the newest blocks, within their bound", () => {
+describe("the cache of searchable block texts", () => {
+  test("keeps the newest blocks within its size limit", () => {
     const texts = createChainTexts(30);
     for (const height of [5, 4, 3, 2]) texts.add(height, blockOf(10));
     expect([5, 4, 3, 2].map((height) => texts.block(height) !== undefined)).toEqual([true, true, true, false]);
@@ -14,7 +14,7 @@ describe("the texts of a chain", () => {
     expect(texts.block(4)).toBeDefined();
   });
 
-  test("leave out a block that alone exceeds the bound, and count one only once", () => {
+  test("skips a block larger than the limit, and counts a block that is added twice only once", () => {
     const texts = createChainTexts(30);
     texts.add(9, blockOf(31));
     expect(texts.block(9)).toBeUndefined();

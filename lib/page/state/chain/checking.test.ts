@@ -24,10 +24,10 @@ function sessionOf(): Session {
 }
 
 test.each<readonly [string, Receipt, boolean, string]>([
-  ["of the tab's chain holds", receiptOf(chain, 1, 0), true, "own chain"],
-  ["of another past by former validators fails", receiptOf(forged, 1, 0), false, "own chain"],
-  ["of a height that only they have signed fails", receiptOf(forged, 3, 0), false, "own chain"],
-  ["of another table is checked by itself", receiptOf(foreign, 1, 0), true, "place"],
+  ["from the tab's chain verifies", receiptOf(chain, 1, 0), true, "own chain"],
+  ["from a fork signed by former validators fails", receiptOf(forged, 1, 0), false, "own chain"],
+  ["for a height that only former validators signed fails", receiptOf(forged, 3, 0), false, "own chain"],
+  ["from another table is verified without the tab's chain", receiptOf(foreign, 1, 0), true, "place"],
 ])("P34: a receipt %s", async (_what, receipt, holds, lastStep) => {
   const names: string[] = [];
   const verdict = await checkProof({ session: sessionOf() }, receipt, ({ name }) => names.push(name));

@@ -14,8 +14,8 @@ const written = (pathname: string, query: string) => {
   return [address.pathname, `${address.search}`];
 };
 
-describe("the address of a block or a transaction", () => {
-  test("is read as it was written", () => {
+describe("the URL of a block or a transaction", () => {
+  test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(places, (place) => {
         expect(placeIn(pathOf(place).slice(1).split("/"))).toEqual(place);
@@ -39,7 +39,7 @@ describe("the address of a block or a transaction", () => {
     ["", null],
   ])("%j is %j", (path, place) => expect(placeIn(path.split("/"))).toEqual(place));
 
-  test("is the query of the Chain view inside the page, and gives way to another view", () => {
+  test("maps to the Chain view's query parameters, and loses its path in other views", () => {
     expect(`${queryIn(`${TABLE}/block/14`, new URLSearchParams("sel=b14"))}`).toBe("sel=b14&v=chain&page=b14");
     expect(`${queryIn(TABLE, new URLSearchParams("v=lab"))}`).toBe("v=lab");
     expect(written(`${TABLE}/block/14`, "v=chain&page=b15&sel=b15")).toEqual([`${TABLE}/block/15`, "sel=b15"]);
@@ -55,7 +55,7 @@ describe("the address of a block or a transaction", () => {
     expect(placeOfLink("12", "7QK4MZ2X")).toBeNull();
   });
 
-  test("names its table, and takes no seat", () => {
+  test("includes the network ID, and is distinguished from a link for joining the table", () => {
     const { pathname, hash } = new URL(placeUrl("http://host", "7QK4MZ2X", ID, { type: "block", height: 12 }));
     expect([pathname, hash, isPlace(pathname)]).toEqual([`${TABLE}/block/12`, `#${ID}`, true]);
     expect([TABLE, `${TABLE}/`, `${TABLE}/block`, "/sandbox"].map(isPlace)).toEqual([false, false, false, false]);

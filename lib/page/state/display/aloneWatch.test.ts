@@ -44,7 +44,7 @@ function page(steps: Parameters<typeof viewOf>[0]) {
   };
 }
 
-test("who comes back to a table that everybody has left is told so, though nothing happens any more", () => {
+test("a tab that rejoins a table without peers shows the no-quorum notice, although no event arrives", () => {
   const { kinds, drawnAt, pass, stop, timers } = page([entered()]);
   expect(kinds()).toEqual([]);
   pass(12_000);
@@ -54,7 +54,7 @@ test("who comes back to a table that everybody has left is told so, though nothi
   expect(timers()).toBe(0);
 });
 
-test("the time of a view with links is that of its events", () => {
+test("while a tab has peers, the displayed time does not advance without events", () => {
   const { drawnAt, pass } = page([peerUp(1), entered()]);
   const before = drawnAt();
   pass(12_000);

@@ -4,7 +4,7 @@ import { toggleColumn, togglePin } from "./columnChoice";
 
 beforeEach(() => setPreferences({ columns: {} }, null));
 
-test("a column is hidden and shown again, and pinned ones keep their order, in each table for itself", () => {
+test("hidden columns and the order of pinned columns are stored separately for each data grid", () => {
   toggleColumn("roster", "clock");
   toggleColumn("events", "seq");
   togglePin("roster", "name");

@@ -58,8 +58,8 @@ function visibilityOfTest() {
   };
 }
 
-describe("what the page draws", () => {
-  test("keeps a finished round until the clearing phase ends or another moment is held", () => {
+describe("the displayed view", () => {
+  test("keeps a finished round until the clearing phase ends or the view is frozen at another time", () => {
     const { displayed, tab, pass } = stage();
     const lingers = () => displayed.store.getState().lingers;
     const steps = [entered(), entered(1, "nullified")];
@@ -75,7 +75,7 @@ describe("what the page draws", () => {
     expect(lingers()).toBe(false);
   });
 
-  test("is nothing new while nobody looks, and the newest as soon as somebody does", () => {
+  test("does not update while the tab is hidden, and catches up as soon as the tab is visible", () => {
     const { displayed, report, pass, see, timers } = stage();
     report(1);
     pass(UPDATE_INTERVAL_MS);
@@ -95,7 +95,7 @@ describe("what the page draws", () => {
     expect(displayed.store.getState().view.seq).toBe(51);
   });
 
-  test("is the newest view, at most ten times a second", () => {
+  test("follows the newest state, at most ten times a second", () => {
     const { displayed, report, pass } = stage();
     let draws = 0;
     displayed.store.subscribe(() => draws++);
@@ -108,7 +108,7 @@ describe("what the page draws", () => {
     expect(displayed.store.getState().view.seq).toBe(100);
   });
 
-  test("is drawn less often while drawings come late, and as before once they do not", () => {
+  test("updates less often while renders are late, and recovers afterwards", () => {
     const { displayed, report, pass } = stage();
     let draws = 0;
     displayed.store.subscribe(() => draws++);
@@ -129,7 +129,7 @@ describe("what the page draws", () => {
     expect(displayed.isBusy()).toBe(false);
   });
 
-  test("is one drawing for what happens together", () => {
+  test("batches changes that arrive close together into one render", () => {
     const { displayed, report, pass } = stage(untilUpdateMs);
     const drawn: number[] = [];
     displayed.store.subscribe(({ view }) => drawn.push(view.seq));
@@ -142,7 +142,7 @@ describe("what the page draws", () => {
     expect(drawn).toEqual([6]);
   });
 
-  test("is the newest view also after time has gone back", () => {
+  test("still updates after the clock is set back", () => {
     const { displayed, report, pass } = stage();
     report(1);
     pass(-60_000);
@@ -151,7 +151,7 @@ describe("what the page draws", () => {
     expect(displayed.store.getState().view.seq).toBe(2);
   });
 
-  test("stays as it is when an event changes nothing that is drawn", () => {
+  test("keeps its object identity when an event changes nothing visible", () => {
     const { displayed, report, pass } = stage();
     report(1, 7);
     const { view } = displayed.store.getState();
@@ -163,7 +163,7 @@ describe("what the page draws", () => {
     expect(displayed.store.getState().view.seq, "a held view is of now").toBe(2);
   });
 
-  test("a held view stands still while events are counted, and its time with it", () => {
+  test("keeps its state and time while frozen, and counts the new events", () => {
     const { displayed, report, pass } = stage();
     report(5);
     displayed.hold();
@@ -177,7 +177,7 @@ describe("what the page draws", () => {
     expect(displayed.nowMs()).toBe(1_600);
   });
 
-  test("a moment of the past can be held", () => {
+  test("can be frozen at a past state", () => {
     const { displayed, report, pass } = stage();
     report(5);
     const past = displayed.store.getState().view;
@@ -187,7 +187,7 @@ describe("what the page draws", () => {
     expect(displayed.store.getState()).toMatchObject({ behind: 4, view: { seq: 5 } });
   });
 
-  test("nothing is left behind when it closes", () => {
+  test("cancels its timers and stops updating when closed", () => {
     const { displayed, report, timers } = stage();
     report(1);
     report(2);
@@ -198,7 +198,7 @@ describe("what the page draws", () => {
   });
 });
 
-test("a racing table renders once a second, and a pause at once", () => {
+test("at a high block rate the page renders once a second, but shows a pause immediately", () => {
   const { tab, displayed, pass } = stage();
   const shown = () => displayed.store.getState().view;
   const blocks = Array.from({ length: 8 }, (_, i) => ({ ...blockAt(i + 1), finalAtMs: 1_100 }));

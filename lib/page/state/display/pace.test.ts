@@ -16,15 +16,15 @@ function nextAfter(tookMs: number, laterMs = tookMs): number {
 
 test.each([
   ["that took no time", 0, 100],
-  ["that fits ten times into its pause", 10, 100],
+  ["that took 10 ms", 10, 100],
   ["of a page under load", 11, 200],
   ["of a slow machine", 25, 300],
-  ["that took for ever", 5_000, 5_300],
-])("after a frame %s news wait for the tenth of a second at which the page has had its rest", (_, tookMs, waitMs) => {
+  ["that took 5 s", 5_000, 5_300],
+])("after a frame %s, the next render waits for a cooldown, rounded up to a 100 ms tick", (_, tookMs, waitMs) => {
   expect(nextAfter(tookMs)).toBe(waitMs);
 });
 
-test("who comes after the rest, or after the clock was set back, waits as if nothing had been drawn", () => {
+test("an update is not held up by a render cooldown that has ended, or by a clock that was set back", () => {
   expect(nextAfter(25, 1_000)).toBe(1_100);
   expect(nextAfter(25, -3_600_000) + 3_600_000).toBeLessThanOrEqual(5 * UPDATE_INTERVAL_MS);
 });

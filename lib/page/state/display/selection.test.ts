@@ -17,8 +17,8 @@ const selections: fc.Arbitrary<Selection> = fc.oneof(
   }),
 );
 
-describe("a selection in the address", () => {
-  test("is read as it was written", () => {
+describe("a selection in the URL", () => {
+  test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(selections, (selection) => {
         expect(parseSelection(formatSelection(selection))).toEqual(selection);
@@ -26,11 +26,11 @@ describe("a selection in the address", () => {
     );
   });
 
-  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 2", "m1e5"])("%j is none", (text) => {
+  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 2", "m1e5"])("%j is rejected", (text) => {
     expect(parseSelection(text)).toBeNull();
   });
 
-  test("is equal by what it names", () => {
+  test("is compared by value", () => {
     expect(sameSelection({ type: "validator", seat: 1 }, { type: "validator", seat: 1 })).toBe(true);
     expect(sameSelection({ type: "validator", seat: 1 }, { type: "block", height: 1 })).toBe(false);
     expect(sameSelection(null, { type: "block", height: 1 })).toBe(false);

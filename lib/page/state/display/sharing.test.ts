@@ -2,13 +2,13 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { shared } from "./sharing";
 
-describe("what did not change keeps its identity", () => {
-  it("returns the old one for an equal copy", () => {
+describe("structural sharing", () => {
+  it("returns the previous object for an equal copy", () => {
     const before = { seats: [{ seat: 0, name: "Ada" }], at: null };
     expect(shared(before, structuredClone(before))).toBe(before);
   });
 
-  it("keeps the parts that are as they were", () => {
+  it("reuses unchanged subtrees", () => {
     const before = { round: { votes: [1, 2] }, peers: [{ rtt: 3 }] };
     const after = shared(before, { round: { votes: [1, 2] }, peers: [{ rtt: 4 }] });
     expect(after).not.toBe(before);
@@ -17,12 +17,12 @@ describe("what did not change keeps its identity", () => {
   });
 
   it.each([
-    ["a part that is gone", { a: 1, b: 2 }, { a: 1 }],
-    ["a part that is new", { a: 1 }, { a: 1, b: undefined }],
-    ["another name for nothing", { a: undefined }, { b: undefined }],
+    ["a removed key", { a: 1, b: 2 }, { a: 1 }],
+    ["an added key", { a: 1 }, { a: 1, b: undefined }],
+    ["a renamed key whose value is undefined", { a: undefined }, { b: undefined }],
     ["a shorter list", [1, 2], [1]],
     ["a list in the place of an object", {}, []],
-  ] as const)("sees %s", (_, before: unknown, next: unknown) => {
+  ] as const)("detects %s", (_, before: unknown, next: unknown) => {
     const after = shared(before, next);
     expect(after).not.toBe(before);
     expect(after).toEqual(next);
@@ -30,7 +30,7 @@ describe("what did not change keeps its identity", () => {
 
   const json = fc.json().map((text): unknown => JSON.parse(text));
 
-  it("never changes what is said", () => {
+  it("always returns a value equal to the new value", () => {
     fc.assert(
       fc.property(json, json, (before, next) => {
         expect(shared(before, next)).toEqual(next);
@@ -38,7 +38,7 @@ describe("what did not change keeps its identity", () => {
     );
   });
 
-  it("is the old one exactly where both are equal", () => {
+  it("returns the previous value for a copy of any JSON value", () => {
     fc.assert(
       fc.property(json, (value) => {
         expect(shared(value, JSON.parse(JSON.stringify(value)))).toBe(value);

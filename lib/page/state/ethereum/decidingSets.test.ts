@@ -6,7 +6,7 @@ import { DEDUP_WINDOW_RANGE } from "@/lib/protocol/chain/params";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 
-test("a block gets the set that follows it, for one request per set", async () => {
+test("finds the validator set in force after each block, with one request per set", async () => {
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
   const addEnvelope = () =>
     chain.add([{ ...txOf(""), salt: Uint8Array.of(chain.blocks.length), payload: ENVELOPE_TAG }]);

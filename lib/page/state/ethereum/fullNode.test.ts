@@ -94,7 +94,7 @@ test.each([
   expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
 });
 
-test("a fault after a healthy minute does not count as a repetition", async () => {
+test("a fault after a minute without faults resets the escalation of restarts", async () => {
   const { fail, appended, opens } = open();
   await fail("store");
   appended();
@@ -172,7 +172,7 @@ test("a request fails if the node does not start, or stops first", async () => {
   expect([await early, await lost, events]).toEqual([-32002, 4900, ["connect", "disconnect", "connect"]]);
 });
 
-test("the provider asks the signer first, and tells its listeners until they are removed", async () => {
+test("the provider routes account methods to the signer, and notifies listeners until removed", async () => {
   const { provider, setSigner, say } = open();
   const listener = vi.fn();
   provider.on("accountsChanged", listener).on("message", listener);
@@ -186,7 +186,7 @@ test("the provider asks the signer first, and tells its listeners until they are
   expect(listener.mock.calls).toEqual([[["0x0a"]], [{ type: "eth_subscription", data }]]);
 });
 
-test.each(["almost full", "full"])("the store gives way for good if the validator's disk is %s", async (disk) => {
+test.each(["almost full", "full"])("the node stops using storage if the validator's disk is %s", async (disk) => {
   const { say, show, session, appended, fail, opens, store } = open();
   say({ type: "opened", slot: 3 });
   appended();
@@ -225,7 +225,7 @@ test.each([
   for (const progress of [reported(), addPractice().reported()]) expect(progress).toEqual({ keepFrom, isReady: true });
 });
 
-test("once the validator has pruned, only damage deletes the store", async () => {
+test("once the validator has pruned blocks, the Ethereum store is deleted only if it is corrupt", async () => {
   const { say, status, chain, show, fail, loadHistory, opens, reported, lasting } = open();
   say({ type: "opened", slot: 3 });
   status({ keepFrom: 40 });
@@ -256,7 +256,7 @@ test("the history is executed into a fresh store, once the validator has backfil
   expect(opens()).toMatchObject([{ history: "recent" }, { mode: "fresh", history: "all" }]);
 });
 
-test("a node that has failed for good keeps its validator from a seat, which could sign no state", async () => {
+test("a permanently failed Ethereum node reports that its validator is not ready for a seat", async () => {
   const [crashed, refused] = [open(), open()];
   for (let count = 0; count < 4; count++) await crashed.fail("crash");
   refused.status({ waiting: "the state is too large", hasGivenUp: true });
@@ -280,7 +280,7 @@ test("a snapshot disconnects the provider, and requests wait for it", async () =
 });
 
 test.each(["is paused", "has left", "is cut off"])(
-  "a practice validator supplies blocks if the tab's own %s",
+  "a practice validator supplies blocks if the tab's own validator %s",
   async (how) => {
     const { show, session, appended, addPractice, told } = open();
     appended();
@@ -293,7 +293,7 @@ test.each(["is paused", "has left", "is cut off"])(
   },
 );
 
-test("a signer leaves the page only if its votes stay away", async () => {
+test("a state signer stays listed if its vote is late, and is removed if its vote never arrives", async () => {
   const { status, store } = open();
   const state = { ...HEAD, tableBlockId: "0x", timestampMs: 0, blockHash: "0x", remainderHash: "0x" } as const;
   const certify = (blockNumber: number, keys: string) =>

@@ -61,14 +61,14 @@ test.each([
   ["a number beyond the safe integers", `${"9".repeat(20)}${reportOf(5)}`, []],
   ["a short root", reportOf(5).slice(0, -1), []],
   ["nothing", null, []],
-])("a report of %s", async (_, query, expected) => {
+])("checks a peer's state root report with %s", async (_, query, expected) => {
   const { hear, verdicts } = open();
   hear(query);
   await turns();
   expect(verdicts()).toEqual(expected);
 });
 
-test("compares again when this tab has the block, and drops the peer with its link", async () => {
+test("rechecks a peer's root once this tab has the block, and drops the peer on disconnect", async () => {
   const { store, show, hear, verdicts } = open();
   hear(reportOf(6, 6, 9));
   await turns();
@@ -87,7 +87,7 @@ test("does not display a session that has no link with this tab", async () => {
   expect(verdicts()).toEqual([]);
 });
 
-test("sends one report a turn at most, answers a peer's first report, and repeats seldom", async () => {
+test("reports its root at most once a second, answers a peer's first report, and rarely repeats", async () => {
   const { store, sent, hear } = open();
   for (const number of [6, 7, 8]) store.setState({ head: headAt(number) });
   await turns(3);

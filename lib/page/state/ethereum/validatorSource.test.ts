@@ -27,7 +27,7 @@ function open(params = defaultEvm(), onAppend = () => {}) {
   return { ...validator, feed, heights, reports };
 }
 
-test("continues after the worker's height, and gives each block once while the table grows", async () => {
+test("the block feed resumes after the worker's height, and delivers each new block once", async () => {
   const { feed, grow, heights, reports } = open();
   grow(40);
   feed.appended(3);
@@ -83,7 +83,7 @@ test("waits at a pruned block, and continues after the snapshot (E18)", async ()
   expect([heights, reports.at(-1)?.status]).toEqual([range(36, 40), "live"]);
 });
 
-test("under the first rules, fails for good if the blocks that it needs are pruned", async () => {
+test("under the first EVM rules, the feed fails permanently if required blocks are pruned", async () => {
   const { feed, grow, chain, heights, reports } = open({ ...defaultEvm(), rules: undefined });
   chain.first = 30;
   grow(40);
@@ -142,7 +142,7 @@ test("a reloaded tab is live only when it has heard from its peers and has all o
   expect(reports.at(-1)?.status).toBe("live");
 });
 
-test("becomes live although another block is final after each read", async () => {
+test("the feed becomes live even if a new block is finalized after each read", async () => {
   const { feed, grow, chain, reports } = open(defaultEvm(), () => grow(chain.tip + 1));
   grow(40);
   feed.appended(0);
@@ -170,7 +170,7 @@ test("does not wait for ever for silent peers, because an escape needs the chain
   expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
 });
 
-test("gives nothing after it is closed, also of a read that had begun", async () => {
+test("a closed feed delivers no blocks, even from a read in progress", async () => {
   const { feed, grow, heights } = open();
   grow(3);
   feed.appended(0);

@@ -3,14 +3,14 @@ import { formatLook, type Look, parseLook } from "./looks";
 
 const PATH = `/m/0123456789abcdef#${"0f".repeat(16)}`;
 
-describe("what pages say when one asks to see the table as the other does", () => {
+describe("messages that request or share a peer's view", () => {
   test.each<Look>([
     { type: "ask", round: null },
     { type: "ask", round: { height: 14, round: 2 } },
     { type: "shown", path: PATH },
     { type: "refused", why: "unwilling" },
     { type: "refused", why: "unable" },
-  ])("%j is read as it was written", (look) => expect(parseLook(formatLook(look))).toEqual(look));
+  ])("%j round-trips through formatting and parsing", (look) => expect(parseLook(formatLook(look))).toEqual(look));
 
   test.each([
     "",
@@ -22,5 +22,5 @@ describe("what pages say when one asks to see the table as the other does", () =
     `shown=0123456789abcdef.${"0f".repeat(15)}`,
     "refused=because",
     "other=1",
-  ])("%j is nothing that this page knows", (text) => expect(parseLook(text)).toBeNull());
+  ])("%j is rejected", (text) => expect(parseLook(text)).toBeNull());
 });

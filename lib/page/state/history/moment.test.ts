@@ -67,7 +67,7 @@ function createServer(subtle: SubtleCrypto | undefined = crypto.subtle) {
   return { stored, platform: { fetch, subtle } as MomentPlatform };
 }
 
-test("while a table runs, its moment is the end of a round that has just failed, and the file says what was shown", async () => {
+test("a trace excerpt from a live view opens at the last failed round, with the same selection", async () => {
   const moment = momentOf(live(), "?watch&v=timeline&sel=v2&at=3");
   expect(moment.what).toBe("when round 1 of block 1 failed: no proposal from Ben");
   const { of, perspectives } = await read(await moment.read());
@@ -78,13 +78,13 @@ test("while a table runs, its moment is the end of a round that has just failed,
   expect(seen?.base).toEqual(viewAt(1));
 });
 
-test("a held view is the moment itself", async () => {
+test("a trace excerpt from a frozen view opens at the displayed event", async () => {
   const moment = momentOf(tab(3), "");
   expect(moment.what).toBe("at block 1");
   expect((await read(await moment.read())).of).toMatchObject({ shown: "at=3" });
 });
 
-test("another page is shown what arrived until the end of a round, wherever this one is held", async () => {
+test("an excerpt for a peer opens at the end of the requested round, whatever this tab displays", async () => {
   const shown = async (round: { height: number; round: number } | null) =>
     (await read(await momentOfRound(tab(3), round).read())).of;
   expect(await shown({ height: 1, round: 1 })).toMatchObject({ shown: `at=${NEXT_ROUND - 1}` });
@@ -97,7 +97,7 @@ test("another page is shown what arrived until the end of a round, wherever this
 test.each([
   ["with WebCrypto", crypto.subtle],
   ["over plain http", undefined],
-])("a link leads another browser to the moment, and the server has nothing to read, %s", async (_where, subtle) => {
+])("a shared excerpt opens from its link, and the server stores only ciphertext, %s", async (_where, subtle) => {
   const { stored, platform } = createServer(subtle);
   const moment = momentOf(live(), "");
   const link = await shareMoment(platform, moment);
@@ -127,7 +127,7 @@ test.each([
   expect(await refusal("1".repeat(16), `#${key}`)).toBe("unknown-moment");
 });
 
-test("what is too large for a link is shared with less time before it, and at last as a file only", async () => {
+test("an excerpt too large for a link is shortened, and rejected if it still does not fit", async () => {
   const noise = () => Array.from(crypto.getRandomValues(new Uint8Array(60_000)), (byte) => byte.toString(36)).join("");
   const long = Array.from({ length: 20 }, noise).join("");
   const spans: (number | undefined)[] = [];
@@ -156,7 +156,7 @@ test("what is too large for a link is shared with less time before it, and at la
   for (const bytes of stored.values()) expect(bytes.length).toBeLessThanOrEqual(MOMENT_BYTES_MAX);
 });
 
-test("a server that is gone, or refuses, is a sentence and not an exception", async () => {
+test("sharing returns an error instead of throwing if the server is unreachable or refuses", async () => {
   const moment = momentOf(live(), "");
   const failing = (response: () => Promise<Response>) =>
     shareMoment({ fetch: response as typeof fetch, subtle: crypto.subtle }, moment);
@@ -170,7 +170,7 @@ test("a server that is gone, or refuses, is a sentence and not an exception", as
   expect(await failing(async () => new Response("<html>", { status: 502 }))).toMatchObject({ ok: false });
 });
 
-test("an opened moment puts its view into the address, and nothing else that a file may say", async () => {
+test("opening a shared excerpt copies only known view parameters into the URL", async () => {
   const file = await read(await momentOf(live(), "").read());
   const replaced: unknown[] = [];
   const page = (shown?: string) => {

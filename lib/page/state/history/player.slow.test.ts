@@ -63,8 +63,8 @@ beforeAll(() => {
   vi.stubGlobal("IDBKeyRange", IDBKeyRange);
 });
 
-describe("time travel", () => {
-  test("steps by event, over what is dull; by round; and between failures", async () => {
+describe("the history player", () => {
+  test("steps by event, by round and by failure, and skips link statistics", async () => {
     const { player, at, settle } = stage();
     const steps: [() => void, number][] = [
       [() => player.stepEvent(-1), 7],
@@ -83,7 +83,7 @@ describe("time travel", () => {
     }
   });
 
-  test("freezes, plays on at a speed, and arrives at the live edge", async () => {
+  test("pauses, plays at the chosen speed, and goes live after the newest event", async () => {
     const { player, at, mode, pass, displayed } = stage();
     await player.seek(1);
     expect([mode(), at(), displayed.nowMs()]).toEqual(["held", 1, 1_000]);
@@ -100,7 +100,7 @@ describe("time travel", () => {
     expect([mode(), displayed.store.getState().held]).toEqual(["live", false]);
   });
 
-  test("plays on from what is in the archive into what comes after it, and from there into memory", async () => {
+  test("plays across the boundaries of archived segments", async () => {
     const events = manyEvents((SEGMENTS_IN_MEMORY_MAX + 3) * SEGMENT_EVENTS_MAX);
     const { player, at, mode, pass } = stage(true, events);
     await player.seek(SEGMENT_EVENTS_MAX - 10);
@@ -110,7 +110,7 @@ describe("time travel", () => {
     expect(at()).toBeGreaterThanOrEqual(2 * SEGMENT_EVENTS_MAX + 500);
   });
 
-  test("what the archive has lost ends the playing", async () => {
+  test("pauses when a segment is missing from the archive", async () => {
     const { player, mode, pass } = stage(true, manyEvents((SEGMENTS_IN_MEMORY_MAX + 3) * SEGMENT_EVENTS_MAX));
     await player.seek(SEGMENT_EVENTS_MAX - 10);
     const gone = vi.spyOn(IDBObjectStore.prototype, "get").mockImplementation(() => {
@@ -134,13 +134,13 @@ describe("time travel", () => {
     expect(displayed.store.getState().view.table).toEqual(tableOf());
   });
 
-  test("a moment that nobody recorded is none", async () => {
+  test("refuses to seek to an event that was not recorded", async () => {
     const { player, mode } = stage();
     expect(await player.seek(9)).toBe(false);
     expect(mode()).toBe("live");
   });
 
-  test("a recording has no live edge: it ends held at its last event", async () => {
+  test("pauses at the last event of a recording instead of going live", async () => {
     const { player, at, mode, settle } = stage(false);
     player.live();
     await settle();

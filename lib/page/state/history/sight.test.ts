@@ -4,20 +4,20 @@ import { isSame, sightOf, sightUrl } from "./sight";
 const ID = "5a".repeat(32);
 const urlOf = (sight: string) => sightUrl("http://h", "7QK4MZ2X", ID, sight);
 
-describe("what a page displays, for others", () => {
-  test("is the view, what is open, and what is selected, and nothing of this tab alone", () => {
+describe("a shared view", () => {
+  test("includes the view and the selection, but no tab-local parameters", () => {
     expect(sightOf(new URLSearchParams("new=&v=timeline&at=12&sel=r3.1"))).toBe("v=timeline&sel=r3.1");
     expect(sightOf(new URLSearchParams("watch&v=events&sel=m12"))).toBe("v=events");
     expect(sightOf(new URLSearchParams("sel=<b>"))).toBe("");
   });
 
-  test("has a link that takes no seat", () => {
+  test("has a link that joins as an observer", () => {
     expect(urlOf("")).toBe(`http://h/r/7QK4MZ2X?watch#${ID}`);
     expect(urlOf("v=timeline&sel=r3.1")).toBe(`http://h/r/7QK4MZ2X?watch&v=timeline&sel=r3.1#${ID}`);
     expect(urlOf("v=chain&page=b3&sel=b3")).toBe(`http://h/r/7QK4MZ2X/block/3?sel=b3#${ID}`);
   });
 
-  test("belongs to a person, by the seat or else by the name", () => {
+  test("identifies its owner by validator key, or by name if there is no key", () => {
     const [ada, ben] = [
       { name: "Ada", seatKey: "a" as never },
       { name: "Ben", seatKey: null },

@@ -15,7 +15,7 @@ import { initialState, type Self } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createTimeTravel } from "./timeTravel";
 
-test("between two sittings nobody can be asked for what was missed: whoever set the view notices nothing", async () => {
+test("without a worker, a request for missed events fails silently and is retried on the next view", async () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const clock = { dateMs: () => 0, after: () => () => undefined };
   let asked = 0;
@@ -63,7 +63,7 @@ const SELF: Self = {
   overPlainHttp: false,
 };
 
-test("a tab that sat down again lists the events of this sitting, and a line opens the event it shows", () => {
+test("after a tab rejoins, the log lists only the new session's events, and each row opens its event", () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const handlers = new Set<(events: readonly TraceEvent[]) => void>();
   const session: Pick<Session, "store" | "node" | "onEvents"> = {
@@ -154,7 +154,7 @@ describe("a sandbox", () => {
     pool: null,
   });
 
-  test("that went back lists no event of the future that was undone, and each of the new one once", async () => {
+  test("drops undone events when rewound, and lists each new event once", async () => {
     const { timeTravel, tell } = open();
     await tell(BEFORE_ALL, STORY);
     expect(timeTravel.log.events()).toEqual(STORY);
@@ -166,7 +166,7 @@ describe("a sandbox", () => {
     expect(timeTravel.log.events().map(({ seq }) => timeTravel.history.eventAt(seq))).toEqual(timeTravel.log.events());
   });
 
-  test("that went back and on again counts a transaction once", async () => {
+  test("counts a transaction once after a rewind and replay", async () => {
     const { timeTravel, tell } = open();
     const counts = () => timeTravel.meter.seconds(2_000, 60).map(({ submitted, final }) => [submitted, final]);
     await tell(BEFORE_ALL, STORY);

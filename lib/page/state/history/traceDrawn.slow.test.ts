@@ -122,7 +122,7 @@ function drawEvents(events: readonly TraceEvent[], table: View["table"]): void {
   meter.seconds(events.at(-1)?.at ?? 0, 60);
 }
 
-test.each(Array.from({ length: 40 }, (_, seed) => seed))("events that are accepted can be drawn, seed %i", (seed) => {
+test.each(Array.from({ length: 40 }, (_, seed) => seed))("any parsed trace events render, seed %i", (seed) => {
   const draw = diceOf(seed);
   const events = someEvents(150, draw);
   let view = BEFORE_ALL;
@@ -136,7 +136,7 @@ test.each(Array.from({ length: 40 }, (_, seed) => seed))("events that are accept
   expect(readBase(view)).toEqual({ ok: true, value: view });
 });
 
-test.each(Array.from({ length: 40 }, (_, seed) => seed))("a view that is accepted can be drawn, seed %i", (seed) => {
+test.each(Array.from({ length: 40 }, (_, seed) => seed))("any parsed trace view renders, seed %i", (seed) => {
   const draw = diceOf(seed);
   const events = someEvents(100, draw);
   const base = spoilt(events.reduce(reduce, BEFORE_ALL), draw, readBase);

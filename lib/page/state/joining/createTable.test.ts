@@ -5,15 +5,15 @@ import { emptyForm } from "./tableForm";
 const answering = (status: number, body: unknown) =>
   (() => Promise.resolve(Response.json(body, { status }))) as typeof fetch;
 
-describe("asking for a table", () => {
-  test("the default pace is for people, unless the table is for programs", () => {
+describe("creating a table", () => {
+  test("defaults to the steady preset, unless the table has the HTTP API enabled", () => {
     const steady = { roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000 };
     expect(requestOf(emptyForm)).toMatchObject({ preset: "live", params: steady });
     expect(requestOf({ ...emptyForm, api: true }).params).toEqual({ sealedMax: 256 });
     expect(requestOf({ ...emptyForm, api: true, preset: "steady" }).params).toMatchObject(steady);
   });
 
-  test("says what differs from the preset and nothing else", () => {
+  test("sends only the parameters that differ from the preset", () => {
     const live = { ...emptyForm, preset: "live" } as const;
     expect(requestOf(live)).toEqual({
       version: 3,
@@ -51,7 +51,7 @@ describe("asking for a table", () => {
     expect(smaller.params).toEqual({ ...params, maxTxBytes: 8_192 });
   });
 
-  test("gives the code and the starter's secret", async () => {
+  test("returns the room code and the host's secret", async () => {
     const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
     expect(await createTable(answering(201, created), emptyForm)).toEqual({ ok: true, value: created });
   });
@@ -60,14 +60,14 @@ describe("asking for a table", () => {
     [{ result: "0x1" }, true],
     [{ error: { code: -32601, message: "no such method" } }, { code: "no-practice-l1", detail: "no such method" }],
     [{ detail: "no gateway" }, { code: "no-practice-l1", detail: "no gateway" }],
-  ])("makes a table that settles only if the practice L1 answers: %j", async (answer, outcome) => {
+  ])("with a bridge succeeds only if the practice L1 responds: %j", async (answer, outcome) => {
     const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
     const server = (async (path) => Response.json(path === "/api/rooms" ? created : answer)) as typeof fetch;
     const result = await createTable(server, { ...emptyForm, ethereum: true, settles: true });
     expect(result).toMatchObject(outcome === true ? { ok: true } : { error: outcome });
   });
 
-  test("finds out before the submit whether the server can bridge", async () => {
+  test("checks whether the server supports a bridge before the form is submitted", async () => {
     expect(await bridgeObstacle(answering(200, { result: "0x1" }))).toBeNull();
     expect(await bridgeObstacle(answering(429, {}))).toMatchObject({ code: "busy-l1" });
     const proxy = (async () => new Response("<html>", { status: 404 })) as typeof fetch;
@@ -77,7 +77,7 @@ describe("asking for a table", () => {
 
   test.each<[string, typeof fetch, string]>([
     [
-      "a problem",
+      "a problem details response",
       answering(503, {
         type: "urn:roundtable:problem:server-full",
         title: "The server is full",
@@ -88,10 +88,10 @@ describe("asking for a table", () => {
       }),
       "server-full",
     ],
-    ["another form of response", answering(201, { code: "short" }), "unreachable"],
+    ["a malformed response", answering(201, { code: "short" }), "unreachable"],
     ["an error page", answering(500, "sorry"), "unreachable"],
     ["no response", (() => Promise.reject(new TypeError("failed to fetch"))) as typeof fetch, "unreachable"],
-  ])("%s is trouble in words", async (_what, fetch, code) => {
+  ])("returns an error code for %s", async (_what, fetch, code) => {
     const created = await createTable(fetch, emptyForm);
     expect(created.ok ? created.value : created.error.code).toBe(code);
   });

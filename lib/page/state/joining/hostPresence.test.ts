@@ -42,7 +42,7 @@ test("a server that does not name the host's sessions does not make the host abs
   expect(await hostAfter(300)).toBe("here");
 });
 
-test("the host's page repeats its announcement until the server has taken it", async () => {
+test("the host's page retries its announcement until the server accepts it", async () => {
   const fetch = vi
     .fn(async () => new Response())
     .mockRejectedValueOnce(new TypeError("offline"))

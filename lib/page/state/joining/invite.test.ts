@@ -23,7 +23,7 @@ describe("links to a table", () => {
     ["has no block", 0, 100],
     ["knows only an earlier set change", 40, 100],
     ["knows a later set change", 120, 120],
-  ])("P34: name no older block than the link of a tab that %s", (_, changed, named) => {
+  ])("P34: have a checkpoint no older than the join link's if the tab %s", (_, changed, named) => {
     const at = (height: number) => ({ height, blockId: height.toString(16).padStart(64, "0") as BlockId });
     const tip = { height: changed, id: at(changed).blockId };
     const view = { seatedFrom: changed + 1, tip, ...(changed > 0 && { checkpoint: at(changed) }) };
@@ -37,7 +37,7 @@ describe("links to a table", () => {
     ["?v=live&new=", false, true],
     ["?watch.", true, false],
     ["?WATCH%E2%80%9D", true, false],
-  ])("%j asks to watch: %s, to sit anew: %s", (search, watch, another) => {
+  ])("the query %j requests observer mode: %s, a new seat: %s", (search, watch, another) => {
     expect(askedFor(search)).toEqual({ watch, another });
   });
 
@@ -57,5 +57,5 @@ describe("links to a table", () => {
     [ID.slice(1), "got 63 digits, want 64 digits from 0 to f"],
     [`x${ID.slice(1)}`, `got “x${ID.slice(1)}”, want 64 digits from 0 to f`],
     ["elsewhere", "got “elsewhere”, want 64 digits from 0 to f"],
-  ])("the identity %j: %j", (identity, fault) => expect(identityFault(identity)).toBe(fault));
+  ])("validating the network ID %j gives %j", (identity, fault) => expect(identityFault(identity)).toBe(fault));
 });

@@ -32,12 +32,12 @@ describe("the lobby", () => {
     expect(takenCount).toBe(3);
   });
 
-  test("offers no free seat of a table that began without them", () => {
+  test("offers no free seats once the table has started", () => {
     const { seats, takenCount } = lobbyOf(stateOf({ room: { ...room, phase: "sealed" } }));
     expect([seats.length, takenCount]).toEqual([3, 3]);
   });
 
-  test("knows whose seat is this tab's, and who practises", () => {
+  test("marks this tab's seat and the practice validators", () => {
     const self = selfOf(1);
     const practising = members.map((member, seat) => (seat === 2 ? { ...member, name: "Cai (practice)" } : member));
     const { seats } = lobbyOf(stateOf({ self, members: practising }));
@@ -49,7 +49,7 @@ describe("the lobby", () => {
     ]);
   });
 
-  test("lets the person begin who has sat there longest, whoever practises", () => {
+  test("lets the earliest joiner start the table, not counting practice validators", () => {
     const selfAt = (seat: number) => ({ signingKey: keys[seat] ?? null }) as NonNullable<TabState["self"]>;
     const mayStart = (changes: Partial<TabState>) =>
       [0, 1].map((at) => lobbyOf(stateOf({ self: selfAt(at), ...changes })).mayStart);
@@ -109,12 +109,12 @@ describe("the lobby", () => {
     [null, { linkage: linkageOf([0, 1]), acknowledged: [] }],
     // Links to a validator that has left are not reported as missing.
     [null, { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) }],
-  ])("says who cannot reach whom: %s", (words, changes) => {
+  ])("names the validators that cannot connect: %s", (words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
     expect(unreached?.split(" The tabs keep trying")[0] ?? null).toBe(words);
   });
 
-  test("gives only advice that can help", () => {
+  test("suggests another network only if WebRTC is available and the server is reachable", () => {
     const serverWay = { sessions: [], fault: "The relay is off." };
     const wordsOf = (changes: Partial<TabState>) =>
       lobbyOf(stateOf({ linkage: linkageOf([0, 1]), serverWay, ...changes })).unreached;
@@ -135,12 +135,12 @@ describe("the lobby", () => {
     expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
   });
 
-  test("is empty before the server has spoken", () => {
+  test("is empty until the server responds", () => {
     expect(lobbyOf(stateOf({ room: null, lobbySeats: [], members: [] })).seats).toEqual([]);
   });
 });
 
-test("of two seats with one given name the later one takes another, and a typed name stays", () => {
+test("if two validators have the same generated name, the later is renamed; a typed name is kept", () => {
   const renamed = (name: string, seat: number) =>
     distinctName(stateOf({ name, self: selfOf(seat), members: members.map((it) => ({ ...it, name })) }), () => 0);
   expect([0, 1].map((seat) => renamed("Amber Badger", seat))).toEqual([null, "Amber Crane"]);

@@ -24,7 +24,7 @@ const tabMemory = () => {
 let dice = 0;
 const random = () => (dice = (dice + 0.137) % 1);
 
-test("four tabs that one plain link opened have four names, and another table has the first one again", async () => {
+test("four tabs at one table get distinct names, and a tab at another table may reuse a name", async () => {
   const locks = browserLocks();
   const open = (room: string) => createNamesHere(room, locks, tabMemory(), random).take("Ada");
   const names = await Promise.all(Array.from({ length: 4 }, () => open("7QK4MZ2X")));
@@ -45,6 +45,6 @@ test("a reload brings the tab's own name back, and a copy of the tab gets anothe
   expect(await createNamesHere("7QK4MZ2X", locks, memory, random).take("Ada")).toBe("Grace");
 });
 
-test("without locks or storage it is the name that was wanted", async () => {
+test("without Web Locks or storage, a tab gets the requested name", async () => {
   expect(await createNamesHere("7QK4MZ2X", undefined, null, random).take("Ada")).toBe("Ada");
 });

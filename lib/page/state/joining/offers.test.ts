@@ -42,13 +42,13 @@ test("a page follows only an offer that a validator of its table has signed, and
   expect(await followed(...others, real)).toMatchObject({ by: "Ben", code: "N3XT0000" });
 });
 
-test("of two offers at the same time every page follows the first, and otherwise the later one", async () => {
+test("a page follows the first of two near-simultaneous table offers, but otherwise the later", async () => {
   const first = await offerOf(ada, "N3XT0000");
   expect(await followed(first, await offerOf(ben, "0THER000", 2_000))).toMatchObject({ by: "Ada" });
   expect(await followed(first, await offerOf(ben, "0THER000", 120_000))).toMatchObject({ by: "Ben" });
 });
 
-test("no page follows an offer whose signer has followed an earlier one", async () => {
+test("a page ignores an offer made shortly after the offer that it follows, but not a later offer", async () => {
   const view = {
     ...viewOf([]),
     table: { ...table, validators: [...table.validators, { name: "Cai", signingKey: cai.seatKey }] },
@@ -64,7 +64,7 @@ test("no page follows an offer whose signer has followed an earlier one", async 
   expect(codes).toEqual(["N3XT0000", "N3XT0000", "N3XT0002"]);
 });
 
-test("an offer ends when the old table has gone on for ten minutes", () => {
+test("an offer of a new table expires once the old table has produced blocks for ten more minutes", () => {
   const offer = { by: "Ada", code: "N3XT0000", issuedAtMs: STARTED_MS };
   const after = (ms: number) => ({ ...viewOf([]), blocks: [block(1, { timestampMs: STARTED_MS + ms })] });
   expect([60_000, 660_000].map((ms) => openOffer({ offer, view: after(ms) }))).toEqual([offer, null]);
@@ -73,7 +73,7 @@ test("an offer ends when the old table has gone on for ten minutes", () => {
 test.each([
   ["version 2", table.params, undefined],
   ["version 3", unboundedParams(table.params), 3],
-])("a new table has the settings of one of %s, and seats for the newcomers", (_, params, version) => {
+])("a successor table copies the settings of a %s table, with seats for newcomers", (_, params, version) => {
   const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
   const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
   expect(request).toMatchObject({ ok: true, value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false } });
@@ -86,7 +86,7 @@ function startedOver(given: Partial<Params>) {
   return request.ok ? request.value : expect.fail(request.error.detail);
 }
 
-test.each(["readers", "submitters"] as const)("a table with %s starts over by invitation", (list) => {
+test.each(["readers", "submitters"] as const)("the successor of a table with %s is invitation-only", (list) => {
   expect(startedOver({ [list]: [sam.seatKey] })).toMatchObject({
     byInvitation: true,
     params: { [list]: [sam.seatKey] },
@@ -107,8 +107,8 @@ const carriedFrom = {
 const bridged = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
 
 test.each<[string, EvmParams, EvmParams]>([
-  ["a carried state", { ...defaultEvm(), rules: { ...defaultRules(), chainId: 7 }, carriedFrom }, defaultEvm()],
-  ["pieces of a first state", { ...defaultEvm(), rules: { ...defaultRules(), alloc: [HASH] } }, defaultEvm()],
+  ["an imported state", { ...defaultEvm(), rules: { ...defaultRules(), chainId: 7 }, carriedFrom }, defaultEvm()],
+  ["a genesis allocation", { ...defaultEvm(), rules: { ...defaultRules(), alloc: [HASH] } }, defaultEvm()],
   ["a bridge", bridged, bridged],
 ])("an Ethereum chain with %s starts again empty, under its own ID", (_, evm, wanted) => {
   expect(startedOver({ evm }).params?.evm).toEqual(wanted);

@@ -11,8 +11,8 @@ function memory(text?: string) {
 const CODES = [..."0123456789"].map((digit) => digit.repeat(8));
 const table = (code: string, seenAtMs = 0): RecentTable => ({ code, name: `Table ${code}`, networkId: null, seenAtMs });
 
-describe("tables of this browser", () => {
-  test("are kept newest first, each once, and not too many", () => {
+describe("recent tables", () => {
+  test("are listed newest first, without duplicates, up to 8", () => {
     const kept = memory();
     for (const [at, code] of CODES.entries()) rememberTable(kept, table(code, at));
     rememberTable(kept, table(CODES[5] as string, 99));
@@ -37,11 +37,11 @@ describe("tables of this browser", () => {
     expect(recentTables(kept)).toEqual([]);
   });
 
-  test.each(["", "no json", "{}", '[{"code":"nope"}]', "[null]"])("%j in storage is no table", (text) => {
+  test.each(["", "no json", "{}", '[{"code":"nope"}]', "[null]"])("are empty if the storage contains %j", (text) => {
     expect(recentTables(memory(text))).toEqual([]);
   });
 
-  test("without storage there are none", () => {
+  test("are empty without storage", () => {
     rememberTable(null, table("00000000"));
     expect(recentTables(null)).toEqual([]);
   });

@@ -24,7 +24,7 @@ describe("a table's code", () => {
     ["", null],
   ])("%j leads to %j", (typed, where) => expect(destinationOf(typed)).toBe(where));
 
-  test("is read in two halves", () => expect(halves("7QK4MZ2X")).toBe("7QK4 MZ2X"));
+  test("is displayed in two groups of four", () => expect(halves("7QK4MZ2X")).toBe("7QK4 MZ2X"));
 });
 
 test.each([

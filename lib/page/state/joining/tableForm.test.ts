@@ -16,8 +16,8 @@ import {
 
 const form = (changes: Partial<TableForm>): TableForm => ({ ...emptyForm, ...changes });
 
-describe("starting a table", () => {
-  test.each(PRESET_TEXTS)("$preset is fine as it comes", ({ preset }) => {
+describe("the form for a new table", () => {
+  test.each(PRESET_TEXTS)("the preset $preset is valid with its defaults", ({ preset }) => {
     expect(isFine(faultsOf(form({ preset })))).toBe(true);
   });
 
@@ -39,7 +39,7 @@ describe("starting a table", () => {
     expect(paramsOf(form({ seats: 20, overrides: { sealedMax: "32" } })).sealedMax).toBe(32);
   });
 
-  test("what is typed replaces the preset's value", () => {
+  test("an entered value overrides the preset's value", () => {
     expect(paramsOf(form({ overrides: { roundMs: " 4000 " } })).roundMs).toBe(4_000);
     expect(paramsOf(form({ overrides: { roundMs: "4,000" } })).roundMs).toBe(4_000);
     expect(paramsOf(form({ overrides: { roundMs: "" } })).roundMs).toBeNaN();
@@ -66,7 +66,7 @@ describe("starting a table", () => {
     expect(JSON.stringify(faults)).toMatch(words);
   });
 
-  test("offers every number of seats up to 16, and the largest table by the last step", () => {
+  test("the slider offers every seat count up to 16, and the maximum as its last step", () => {
     const offered = Array.from({ length: SEAT_STEP_MAX + 1 }, (_, step) => seatsAt(step));
     expect(offered.slice(0, 16)).toEqual(Array.from({ length: 16 }, (_, at) => at + 1));
     expect(offered.at(-1)).toBe(SEATS_MAX);
@@ -90,7 +90,7 @@ test("P40: only a table with an Ethereum chain refuses an hour of clock drift", 
   expect([faultOf(false), faultOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
 });
 
-test("a table that settles has no faucet, and a deadline that outlasts its rounds", () => {
+test("a table with an L1 bridge has no faucet, and an L1 deadline longer than its rounds", () => {
   const evmOf = (preset: "live" | "whitepaper") =>
     paramsOf({ ...emptyForm, preset, ethereum: true, settles: true }).evm;
   expect(evmOf("live")).toMatchObject({ faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } });

@@ -20,7 +20,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllGlobals());
 
-test("the first validator has the worker that was started early, each further one its own", () => {
+test("the first validator gets the prestarted worker, and each further validator a new worker", () => {
   startEarly();
   expect(workers).toHaveLength(1);
   const taken = [takeWorker(), takeWorker()];
@@ -28,13 +28,13 @@ test("the first validator has the worker that was started early, each further on
   expect(new Set(taken).size).toBe(2);
 });
 
-test("one that could not load is replaced, so that its error is heard", () => {
+test("a prestarted worker that failed to load is replaced, so that the caller can see the error", () => {
   startEarly();
   workers[0]?.dispatchEvent(new Event("error"));
   expect(takeWorker()).toBe(workers[1]);
 });
 
-test("where there are no workers, that is said to whoever needs one", () => {
+test("if workers are forbidden, takeWorker throws but startEarly does not", () => {
   isAllowed = false;
   startEarly();
   expect(takeWorker).toThrow("no workers here");

@@ -50,7 +50,7 @@ function staged({ n = 4, cast = [1, 0] as readonly number[], breaks = false } = 
   };
 }
 
-test("an unknown scenario, and one whose needs are not met, say so and begin nothing", () => {
+test("a scenario that is unknown or has unmet requirements is refused with a reason", () => {
   const { lab, acts } = staged({ cast: [0] });
   expect(lab.run("flying pigs")).toBe("There is no scenario called flying pigs.");
   expect(lab.run("partition")).toBe("It needs 2 running validators in this browser; this browser has 1.");
@@ -62,7 +62,7 @@ test("an unknown scenario, and one whose needs are not met, say so and begin not
   expect(lab.store.getState().refused).toBeNull();
 });
 
-test("a play that is stopped heals everything and looks no more", async () => {
+test("stopping a scenario heals all faults and ends its polling", async () => {
   const { lab, acts, look, isIdle, roused } = staged();
   expect(lab.run("committer-silent")).toBeNull();
   expect(roused()).toBe(1); // P14: whoever plays wants to see rounds.
@@ -75,7 +75,7 @@ test("a play that is stopped heals everything and looks no more", async () => {
   expect(lab.store.getState().play).toBeNull();
 });
 
-test("an act that is refused stops the play with the reason, and heals", async () => {
+test("a rejected action aborts the scenario with the reason, and heals all faults", async () => {
   const { lab, acts, look } = staged({ breaks: true });
   lab.run("happy");
   await look();
@@ -83,7 +83,7 @@ test("an act that is refused stops the play with the reason, and heals", async (
   expect(acts.at(-1)).toEqual({ type: "heal" });
 });
 
-test("a play whose table goes out of sight stops with the reason, heals, and does not go on when it is back", async () => {
+test("if the tab leaves the table, the scenario aborts, heals its faults and does not resume", async () => {
   const { lab, acts, look, show, isIdle } = staged();
   lab.run("committer-silent");
   await look();
@@ -99,7 +99,7 @@ test("a play whose table goes out of sight stops with the reason, heals, and doe
   expect(lab.run("happy")).toBeNull();
 });
 
-test("another play ends the one before it", async () => {
+test("starting a scenario ends the running scenario", async () => {
   const { lab, acts, look } = staged();
   lab.run("partition");
   await look();
@@ -109,7 +109,7 @@ test("another play ends the one before it", async () => {
   expect(lab.store.getState().play?.scenario.id).toBe("late-joiner");
 });
 
-test("P14: a play keeps the table out of idle mode while it waits", async () => {
+test("P14: a waiting scenario keeps the table out of idle mode", async () => {
   const { lab, look, sight, roused } = staged();
   lab.run("committer-silent");
   for (let seconds = 0; seconds < 70; seconds++) {
@@ -130,7 +130,7 @@ test.each([
   expect(lab.store.getState().play).toMatchObject(outcome);
 });
 
-test("an edge case ends with a reason when its fault has expired", async () => {
+test("a scenario fails with a reason if its fault expires before a round fails", async () => {
   const { lab, look, sight } = staged();
   lab.run("committer-silent");
   sight.nowMs += 310_000;
@@ -138,7 +138,7 @@ test("an edge case ends with a reason when its fault has expired", async () => {
   expect(lab.store.getState().play).toMatchObject({ state: "failed", why: "its fault expired before a round failed" });
 });
 
-test("only a stage that lists the fork plays it", () => {
+test("the fork scenario is available only in an environment that lists it, such as the sandbox", () => {
   const stage = { sight: () => null, perform: async () => null, rouse: () => undefined };
   const never = () => () => undefined;
   expect(createLab(stage, never).unmet(fork)).toBe("It runs only in the sandbox.");

@@ -10,14 +10,14 @@ test.each([
   ["forged", "forged-vrf"],
   ["DUPLICATES", "duplicate"],
   ["", "happy"],
-])("%s: %s is the nearest", (id, wanted) => {
+])("for the unknown scenario '%s', the lab suggests %s", (id, wanted) => {
   const offer = offerFor({ id, why: "" });
   expect(offer.type).toBe("other");
   expect(offer.scenario.id).toBe(wanted);
 });
 
 test.each(LISTED_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
-  "%s has a table made for it",
+  "the scenario %s has a sandbox link whose settings meet its requirements",
   (id, scenario) => {
     expect(offerFor({ id, why: "the table is too large" })).toMatchObject({ type: "sandbox", scenario });
     const query = new URLSearchParams(sandboxHref(scenario).split("?")[1]);

@@ -16,7 +16,7 @@ const NOBODY = {
 };
 const NO_FAULTS = { inject: () => Promise.reject(new NodeError("left", "")), healAll: () => Promise.resolve(0) };
 
-test("the table is in sight from its start until the tab leaves it, and again when it has sat down anew", () => {
+test("the lab can observe a table from its start until the tab leaves, and again after a rejoin", () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const stage = createLiveStage({ ...tabAt({ view: viewOf([]) }).session, store }, NOBODY, NO_FAULTS, () => STARTED_MS);
   expect(stage.sight()).toBeNull();

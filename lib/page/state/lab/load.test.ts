@@ -39,7 +39,7 @@ describe("the load generator", () => {
     [0.1, 20_000, 2],
     [10, 2_000, 20],
     [1_000, 1_000, 1_000],
-  ])("at %d a second makes in %d ms %d transactions, no two alike", async (rate, ms, count) => {
+  ])("at %d per second for %d ms, sends %d distinct transactions", async (rate, ms, count) => {
     const { load, payloads, pass } = bench();
     load.setRate(rate);
     load.start();
@@ -57,7 +57,7 @@ describe("the load generator", () => {
     expect([isTicking(), load.store.getState().running]).toEqual([false, false]);
   });
 
-  test("slows down while the page lags more than 50 ms, and comes back", async () => {
+  test("slows down while the page lags more than 50 ms, and recovers afterwards", async () => {
     const { load, pass } = bench();
     load.setRate(100);
     load.start();
@@ -68,7 +68,7 @@ describe("the load generator", () => {
     expect(load.store.getState().share).toBe(1);
   });
 
-  test("does not make up for a stall", async () => {
+  test("does not send a burst to catch up after a stall", async () => {
     const { load, payloads, pass } = bench();
     load.setRate(1_000);
     load.start();
@@ -76,7 +76,7 @@ describe("the load generator", () => {
     expect(payloads.length).toBeLessThanOrEqual(100);
   });
 
-  test("P23: has a bounded number of submissions out, and slows down when it is reached", async () => {
+  test("P23: limits the submissions in flight, and slows down at the limit", async () => {
     const { load, payloads, pass } = bench(() => new Promise(() => undefined));
     load.setRate(1_000);
     load.start();
@@ -85,7 +85,7 @@ describe("the load generator", () => {
     expect(load.store.getState().share).toBeLessThan(1);
   });
 
-  test("counts what is refused, and stops where more would be refused too", async () => {
+  test("counts rejections, continues on a full mempool, and stops if the tab has left", async () => {
     const full = bench(() => Promise.reject(new NodeError("pool-full", "")));
     full.load.start();
     await full.pass(1_000);
@@ -96,7 +96,7 @@ describe("the load generator", () => {
     expect(gone.load.store.getState()).toMatchObject({ running: false, code: "left" });
   });
 
-  test("begun again makes other transactions, also where equal texts are one transaction", async () => {
+  test("repeats no payload after a restart or in a burst", async () => {
     const { load, payloads, pass } = bench();
     for (let run = 0; run < 2; run++) {
       load.start();
@@ -109,9 +109,9 @@ describe("the load generator", () => {
   });
 
   test.each([
-    ["takes", () => undefined, { accepted: 0 }],
+    ["accepts", () => undefined, { accepted: 0 }],
     ["refuses", () => Promise.reject(new NodeError("left", "")), { refused: 0, code: null }],
-  ])("begun again counts nothing that the validator now %s of the run before", async (_, response, counted) => {
+  ])("after a restart, ignores earlier submissions that the validator %s late", async (_, response, counted) => {
     const held: (() => void)[] = [];
     const { load, pass } = bench(() => new Promise<void>((done) => held.push(done)).then(response));
     load.start();
@@ -125,7 +125,7 @@ describe("the load generator", () => {
     expect(held.length).toBeGreaterThan(before);
   });
 
-  test("a burst is made at once", () => {
+  test("sends a burst immediately", () => {
     const { load, payloads } = bench();
     load.burst();
     expect(payloads).toHaveLength(BURST);

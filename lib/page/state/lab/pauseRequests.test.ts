@@ -27,7 +27,7 @@ function createPhone() {
   };
 }
 
-test.each(["says so", "is gone"])("a person is told to resume when the page that asked %s", (how) => {
+test.each(["says so", "is gone"])("the user is told to resume when the page that requested the pause %s", (how) => {
   const { hear, setMode, expire, state } = createPhone();
   hear("pause=wanted");
   setMode("paused");
@@ -40,7 +40,7 @@ test.each(["says so", "is gone"])("a person is told to resume when the page that
   expect(state()).toBeUndefined();
 });
 
-test("a declined request stays declined while it is repeated, and the next one asks again", () => {
+test("a declined pause request stays declined when repeated, but a new request prompts again", () => {
   const { hear, decline, state } = createPhone();
   hear("pause=wanted");
   decline();

@@ -20,7 +20,7 @@ function device() {
 }
 
 test.each([3_600_000, -3_600_000])(
-  "a clock that is set by %i ms is told of, and told again when it is right",
+  "a clock jump of %i ms is reported once, and so is its correction",
   async (byMs) => {
     const { world, told, look } = device();
     world.setByMs = byMs;
@@ -33,7 +33,7 @@ test.each([3_600_000, -3_600_000])(
   },
 );
 
-test("a clock that goes evenly costs the server nothing", async () => {
+test("a clock that does not jump causes no server requests", async () => {
   const { world, told, look } = device();
   for (let at = 0; at < 100; at++) {
     world.realMs += 5_000;
@@ -43,7 +43,7 @@ test("a clock that goes evenly costs the server nothing", async () => {
   expect([told, world.asked]).toEqual([[], 0]);
 });
 
-test("a device that has slept has the right time", async () => {
+test("waking from sleep is not mistaken for a clock offset", async () => {
   const { world, told, look } = device();
   world.realMs += 3_600_000;
   world.sleptMs += 3_600_000;
@@ -51,7 +51,7 @@ test("a device that has slept has the right time", async () => {
   expect(told).toEqual([0]);
 });
 
-test("with the server gone it is asked again until it answers", async () => {
+test("the clock check is retried until the server responds", async () => {
   const { world, told, look } = device();
   world.setByMs = 60_000;
   world.isServerGone = true;

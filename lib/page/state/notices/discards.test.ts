@@ -34,7 +34,7 @@ function tab(
   };
 }
 
-test("who comes back to a tab that validates is told once that it may be discarded", () => {
+test("a user who returns to a validator tab is warned once that the browser may discard the tab", () => {
   const memory = new Map<string, string>();
   const [first, second] = [tab(memory), tab(memory)];
   expect(first.told()).toBe(null);
@@ -42,7 +42,7 @@ test("who comes back to a tab that validates is told once that it may be discard
   expect([first.told(), second.told()]).toEqual(["possible", null]);
 });
 
-test("a tab that validates nothing has nothing to lose", () => {
+test("an observer tab shows no warning about being discarded", () => {
   const idle = tab(new Map(), { isSeated: false });
   idle.comeBack();
   expect(idle.told()).toBe(null);

@@ -6,7 +6,7 @@ import { keepStorage } from "./keepStorage";
 
 const selfWith = (signingKey: string | null) => ({ signingKey: signingKey as PublicKey | null }) as Self;
 
-test("a browser is asked to keep what is stored when a seat is taken, and not again", () => {
+test("the page requests persistent storage once, when the tab takes a seat", () => {
   const persist = vi.fn(async () => false);
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   keepStorage({ persist }, store);

@@ -3,8 +3,8 @@ import { peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { leaveWords, lossOf } from "./leaving";
 
-describe("before somebody leaves", () => {
-  test("pending own transactions are a loss until they are final, or until the log has ended", () => {
+describe("the warning before a user leaves", () => {
+  test("mentions the tab's pending transactions, unless the log is full", () => {
     const view = viewOf([{ type: "pool", waiting: 5, own: 2 }]);
     const loss = (of: View) => lossOf({ view: of, left: false });
     expect(loss(view)).toContain("2 transactions that this tab accepted are not final yet");
@@ -13,7 +13,7 @@ describe("before somebody leaves", () => {
     expect(loss({ ...view, final: view.table?.params.maxLogSize ?? 0 })).toBeNull();
   });
 
-  test("a table that has not begun loses nothing", () => {
+  test("reports no loss before the table has started", () => {
     expect(lossOf({ view: { ...viewOf([]), table: null }, left: false })).toBeNull();
   });
 
@@ -21,7 +21,7 @@ describe("before somebody leaves", () => {
     [[1, 2, 3], "Enough validators remain for the table to continue."],
     [[1, 2], "2 others are online and 3 are needed, so the table stalls until a validator returns."],
     [[1], "1 other is online and 3 are needed, so the table stalls until a validator returns."],
-  ])("who is linked with %j reads what becomes of the table", (seats, words) => {
+  ])("with links to seats %j, says whether the table will stall", (seats, words) => {
     expect(leaveWords({ view: viewOf(seats.map(peerUp)), members: [], online: true })).toContain(words);
   });
 });

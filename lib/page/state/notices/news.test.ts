@@ -15,8 +15,8 @@ const own = (id: number, text: string | null, status: TxStatus): Submission => (
 const WAITS = { type: "pooled", own: true } as const;
 const FINAL = { type: "final", height: 7, index: 1 } as const;
 
-describe("news for who looks elsewhere", () => {
-  test("tell once that what was typed is final", () => {
+describe("background notifications", () => {
+  test("report once that a transaction that the user typed is final", () => {
     const [typed, other, load] = [own(1, "pay Ada 5", WAITS), own(2, "pay Ben 3", WAITS), own(3, null, WAITS)];
     const final = (it: Submission) => ({ ...it, status: FINAL });
     expect(finalNews([typed, load], [final(typed), final(load)])).toEqual({
@@ -29,7 +29,7 @@ describe("news for who looks elsewhere", () => {
     expect(finalNews([load], [final(load)])).toBeNull();
   });
 
-  test("tell that a seat has stopped, and not that somebody paused it or only watches", () => {
+  test("report that the validator has stopped, but not a pause or a stopped observer", () => {
     const [votes, watches] = [{ type: "validating" }, { type: "observing", why: "asked" }] as const;
     const stopped = { type: "stopped", code: "crash", detail: "" } as const;
     expect(stoppedNews(votes, stopped)?.kind).toBe("stopped");

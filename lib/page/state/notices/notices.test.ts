@@ -83,7 +83,7 @@ describe("notices", () => {
     [{ discard: "possible" }, ["may-be-discarded"]],
     [{ discard: "happened" }, ["discarded"]],
     [{ self: { ...SELF, overPlainHttp: true }, clockOffMs: 18_000 }, ["clock-off", "plain-http"]],
-  ])("%#", (changes, expected) => expect(kinds(changes)).toEqual(expected));
+  ])("tab state %# gives the expected notices", (changes, expected) => expect(kinds(changes)).toEqual(expected));
 
   test.each([
     [18_000, "18.0 s ahead of"],
@@ -101,7 +101,7 @@ describe("notices", () => {
   test.each([
     [1, "1 block is missing here, and no peer is serving it"],
     [2, "2 blocks are missing here, and no peer is serving them"],
-  ])("%i missing", (by, title) => {
+  ])("report %i missing blocks that no peer serves", (by, title) => {
     const view = viewOf([...everybody, { type: "unserved", by }]);
     expect(noticesOf(stateOf({ view })).map((notice) => notice.title)).toEqual([title]);
   });
@@ -120,7 +120,7 @@ describe("notices", () => {
     });
   });
 
-  test("the absent are told from the unreachable", () => {
+  test("offline validators are distinguished from unreachable validators", () => {
     const view = viewOf([peerUp(1), entered()]);
     const [absent] = noticesOf(stateOf({ view, members: [memberOf(1)] }));
     expect(absent).toMatchObject({
@@ -139,7 +139,7 @@ describe("notices", () => {
     expect(kinds({ view, members: [memberOf(2)], online: false })).toEqual(["no-quorum", "signaling-lost"]);
   });
 
-  test("who only watches has links to a few seats, and the server's word for the others", () => {
+  test("an observer relies on the server's member list for validators that it has no link to", () => {
     const watching = (n: number) =>
       viewOf([peerUp(1), peerUp(2), entered(), { type: "mode", mode: { type: "observing", why: "asked" } }], {
         n,
@@ -156,7 +156,7 @@ describe("notices", () => {
     expect(kinds({ view: watching(7), members: seven, online: false })).toEqual(["signaling-lost"]);
   });
 
-  test("in the lobby a server that is gone is said, because nothing goes on without it", () => {
+  test("the lobby reports an unreachable server, because the table cannot start without the server", () => {
     const lobby = { view: initialState("7QK4MZ2X", "Ada", null).view, room: ROOM };
     expect(kinds({ ...lobby, online: true })).toEqual([]);
     expect(kinds({ ...lobby, online: false })).toEqual(["lobby-lost"]);
@@ -169,14 +169,14 @@ describe("notices", () => {
     ]);
   });
 
-  test("who is linked but silent is no help, and is named", () => {
+  test("connected but silent validators are named, and do not count towards the quorum", () => {
     const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 9_000 }, heard(2)] as const;
     const [silent] = noticesOf(stateOf({ view: viewOf(steps), members: [memberOf(1), memberOf(2), memberOf(3)] }));
     expect(silent?.title).toBe("2 of 4 voting, 3 needed: rounds will fail");
     expect(silent?.text).toContain("Ben and Dee are connected but not voting");
   });
 
-  test("a halt names who signed both blocks, before everything else", () => {
+  test("the halt notice comes first, and names the validators that signed both blocks", () => {
     const view = viewOf([
       peerUp(1),
       { type: "halted", height: 7, blockIds: ["aa" as BlockId, "bb" as BlockId], liars: [1, 3] },

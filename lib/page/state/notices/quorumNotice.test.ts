@@ -27,7 +27,7 @@ test("a round has timed out when the validator says so, however late the page's 
   expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 1)], { seat: null }), lateMs)).toBe("overdue");
 });
 
-test("a tab that is still linking, or whose practice validators are starting, misses no validator", () => {
+test("no validator is reported missing while the tab connects or its practice validators start", () => {
   const loading = (ms: number): View => ({ ...viewOf([peerUp(1), entered(), pass(ms)]), beganAt: STARTED_MS });
   expect(noticesOf(stateOf(loading(12_000)))).toEqual([]);
   expect(noticesOf(stateOf(loading(16_000), { members: [], returning: 2 }))).toEqual([]);
@@ -107,7 +107,7 @@ test("if resuming this browser's validators restores the quorum, the notice offe
   expect(noticesOf(state, false, [1])).toMatchObject([{ action: "startOver" }]);
 });
 
-test("a tab without a seat has a way on, and is not told that it keeps a seat", () => {
+test("an observer is offered the start page if there is no quorum, and is not told that it keeps a seat", () => {
   const view = viewOf([peerUp(1), entered()], { seat: null });
   expect(noticesOf(stateOf(view, { members: members.slice(0, 1) }))).toMatchObject([
     { also: "home", text: expect.stringContaining("the invitation appears here") },
@@ -122,7 +122,7 @@ test("without the server, the notice offers neither a link nor a new table", () 
   expect(notice).toMatchObject({ kind: "no-quorum", action: "none" });
 });
 
-test("a quorum that this browser has paused is missing at once, as in the top bar", () => {
+test("if this browser pauses too many validators, the no-quorum notice appears immediately", () => {
   const state = stateOf(viewOf(linked));
   expect(noticesOf(state, false, [1])).toEqual([]);
   expect(noticesOf(state, false, [1, 2])).toMatchObject([

@@ -28,7 +28,7 @@ function createStage() {
   return { lab, facts, look };
 }
 
-test("one press begins the first scenario, and the phone says what happens", async () => {
+test("one press of the presenter's button starts the first scenario, and the phone shows its status", async () => {
   const { lab, look } = createStage();
   expect(screenOf(lab, walk)).toEqual({ title: null, said: "", state: "waiting", next: "Happy path" });
   moveOn(lab, walk);
@@ -46,7 +46,7 @@ test("one press begins the first scenario, and the phone says what happens", asy
   lab.clear();
 });
 
-test("a step that waits is continued, and an ended scenario leads to the next", () => {
+test("the presenter's button continues a waiting step, or starts the next scenario after the end", () => {
   const { lab } = createStage();
   moveOn(lab, walk);
   lab.store.setState({ isWaiting: true });
@@ -63,7 +63,7 @@ test("a step that waits is continued, and an ended scenario leads to the next", 
   lab.clear();
 });
 
-test("what comes from the other side is read with care", () => {
+test("malformed messages between the phone and the presenting page are rejected", () => {
   expect(tapOf({ tap: "on", count: 3 })).toBe("on");
   expect(tapOf({ tap: "off", count: 3 })).toBeNull();
   expect(tapOf(null)).toBeNull();

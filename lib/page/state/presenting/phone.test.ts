@@ -52,7 +52,7 @@ function openPairing() {
   };
 }
 
-test("a screen that is quiet in the middle of a step is asked, and when it does not answer the phone says so", async () => {
+test("the phone pings a silent presenting page, and reports when the page does not respond", async () => {
   const { say, pass, state, taps } = openPairing();
   await say(RUNNING);
   await pass(11_000);
@@ -70,7 +70,7 @@ test("a screen that is quiet in the middle of a step is asked, and when it does 
   expect(state()?.isUnheard).toBe(false);
 });
 
-test("a presentation that has ended is not asked for", async () => {
+test("the phone stops pinging once the presentation has ended", async () => {
   const { say, pass, state, taps } = openPairing();
   await say(RUNNING);
   await say(ENDED);
@@ -79,7 +79,7 @@ test("a presentation that has ended is not asked for", async () => {
   expect(taps).toEqual(["here"]);
 });
 
-test("a screen of version 1.0, which answers only what changes it, is not called lost while nobody taps", async () => {
+test("a version 1.0 page, which ignores pings, is reported lost only after an unanswered tap", async () => {
   const { say, pass, state, phone } = openPairing();
   const { taps: _none, ...old } = RUNNING;
   await say(old);

@@ -4,7 +4,7 @@ import { openRemote } from "./remote";
 
 const nextTurn = () => new Promise((resolve) => setTimeout(resolve));
 
-test("the last word is said once, also when the server comes back, and what the other side says is heard", async () => {
+test("after a server outage, the remote sends only its latest message, once, and receives again", async () => {
   const said: string[] = [];
   const heard: unknown[] = [];
   const reached: boolean[] = [];
@@ -50,7 +50,7 @@ test("the last word is said once, also when the server comes back, and what the 
   remote.close();
 });
 
-test("what was said before closing still goes out, and a server that is away then is not asked again", async () => {
+test("a message queued before closing is still sent, but a failed request is not retried", async () => {
   for (const isUp of [true, false]) {
     const said: string[] = [];
     const fetch = async (_url: string, { method, body, signal }: RequestInit = {}) => {
@@ -78,7 +78,7 @@ test("what was said before closing still goes out, and a server that is away the
   }
 });
 
-test("a page that is left says so though the server has not answered what it said before", () => {
+test("a closing page sends its last message without waiting for the previous response", () => {
   const said: string[] = [];
   const fetch = (_url: string, { method, body }: RequestInit = {}) => {
     if (method === "POST") said.push(JSON.parse(String(body)).word);

@@ -9,13 +9,13 @@ test.each<Settings>([
   SETTINGS,
   { ...SETTINGS, seats: 7, seed: 9, preset: "lecture", lossPercent: 5, sealing: true },
   { ...SETTINGS, sealing: true, ethereum: true },
-])("a frame starts the same table, and has no version that an upgrade would outdate", (settings) => {
+])("the embed URL reproduces the sandbox's settings, and pins no version", (settings) => {
   const { searchParams } = srcOf(embedCode("https://a.example/", { settings, scenario: null, theme: "system" }));
   expect(parseInstant(searchParams)).toEqual({ instant: { settings, commands: [], events: 0 }, problems: [] });
   expect(["x", "rules", "run", "theme"].filter((key) => searchParams.has(key))).toEqual([]);
 });
 
-test("a frame has the page's own path, the scenario and the theme", () => {
+test("the embed URL has the page's path, the scenario and the theme", () => {
   const page = "https://a.example/q&copy/index.html";
   const { href, searchParams } = srcOf(embedCode(page, { settings: SETTINGS, scenario: "partition", theme: "dark" }));
   expect(href.split("?")[0]).toBe(page);

@@ -5,7 +5,7 @@ import { SETTINGS, type Standing } from "@/lib/port/sandbox";
 import type { SandboxState } from "./sandboxClient";
 import { createSandboxPlayer } from "./sandboxPlayer";
 
-test("the keys move the table itself, and only the view while an earlier moment is held", () => {
+test("playback keys control the simulation when live, and only the view when frozen in the past", () => {
   const done: string[] = [];
   const note =
     (what: string) =>

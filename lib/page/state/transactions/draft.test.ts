@@ -5,7 +5,7 @@ import { draftOf, payloadOf } from "./draft";
 const NETWORK = hexId(1) as Parameters<typeof draftOf>[3];
 const utf8 = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 
-describe("what is typed, as a payload", () => {
+describe("converting user input to a payload", () => {
   test.each([
     ["text", "ünï\n\n two", "ünï\n\n two"],
     ["json", ' { "a" : [ 1, 2 ] }\n', ' { "a" : [ 1, 2 ] }\n'],
@@ -13,7 +13,7 @@ describe("what is typed, as a payload", () => {
     ["json", '{"to":"ada","to":"ben","10":-0,"2":"\\u00eb"}', '{"to":"ada","to":"ben","10":-0,"2":"\\u00eb"}'],
     ["hex", "0x68 69", "hi"],
     ["hex", "6869", "hi"],
-  ] as const)("%s %s", (format, typed, wanted) => {
+  ] as const)("%s input %s is encoded exactly", (format, typed, wanted) => {
     const payload = payloadOf(format, typed);
     expect(payload.ok && utf8(payload.value)).toBe(wanted);
   });
@@ -25,13 +25,13 @@ describe("what is typed, as a payload", () => {
     ["hex", "abc", /Two digits/],
     ["hex", "", /at least one/],
     ["hex", "zz", /Only the digits/],
-  ] as const)("%s %j is refused with what is wrong", (format, typed, why) => {
+  ] as const)("%s input %j is rejected with a reason", (format, typed, why) => {
     const payload = payloadOf(format, typed);
     expect(payload.ok ? "accepted" : payload.error).toMatch(why);
   });
 });
 
-test("P19: the id shown before is the id of exactly these bytes, namespace, salt and network", () => {
+test("P19: the previewed transaction ID is deterministic, and depends on namespace, salt and network", () => {
   const payload = new Uint8Array([1]);
   const of = (namespace = 0, salt = new Uint8Array(8), network = NETWORK) =>
     draftOf(payload, namespace, salt, network).id;

@@ -65,7 +65,7 @@ function stage() {
   };
 }
 
-test("many own transactions change the page once, when it is drawn, each with its own time", () => {
+test("updates of local transactions are batched until the next render, and keep their timestamps", () => {
   const page = stage();
   for (let number = 1; number <= 20; number++) page.report(number);
   expect(page.changes()).toBe(0);
@@ -75,7 +75,7 @@ test("many own transactions change the page once, when it is drawn, each with it
   expect(page.known()[0]).toEqual([txId(20), { stored: 20 }]);
 });
 
-test("a hidden page is not changed by what programs submit until it is shown, and has the times then", () => {
+test("a hidden page defers updates of programmatic transactions until shown, and keeps their times", () => {
   const page = stage();
   page.hide();
   page.report(1);
@@ -84,7 +84,7 @@ test("a hidden page is not changed by what programs submit until it is shown, an
   expect(page.known()).toEqual([[txId(1), { stored: 1 }]]);
 });
 
-test("a hidden page follows at once while a typed transaction is not final", () => {
+test("a hidden page updates immediately while a transaction that the user typed is pending", () => {
   const page = stage();
   page.type(1);
   page.hide();
@@ -92,7 +92,7 @@ test("a hidden page follows at once while a typed transaction is not final", () 
   expect(page.known()[0]).toEqual([txId(2), { stored: 2 }]);
 });
 
-test("a hidden page keeps a bounded list of what happened", () => {
+test("a hidden page buffers a bounded number of transaction events", () => {
   const page = stage();
   page.hide();
   page.report(1, WAITING_MAX + 1);

@@ -5,7 +5,7 @@ import { ownTransactions, wasTrueAt } from "./ownTransactions";
 
 const pooled = { type: "tx", id: txId(7), status: { type: "pooled", own: true } } as const;
 
-describe("own transactions at a moment", () => {
+describe("local transactions in the displayed view", () => {
   const then = viewOf([pooled]);
   const noticed = {
     id: txId(7),
@@ -21,24 +21,24 @@ describe("own transactions at a moment", () => {
   const at = (ms: number, held = true) =>
     ownTransactions({ view: { ...then, at: STARTED_MS + ms }, held }, [noticed])[0];
 
-  test("are shown as they stood: what came later was not done yet", () => {
+  test("omit the steps after the time at which the view is frozen", () => {
     const status = { type: "pooled", own: true };
     expect(at(0)).toEqual({ ...noticed, status, doneAt: { stored: STARTED_MS }, sentTo: [] });
     expect(at(200)?.sentTo).toEqual([{ seat: 1, at: STARTED_MS + 1 }]);
     expect(at(1_000)).toEqual({ ...noticed, status });
   });
 
-  test("are shown with all that was noticed while the view is live, however long nothing has changed it", () => {
+  test("include all recorded steps in a live view, even steps after the view's last update", () => {
     expect(at(0, false)).toMatchObject({ doneAt: noticed.doneAt, sentTo: noticed.sentTo });
   });
 
-  test("are those of the view, whether or not the page noticed them", () => {
+  test("are taken from the view, whether or not the page has recorded their submission", () => {
     expect(ownTransactions({ view: then, held: false }, [])).toMatchObject([{ text: null, sentTo: [] }]);
     expect(ownTransactions({ view: viewOf([]), held: true }, [noticed])).toEqual([]);
   });
 });
 
-test("what is final now was so at a moment that is held if its block was, and nothing else is known of that moment", () => {
+test("a transaction's current status applies to a past view only if its block was final by then", () => {
   const view = viewOf([{ type: "final", block: block(1), synced: false }]);
   const final = (height: number) => ({ type: "final", height, index: 0 }) as const;
   expect([final(1), final(2), pooled.status].map((status) => wasTrueAt(status, { view, held: true }))).toEqual([

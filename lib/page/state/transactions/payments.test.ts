@@ -5,7 +5,7 @@ import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createPayments } from "./payments";
 
-test("while the switch is on, one payment follows each block, also after a refusal", () => {
+test("while demo payments are on, one payment is submitted per block, even after a rejection", () => {
   const view = viewOf([]);
   const store = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view });
   const texts: string[] = [];

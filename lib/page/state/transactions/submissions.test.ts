@@ -26,8 +26,8 @@ const sent = (ms: number, peer: string, to: number | null, kind = "transactions"
   });
 const slot = { height: 3, round: 1 };
 
-describe("own transactions", () => {
-  test("are followed step by step, each with its moment", () => {
+describe("locally submitted transactions", () => {
+  test("are tracked through each step, with timestamps", () => {
     const submissions = createSubmissions();
     submissions.take([
       status(10, { type: "pooled", own: true }),
@@ -56,28 +56,28 @@ describe("own transactions", () => {
     });
   });
 
-  test("are listed newest first, also when the page hears late of an earlier one", () => {
+  test("are listed newest first, even if an older transaction is reported late", () => {
     const submissions = createSubmissions();
     submissions.add(txId(8), "typed", 20, 25);
     submissions.take([status(10, { type: "pooled", own: true })]);
     expect(submissions.store.getState().map(({ id }) => id)).toEqual([txId(8), txId(7)]);
   });
 
-  test("have their steps in order, also when the page hears late that they are stored", () => {
+  test("have their steps in order, even if the stored event arrives late", () => {
     const submissions = createSubmissions();
     submissions.add(txId(7), "hello", 11, 30);
     submissions.take([status(10, { type: "pooled", own: true }), sent(12, "ben", 1)]);
     expect(submissions.store.getState()[0]).toMatchObject({ submittedAt: 10, doneAt: { stored: 10, sent: 12 } });
   });
 
-  test("are sent to seats: not twice to one by a new link, and to nobody by a link to who only watches or to itself", () => {
+  test("list each recipient validator once, and omit observers and the local validator", () => {
     const submissions = createSubmissions();
     const links = [sent(12, "ben", 1), sent(13, "ben again", 1, "announce"), sent(14, "gus", null), sent(15, "ada", 0)];
     submissions.take([status(10, { type: "pooled", own: true }), ...links]);
     expect(submissions.store.getState()[0]?.sentTo).toEqual([{ seat: 1, at: 12 }]);
   });
 
-  test("never go back, also when a later round proposes them again", () => {
+  test("keep the attested status when a later round proposes them again", () => {
     const submissions = createSubmissions();
     submissions.take([
       status(1, { type: "pooled", own: true }),
@@ -87,7 +87,7 @@ describe("own transactions", () => {
     expect(submissions.store.getState()[0]?.status.type).toBe("attested");
   });
 
-  test("forget what a sandbox has undone, and are followed again from there", () => {
+  test("lose the steps that a sandbox rewind undoes, and are tracked again from there", () => {
     const submissions = createSubmissions();
     const events = [
       status(10, { type: "pooled", own: true }),
@@ -104,7 +104,7 @@ describe("own transactions", () => {
     expect(submissions.store.getState()[0]?.doneAt).toEqual({ stored: 10, sent: 12, final: 400 });
   });
 
-  test("what was missed while hidden is known without its moment", () => {
+  test("show the steps missed by a hidden tab, without timestamps", () => {
     const submissions = createSubmissions();
     submissions.take([status(1, { type: "pooled", own: true })]);
     submissions.reconcile([{ id: txId(7), status: { type: "final", height: 3, index: 0 }, at: 1, finalAt: 9 }]);
@@ -113,13 +113,13 @@ describe("own transactions", () => {
     expect(one && stepReached(one)).toBe("final");
   });
 
-  test("an unknown one that the worker follows is shown", () => {
+  test("include a transaction that only the worker has tracked", () => {
     const submissions = createSubmissions();
     submissions.reconcile([{ id: txId(8), status: { type: "pooled", own: true }, at: 4, finalAt: null }]);
     expect(submissions.store.getState()[0]).toMatchObject({ id: txId(8), submittedAt: 4, text: null });
   });
 
-  test("of a long text its beginning is kept, on one line", () => {
+  test("keep only the first 200 characters of a long text, on one line", () => {
     const submissions = createSubmissions();
     submissions.add(txId(7), `one\ntwo ${"x".repeat(60_000)}`, 5, 11);
     const { text } = submissions.store.getState()[0] ?? {};
@@ -127,14 +127,14 @@ describe("own transactions", () => {
     expect(text).toHaveLength(201);
   });
 
-  test("are no more than the worker follows", () => {
+  test("are limited to the number that the worker tracks", () => {
     const submissions = createSubmissions();
     for (let n = 0; n < TRACKED_TXS_MAX + 5; n++) submissions.add(`${hexId(n % 256)}${n}` as TxId, "x", n, n);
     expect(submissions.store.getState()).toHaveLength(TRACKED_TXS_MAX);
   });
 });
 
-test("a text with half a character is not sent as another text, and a whole emoji is sent", async () => {
+test("a text with a lone surrogate is rejected, and a text with a whole emoji is sent", async () => {
   const submissions = createSubmissions();
   const send = async () => ({ txId: txId(7), duplicate: false });
   const refused = await submitted(

@@ -71,7 +71,7 @@ async function fundedWallet(params: Parameters<typeof createTestServer>[0] = {},
   return { ...first, server, envelopes, open, resolve };
 }
 
-test("sealed and unsealed payments take turns, and the pool gets only the unsealed ones", async () => {
+test("sealed and unsealed payments are sent in order, and only unsealed ones enter the mempool", async () => {
   const { wallet, server, envelopes, stages, resolve } = await fundedWallet();
   const sending = Promise.all([false, true, true, false].map((isSealed) => wallet.send("Pay", PAYMENT, isSealed)));
   await expect.poll(() => server.table.mempool.length).toBe(1);
@@ -102,7 +102,7 @@ test("after a reload, the next payment waits for the envelope, and takes its non
   await expect.poll(reloaded.stages).toEqual(["executed", "void"]);
 });
 
-test("a payment whose envelope a change of the set makes void is sealed again, and keeps its nonce meanwhile", async () => {
+test("a payment voided by a validator set change is sealed again, and keeps its nonce", async () => {
   const { session, networkId, state, idOf, add, answer, addSeat } = createChain();
   const sealer = createSealer(session, networkId, 7);
   const openingOf = vi.spyOn(sealer, "openingOf");
@@ -133,7 +133,7 @@ test("a payment whose envelope a change of the set makes void is sealed again, a
   await expect.poll(stages).toEqual(["pending", "executed"]);
 });
 
-test("a payment that the chain skips, or whose envelope is lost, says so", async () => {
+test("a sealed payment is shown as skipped if the chain skips it, or as lost if its envelope is", async () => {
   const { wallet, envelopes, stages, resolve } = await fundedWallet();
   await expect(wallet.send("Pay", { ...PAYMENT, value: 10n ** 19n }, true)).rejects.toThrow("insufficient funds");
   await wallet.send("Pay", { ...PAYMENT, maxFeePerGas: 8n }, true);

@@ -70,7 +70,7 @@ async function fundedWallet() {
   return { ...tab, server, chainId, granted, open };
 }
 
-test("each tab has a key of its own, keeps it across a reload, and leaves it to a later tab", async () => {
+test("each tab has its own key, which survives a reload and is reused after the tab closes", async () => {
   const openTab = browser();
   const second = openTab();
   const [ada, ben] = await Promise.all([openKeyring(openTab(), "table", "Ada"), openKeyring(second, "table", "Ben")]);
@@ -94,7 +94,7 @@ test("a tab keeps its account while another page holds the lock, until the user 
   expect([ada.own.address, ben.own.address]).not.toContain(await addressWith("new"));
 });
 
-test("a new tab prefers the account of its name, also if the item's other fields are damaged", async () => {
+test("a new tab prefers the stored account with its name, even if other stored fields are corrupt", async () => {
   const local = memory();
   for (const [at, name] of ["Ada", "Ben", "Cai"].entries())
     local.setItem(
@@ -209,7 +209,7 @@ test("a payment in a token that has left the list is refused, not paid in ether"
   expect(assetOf(BOB, 5n, [])).toMatchObject({ ok: false });
 });
 
-test("a refusal names its reason", async () => {
+test("a payment that the balance cannot cover is rejected with the reason", async () => {
   const { wallet, granted } = await fundedWallet();
   expect(await wallet.send("All", { to: BOB, value: granted }).catch(refusalWords)).toMatch(/too little ether/);
 });
@@ -328,7 +328,7 @@ test.each<readonly [string, bigint | string]>([
   expect(read.ok ? read.value : read.error).toBe(outcome);
 });
 
-test("sampleToken.json holds the bytecode that solc makes of examples/dapp/src/Token.sol", () => {
+test("sampleToken.json matches the bytecode from solc for examples/dapp/src/Token.sol", () => {
   const sources = { "Token.sol": { content: readFileSync("examples/dapp/src/Token.sol", "utf8") } };
   const settings = {
     optimizer: { enabled: true },
