@@ -58,7 +58,7 @@ describe("P40: an amendment", () => {
     expect(amended(before, amendment)).toContain(cause);
   });
 
-  test("starts the second rules with fixed values, whatever the defaults of new tables are", () => {
+  test("that upgrades to EVM rules 2 uses fixed values, not the defaults of new tables", () => {
     const { rules: _, ...evm } = defaultEvm();
     const after = amended({ evm, maxTxBytes: EVM_MAX_TX_BYTES }, setting({ "evm.faucet": 0, "evm.rules": 2 }));
     expect(after).toMatchObject({
@@ -70,7 +70,7 @@ describe("P40: an amendment", () => {
     expect(amended({}, setting({ sealedMax: 8 }), 3)).toContain("want at least 4");
   });
 
-  test("has these bytes, and this ID as a motion", () => {
+  test("has the encoding and the motion ID of the test vector", () => {
     const amendment = setting({ roundMs: 900 }, reader(A));
     const bytes = `00000001 00000007 726f756e644d73 0000000000000384 00000001 00 ${A} 01`.replaceAll(" ", "");
     expect(toHex(pack(amendmentPart, amendment))).toBe(bytes);
@@ -80,7 +80,7 @@ describe("P40: an amendment", () => {
     );
   });
 
-  test("has one form only", () => {
+  test("is rejected unless it is in canonical form", () => {
     const many = Array.from({ length: AMENDED_KEYS_MAX + 1 }, (_, i) => reader(`${i + 10}`.repeat(32) as PublicKey));
     const odd = [
       { values: [], keys: [reader(B), reader(A)] },
@@ -92,7 +92,7 @@ describe("P40: an amendment", () => {
     expect(() => unpack(amendmentPart, fromHex(`000000000000000200${B}0100${A}01`))).toThrow("out of order");
   });
 
-  test("keeps the seats, applies from the next height, and is void under the set that it leads to", () => {
+  test("keeps the validators, applies from the next height, and cannot be replayed afterwards", () => {
     const change = {
       type: "amend",
       before: table.setHash as SetHash,

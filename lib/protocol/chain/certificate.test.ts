@@ -39,18 +39,18 @@ describe("P26: a certificate", () => {
 
   test.each<readonly [string, Certificate]>([
     ["a quorum", attestedBy([0, 1, 3])],
-    ["everybody", attestedBy([0, 1, 2, 3])],
-    ["nullifiers, a reason each", nullifiedBy([1, 2, 3])],
-  ])("of %s is in form", (_, certificate) => {
+    ["all validators", attestedBy([0, 1, 2, 3])],
+    ["nullify voters with one reason each", nullifiedBy([1, 2, 3])],
+  ])("signed by %s is well-formed", (_, certificate) => {
     expect(certificateFault(certificate, table)).toBeUndefined();
   });
 
   test.each<readonly [string, Certificate, string]>([
     ["one signer too few", attestedBy([0, 1]), "got 2 signers, want at least 3"],
-    ["nobody", nullifiedBy([]), "got 0 signers"],
+    ["no signers", nullifiedBy([]), "got 0 signers"],
     ["one signer counted twice", attestedBy([0, 1, 1]), "out of order"],
     ["signers out of order", attestedBy([1, 0, 2]), "out of order"],
-    ["a stranger", attestedBy([0, 1, 4]), "signer 4"],
+    ["a signer outside the validator set", attestedBy([0, 1, 4]), "signer 4"],
     ["a signature too few", { ...attestedBy([0, 1, 2]), signatures: [signatureOf(0), signatureOf(1)] }, "2 signatures"],
     [
       "a signature too many",
@@ -58,18 +58,18 @@ describe("P26: a certificate", () => {
       "4 signatures for 3 signers",
     ],
     ["a reason too few", { ...nullifiedBy([0, 1, 2]), reasons: [1, 2] }, "2 reasons"],
-  ])("with %s is not", (_, certificate, why) => {
+  ])("with %s is malformed", (_, certificate, why) => {
     expect(certificateFault(certificate, table)).toContain(why);
   });
 
-  test.each([1, 2, 3, 4, 5, 7, 8, 9, 13, 64])("of %i seats needs q signers, whoever they are", (n) => {
+  test.each([1, 2, 3, 4, 5, 7, 8, 9, 13, 64])("for %i validators needs q signers", (n) => {
     const wide = sampleTable(n);
     const seats = Array.from({ length: n }, (_, seat) => seat);
     expect(certificateFault(attestedBy(seats.slice(n - wide.q)), wide)).toBeUndefined();
     expect(certificateFault(attestedBy(seats.slice(n - wide.q + 1)), wide)).toContain("signers");
   });
 
-  test("is gathered from votes in any order, and falls apart into the same votes", () => {
+  test("is built from votes in any order, and splits into the same votes", () => {
     const votes: Vote[] = [2, 0, 3].map((seat) => ({
       type: "nullify",
       height: 3,
@@ -89,7 +89,7 @@ describe("P26: a certificate", () => {
     expect(certificateFrom(votesIn(attestedBy([1, 2, 3])))).toEqual(attestedBy([1, 2, 3]));
   });
 
-  test("is named by what it says, not by who signed", () => {
+  test("has a lookup key that depends on its kind, height and round, not on its signers", () => {
     expect(certificateKey(attestedBy([0, 1, 2]))).toBe(certificateKey(attestedBy([1, 2, 3])));
     expect(certificateKey(attestedBy([0, 1, 2]))).not.toBe(certificateKey(nullifiedBy([0, 1, 2])));
     expect(certificateKey({ type: "attest", height: 3, round: 11 })).not.toBe(
@@ -98,7 +98,7 @@ describe("P26: a certificate", () => {
   });
 });
 
-describe("P26: the signers' map", () => {
+describe("P26: the signer bitmap", () => {
   test.each([
     [1, [0], "01"],
     [4, [0, 3], "09"],
@@ -117,11 +117,11 @@ describe("P26: the signers' map", () => {
     [4, 0b1_0000],
     [4, 0b1000_0000],
     [7, 0b1000_0000],
-  ])("of %i seats has no spare bit set (%i)", (n, byte) => {
+  ])("of %i seats is rejected if an unused bit is set (%i)", (n, byte) => {
     expect(codec("map", certificateParts(n).seats).decode(Uint8Array.of(byte))).toMatchObject({ ok: false });
   });
 
-  test("of another table is another length", () => {
+  test("for 9 seats does not decode at a table of 8", () => {
     const bytes = certificateCodec(9).encode(attestedBy([0, 1, 2]));
     expect(certificateCodec(8).decode(bytes)).toMatchObject({ ok: false });
   });

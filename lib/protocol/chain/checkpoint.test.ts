@@ -5,15 +5,15 @@ import { hashOf } from "./testing/samples";
 
 const checkpoint = { height: 14, blockId: hashOf<BlockId>("block 14") };
 
-describe("P34: a chain that an invitation names by one of its blocks", () => {
-  test("has this block at its height, and any others below and above", () => {
+describe("P34: a checkpoint", () => {
+  test("rejects a different block at its height, and allows any block at other heights", () => {
     expect(checkpointFault(checkpoint, 14, checkpoint.blockId)).toBeUndefined();
     for (const height of [13, 15]) expect(checkpointFault(checkpoint, height, hashOf("another"))).toBeUndefined();
     expect(checkpointFault(null, 14, hashOf("another"))).toBeUndefined();
     expect(checkpointFault(checkpoint, 14, hashOf("another"))).toMatchObject({ code: "wrong-chain", action: "reject" });
   });
 
-  test("is written behind the network's id, and read back", () => {
+  test("round-trips through text together with the network ID", () => {
     for (const identity of [
       { networkId: hashOf("network"), checkpoint },
       { networkId: hashOf("network"), checkpoint: null },
@@ -27,5 +27,5 @@ describe("P34: a chain that an invitation names by one of its blocks", () => {
     `${hashOf("network")}.14`,
     `${hashOf("network")}.0.${hashOf("x")}`,
     `${hashOf("network")}.14.ab`,
-  ])("is no invitation if it says %j", (text) => expect(readIdentity(text)).toBeNull());
+  ])("is not parsed from the malformed text %j", (text) => expect(readIdentity(text)).toBeNull());
 });

@@ -104,7 +104,7 @@ function asked(message: ConsensusMessage, given = context()): Checks {
   return checks.value;
 }
 
-describe("a message is checked by", () => {
+describe("verifying a message checks", () => {
   test("the signature of a vote, by its seat's signing key", () => {
     const { signatures, vrf } = asked({ type: "vote", vote: vote(2) });
     expect(vrf).toBeNull();
@@ -113,7 +113,7 @@ describe("a message is checked by", () => {
     expect(signatures[0]?.bytes).toEqual(signedBytes(table.networkId, vote(2)));
   });
 
-  test("P5: the signature and the VRF proof of a commitment, by two keys of its seat", () => {
+  test("P5: the signature and the VRF proof of a commitment, against the committer's two keys", () => {
     const { signatures, vrf } = asked({ type: "commitment", commitment: COMMITMENT });
     expect(signatures.map(({ key }) => toHex(key))).toEqual([table.genesis.validators[3]?.signingKey]);
     expect(vrf && toHex(vrf.key)).toBe(table.genesis.validators[3]?.vrfKey);
@@ -129,12 +129,12 @@ describe("a message is checked by", () => {
     });
   });
 
-  test("everything for a commitment that is known with another proof", () => {
+  test("the VRF proof of a commitment if the known commitment has a different proof", () => {
     const other = { ...KNOWN, proof: new Uint8Array(80) };
     expect(asked({ type: "commitment", commitment: COMMITMENT }, context(other)).vrf).not.toBeNull();
   });
 
-  test("every signature of a certificate, and P23: none of one that is held", () => {
+  test("every signature of a new certificate, and P23: none of a certificate already held", () => {
     const certificate = attested([0, 1, 3]);
     const message = { type: "certificate", certificate } as const;
     expect(asked(message).signatures.map(({ key }) => toHex(key))).toEqual(
@@ -152,7 +152,7 @@ describe("a message is checked by", () => {
     ["another block", attested([0, 1, 3]), { ...attestation, blockId: hashOf("other") }, [0, 1, 3]],
     ["another reason", skipped, { ...nullification, reason: 2 }, [0, 1, 3]],
   ])(
-    "P23: the signatures of a certificate that are new: seat 1 was counted with %s",
+    "P23: only a certificate's unverified signatures, after seat 1's vote was counted with %s",
     (_, certificate, known, seats) => {
       const given = { ...context(), counted: ({ seat }: Vote) => (seat === 1 ? (known as Vote) : null) };
       expect(asked({ type: "certificate", certificate }, given).signatures.map(({ key }) => toHex(key))).toEqual(
@@ -176,13 +176,13 @@ describe("a message is checked by", () => {
   });
 });
 
-describe("without any curve arithmetic is refused", () => {
+describe("the checks before signature verification refuse", () => {
   const fresh = (change: Partial<Header>) => bundleOf({}, { ...HEADER, ...change });
   const cases: readonly (readonly [string, ConsensusMessage, string])[] = [
-    ["a vote by a stranger", { type: "vote", vote: vote(4) }, "unknown-seat"],
+    ["a vote by a non-validator", { type: "vote", vote: vote(4) }, "unknown-seat"],
     ["P4: a commitment out of turn", { type: "commitment", commitment: { ...COMMITMENT, seat: 2 } }, "wrong-committer"],
     ["a certificate below quorum", { type: "certificate", certificate: attested([0, 1]) }, "bad-certificate"],
-    ["a certificate with a stranger", { type: "certificate", certificate: attested([0, 1, 4]) }, "bad-certificate"],
+    ["a certificate by a non-validator", { type: "certificate", certificate: attested([0, 1, 4]) }, "bad-certificate"],
     ["a proposal with another height's header", { type: "proposal", bundle: fresh({ height: 8 }) }, "malformed"],
     ["a proposal with a later round's header", { type: "proposal", bundle: fresh({ round: 2 }) }, "malformed"],
     [
@@ -248,12 +248,12 @@ describe("without any curve arithmetic is refused", () => {
     expect(checksOf(message, context())).toMatchObject({ ok: false, error: { code, action: "reject" } });
   });
 
-  test("a certificate that is held is in form all the same", () => {
+  test("a certificate below quorum, even if the node already holds it", () => {
     const held = attested([0, 1]);
     expect(checksOf({ type: "certificate", certificate: held }, context(null, held))).toMatchObject({ ok: false });
   });
 
-  test("a commitment of a height whose seed is not known, though nobody is at fault for it", () => {
+  test("a commitment for a height whose seed is unknown, without blaming the sender", () => {
     for (const height of [HEIGHT - 1, HEIGHT + 1])
       expect(checksOf({ type: "commitment", commitment: { ...COMMITMENT, height } }, context())).toMatchObject({
         ok: false,
@@ -261,7 +261,7 @@ describe("without any curve arithmetic is refused", () => {
       });
   });
 
-  test("nothing, where it is in order: a Status of height 1 has no tip", () => {
+  test("neither a valid proposal nor a Status of height 1 without a tip certificate", () => {
     const first = { ...STATUS, height: 1, tipCertificate: null };
     expect(checksOf({ type: "status", status: first }, { ...context(), height: 1 }).ok).toBe(true);
     expect(checksOf({ type: "proposal", bundle: bundleOf() }, context()).ok).toBe(true);
@@ -271,7 +271,7 @@ describe("without any curve arithmetic is refused", () => {
 describe("once checked, a message", () => {
   const beta = new Uint8Array(BETA_BYTES).fill(3);
 
-  test("with a commitment knows β", () => {
+  test("with a commitment carries the VRF output β", () => {
     const checks = asked({ type: "commitment", commitment: COMMITMENT });
     expect(mintVerified({ type: "commitment", commitment: COMMITMENT }, checks, beta)).toEqual({
       type: "commitment",
@@ -281,13 +281,13 @@ describe("once checked, a message", () => {
     expect(minted.type === "proposal" && minted.bundle.commitment.beta).toEqual(beta);
   });
 
-  test("keeps the commitment that was known before it", () => {
+  test("reuses the commitment that was already verified", () => {
     const checks = asked({ type: "proposal", bundle: bundleOf() }, context(KNOWN));
     const minted = mintVerified({ type: "proposal", bundle: bundleOf() }, checks, null);
     expect(minted.type === "proposal" && minted.bundle.commitment).toBe(KNOWN);
   });
 
-  test("without one is as it was", () => {
+  test("without a commitment is unchanged", () => {
     const message = { type: "vote", vote: vote(0) } as const;
     expect(mintVerified(message, asked(message), null)).toBe(message);
   });

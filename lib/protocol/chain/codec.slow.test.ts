@@ -73,13 +73,13 @@ describe.each(NOUNS)("P26: a %s has one encoding", (_, noun, sample) => {
     );
   });
 
-  test("of random and of damaged bytes either nothing is accepted, or what encodes to the same bytes", () => {
+  test("random or corrupted bytes are either rejected or re-encode to the same bytes", () => {
     const draw = seededDraw(1);
     for (let i = 0; i < 400; i++) expectOneForm(noun, damaged(noun.encode(sample(draw)), draw));
     for (let i = 0; i < 200; i++) expectOneForm(noun, randomBytes(draw(120), draw));
   });
 
-  test("nothing may follow it, and nothing may lack", () => {
+  test("trailing bytes and truncated input are rejected", () => {
     const bytes = noun.encode(sample(seededDraw(2)));
     expect(noun.decode(concatBytes(bytes, Uint8Array.of(0)))).toMatchObject({
       ok: false,
@@ -112,7 +112,7 @@ function damaged(bytes: Bytes, draw: Draw): Bytes {
   }
 }
 
-describe("a part", () => {
+describe("a field codec", () => {
   test.each<readonly [string, number, string]>([
     ["0", 0, "0000000000000000"],
     ["2^53 - 1", Number.MAX_SAFE_INTEGER, "001fffffffffffff"],
@@ -136,7 +136,7 @@ describe("a part", () => {
     ["text over the bound", () => codec("t", textUpTo(2)).encode("€")],
     ["hexadecimal in upper case", () => codec("h", hexOf(1)).encode("AA")],
     ["a lone surrogate", () => codec("t", textUpTo(9)).encode("\ud800")],
-  ])("does not encode %s: that is our own mistake", (_, encode) => {
+  ])("throws when asked to encode %s", (_, encode) => {
     expect(encode).toThrow();
   });
 
@@ -151,7 +151,7 @@ describe("a part", () => {
     expect(text.decode(Uint8Array.of(0, 0, 0, bytes.length, ...bytes)).ok).toBe(false);
   });
 
-  test("text keeps a byte order mark, so that its bytes have one reading", () => {
+  test("for text keeps a byte order mark, so that the text re-encodes to the same bytes", () => {
     const text = codec("text", textUpTo(40));
     const bytes = Uint8Array.of(0, 0, 0, 4, 0xef, 0xbb, 0xbf, 0x41);
     const decoded = text.decode(bytes);
@@ -169,7 +169,7 @@ describe("a part", () => {
     expect(part.decode(Uint8Array.from(bytes)).ok).toBe(false);
   });
 
-  test("bounds a count before it reads what the count promises", () => {
+  test("rejects an oversized list length before reading the elements", () => {
     const many = codec("l", listUpTo(40_000, fixedBytes(32)));
     expect(many.decode(Uint8Array.of(0xff, 0xff, 0xff, 0xff))).toMatchObject({ ok: false });
   });
@@ -187,12 +187,12 @@ describe("a union", () => {
     expect(shape.decode(Uint8Array.of(2))).toMatchObject({ ok: false });
   });
 
-  test("gives no two members one tag", () => {
+  test("throws if two members share a tag", () => {
     expect(() => union<Shape>({ dot: [1, dot], line: [1, line] })).toThrow("share a tag");
   });
 });
 
-test("P18: evidence that proves nothing is not even decoded", () => {
+test("P18: evidence that contains the same vote twice fails to decode", () => {
   const draw = seededDraw(3);
   const vote = sampleVote(draw, SEATS);
   const evidence = codec("evidence", evidencePart);
@@ -200,7 +200,7 @@ test("P18: evidence that proves nothing is not even decoded", () => {
   expect(evidence.decode(concatBytes(bytes, bytes))).toMatchObject({ ok: false });
 });
 
-test("P23: what is decoded keeps nothing of the message it came in alive but itself", () => {
+test("P23: decoded byte fields are copies that do not retain the message's buffer", () => {
   const tx = codec("two", struct<{ a: Bytes; b: Bytes }>({ a: fixedBytes(64), b: bytesUpTo(99) }));
   const decoded = tx.decode(concatBytes(new Uint8Array(64), Uint8Array.of(0, 0, 0, 1, 7)));
   expect(decoded.ok && decoded.value.a.buffer.byteLength).toBe(64);

@@ -9,7 +9,7 @@ import { hashOf, sampleBytes, sampleTable, seededDraw } from "./testing/samples"
 const sizes = [1, 2, 3, 4, 5, 7, 13, 64];
 
 describe("P4: the committing validator", () => {
-  test.each(sizes)("fair, %i seats: each in turn, by round and by height", (n) => {
+  test.each(sizes)("in fair mode rotates through all %i seats, by round and by height", (n) => {
     const table = sampleTable(n);
     for (const height of [1, 2, 1_000]) {
       const turns = Array.from({ length: n }, (_, round) => committerOf(table, height, round));
@@ -19,7 +19,7 @@ describe("P4: the committing validator", () => {
     }
   });
 
-  test.each(sizes.slice(1))("whitepaper, %i seats: round mod (n - 1), as printed, never the last seat", (n) => {
+  test.each(sizes.slice(1))("in whitepaper mode with %i seats is round mod (n - 1), so never the last seat", (n) => {
     const table = sampleTable(n, { delegation: "whitepaper" });
     for (let round = 0; round < 3 * n; round++)
       for (const height of [1, 2, 77]) expect(committerOf(table, height, round)).toBe(round % (n - 1));
@@ -29,7 +29,7 @@ describe("P4: the committing validator", () => {
 describe("P6: the proposing validator", () => {
   const anyBeta = fc.uint8Array({ minLength: BETA_BYTES, maxLength: BETA_BYTES });
 
-  test.each(sizes)("fair, %i seats: β as one big-endian number, modulo n", (n) => {
+  test.each(sizes)("in fair mode with %i seats is the VRF output β, read as big-endian, modulo n", (n) => {
     fc.assert(
       fc.property(anyBeta, (beta) => {
         const number = BigInt(`0x${toHex(beta)}`);
@@ -39,7 +39,7 @@ describe("P6: the proposing validator", () => {
     );
   });
 
-  test.each(sizes.slice(1))("whitepaper, %i seats: modulo n - 1", (n) => {
+  test.each(sizes.slice(1))("in whitepaper mode with %i seats is the VRF output β modulo n - 1", (n) => {
     fc.assert(
       fc.property(anyBeta, (beta) => {
         const drawn = proposerOf(sampleTable(n, { delegation: "whitepaper" }), Uint8Array.from(beta));
@@ -51,7 +51,7 @@ describe("P6: the proposing validator", () => {
   });
 
   // χ² with n − 1 degrees of freedom exceeds n − 1 + 4 · √(2(n − 1)) in about one of 10⁴ honest tables.
-  test.each([2, 3, 4, 7, 13])("fair: %i seats are drawn equally often", (n) => {
+  test.each([2, 3, 4, 7, 13])("in fair mode is uniformly distributed over %i seats", (n) => {
     const draw = seededDraw(n);
     const draws = 2_000 * n;
     const counts = Array<number>(n).fill(0);
@@ -71,19 +71,19 @@ describe("P3: the seed", () => {
   const { networkId } = sampleTable(4);
   const beta = sampleBytes(seededDraw(5), BETA_BYTES);
 
-  test("begins with the network and is turned by β alone", () => {
+  test("is first derived from the network ID, and then updated only by the VRF output β", () => {
     const first = sha256(concatBytes(ascii("rt/seed/v1"), fromHex(networkId)));
     expect(genesisSeed(networkId)).toBe(toHex(first));
     expect(nextSeed(genesisSeed(networkId), beta)).toBe(toHex(sha256(concatBytes(ascii("rt/seed/v1"), first, beta))));
   });
 
-  test("makes the VRF input with network, height and round, and nothing a proposer chooses", () => {
+  test("forms the VRF input together with only the network ID, height and round", () => {
     const seed = genesisSeed(networkId);
     const alpha = vrfAlpha(networkId, 258, 3, seed);
     expect(toHex(alpha)).toBe(`${toHex(ascii("rt/vrf/v1"))}${networkId}000000000000010200000003${seed}`);
   });
 
-  test("of another network, height, round or block before is another VRF input", () => {
+  test("changes the VRF input, as do the network ID, height and round", () => {
     const seed = genesisSeed(networkId);
     const inputs = [
       vrfAlpha(networkId, 1, 0, seed),

@@ -18,19 +18,19 @@ const evm: EvmParams = {
 };
 const base = unboundedParams(PRESETS.fast);
 
-test("has the bytes of the specification", () => {
+test("EVM parameters encode to the bytes of the specification", () => {
   const fields = ["00000007", "00", "01000000", "01", "00", "00000001", "ab".repeat(20), "0100".padStart(32, "0")];
   expect(toHex(pack(evmPart, evm))).toBe(fields.join(""));
 });
 
-test("is sorted, and survives the encoding of a genesis", () => {
+test("genesis accounts are sorted, and EVM parameters round-trip through the encoding", () => {
   const accounts = [account("ab", String(2n ** 128n - 1n)), account("01")];
   const params = unboundedParams({ ...PRESETS.fast, evm: { ...evm, accounts } });
   expect(paramsFault(params, 4)).toBeUndefined();
   expect(unpack(unboundedParamsPart, pack(unboundedParamsPart, params))).toEqual(params);
 });
 
-test("the second rules are a named parameter of their own, which needs a chain", () => {
+test("EVM rules 2 are encoded as the separate parameter `evmRules`, which requires `evm`", () => {
   const piece = "5a".repeat(32);
   const params = { ...base, evm: { ...evm, rules: { ...defaultRules(), chainId: 31_337, alloc: [piece] } } };
   const bytes = pack(unboundedParamsPart, params);
@@ -57,11 +57,11 @@ test.each<[Partial<EvmParams>, RegExp]>([
   expect(paramsFault({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(fault);
 });
 
-test("needs genesis version 3", () => {
+test("EVM parameters require genesis version 3", () => {
   expect(paramsFault({ ...PRESETS.fast, evm }, 4)).toMatch(/version 3/);
 });
 
-test("E21: a chain that is carried over may have an ID of 32 bits, and has no first accounts", () => {
+test("E21: a chain carried over from another table may have a 32-bit ID, but no genesis accounts", () => {
   const [networkId, logRoot, blockHash] = ["a1".repeat(32), "a2".repeat(32), "a3".repeat(32)];
   const [stateRoot, remainderHash] = ["a4".repeat(32), "a5".repeat(32)];
   const carriedFrom = { networkId, height: 1, logRoot, blockNumber: 2, blockHash, stateRoot, remainderHash };
@@ -81,7 +81,7 @@ test("E21: a chain that is carried over may have an ID of 32 bits, and has no fi
 const l1 = { chainId: 900, deadlineSeconds: 60 };
 const settling = { ...base, maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...evm, accounts: [], rules: defaultRules(), l1 } };
 
-test("the Layer 1 is a named parameter of its own", () => {
+test("the Layer 1 settings are encoded as the separate parameter `evmL1`", () => {
   const bytes = pack(unboundedParamsPart, settling);
   expect(paramsFault(settling, 4)).toBeUndefined();
   expect(toHex(bytes)).toContain(`${toHex(ascii("evmL1"))}0000000c00000000000003840000003c`);

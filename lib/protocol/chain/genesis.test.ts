@@ -33,18 +33,18 @@ const withAda = (change: { readonly [K in keyof Validator]?: string | undefined 
 });
 
 describe("P1: a genesis", () => {
-  test("that is in order opens a table with what follows from it", () => {
+  test("that is valid yields a chain config with n, f, q, the parameters and the network ID", () => {
     const opened = openChainConfig(GENESIS);
     expect(opened).toMatchObject({ ok: true, value: { n: 4, f: 1, q: 3, params: PRESETS.live } });
     if (opened.ok) expect(opened.value.networkId).toBe(networkIdOf(GENESIS));
   });
 
-  test("is hashed into the network's id with its tag", () => {
+  test("is hashed with a domain tag to give the network ID", () => {
     const expected = sha256(concatBytes(ascii("rt/genesis/v1"), genesisCodec.encode(GENESIS)));
     expect(networkIdOf(GENESIS)).toBe(toHex(expected));
   });
 
-  test("is virtual height 0: its id the network's, its time, an empty log", () => {
+  test("acts as block 0, with the network ID as block ID, the genesis time and an empty log", () => {
     const opened = openChainConfig(GENESIS);
     if (!opened.ok) throw new Error(opened.error.detail);
     expect(genesisTip(opened.value)).toMatchObject({
@@ -66,7 +66,7 @@ describe("P1: a genesis", () => {
     ["seat's name", withAda({ name: "seat zero" })],
     ["seat's keys", withAda({ signingKey: KEYS[1], vrfKey: KEYS[0] })],
     ["number of seats", { ...GENESIS, validators: [ada, ben, cai] }],
-  ])("of another %s is another network", (_, other) => {
+  ])("with a different %s has a different network ID", (_, other) => {
     expect(openChainConfig(other).ok).toBe(true);
     expect(networkIdOf(other)).not.toBe(networkIdOf(GENESIS));
   });
@@ -76,25 +76,25 @@ describe("P1: a genesis", () => {
     ["a room code in lower case", { ...GENESIS, roomCode: "7k3qx9ab" }, "room code"],
     ["a time before the epoch", { ...GENESIS, genesisTimeMs: -1 }, "genesis time"],
     ["a fractional time", { ...GENESIS, genesisTimeMs: 0.5 }, "genesis time"],
-    ["nobody", { ...GENESIS, validators: [] }, "got 0 seats"],
+    ["no validators", { ...GENESIS, validators: [] }, "got 0 seats"],
     ["a nameless room", { ...GENESIS, name: "" }, "an empty name"],
-    ["a seat whose name reverses the line", withAda({ name: "\u202eeda" }), "direction"],
+    ["a right-to-left override in a name", withAda({ name: "\u202eeda" }), "direction"],
     ["a parameter out of range", { ...GENESIS, params: { ...PRESETS.live, roundMs: 249 } }, "roundMs"],
     ["one signing key twice", withAda({ signingKey: KEYS[2] }), "twice"],
     ["one VRF key twice", withAda({ vrfKey: KEYS[3] }), "twice"],
     ["a VRF key that signs for another seat", withAda({ vrfKey: KEYS[2] }), "twice"],
     ["one key for both purposes", withAda({ vrfKey: KEYS[0] }), "twice"],
     ["a key of order 4", withAda({ signingKey: "00".repeat(32) }), "large order"],
-    ["the identity", withAda({ signingKey: `01${"00".repeat(31)}` }), "large order"],
+    ["the identity point as key", withAda({ signingKey: `01${"00".repeat(31)}` }), "large order"],
     ["a VRF key of order 2", withAda({ vrfKey: `ec${"ff".repeat(30)}7f` }), "large order"],
     ["a non-canonical key", withAda({ signingKey: `ee${"ff".repeat(30)}7f` }), "large order"],
     ["a key off the curve", withAda({ signingKey: `02${"00".repeat(31)}` }), "large order"],
     [
-      "whitepaper delegation for one",
+      "whitepaper delegation and one validator",
       { ...GENESIS, params: { ...PRESETS.live, delegation: "whitepaper" }, validators: [ada] },
       "at least 2 seats",
     ],
-  ])("with %s is void", (_, genesis, why) => {
+  ])("with %s is rejected", (_, genesis, why) => {
     expect(openChainConfig(genesis)).toMatchObject({ ok: false, error: { code: "bad-genesis", action: "reject" } });
     expect(genesisFault(genesis)).toContain(why);
   });
@@ -110,7 +110,7 @@ describe("P1: a genesis", () => {
   });
 });
 
-test("a signing key has the seat it has in the genesis, and no other key has one", () => {
+test("seatOf returns the genesis seat of a signing key, and null for a VRF key", () => {
   const opened = openChainConfig(GENESIS);
   if (!opened.ok) throw new Error(opened.error.detail);
   expect(KEYS.map((key) => seatOf(opened.value, key))).toEqual([0, null, 1, null, 2, null, 3, null]);

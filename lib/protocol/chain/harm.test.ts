@@ -16,7 +16,7 @@ test.each<readonly [string, number, boolean, Partial<Params>]>([
   ["roundMs", 6_001, false, settled],
   ["maxBlockTxs", 99, false, settled],
   ["evm.workPerSecond", 16_999_999, false, settled],
-])("P40: %s %i stays valid in a block, and operators may ask for it: %s", (name, value, isTaken, given) => {
+])("P40: amending %s to %i is valid in a block (operators may request it: %s)", (name, value, isTaken, given) => {
   const before = unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, ...given });
   const amendment = { values: [{ name, value }], keys: [] };
   expect([appliedParams(before, 4, amendment).ok, amendedParams(before, 4, amendment).ok]).toEqual([true, isTaken]);

@@ -6,12 +6,12 @@ describe("P26: a name", () => {
   test.each([
     ["one letter", "a"],
     ["40 letters of one byte", "a".repeat(40)],
-    ["40 letters of two", "я".repeat(40)],
-    ["40 letters of three", "分".repeat(40)],
-    ["40 characters of four", "🦀".repeat(40)],
+    ["40 letters of two bytes", "я".repeat(40)],
+    ["40 letters of three bytes", "分".repeat(40)],
+    ["40 characters of four bytes", "🦀".repeat(40)],
     ["40 letters with a vowel sign each", "नि".repeat(40)],
-    ["a family and a hand of a skin colour, each of which is one", `${"a".repeat(38)}👨‍👩‍👧‍👦👋🏽`],
-    ["a blank one of a table that exists", "\u3164"],
+    ["40 characters, of which two are emoji sequences", `${"a".repeat(38)}👨‍👩‍👧‍👦👋🏽`],
+    ["blank in an existing table", "\u3164"],
     ["a composed letter", "\u00e9"],
     ["right-to-left letters, which need no mark", "שלום"],
     ["a space inside", "Ada Lovelace"],
@@ -24,7 +24,7 @@ describe("P26: a name", () => {
     ["nothing", "", "at least one character"],
     ["41 letters", "a".repeat(41), "41 characters"],
     ["41 letters of 2 bytes", "я".repeat(41), "41 characters"],
-    ["a tower of accents", `x${"\u0301\u0323".repeat(70)}`, "281 bytes"],
+    ["a letter with 140 accents", `x${"\u0301\u0323".repeat(70)}`, "281 bytes"],
     ["a letter and its accent apart", "e\u0301", "normalization form C"],
     ["a Hangul syllable in pieces", "\u1112\u1161\u11ab", "normalization form C"],
     ["a line break", "a\nb", "control or direction"],
@@ -45,7 +45,7 @@ describe("P26: a name", () => {
     expect(() => codec("name", namePart).encode(name)).toThrow();
   });
 
-  test("is refused on the wire for what it is refused for in the program", () => {
+  test("is validated by the decoder too", () => {
     const bytes = (text: string) => {
       const utf8 = Buffer.from(text, "utf8");
       return Uint8Array.from([0, 0, 0, utf8.length, ...utf8]);
@@ -56,19 +56,19 @@ describe("P26: a name", () => {
   });
 });
 
-test.each(["\u3164", "\u2800", "\u200d", " "])("%j is no name to give, though tables have it", (name) => {
+test.each(["\u3164", "\u2800", "\u200d", " "])("%j is refused as a new name, but valid in old records", (name) => {
   expect(nameFault(name)).toBe("got a name without visible characters");
   expect(recordedNameFault(name)).toBeUndefined();
 });
 
-describe("a name as it was typed", () => {
+describe("tidyName normalizes a name typed", () => {
   test.each([
     ["with an accent apart", "Ame\u0301lie", "Am\u00e9lie"],
     ["in pieces of a syllable", "\u1112\u1161\u11ab", "\ud55c"],
     ["with spaces round it", "  Ada \u00a0Lovelace\n", "Ada Lovelace"],
-    ["with the marks that were copied along", "\ufeff\u200eשלום\u200f", "שלום"],
+    ["with pasted invisible marks", "\ufeff\u200eשלום\u200f", "שלום"],
     ["with a joiner that its script needs", "می\u200cخواهم", "می\u200cخواهم"],
-    ["as an emoji of several", "👨‍👩‍👧", "👨‍👩‍👧"],
+    ["as an emoji sequence", "👨‍👩‍👧", "👨‍👩‍👧"],
     ["between direction controls", "\u202bNoa\u202c \u2068Levi\u2069", "Noa Levi"],
     ["with a mark between a letter and its accent", "Zoe\u200e\u0308", "Zo\u00eb"],
     ["as a flag with tags", "🏴\u{e0067}\u{e0062}\u{e007f}", "🏴\u{e0067}\u{e0062}\u{e007f}"],

@@ -41,7 +41,7 @@ describe("P27: the namespaces of a block", () => {
     });
   });
 
-  test("of an empty block are none", () => {
+  test("have count 0 and the empty root if the block is empty", () => {
     expect(namespacesOf([], [])).toEqual({
       namespaceCount: 0,
       namespaceRoot: "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
@@ -55,7 +55,7 @@ const blocks = fc
   .map((namespaces) => namespaces.map((namespace, i) => txOf(namespace, `${i}`)));
 
 describe("P27: a proof for one namespace", () => {
-  test("holds for exactly the transactions that the block has", () => {
+  test("verifies only for exactly the block's transactions in that namespace", () => {
     fc.assert(
       fc.property(blocks, fc.nat({ max: 12 }), fc.nat(), (body, namespace, at) => {
         const txIds = body.map(idOf);
@@ -72,7 +72,7 @@ describe("P27: a proof for one namespace", () => {
     );
   });
 
-  test("never shows that a namespace is absent that is there", () => {
+  test("cannot prove the absence of a namespace that is in the block", () => {
     fc.assert(
       fc.property(blocks, fc.nat({ max: 12 }), fc.nat({ max: 12 }), (body, namespace, other) => {
         const txIds = body.map(idOf);

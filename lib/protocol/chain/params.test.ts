@@ -6,7 +6,7 @@ import { paramsCodec } from "./paramsCodec";
 /** Parameters in range everywhere, for tests of one bound at a time. */
 const WIDE: Params = { ...PRESETS.live, roundMs: 600_000, clearingMs: 0, idleMs: 0, maxTxBytes: 1024 };
 
-describe("P1: a parameter", () => {
+describe("P1: parameter validation", () => {
   test.each(Object.entries(PARAM_RANGES))("%s may be anything in %j, and nothing outside", (name, [min, max]) => {
     const others =
       name === "roundMs" || name === "maxBlockBytes" ? {} : { maxBlockBytes: PARAM_RANGES.maxBlockBytes[1] };
@@ -25,7 +25,7 @@ describe("P1: a parameter", () => {
     [1_001, 0, 750, true],
     [1_001, 0, 751, false],
   ])(
-    "a round of %i ms has room for %i ms of clearing and %i ms of waiting: %s",
+    "roundMs %i with clearingMs %i and idleMs %i is valid: %s",
     (roundMs, clearingMs, idleMs, fits) => {
       const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
       if (fits) expect(fault).toBeUndefined();
@@ -33,12 +33,12 @@ describe("P1: a parameter", () => {
     },
   );
 
-  test("a transaction that no block could hold is no parameter", () => {
+  test("maxTxBytes above maxBlockBytes is rejected", () => {
     expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2047 }, 4)).toContain("maxTxBytes");
     expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2048 }, 4)).toBeUndefined();
   });
 
-  test("P4: whitepaper delegation, which divides by n - 1, wants two seats", () => {
+  test("P4: whitepaper delegation, which divides by n - 1, requires at least two seats", () => {
     expect(paramsFault({ ...WIDE, delegation: "whitepaper" }, 1)).toContain("want at least 2 seats");
     expect(paramsFault({ ...WIDE, delegation: "whitepaper" }, 2)).toBeUndefined();
   });
@@ -50,7 +50,7 @@ describe("P1: the presets", () => {
     ["live", 2_000, 200, 1_000],
     ["lecture", 8_000, 1_000, 4_000],
     ["whitepaper", 120_000, 10_000, 60_000],
-  ] as const)("%s: rounds of %i ms, %i ms of clearing, %i ms of waiting", (name, roundMs, clearingMs, idleMs) => {
+  ] as const)("%s has roundMs %i, clearingMs %i and idleMs %i", (name, roundMs, clearingMs, idleMs) => {
     expect(PRESETS[name]).toEqual({
       roundMs,
       clearingMs,
@@ -66,7 +66,7 @@ describe("P1: the presets", () => {
   });
 });
 
-test("P1: parameters in range survive the wire, whatever they are", () => {
+test("P1: any parameters in range round-trip through the codec", () => {
   const anyParams = fc.record({
     ...Object.fromEntries(Object.entries(PARAM_RANGES).map(([name, [min, max]]) => [name, fc.integer({ min, max })])),
     delegation: fc.constantFrom("fair", "whitepaper"),
@@ -79,7 +79,7 @@ test("P1: parameters in range survive the wire, whatever they are", () => {
   );
 });
 
-test("a delegation that is neither rule is refused", () => {
+test("an unknown delegation mode fails to decode", () => {
   const bytes = paramsCodec.encode({ ...PRESETS.fast, awayMs: AWAY_MS });
   bytes[bytes.length - 5] = 2;
   expect(paramsCodec.decode(bytes)).toMatchObject({ ok: false });

@@ -18,7 +18,7 @@ const withEntries = (...entries: string[]) => fromHex(FIXED_FIELDS + length(entr
 const WINDOW = entry("dedupWindow", "0000000000000400");
 const SUBMITTERS = entry("submitters", length(1) + KEY);
 
-test("P1: defaults take no entry, and other values are listed by name", () => {
+test("P1: the encoding omits default values, and lists other values by name", () => {
   expect(params.decode(withEntries())).toStrictEqual({ ok: true, value: standard });
   expect(standard.dedupWindow).toBe(DEDUP_WINDOW);
   const chosen = { ...standard, dedupWindow: 1_024, submitters: [KEY] };

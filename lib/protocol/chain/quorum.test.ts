@@ -17,24 +17,24 @@ describe("P2: a quorum", () => {
     [13, 4, 9],
     [16, 5, 11],
     [64, 21, 43],
-  ])("of %i seats bears %i faults and counts %i", (n, f, q) => {
+  ])("among %i validators tolerates %i faults and needs %i votes", (n, f, q) => {
     expect([faultsMax(n), quorum(n)]).toEqual([f, q]);
   });
 
   const sizes = Array.from({ length: 64 }, (_, i) => i + 1);
 
-  test.each(sizes)("of %i: two share f + 1 seats, and the correct ones alone make one", (n) => {
+  test.each(sizes)("among %i validators overlaps any other in f + 1, and needs no faulty validator", (n) => {
     expect(forkingSeatsMin(n)).toBeGreaterThanOrEqual(faultsMax(n) + 1);
     expect(quorum(n)).toBeLessThanOrEqual(n - faultsMax(n));
   });
 
-  test.each(sizes)("of %i: the reference counts sets, and no smaller quorum would do", (n) => {
+  test.each(sizes)("among %i validators is the smallest count above 2n/3, and f the largest below n/3", (n) => {
     const f = sizes.filter((faulty) => 3 * faulty < n).length;
     const q = sizes.find((size) => 3 * size > 2 * n);
     expect([faultsMax(n), quorum(n)]).toEqual([f, q]);
   });
 
-  test.each([4, 7, 10, 13])("of %i takes exactly f + 1 liars to fork", (n) => {
+  test.each([4, 7, 10, 13])("among %i validators allows a fork only if at least f + 1 are faulty", (n) => {
     expect(forkingSeatsMin(n)).toBe(faultsMax(n) + 1);
   });
 });

@@ -63,8 +63,8 @@ const pending = (change: ApprovedChange, height = 100, table: ChainConfig = four
   pendingChange(table, height, changeTransaction(change));
 const remove: SeatChange = { type: "remove", ...base };
 
-describe("P29: a change", () => {
-  test("leads to the next set, and wants the signatures of a quorum and of the newcomer", () => {
+describe("P29: a validator set change", () => {
+  test("yields the next set, and requires the signatures of a quorum and of the new validator", () => {
     const change = pending(approved());
     expect(change?.set).toEqual(changedSet(four, replace, 100));
     expect(change?.set.seats.map(({ name }) => name)).toEqual(["seat 0", "eve", "seat 2", "seat 3"]);
@@ -72,7 +72,7 @@ describe("P29: a change", () => {
     expect(change?.checks).toHaveLength(4);
   });
 
-  test("adds a last seat, or gives the number of a removed one to the last", () => {
+  test("appends an added validator, and moves the last validator into a removed validator's seat", () => {
     const add: SeatChange = { type: "add", ...base, seat: 4, newcomer };
     const namesAfter = (change: SeatChange) => changedSet(four, change, 9).seats.map(({ name }) => name);
     expect(namesAfter(add)).toEqual(["seat 0", "seat 1", "seat 2", "seat 3", "eve"]);
@@ -81,7 +81,7 @@ describe("P29: a change", () => {
     expect(pending(approved({ change: remove, consent: NO_CONSENT }))?.checks).toHaveLength(3);
   });
 
-  test("needs as many vouchers as could fork the chain", () => {
+  test("needs as many validators to vouch for the newcomer as could fork the chain", () => {
     expect(vouchersNeeded(four)).toBe(2);
     const vouching = (count: number) =>
       approved({ approvals: [0, 2, 3].map((seat, i) => approvalOf(seat, i < count)) });
@@ -92,22 +92,22 @@ describe("P29: a change", () => {
   test.each<readonly [string, ApprovedChange]>([
     ["fewer than a quorum", approved({ approvals: [0, 2].map((seat) => approvalOf(seat)) })],
     ["more than a quorum", approved({ approvals: [0, 1, 2, 3].map((seat) => approvalOf(seat)) })],
-    ["a seat twice", approved({ approvals: [0, 2, 2].map((seat) => approvalOf(seat)) })],
-    ["a seat that is not there", approved({ approvals: [0, 2, 4].map((seat) => approvalOf(seat)) })],
-    ["another set before it", approved({ change: { ...replace, before: hexId(9) as SetHash } })],
-    ["a seat that the table has not", approved({ change: { ...replace, seat: 4 } })],
-    ["a newcomer who has a seat", approved({ change: { ...replace, newcomer: four.validators[2] as Validator } })],
-    ["a consent where nobody comes", approved({ change: remove })],
+    ["a duplicate approval", approved({ approvals: [0, 2, 2].map((seat) => approvalOf(seat)) })],
+    ["an unknown approver", approved({ approvals: [0, 2, 4].map((seat) => approvalOf(seat)) })],
+    ["the wrong previous set", approved({ change: { ...replace, before: hexId(9) as SetHash } })],
+    ["an unknown target seat", approved({ change: { ...replace, seat: 4 } })],
+    ["an already seated newcomer", approved({ change: { ...replace, newcomer: four.validators[2] as Validator } })],
+    ["a newcomer's consent on a removal", approved({ change: remove })],
   ])("has no effect with %s", (_what, change) => {
     expect(pending(change)).toBeNull();
   });
 
-  test("has no effect after its last height", () => {
+  test("has no effect after its expiry height", () => {
     expect(pending(approved(), 300)).not.toBeNull();
     expect(pending(approved(), 301)).toBeNull();
   });
 
-  test("has no effect in another namespace, in other bytes, or where the set is fixed", () => {
+  test("has no effect in the wrong namespace, with a malformed payload, or if the set is fixed", () => {
     const tx = changeTransaction(approved());
     expect(pendingChange(four, 100, { ...tx, namespace: CHANGES_NAMESPACE - 1 })).toBeNull();
     expect(pendingChange(four, 100, { ...tx, payload: tx.payload.slice(1) })).toBeNull();

@@ -14,7 +14,7 @@ const proved = (key: string, alpha: string, proof: string) => ({
 });
 const VOTE = signed("key", "signature", "vote");
 
-test("a success is verified once, and a failure every time", () => {
+test("a successful signature check is cached, and a failed check is not", () => {
   const { signatures } = createSharedChecks();
   const verify = vi.fn().mockReturnValueOnce(false).mockReturnValueOnce(true);
   expect([1, 2, 3].map(() => signatures([structuredClone(VOTE)], verify))).toEqual([false, true, true]);
@@ -27,13 +27,13 @@ test.each([
   ["another message", [signed("key", "signature", "votf")]],
   ["the same bytes in other parts", [signed("key", "signaturev", "ote")]],
   ["a longer batch", [VOTE, signed("", "", "")]],
-])("a valid signature does not count for %s", (_, checks) => {
+])("a cached signature check does not apply to %s", (_, checks) => {
   const { signatures } = createSharedChecks();
   signatures([VOTE], () => true);
   expect(signatures(checks, () => false)).toBe(false);
 });
 
-test("only the same proof gets a kept output, which no caller can change", () => {
+test("a cached VRF output is returned only for the same proof, and callers cannot mutate the cache", () => {
   const { proof, signatures } = createSharedChecks();
   proof(proved("k", "a", "p"), () => ascii("beta"))?.fill(0);
   expect(proof(proved("k", "a", "p"), () => null)).toEqual(ascii("beta"));
@@ -42,7 +42,7 @@ test("only the same proof gets a kept output, which no caller can change", () =>
   expect(signatures([signed("k", "a", "p")], () => false)).toBe(false);
 });
 
-test.each([true, false])("only newer successes evict a success (they are valid: %s)", (areValid) => {
+test.each([true, false])("only valid signatures evict a cached check (the new ones are valid: %s)", (areValid) => {
   const { signatures } = createSharedChecks();
   signatures([VOTE], () => true);
   for (let at = 0; at < SUCCESSES_MAX; at++) signatures([signed("key", "signature", `${at}`)], () => areValid);

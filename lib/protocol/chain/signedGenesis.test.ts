@@ -28,7 +28,7 @@ const RECORD: SignedGenesis = {
 };
 
 describe("P25: a signed genesis", () => {
-  test("asks for one signature of every seat, over network and attempt", () => {
+  test("requires every validator's signature over the network ID and the attempt number", () => {
     const opened = openSignedGenesis(RECORD);
     if (!opened.ok) throw new Error(opened.error.detail);
     const bytes = acknowledgementBytes(networkIdOf(GENESIS), 3);
@@ -40,7 +40,7 @@ describe("P25: a signed genesis", () => {
     for (const check of opened.value.toVerify) expect(check.bytes).toEqual(bytes);
   });
 
-  test("P26: is acknowledged under a tag of its own", () => {
+  test("P26: is signed under its own domain tag", () => {
     const id = hashOf<NetworkId>("n");
     expect(toHex(acknowledgementBytes(id, 258))).toBe(`${toHex(ascii("rt/acknowledge/v1"))}${id}00000102`);
   });
@@ -54,7 +54,7 @@ describe("P25: a signed genesis", () => {
     expect(openSignedGenesis(record)).toMatchObject({ ok: false, error: { code: "bad-genesis" } });
   });
 
-  test("proves itself after a journey", () => {
+  test("round-trips through the codec", () => {
     expect(signedGenesisCodec.decode(signedGenesisCodec.encode(RECORD))).toEqual({ ok: true, value: RECORD });
   });
 });

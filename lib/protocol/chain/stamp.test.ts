@@ -23,7 +23,7 @@ const PARAMS_BYTES = "000007d0 00000000 000001f4 00007530 00001000 00002000 0000
 const other = { ...params, maxBlockTxs: 78 };
 const SEED = "0123456789abcdef".repeat(4) as Seed;
 
-describe("a stamp", () => {
+describe("a stamp (a hash of amended parameters in the seed)", () => {
   test("keeps 12 bytes of the seed, and has the bytes of the specification", () => {
     const stem = fromHex(SEED).slice(0, 12);
     const mark = sha256(concatBytes(ascii("rt/stamped/v1"), stem)).slice(0, 8);
@@ -32,14 +32,14 @@ describe("a stamp", () => {
     expect(stamped(SEED, params)).toBe("0123456789abcdef012345670581ab8ad7eeb00b5aeeae5ea5767afd1f300059");
   });
 
-  test("proves its own parameters only, and a plain seed proves that there are none", () => {
+  test("matches only its own parameters, and an unstamped seed matches only absent parameters", () => {
     const proven = (seed: Seed) => [isStamped(seed), ...[undefined, params, other].map((it) => provesParams(seed, it))];
     expect(proven(stamped(SEED, params))).toEqual([true, false, true, false]);
     expect(proven(stamped(SEED, undefined))).toEqual([false, true, false, false]);
   });
 });
 
-describe("a step", () => {
+describe("a step (the proof of a validator set change)", () => {
   const draw = seededDraw(1);
   const [sample, certificate] = [sampleHeader(draw), sampleFinalized(draw, 4)];
   const plainSet = { from: sample.height + 1, seats };
@@ -62,7 +62,7 @@ describe("a step", () => {
     }
   });
 
-  test("has no encoding that hides parameters or adds some", () => {
+  test("has no encoding with a stamp but no parameters, or parameters but no stamp", () => {
     expect(() => pack(part, stepOf(header, certificate, plainSet))).toThrow("disagree");
     expect(() => pack(part, stepOf(plain, certificate, set))).toThrow("disagree");
     expect(() =>
@@ -70,7 +70,7 @@ describe("a step", () => {
     ).toThrow();
   });
 
-  test("leads only to the seats and the parameters that its header names", () => {
+  test("matches only the validators and parameters that its header commits to", () => {
     expect(setOfStep(stepOf(header, certificate, set))).toEqual(set);
     const sets = [set, plainSet, { ...set, params: other }, { ...set, seats: seats.toReversed() }];
     expect(sets.map((it) => namesSet(networkId, header, it))).toEqual([true, false, false, false]);

@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
 import { bitmapHas, NULLIFIED_BYTES_MAX, ROUNDS_MAX, roundsToBitmap } from "./status";
 
-describe("P13: the map of nullified rounds", () => {
-  test("has the rounds it was made of, and no other", () => {
+describe("P13: the bitmap of nullified rounds", () => {
+  test("contains exactly the rounds that it was built from", () => {
     const anyRounds = fc.uniqueArray(fc.nat({ max: ROUNDS_MAX - 1 }), { maxLength: 40 });
     fc.assert(
       fc.property(anyRounds, fc.nat({ max: ROUNDS_MAX + 9 }), (rounds, other) => {
@@ -21,11 +21,11 @@ describe("P13: the map of nullified rounds", () => {
     [[7], "80"],
     [[0, 8], "0101"],
     [[17], "000002"],
-  ])("of %j is cut after its last round", (rounds, hex) => {
+  ])("for %j has no trailing zero bytes", (rounds, hex) => {
     expect(toHex(roundsToBitmap(rounds))).toBe(hex);
   });
 
-  test("P23: never passes its bound, and a round past the last one is in no map", () => {
+  test("P23: stays within its size limit, and contains no round beyond the maximum", () => {
     expect(roundsToBitmap([ROUNDS_MAX - 1])).toHaveLength(NULLIFIED_BYTES_MAX);
     expect(bitmapHas(roundsToBitmap([ROUNDS_MAX - 1]), ROUNDS_MAX)).toBe(false);
   });

@@ -41,8 +41,8 @@ function drawnBy(bytes: Uint8Array): number {
   return Number(BigInt(`0x${Buffer.from(bytes).toString("hex")}`) % 4n);
 }
 
-describe("P20: a header follows its parent", () => {
-  test("by height, id, time, and the log it grows", () => {
+describe("P20: a header checked against its parent", () => {
+  test("is valid if its height, parent ID, timestamp and log size follow from the parent", () => {
     expect(headerFault(HEADER, parent, table)).toBeUndefined();
     const tip = tipOf(HEADER, hashOf<BlockId>("block 7"));
     const child = { ...HEADER, height: 8, parentId: tip.id, timestampMs: tip.timestampMs + 1, txCount: 0, logSize: 4 };
@@ -55,13 +55,13 @@ describe("P20: a header follows its parent", () => {
     ["another parent", { parentId: hashOf<BlockId>("other") }, "wrong-parent"],
     ["the parent's time", { timestampMs: parent.timestampMs }, "bad-timestamp"],
     ["an earlier time", { timestampMs: 0 }, "bad-timestamp"],
-    ["a proposer who does not sit here", { proposer: 4 }, "wrong-proposer"],
+    ["a proposer outside the validator set", { proposer: 4 }, "wrong-proposer"],
     ["more transactions than allowed", { txCount: 4, logSize: 6 }, "block-too-large"],
     ["a log that grows by less than it says", { logSize: 3 }, "bad-log"],
     ["a log that grows by more", { logSize: 5 }, "bad-log"],
     ["a log that is full", { txCount: 3, logSize: 5 }, ""],
     ["a log over its bound", { txCount: 3, logSize: 6 }, "log-full"],
-  ])("and not with %s", (_, change, code) => {
+  ])("gets the expected result with %s", (_, change, code) => {
     const at = code === "log-full" ? { ...parent, logSize: 3 } : parent;
     const fault = headerFault({ ...HEADER, ...change }, at, table);
     if (code === "") expect(fault).toBeUndefined();
@@ -69,22 +69,22 @@ describe("P20: a header follows its parent", () => {
   });
 });
 
-describe("P20: the draw", () => {
-  test("names the proposer and the seed after", () => {
+describe("P20: the check of the proposer election", () => {
+  test("accepts the proposer and the next seed that follow from the VRF output", () => {
     expect(drawFault(HEADER, parent, table, beta)).toBeUndefined();
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
     ["another proposer", { proposer: (HEADER.proposer + 1) % 4 }, "wrong-proposer"],
-    ["a seed of its own", { seedAfter: hashOf("chosen") }, "wrong-seed"],
-    ["the seed before", { seedAfter: parent.seed }, "wrong-seed"],
+    ["an arbitrary seed", { seedAfter: hashOf("chosen") }, "wrong-seed"],
+    ["the parent's seed", { seedAfter: parent.seed }, "wrong-seed"],
   ])("refuses %s", (_, change, code) => {
     expect(drawFault({ ...HEADER, ...change }, parent, table, beta)).toMatchObject({ code });
   });
 });
 
 describe("P20: the body", () => {
-  test("is what the ids say, in their order", () => {
+  test("is valid if its transactions match the IDs in order", () => {
     expect(idsFault(HEADER, IDS)).toBeUndefined();
     expect(bodyFault(table, HEADER, IDS, BODY)).toBeUndefined();
     expect(bodyFault(table, extensionOf(table, [], []), [], [])).toBeUndefined();
@@ -113,7 +113,7 @@ describe("P20: the body", () => {
   test.each([
     [1024, 76, undefined],
     [1024, 77, "block-too-large"],
-  ])("is refused for %i and %i bytes exactly where they pass 1100", (first, second, code) => {
+  ])("with transactions of %i and %i bytes is refused only if their sum exceeds 1100", (first, second, code) => {
     const body = [big(first), big(second)];
     const ids = body.map((tx) => txIdOf(networkId, tx));
     const fault = bodyFault(table, extensionOf(table, ids, body), ids, body);
@@ -122,12 +122,12 @@ describe("P20: the body", () => {
 });
 
 describe("P19: a transaction", () => {
-  test("has the size it is encoded with", () => {
+  test("has an encodedTxBytes equal to the length of its encoding", () => {
     for (const tx of [...BODY, { ...txOf("salted"), salt: new Uint8Array(16) }])
       expect(encodedTxBytes(tx)).toBe(transactionCodec.encode(tx).length);
   });
 
-  test("of the same bytes has one id, and another in another network or namespace or with another salt", () => {
+  test("has a deterministic ID that changes with the network, namespace, salt or payload", () => {
     const tx = txOf("pay");
     const ids = [
       txIdOf(networkId, tx),
@@ -140,7 +140,7 @@ describe("P19: a transaction", () => {
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  test("moves no byte between salt and payload", () => {
+  test("gets a different ID if a byte moves from the payload to the salt", () => {
     const [left, right] = [
       { ...txOf("x"), salt: Uint8Array.of(1), payload: Uint8Array.of(2, 3) },
       { ...txOf("x"), salt: Uint8Array.of(1, 2), payload: Uint8Array.of(3) },
@@ -150,10 +150,10 @@ describe("P19: a transaction", () => {
 
   test.each<readonly [string, Transaction, string | undefined]>([
     ["one byte", { ...txOf("x") }, undefined],
-    ["nothing", txOf(""), "malformed"],
+    ["zero bytes", txOf(""), "malformed"],
     ["exactly the bound", { ...txOf("x"), payload: new Uint8Array(1011) }, undefined],
-    ["a byte more", { ...txOf("x"), payload: new Uint8Array(1012) }, "oversize"],
-  ])("of %s: %s", (_, tx, code) => {
+    ["one byte over the bound", { ...txOf("x"), payload: new Uint8Array(1012) }, "oversize"],
+  ])("with a size of %s gets the expected validation result: %s", (_, tx, code) => {
     expect(transactionFault(tx, table.params)?.code).toBe(code);
   });
 

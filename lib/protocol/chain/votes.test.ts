@@ -84,8 +84,8 @@ function oneFieldChanged(message: SignedMessage): SignedMessage[] {
   return changed;
 }
 
-describe("P16: a slot", () => {
-  test("is one per height, round and kind, and nullify and finality share `resolve`", () => {
+describe("P16: a signing slot", () => {
+  test("exists per height, round and kind; nullify and finality votes share the kind `resolve`", () => {
     expect([propose(A), attest(A), finality(A), nullify(1)].map((message) => slotOf(message).kind)).toEqual([
       "propose",
       "attest",
@@ -104,7 +104,7 @@ describe("P16: a slot", () => {
     ["a fresh and a carried proposal of one block", propose(A), propose(A, 1), false],
     ["proposals carried from two rounds", propose(A, 0), propose(A, 1), false],
     ["one proposal", propose(A, 1), propose(A, 1), true],
-  ])("holds one value: %s", (_, one, other, same) => {
+  ])("distinguishes repeated from conflicting values: %s", (_, one, other, same) => {
     expect(sameValue(one, other)).toBe(same);
     expect(sameValue(other, one)).toBe(same);
   });

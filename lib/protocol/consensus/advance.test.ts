@@ -33,7 +33,7 @@ const forwarded = (effects: readonly Effect[]) =>
 
 describe("P11: a nullification certificate", () => {
   test.each([0, 1, 5, 100])(
-    "of round %i leads into the round after it, P13: and is forwarded to everybody once",
+    "of round %i starts the next round, P13: and is broadcast once",
     (round) => {
       const seat = createTestSeat({ seat: 1 });
       const certificate = nullified(QUORUM, { round });
@@ -44,7 +44,7 @@ describe("P11: a nullification certificate", () => {
     },
   );
 
-  test("is made of q votes that are heard one by one, reasons and all", () => {
+  test("is built from q individual votes, and keeps their reasons", () => {
     const seat = createTestSeat({ seat: 1 });
     const votes = QUORUM.map((other) => seat.hear(other, nullifyVote(other, { round: 0 }, 4)));
     expect(votes.slice(0, 2).flatMap(entered)).toEqual([]);
@@ -52,14 +52,14 @@ describe("P11: a nullification certificate", () => {
     expect(entered(votes[2] ?? [])).toEqual(["1/1 nullified"]);
   });
 
-  test("of an earlier round leads nowhere", () => {
+  test("of an earlier round does not start a new round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, nullified(QUORUM, { round: 3 }));
     expect(entered(seat.hear(2, nullified(QUORUM, { round: 1 })))).toEqual([]);
     expect(seat.state.current.round).toBe(4);
   });
 
-  test("P23: of the last round a height may have leads nowhere", () => {
+  test("P23: of the last allowed round does not start another round", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(entered(seat.hear(2, nullified(QUORUM, { round: ROUNDS_MAX - 2 })))).toHaveLength(1);
     expect(entered(seat.hear(2, nullified(QUORUM, { round: ROUNDS_MAX - 1 })))).toEqual([]);
@@ -67,7 +67,7 @@ describe("P11: a nullification certificate", () => {
 });
 
 describe("P11: an attestation certificate", () => {
-  test("of a later round leads into that round, where P9 may apply", () => {
+  test("of a later round moves the validator to that round, where it may vote to finalize (P9)", () => {
     const seat = createTestSeat({ seat: 1 });
     const certificate = attested(made.blockId, QUORUM, { round: 2 });
     const effects = seat.hear(2, certificate);
@@ -76,7 +76,7 @@ describe("P11: an attestation certificate", () => {
     expect(votesAsked(seat.check(made))).toEqual(["finality"]);
   });
 
-  test("of the current round leads on after the grace, forwarding it", () => {
+  test("of the current round starts the next round after the grace period, and is then broadcast", () => {
     const seat = createTestSeat({ seat: 1 });
     const certificate = attested(made.blockId, QUORUM, { round: 0 });
     expect(entered(seat.hear(2, certificate))).toEqual([]);
@@ -87,7 +87,7 @@ describe("P11: an attestation certificate", () => {
     expect(forwarded(effects)).toEqual([certificate]);
   });
 
-  test("of the current round leads on when the deadline passes, the finality vote cast before", () => {
+  test("of the current round starts the next round at the deadline, without a nullify vote", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.wait(table.params.roundMs - 1);
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
@@ -97,19 +97,19 @@ describe("P11: an attestation certificate", () => {
     expect(votesAsked(effects)).toEqual([]);
   });
 
-  test("that comes after the deadline leads on at once", () => {
+  test("that arrives after the deadline starts the next round at once", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     expect(entered(seat.hear(2, attested(made.blockId, QUORUM, { round: 0 })))).toEqual(["1/1 grace"]);
   });
 
-  test("of an earlier round leads nowhere", () => {
+  test("of an earlier round does not change the round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, nullified(QUORUM, { round: 3 }));
     expect(entered(seat.hear(2, attested(made.blockId, QUORUM, { round: 3 })))).toEqual([]);
   });
 
-  test("starts its grace once, and a grace of a round that is over does nothing", () => {
+  test("starts the grace timer only once, and the timer is ignored after its round has ended", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
     const grace = present(seat.pending("grace"), "a grace timer");
@@ -126,7 +126,7 @@ test.each<readonly [number, number, string]>([
   [2, 4, "1/5 nullified"],
   [3, 3, "1/4 nullified"],
   [4, 2, "1/4 attested"],
-])("P11: of an attestation of round %i and a nullification of round %i the further one leads: %s", (a, b, where) => {
+])("P11: with round %i attested and round %i nullified, the higher certificate wins: %s", (a, b, where) => {
   const seat = createTestSeat({ seat: 1, links: [2] });
   // Both in one input, as they come in one bundle.
   const bundle = proposal(
@@ -143,7 +143,7 @@ test.each<readonly [number, number, string]>([
   expect(entered(seat.hear(3, bundle))).toEqual([where]);
 });
 
-describe("P12: a block is final", () => {
+describe("P12: a validator", () => {
   /** Seat 1, which has the block and holds it good. */
   function withBlock(): TestSeat {
     const seat = createTestSeat({ seat: 1 });
@@ -153,7 +153,7 @@ describe("P12: a block is final", () => {
     return seat;
   }
 
-  test("on q finality votes of one round", () => {
+  test("finalizes a block on q finality votes of one round", () => {
     const seat = withBlock();
     const votes = QUORUM.map((other) => seat.hear(other, finalityVote(other, made.blockId, { round: 0 })));
     expect(votes.slice(0, 2).flatMap(decidedIn)).toEqual([]);
@@ -161,20 +161,20 @@ describe("P12: a block is final", () => {
     expect(decidedIn(seat.hear(2, finalized(made.blockId, QUORUM, { round: 0 })))).toEqual([]);
   });
 
-  test.each([0, 3, 900])("on a certificate of round %i, whatever round this seat is in", (round) => {
+  test.each([0, 3, 900])("finalizes a block on a certificate of round %i, whatever its own round is", (round) => {
     const seat = withBlock();
     seat.hear(2, nullified(QUORUM, { round: 1 }));
     expect(decidedIn(seat.hear(2, finalized(made.blockId, QUORUM, { round })))).toHaveLength(1);
   });
 
-  test("not on finality votes of two rounds together", () => {
+  test("does not combine finality votes of different rounds", () => {
     const seat = withBlock();
     seat.hear(0, finalityVote(0, made.blockId, { round: 0 }));
     seat.hear(2, finalityVote(2, made.blockId, { round: 0 }));
     expect(decidedIn(seat.hear(3, finalityVote(3, made.blockId, { round: 1 })))).toEqual([]);
   });
 
-  test("without the body it is fetched first; nothing is voted meanwhile, at no height", () => {
+  test("fetches a missing block body before finalizing, and does not vote meanwhile", () => {
     const seat = createTestSeat({ seat: 1 });
     const effects = seat.hear(2, finalized(made.blockId, QUORUM, { round: 0 }));
     expect(decidedIn(effects)).toEqual([]);
@@ -183,7 +183,7 @@ describe("P12: a block is final", () => {
     expect(decidedIn(seat.check(made))).toHaveLength(1);
   });
 
-  test("when it is stored height h + 1 begins at round 0, with nothing left of the old height", () => {
+  test("starts the next height at round 0 with fresh state once the final block is stored", () => {
     const seat = withBlock();
     seat.hear(2, nullified(QUORUM, { round: 1 }));
     const certificate = finalized(made.blockId, QUORUM, { round: 0 });
@@ -195,7 +195,7 @@ describe("P12: a block is final", () => {
     expect([...seat.state.current.rounds]).toMatchObject([[0, { commitment: null, proposal: null, attested: null }]]);
   });
 
-  test("by sync as by votes, however far ahead, and never backwards", () => {
+  test("jumps forward to a synced tip, and never moves back to a lower height", () => {
     const seat = withBlock();
     const tip = { ...tipAfter(made), height: 9, id: hashOf<typeof made.blockId>("block 9") };
     const certificate = finalized(tip.id, QUORUM, { height: 9, round: 4 });
@@ -204,7 +204,7 @@ describe("P12: a block is final", () => {
     expect(seat.state.current.height).toBe(10);
   });
 
-  test("and a verdict or a response of the disk from the old height changes nothing", () => {
+  test("ignores a storage response that belongs to the previous height", () => {
     const seat = withBlock();
     seat.fire("deadline");
     const certificate = finalized(made.blockId, QUORUM, { round: 0 });
@@ -223,7 +223,7 @@ describe("P12: within one input", () => {
       return effect.type === "decide" || effect.type === "prove" ? [effect.type] : [];
     });
 
-  test("deciding comes before everything, and is all there is", () => {
+  test("finalizing a block takes priority and suppresses all other steps", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
     const certificate = finalized(made.blockId, QUORUM, { round: 2 });
@@ -232,7 +232,7 @@ describe("P12: within one input", () => {
     expect(order(seat.check(made))).toEqual(["decide"]);
   });
 
-  test("a certificate leads before anything is voted in the round that it ends", () => {
+  test("a validator enters the next round before it votes", () => {
     const seat = createTestSeat({ seat: 1 });
     const later = block(table, 3, { round: 1 });
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
@@ -254,7 +254,7 @@ describe("P12: within one input", () => {
     expect(order(other.check(made))).toEqual(["finality"]);
   });
 
-  test("a Status may bring a certificate that leads", () => {
+  test("a certificate inside a Status can advance the round", () => {
     const seat = createTestSeat({ seat: 1 });
     const heard = seat.hear(2, status({ round: 3, attestation: attested(made.blockId, QUORUM, { round: 3 }) }));
     expect(order(heard)).toEqual(["enter 3"]);

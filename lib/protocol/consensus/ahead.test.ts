@@ -40,7 +40,7 @@ describe("P5: the first committer of the next height", () => {
     expect(seat.state.current.rounds.get(0)?.commitment ?? null).toBeNull();
   });
 
-  test("commits as soon as it has said its finality vote", () => {
+  test("broadcasts its commitment as soon as it has sent its finality vote", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(proofs(votedFinal(seat))).toEqual([proofFor(made)]);
     expect(broadcasts(seat.dispatch({ type: "proved", commitment: next }))).toEqual([
@@ -48,7 +48,7 @@ describe("P5: the first committer of the next height", () => {
     ]);
   });
 
-  test("tells a peer that was not there by answering its Status", () => {
+  test("sends its commitment to a newly connected peer in response to the peer's Status", () => {
     const seat = createTestSeat({ seat: 1, links: [0, 3] });
     votedFinal(seat);
     seat.dispatch({ type: "proved", commitment: next });
@@ -68,7 +68,7 @@ describe("P5: the first committer of the next height", () => {
     expect(proofs(effects)).toEqual([]);
   });
 
-  test("proves no second time if that height begins before the first proof is done", () => {
+  test("does not compute a second VRF proof if that height begins before the first is done", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
     expect(proofs(becomesFinal(seat, made))).toEqual([]);
@@ -84,7 +84,7 @@ describe("P5: the first committer of the next height", () => {
     expect(proofs(becomesFinal(seat, other))).toEqual([proofFor(other)]);
   });
 
-  test("says nothing of a proof that was under way then, and commits anew", () => {
+  test("discards a VRF proof in progress if another block became final, and computes a new proof", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
     expect(proofs(becomesFinal(seat, other))).toEqual([]);
@@ -97,7 +97,7 @@ describe("P5: the first committer of the next height", () => {
     expect(proofs(votedFinal(createTestSeat({ seat })))).not.toContainEqual(proofFor(made));
   });
 
-  test("P28: waits for its height where other validators will decide it", () => {
+  test("P28: does not commit early if the block changes the validator set", () => {
     const changing = { ...made, header: { ...made.header, seatsAfter: hashOf<SetHash>("other validators") } };
     expect(proofs(votedFinal(createTestSeat({ seat: 1 }), changing))).toEqual([]);
   });

@@ -18,8 +18,8 @@ function proposedTo(seat: TestSeat, made: BuiltBlock, round = 0): readonly strin
   return votesAsked(seat.hear(PROPOSER, proposal(table, PROPOSER, made, { round })));
 }
 
-describe("P8: a fresh block is attested", () => {
-  test("when it is the first of its round, here and checked; P16: said when it is durable", () => {
+describe("P8: a newly built block", () => {
+  test("is attested once validated, and P16: the vote is sent only after it is persisted", () => {
     const seat = createTestSeat({ seat: 1 });
     const made = fresh();
     expect(proposedTo(seat, made)).toEqual([]);
@@ -30,7 +30,7 @@ describe("P8: a fresh block is attested", () => {
     expect(said(seat.store())).toMatchObject([{ type: "attest", seat: 1, blockId: made.blockId }]);
   });
 
-  test("after it was fetched from the proposer and checked, which is asked for once", () => {
+  test("is fetched from the proposer and validated only once", () => {
     const seat = createTestSeat({ seat: 1 });
     const { blockId, header, txIds } = fresh();
     const asked = seat.hear(PROPOSER, proposal(table, PROPOSER, fresh(), { round: 0 }));
@@ -47,7 +47,7 @@ describe("P8: a fresh block is attested", () => {
     expect(again.filter(({ type }) => type === "checkBlock")).toEqual([]);
   });
 
-  test("once a round: whatever comes second is evidence, not a second choice", () => {
+  test("is not attested if it is the round's second proposal, which becomes evidence", () => {
     const seat = createTestSeat({ seat: 1 });
     proposedTo(seat, fresh());
     const second = seat.hear(PROPOSER, proposal(table, PROPOSER, fresh(0, "other"), { round: 0 }));
@@ -57,14 +57,14 @@ describe("P8: a fresh block is attested", () => {
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
   });
 
-  test("not beside the block that a quorum has attested in this round, though that one be missing here", () => {
+  test("is not attested if a quorum has attested another block in the round, even a missing block", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(fresh(0, "other").blockId, [0, 2, 3], { round: 0 }));
     proposedTo(seat, fresh());
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
   });
 
-  test("in the current round only: an early proposal waits for its round", () => {
+  test("that arrives early is attested only when its round begins", () => {
     const seat = createTestSeat({ seat: 1 });
     const later = fresh(1);
     proposedTo(seat, later, 1);
@@ -72,7 +72,7 @@ describe("P8: a fresh block is attested", () => {
     expect(votesAsked(seat.hear(2, nullified([0, 2, 3], { round: 0 })))).toEqual(["attest"]);
   });
 
-  test("P14: not in the clearing phase, but right after it", () => {
+  test("P14: is attested only after the clearing phase", () => {
     const seat = createTestSeat({ seat: 1, params: { clearingMs: 200 } });
     proposedTo(seat, fresh());
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
@@ -81,15 +81,15 @@ describe("P8: a fresh block is attested", () => {
 
   test.each<readonly [string, TestSeatOptions]>([
     ["an observer", { seat: null }],
-    ["P17: a seat that listens", { seat: 1, restarted: true }],
+    ["P17: a validator that is waiting after a restart", { seat: 1, restarted: true }],
     ["P17: a seat below its vote floor", { seat: 1, voteFloor: 2 }],
-  ])("not by %s", (_, options) => {
+  ])("is not attested by %s", (_, options) => {
     const seat = createTestSeat(options);
     proposedTo(seat, fresh());
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
   });
 
-  test("P13: when it is relayed by who heard another proof of the same draw: β is unique, its proofs are not", () => {
+  test("P13: is attested when relayed by a peer that saw a different VRF proof of the same output", () => {
     const made = fresh();
     const relay = createTestSeat({ seat: 2 });
     relay.hear(0, { ...commitment(table, 3, { round: 0 }), proof: new Uint8Array(80).fill(77) });
@@ -100,14 +100,14 @@ describe("P8: a fresh block is attested", () => {
     expect(votesAsked(seat.check(made))).toEqual(["attest"]);
   });
 
-  test("not when it is invalid", () => {
+  test("is not attested if it is invalid", () => {
     const seat = createTestSeat({ seat: 1 });
     proposedTo(seat, fresh());
     expect(votesAsked(seat.check(fresh(), BAD))).toEqual([]);
     expect(votesAsked(seat.check(fresh()))).toEqual([]); // A block is judged once.
   });
 
-  test("P20: not by a verdict on another parent", () => {
+  test("P20: is not attested if it was validated against a different parent", () => {
     const seat = createTestSeat({ seat: 1 });
     proposedTo(seat, fresh());
     const { blockId, header, txIds } = fresh();
@@ -116,21 +116,21 @@ describe("P8: a fresh block is attested", () => {
     expect(votesAsked(seat.dispatch(verdict))).toEqual([]);
   });
 
-  test("not after the seat has nullified the round", () => {
+  test("is not attested after the validator has voted to nullify the round", () => {
     const seat = createTestSeat({ seat: 1 });
     proposedTo(seat, fresh());
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
   });
 
-  test("not once the round has its attestation certificate", () => {
+  test("is not attested once the round has an attestation certificate", () => {
     const seat = createTestSeat({ seat: 1 });
     proposedTo(seat, fresh());
     seat.hear(2, attested(fresh().blockId, [0, 2, 3], { round: 0 }));
     expect(votesAsked(seat.check(fresh()))).toEqual(["finality"]);
   });
 
-  test("only when all earlier rounds are known to be nullified; the proposer is asked for them once", () => {
+  test("is attested only with all earlier nullifications, which are requested once from the proposer", () => {
     const slots = [attestation(1, hashOf("earlier"), { round: 1 })];
     const seat = createTestSeat({ seat: 1, restarted: true, slots });
     seat.fire("listen");
@@ -149,7 +149,7 @@ function withDraw({ header, txIds }: BuiltBlock, round: number): BuiltBlock {
   return { blockId: blockIdOf(changed), header: changed, txIds };
 }
 
-describe("P7: a proposal that nobody may attest", () => {
+describe("P7: a validator refuses a proposal that", () => {
   const carried = (carriedFrom: number, of: BuiltBlock) => ({
     carriedFrom,
     attestation: attested(of.blockId, [0, 2, 3], { round: 0 }),
@@ -175,7 +175,7 @@ describe("P7: a proposal that nobody may attest", () => {
   });
 });
 
-describe("P8: a carried block is attested", () => {
+describe("P8: a carried (re-proposed) block", () => {
   const first = fresh(0);
   const certificate = attested(first.blockId, [0, 2, 3], { round: 0 });
 
@@ -187,7 +187,7 @@ describe("P8: a carried block is attested", () => {
     return seat;
   }
 
-  test("with the certificate it comes from and the nullifications since", () => {
+  test("is attested given its attestation certificate and the nullifications of all rounds since", () => {
     const seat = inRoundTwo();
     seat.hear(3, proposal(table, 3, first, { round: 2 }, { carriedFrom: 0, attestation: certificate }));
     expect(votesAsked(seat.check(first))).toEqual(["attest"]);
@@ -196,14 +196,14 @@ describe("P8: a carried block is attested", () => {
     );
   });
 
-  test("not with the certificate of another block", () => {
+  test("is not attested with the certificate of another block", () => {
     const seat = inRoundTwo();
     const other = attested(fresh(0, "other").blockId, [0, 2, 3], { round: 0 });
     seat.hear(3, proposal(table, 3, first, { round: 2 }, { carriedFrom: 0, attestation: other }));
     expect(votesAsked(seat.check(first))).toEqual([]);
   });
 
-  test("not while a nullification between is missing; when it comes, yes", () => {
+  test("is not attested until a missing nullification of an intermediate round arrives", () => {
     const slots = [attestation(1, first.blockId, { round: 2 })];
     const seat = createTestSeat({ seat: 1, restarted: true, slots });
     seat.fire("listen");
@@ -213,13 +213,13 @@ describe("P8: a carried block is attested", () => {
     expect(votesAsked(seat.hear(3, nullified([0, 2, 3], { round: 1 })))).toEqual(["attest"]);
   });
 
-  test("even by a seat that knows a higher certificate than the proposal names", () => {
+  test("is attested even if the validator knows a higher certificate than the proposal cites", () => {
     const seat = inRoundTwo([attested(first.blockId, [0, 2, 3], { round: 1 })]);
     seat.hear(3, proposal(table, 3, first, { round: 2 }, { carriedFrom: 0, attestation: certificate }));
     expect(votesAsked(seat.check(first))).toContain("attest");
   });
 
-  test("P15: whatever its time says by now", () => {
+  test("P15: is attested regardless of its timestamp", () => {
     const early = block(table, 3, { round: 0 }, { aheadMs: 10 ** 9 });
     const seat = inRoundTwo();
     const known = attested(early.blockId, [0, 2, 3], { round: 0 });

@@ -23,7 +23,7 @@ const QUORUM = [0, 2, 3];
 const watcher = (): TestSeat => createTestSeat({ seat: null });
 const rounds = (seat: TestSeat): number[] => [...seat.state.current.rounds.keys()];
 
-describe("P23: of rounds to come", () => {
+describe("P23: for future rounds,", () => {
   test(`votes are counted ${FUTURE_ROUNDS_MAX} rounds ahead, and beyond that the highest of each seat and kind is kept`, () => {
     const seat = watcher();
     for (let round = 0; round < 200; round++) seat.hear(2, nullifyVote(2, { round }));
@@ -37,7 +37,7 @@ describe("P23: of rounds to come", () => {
     ]);
   });
 
-  test("a flood of votes by every seat for every round leaves three kept per seat", () => {
+  test("a flood of votes leaves only three buffered votes per validator", () => {
     const seat = watcher();
     for (let round = 1_000; round < 1_100; round++)
       for (const from of QUORUM)
@@ -51,7 +51,7 @@ describe("P23: of rounds to come", () => {
     expect(rounds(seat)).toEqual([]);
   });
 
-  test("a vote put aside is counted when its round comes near", () => {
+  test("a buffered vote is counted once its round is within the look-ahead limit", () => {
     const seat = watcher();
     seat.hear(2, nullifyVote(2, { round: 20 }));
     seat.hear(2, nullified(QUORUM, { round: 2 }));
@@ -61,7 +61,7 @@ describe("P23: of rounds to come", () => {
     expect(seat.state.current.far.size).toBe(0);
   });
 
-  test("commitments and proposals further ahead are dropped", () => {
+  test("commitments and proposals beyond the look-ahead limit are dropped", () => {
     const seat = watcher();
     const far = FUTURE_ROUNDS_MAX + 1;
     seat.hear(2, commitment(table, 3, { round: far }));
@@ -71,15 +71,15 @@ describe("P23: of rounds to come", () => {
     expect(rounds(seat)).toEqual([far - 1]);
   });
 
-  test("a certificate counts from any distance", () => {
+  test("a certificate is accepted however far ahead it is", () => {
     const seat = watcher();
     seat.hear(2, attested(A.blockId, QUORUM, { round: 4_000 }));
     expect(seat.state.current.round).toBe(4_000);
   });
 });
 
-describe("P23: of a height", () => {
-  test("a seat fetches one proposal a round and no block of a refused one", () => {
+describe("P23: the state of a height", () => {
+  test("tracks one proposed block per round, and no block of a refused proposal", () => {
     const seat = watcher();
     for (let i = 0; i < 50; i++) {
       seat.hear(3, proposal(table, 3, block(table, 3, { round: 0 }, { name: `${i}` }), { round: 0 }));
@@ -88,7 +88,7 @@ describe("P23: of a height", () => {
     expect(seat.state.current.blocks.size).toBe(1);
   });
 
-  test("nothing is left in the next one", () => {
+  test("is cleared when the next height begins", () => {
     const seat = watcher();
     seat.hear(2, nullifyVote(2, { round: 100 }));
     seat.hear(3, proposal(table, 3, A, { round: 0 }));
@@ -97,7 +97,7 @@ describe("P23: of a height", () => {
     expect([far.size, rounds.size, blocks.size, durable.size, own.length]).toEqual([0, 0, 0, 0, 0]);
   });
 
-  test("messages of other heights leave no trace", () => {
+  test("is not changed by messages of other heights", () => {
     const seat = watcher();
     const before = seat.state.current;
     for (const height of [2, 3, 99]) {
@@ -121,7 +121,7 @@ describe("P23: a certificate is held", () => {
   const held = (seat: TestSeat, certificate: Parameters<typeof heldCertificate>[1]) =>
     heldCertificate(seat.state, certificate);
 
-  test("from when it was heard to the end of its height; that of the tip until the next", () => {
+  test("until its height ends, or for the tip's finality certificate, until the next block is final", () => {
     const seat = watcher();
     const [attest, nullify] = [attested(A.blockId, QUORUM, { round: 0 }), nullified(QUORUM, { round: 1 })];
     const finality = finalized(A.blockId, QUORUM, { round: 0 });

@@ -24,8 +24,8 @@ const deadlines = (seat: TestSeat, rounds: number): (number | undefined)[] =>
     return deadline;
   });
 
-describe("P14: on entering a round", () => {
-  test("its clock begins: idle wait, half, deadline, and the clearing phase if there is one", () => {
+describe("P14: round timeouts", () => {
+  test("entering a round starts the idle, halfway and deadline timers, and any clearing timer", () => {
     expect(scheduled(createTestSeat({ seat: 1 }).began)).toEqual({
       idle: idleMs,
       half: (idleMs + roundMs) / 2,
@@ -47,7 +47,7 @@ describe("P14: on entering a round", () => {
   test.each([
     [16, [2, 4, 8, 16, 16]],
     [4, [1, 2, 2, 4, 4]],
-  ])("after rounds that had a proposal and failed, a table of %i has the deadlines %j", (n, factors) => {
+  ])("after failed rounds with a proposal, a table of %i multiplies its timeout by %j", (n, factors) => {
     const seat = createTestSeat({ n, seat: null });
     const after = factors.map((_, round) => {
       seat.hear(2, proposal(seat.table, 2, block(seat.table, 2, { round }), { round }));
@@ -65,7 +65,7 @@ describe("P14: on entering a round", () => {
   test.each([
     ["disconnected", [2, 3], 1],
     ["connected", [0, 2, 3], 16],
-  ])("after eight rounds that drew a %s proposer who sent nothing, a round lasts", (_, links, factor) => {
+  ])("eight rounds with a silent, %s proposer raise the timeout only if it is connected", (_, links, factor) => {
     const seat = createTestSeat({ seat: 1, links });
     for (let round = 0; round < 8; round++) {
       const drawn = commitment(table, 0, { round });
@@ -76,7 +76,7 @@ describe("P14: on entering a round", () => {
     expect(seat.pending("deadline")?.delayMs).toBe(factor * roundMs);
   });
 
-  test("the next height begins a step below the one it came from, and with 1 after sync", () => {
+  test("the next height starts with half the previous timeout, or with the base timeout after sync", () => {
     const seat = createTestSeat({ seat: 1 });
     const first = block(table, 3, { round: 0 });
     for (const round of [0, 1, 2, 3]) seat.hear(2, nullified(QUORUM, { round }));
@@ -94,7 +94,7 @@ describe("P14: on entering a round", () => {
   });
 });
 
-describe("P14: after a block that took long", () => {
+describe("P14: after a slow block", () => {
   /** Decides heights, each so long after entering it; returns the next one's deadline in rounds, after each. */
   function factors(...blocks: readonly (readonly [tookMs: number, isEmpty?: boolean])[]): number[] {
     const seat = createTestSeat({ seat: 1, poolWaiting: 1 });
@@ -111,7 +111,7 @@ describe("P14: after a block that took long", () => {
     });
   }
 
-  test("deadlines are longer, by one step a height, for as long as blocks need it", () => {
+  test("the timeout doubles at most once per height, and shrinks when blocks are fast again", () => {
     const slow = 3.2 * roundMs;
     expect(factors([0.7 * roundMs], [0.8 * roundMs], [slow], [slow], [slow], [slow])).toEqual([1, 2, 4, 8, 8, 8]);
     expect(factors([slow], [slow], [1.4 * roundMs], [0], [0], [0])).toEqual([2, 4, 2, 1, 1, 1]);
@@ -137,7 +137,7 @@ describe("P14: after a block that took long", () => {
     expect(got).toEqual(want);
   });
 
-  test("deadlines are longer if the round was left before its votes had come", () => {
+  test("the timeout doubles if the validator left the round before the finality votes arrived", () => {
     const seat = createTestSeat({ seat: 1, poolWaiting: 1 });
     const slow = block(table, 3, { round: 0 });
     seat.hear(2, attested(slow.blockId, QUORUM, { round: 0 }));
@@ -152,7 +152,7 @@ describe("P14: after a block that took long", () => {
     expect(seat.pending("grace")?.delayMs).toBe(roundMs / 2); // P11
   });
 
-  test("the wait of an empty block does not count", () => {
+  test("the idle wait before an empty block does not count as slowness", () => {
     const work = 0.7 * (roundMs - idleMs);
     expect(factors([idleMs + work, true], [idleMs + work, true])).toEqual([1, 1]);
     expect(factors([roundMs, true])).toEqual([2]);
@@ -160,7 +160,7 @@ describe("P14: after a block that took long", () => {
 });
 
 describe("P14: a timer", () => {
-  test("of another entry is ignored, though height and round be the same", () => {
+  test("is ignored unless its height, round and entry counter all match", () => {
     const seat = createTestSeat({ seat: 1 });
     const deadline = seat.pending("deadline");
     if (deadline === undefined) throw new Error("a round has a deadline");
@@ -183,7 +183,7 @@ describe("P14: a timer", () => {
     [1_000, true],
     [1_001, false],
     [600_000, false],
-  ])("of the deadline that comes %i ms late judges at once: %s", (lateMs, judges) => {
+  ])("for the deadline that fires %i ms late causes an immediate nullify vote: %s", (lateMs, judges) => {
     const seat = createTestSeat({ seat: 1 });
     const effects = seat.fire("deadline", lateMs);
     expect(broadcasts(effects)).toMatchObject([{ type: "status" }]); // P13
@@ -193,7 +193,7 @@ describe("P14: a timer", () => {
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
   });
 
-  test("that comes late every time judges the second time: a throttled tab must not hold the round for ever", () => {
+  test("that fires late twice causes a nullify vote, so a throttled tab cannot stall the round", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(votesAsked(seat.fire("deadline", 60_000))).toEqual([]);
     expect(votesAsked(seat.fire("deadline", 60_000))).toEqual(["nullify"]);
@@ -245,7 +245,7 @@ describe("P14: in a synchronous network", () => {
     [4, 10],
     [7, 25],
   ])(
-    "of %i seats with %i ms from one to another the round is the whitepaper's for rounds to f + 1, but for one delay a round",
+    "of %i seats with %i ms latency, rounds up to f + 1 follow the whitepaper's formula, plus one delay each",
     (n, delayMs) => {
       const f = Math.floor((n - 1) / 3);
       for (const { atMs, round } of failedRounds(n, delayMs, (f + 1) * 1_000 + 500)) {

@@ -35,11 +35,11 @@ function voter(near: readonly Seat[], n = N, roundMs = 4_000): { seat: TestSeat;
 const votesTo = (effects: ReturnType<TestSeat["store"]>, other: Seat): string[] =>
   sentTo(effects, other).map((message) => (message.type === "vote" ? message.vote.type : message.type));
 
-describe("P35: a seat votes", () => {
+describe("P35: a validator", () => {
   test.each([
     ["the table is large", N, 4_000],
     ["its rounds are quick", 4, 1_000],
-  ])("to the proposer alone if that is near and %s, in both phases", (_, n, roundMs) => {
+  ])("sends both votes only to the proposer if the proposer is nearby and %s", (_, n, roundMs) => {
     const { seat, made } = voter(NEAR, n, roundMs);
     const first = seat.store();
     expect([votesTo(first, PROPOSER), votesTo(first, 2), said(first)]).toEqual([["attest"], [], []]);
@@ -51,12 +51,12 @@ describe("P35: a seat votes", () => {
   test.each([
     ["the proposer is far", [0, 2, 4, 5, 6], N, 4_000],
     ["the near validators are no quorum", [2, PROPOSER, 4], N, 4_000],
-    ["the table is small and has time", NEAR, 5, 1_001],
-  ])("to everybody if %s", (_, near, n, roundMs) => {
+    ["the table is small and its rounds are long", NEAR, 5, 1_001],
+  ])("broadcasts its vote if %s", (_, near, n, roundMs) => {
     expect(said(voter(near, n, roundMs).seat.store())).toMatchObject([{ type: "attest", seat: 1 }]);
   });
 
-  test("to everybody, what it has said and what comes later, if the proposer takes long", () => {
+  test("broadcasts its earlier and later votes if the proposer is slow to aggregate them", () => {
     const { seat, made } = voter(NEAR);
     seat.store();
     expect(said(seat.fire("collect"))).toMatchObject([{ type: "attest", seat: 1 }]);
@@ -64,7 +64,7 @@ describe("P35: a seat votes", () => {
     expect(said(seat.store())).toMatchObject([{ type: "finality", seat: 1 }]);
   });
 
-  test("to everybody at once if the proposer is gone", () => {
+  test("broadcasts its vote at once if the proposer disconnects", () => {
     const { seat } = voter(NEAR);
     seat.store();
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(2) }))).toEqual([]);
@@ -74,14 +74,14 @@ describe("P35: a seat votes", () => {
     expect(said(seat.dispatch({ type: "peerDown", peer: peerOf(PROPOSER) }))).toEqual([]);
   });
 
-  test("by broadcast as soon as it loses its near quorum", () => {
+  test("broadcasts its vote as soon as the nearby validators no longer form a quorum", () => {
     const { seat } = voter(NEAR);
     seat.store();
     const votes = [2, 4].map((other) => said(seat.dispatch({ type: "peerDown", peer: peerOf(other) })));
     expect(votes).toMatchObject([[], [{ type: "attest" }]]);
   });
 
-  test("to everybody now and then, so that it is not taken for gone", () => {
+  test("broadcasts a vote periodically, so that peers do not consider it offline", () => {
     const { seat, made } = voter(NEAR);
     seat.wait(20_000);
     expect(said(seat.store())).toMatchObject([{ type: "attest" }]);
@@ -90,7 +90,7 @@ describe("P35: a seat votes", () => {
   });
 });
 
-test("P35: a proposer that has not collected the votes of three heights in a row gets one try a minute", () => {
+test("P35: a proposer that fails to aggregate votes at three heights in a row is retried once a minute", () => {
   const seat = createTestSeat({ seat: 1, n: N });
   for (const other of NEAR) seat.dispatch({ type: "near", peer: peerOf(other) });
   let parent = seat.state.tip;
@@ -124,17 +124,17 @@ describe("P35: the proposer", () => {
     return { own: said(own).map(({ type }) => type), told: responses.flat().map(({ type }) => type) };
   }
 
-  test("sends everybody the certificate when its last vote has come, and no vote of its own", () => {
+  test("broadcasts the certificate once it has a quorum, and does not broadcast its own vote", () => {
     expect(collected(NEAR)).toEqual({ own: ["propose"], told: ["certificate"] });
   });
 
-  test("sends its vote too if the near validators are no quorum, and only its vote if nobody is near", () => {
+  test("also broadcasts its vote without a nearby quorum, and no certificate without nearby peers", () => {
     expect(collected([0, 2, 4])).toEqual({ own: ["propose", "attest"], told: ["certificate"] });
     expect(collected([])).toEqual({ own: ["propose", "attest"], told: [] });
   });
 });
 
-test("P35: seats that the proposer has told of a decision are told by nobody else, and observers by all", () => {
+test("P35: a validator that gets the finality certificate from the proposer notifies only observers", () => {
   const { seat, made } = voter(NEAR);
   const certificate = finalized(made.blockId, QUORUM, ROUND);
   seat.dispatch({ type: "peerUp", peer: peerOf(99), seat: null });

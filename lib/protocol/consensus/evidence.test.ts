@@ -33,7 +33,7 @@ const evidenceMessage = (first: SlotMessage, second: SlotMessage): ConsensusMess
   evidence: { first, second },
 });
 
-describe("P18: two values of one seat in one slot", () => {
+describe("P18: two conflicting messages signed by one validator", () => {
   test.each<readonly [string, Vote, Vote]>([
     ["two attestations", attestation(LIAR, A.blockId, { round: 0 }), attestation(LIAR, B.blockId, { round: 0 })],
     ["two finality votes", finalityVote(LIAR, A.blockId, { round: 0 }), finalityVote(LIAR, B.blockId, { round: 0 })],
@@ -47,13 +47,13 @@ describe("P18: two values of one seat in one slot", () => {
     expect(Object.values(accused(effects)[0] ?? {})).toEqual(expect.arrayContaining([first, second]));
   });
 
-  test("are seen in proposals of the drawn seat", () => {
+  test("are detected in the elected proposer's proposals", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, proposal(table, 3, A, { round: 0 }));
     expect(accused(seat.hear(3, proposal(table, 3, B, { round: 0 })))).toMatchObject([{ first: { seat: 3 } }]);
   });
 
-  test("are seen in proposals of which one is refused, and the other is taken all the same", () => {
+  test("are detected if the first proposal was refused, and the valid second proposal is still attested", () => {
     const seat = createTestSeat({ seat: 1 });
     const another = block(table, 2, { round: 0 });
     seat.hear(3, proposal(table, 3, another, { round: 0 })); // Signed by the drawn seat, it shows another's block.
@@ -67,7 +67,7 @@ describe("P18: two values of one seat in one slot", () => {
     expect(accused(seat.hear(3, attested(A.blockId, QUORUM, { round: 0 })))).toMatchObject([{ first: { seat: LIAR } }]);
   });
 
-  test("count once for each value, so that a liar can't keep a quorum from both", () => {
+  test("are both counted, so that equivocation cannot block either quorum", () => {
     const seat = createTestSeat({ seat: 1 });
     for (const vote of [nullifyVote(LIAR, { round: 0 }), finalityVote(LIAR, A.blockId, { round: 0 })])
       seat.hear(0, vote);
@@ -76,8 +76,8 @@ describe("P18: two values of one seat in one slot", () => {
   });
 });
 
-describe("P18: a correct seat", () => {
-  test("is not accused for saying one thing often, signed differently, or giving another reason", () => {
+describe("P18: an honest validator", () => {
+  test("is not accused for repeating a vote, even with a different signature or nullify reason", () => {
     const seat = createTestSeat({ seat: 1 });
     const effects = [
       attestation(LIAR, A.blockId, { round: 0 }),
@@ -90,7 +90,7 @@ describe("P18: a correct seat", () => {
     expect(accused(effects)).toEqual([]);
   });
 
-  test("stops rather than accuse itself: a second signer has its key", () => {
+  test("stops signing on evidence against itself, because a second signer has its key", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     seat.store();
@@ -103,7 +103,7 @@ describe("P18: a correct seat", () => {
   });
 });
 
-describe("P24: two finality certificates of one height for different blocks", () => {
+describe("P24: two conflicting finality certificates", () => {
   const [forA, forB] = [finalized(A.blockId, QUORUM, { round: 0 }), finalized(B.blockId, [1, 2, 3], { round: 1 })];
   const halts = (effects: readonly Effect[]) => effects.filter(({ type }) => type === "halt");
   /** A watcher: a seat would rather notice its own vote in the second one. */
@@ -143,7 +143,7 @@ describe("P24: two finality certificates of one height for different blocks", ()
       [forA, forB],
     ],
     [
-      "when the second is made here, of votes",
+      "when the second certificate is built locally from votes",
       () => {
         const seat = watcher();
         seat.hear(2, forA);
@@ -157,13 +157,13 @@ describe("P24: two finality certificates of one height for different blocks", ()
     expect(effects[0]).toMatchObject({ certificates });
   });
 
-  test("are found in the store by the edge as well", () => {
+  test("halt the validator once if the conflict is found in the store", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(halts(seat.dispatch({ type: "forked", certificates: [forA, forB] }))).toHaveLength(1);
     expect(halts(seat.dispatch({ type: "forked", certificates: [forA, forB] }))).toEqual([]);
   });
 
-  test("leave a validator that does nothing any more", () => {
+  test("make the halted validator ignore further inputs", () => {
     const seat = decided();
     seat.hear(2, forB);
     for (const effects of [
@@ -174,7 +174,7 @@ describe("P24: two finality certificates of one height for different blocks", ()
       expect(effects).toEqual([]);
   });
 
-  test("of one block are no fork, whatever rounds they are of and whoever signed", () => {
+  test("must differ in the block: different rounds or signers alone are not a fork", () => {
     const again = finalized(A.blockId, [0, 1, 2], { round: 7 });
     expect(halts(decided().hear(2, again))).toEqual([]);
     const seat = watcher();
@@ -183,13 +183,13 @@ describe("P24: two finality certificates of one height for different blocks", ()
     expect(halts(seat.hear(2, status({ height: 2, tipId: A.blockId, tipCertificate: again })))).toEqual([]);
   });
 
-  test("of two heights are no fork", () => {
+  test("must have the same height: different heights are not a fork", () => {
     const next = finalized(hashOf<BlockId>("block 2"), QUORUM, { height: 2, round: 0 });
     expect(halts(decided().hear(2, next))).toEqual([]);
   });
 });
 
-test("P20: what a liar proposes is refused, and named on the screen by its code", () => {
+test("P20: an invalid proposal gets no vote, and is reported with its error code", () => {
   const seat = createTestSeat({ seat: 1 });
   seat.hear(3, proposal(table, 3, A, { round: 0 }));
   const effects = seat.check(A, reject("duplicate-transaction", "got it again"));

@@ -30,7 +30,7 @@ function idleSeat(options: TestSeatOptions = {}): TestSeat {
 }
 
 describe("P14: idle mode", () => {
-  test("begins after a minute of empty blocks; then there is one a minute", () => {
+  test("begins after a minute of empty blocks, and then produces one block a minute", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(entries(decide(seat, IDLE_AFTER - 1))).toMatchObject([{ idleMs, deadlineMs: roundMs }]);
     expect(entries(decide(seat, IDLE_AFTER))).toMatchObject([
@@ -41,7 +41,7 @@ describe("P14: idle mode", () => {
 
   test.each([
     ["fast", 250, 240],
-    ["nothing waited for", 0, 600],
+    ["idleMs 0", 0, 600],
     ["lecture", 4_000, 15],
   ])("%s: begins after as many empty blocks as take a minute", (_, waitMs, heights) => {
     const seat = createTestSeat({ seat: 1, params: { idleMs: waitMs, roundMs: 8_000 } });
@@ -66,7 +66,7 @@ describe("P14: idle mode", () => {
     expect(seat.fire("idle")).toContainEqual(expect.objectContaining({ type: "build" }));
   });
 
-  test("ends a round whose proposer is silent at the later deadline; the next rounds are not in idle mode", () => {
+  test("nullifies a silent proposer's round at the extended deadline, and does not apply to round 1", () => {
     const seat = idleSeat();
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
     const effects = seat.hear(2, nullified([0, 2, 3], { height: IDLE_AFTER + 1, round: 0 }));
@@ -88,7 +88,7 @@ describe("P14: idle mode", () => {
     );
   });
 
-  test("ends when a peer says so, for as long as it says, but at most for as long as activity here would", () => {
+  test("is postponed by a peer's Status, but no further than local activity would postpone it", () => {
     const [near, far] = [idleSeat(), idleSeat()];
     expect(entries(near.hear(2, status({ height: IDLE_AFTER + 1, restFrom: IDLE_AFTER + 9 })))).toMatchObject([
       { cause: "roused" },
@@ -98,7 +98,7 @@ describe("P14: idle mode", () => {
     expect(far.state.restFrom).toBe(IDLE_AFTER + 1 + IDLE_AFTER);
   });
 
-  test("does not end through a peer that is in idle mode too", () => {
+  test("continues after a Status from a peer that is also idle", () => {
     const seat = idleSeat();
     expect(entries(seat.hear(2, status({ height: IDLE_AFTER + 1, restFrom: IDLE_AFTER + 1 })))).toEqual([]);
     expect(seat.state.current.phase.resting).toBe(true);
@@ -123,7 +123,7 @@ describe("P14: idle mode", () => {
     expect(seat.state.current.rounds.get(0)?.mine.attested).toBe(true);
   });
 
-  test("that ends within the clearing phase leaves the remainder of it", () => {
+  test("does not cut the clearing phase short by ending during that phase", () => {
     const seat = idleSeat({ params: { clearingMs: 200 } });
     seat.wait(150);
     seat.dispatch({ type: "rouse" });
@@ -139,7 +139,7 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, 499))).toMatchObject([{ idleMs }]);
   });
 
-  test("is postponed to the highest value heard: a later one that is limited does not lower it", () => {
+  test("is postponed to the highest reported height, which a later, capped report does not lower", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = block(table, 3, { height: 499, round: 0 });
     const tipCertificate = finalized(far.blockId, [0, 2, 3], { height: 499, round: 0 });
@@ -149,7 +149,7 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, 499))).toMatchObject([{ height: 500, idleMs }]);
   });
 
-  test("ends when a peer comes back, even one that is too far behind to postpone it itself", () => {
+  test("ends when a peer reconnects, or reports a height far behind", () => {
     const [linked, behind] = [idleSeat(), idleSeat()];
     expect(entries(linked.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 }))).toMatchObject([{ cause: "roused" }]);
     expect(entries(behind.hear(2, status({ height: 1, restFrom: 1 + IDLE_AFTER })))).toMatchObject([

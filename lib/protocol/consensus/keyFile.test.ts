@@ -4,7 +4,7 @@ import { sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { block, finalized, peerOf, status, tipAfter } from "./testing/testMessages";
 import { createTestSeat } from "./testing/testSeat";
 
-test("P36: a founder listens without a time limit until f + 1 others have started", () => {
+test("P36: a genesis validator waits to vote, without a timeout, until f + 1 others have started", () => {
   const seat = createTestSeat({ mustHearOthers: true });
   expect([seat.state.mode.type, seat.pending("listen")]).toEqual(["listening", undefined]);
   const atGenesis = status({ height: 1, tipId: seat.state.tip.id });
@@ -27,7 +27,7 @@ function changeSet(seat: ReturnType<typeof createTestSeat>, mayHaveVoted = false
 test.each([
   [true, "amnesiac"],
   [false, "active"],
-])("P36: a newcomer with mayHaveVoted %s is %s in its new seat", (mayHaveVoted, mode) => {
+])("P36: a new validator with mayHaveVoted %s starts in mode %s", (mayHaveVoted, mode) => {
   const seat = createTestSeat({ seat: null });
   changeSet(seat, mayHaveVoted);
   expect(seat.state.mode.type).toBe(mode);
@@ -37,7 +37,7 @@ test.each([
   ["another validator with its former seat", 1, [0, 2, 3], false],
   ["the validator that has replaced it", null, [0, 2, 3], false],
   ["its own new seat", 1, [0, 1, 3], true],
-])("P17: a validator checks its memory against an anchor signed by %s", (_, seatAtTip, signers, hasForgotten) => {
+])("P17: a validator looks for its lost votes in an anchor signed by %s", (_, seatAtTip, signers, hasForgotten) => {
   const seat = createTestSeat({ seat: 2 });
   const tip = { ...seat.state.tip, height: 27 };
   const certificate = finalized(tip.id, signers, { height: tip.height, round: 0 });
@@ -54,7 +54,7 @@ function raisingFloor() {
   return seat;
 }
 
-test("P17: a floor from the validators of an earlier set does not count in the next set", () => {
+test("P17: a vote floor learned from one validator set does not count in the next set", () => {
   const seat = raisingFloor();
   seat.dispatch({ type: "floorRaised", voteFloor: 4 });
   expect(seat.state.mode.type).toBe("active");
@@ -62,7 +62,7 @@ test("P17: a floor from the validators of an earlier set does not count in the n
   expect(seat.state.mode.type).toBe("amnesiac");
 });
 
-test("P17: such a floor does not end the recovery if the set changes during its write", () => {
+test("P17: recovery continues if the validator set changes while the vote floor is being written", () => {
   const seat = raisingFloor();
   changeSet(seat);
   seat.dispatch({ type: "floorRaised", voteFloor: 4 });
@@ -70,8 +70,8 @@ test("P17: such a floor does not end the recovery if the set changes during its 
 });
 
 test.each([
-  ["a validator of three", 3, 1, [null, "active"]],
-  ["a store from before its seat", 4, null, [1, "amnesiac"]],
+  ["one of three validators", 3, 1, [null, "active"]],
+  ["a validator whose store predates its seat", 4, null, [1, "amnesiac"]],
 ])("P17: %s does not vote after a change of the set that shows a forgotten vote", (_, n, before, want) => {
   const seat = createTestSeat({ n, seat: before });
   const tip = { ...seat.state.tip, height: 27 };

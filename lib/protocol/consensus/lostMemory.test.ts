@@ -23,13 +23,13 @@ const modeOf = (seat: TestSeat): string => seat.state.mode.type;
 const notes = (effects: readonly Effect[], type: string) =>
   effects.flatMap((effect) => (effect.type === "note" && effect.note.type === type ? [effect.note] : []));
 
-describe("P17: lost memory", () => {
+describe("P17: a validator whose store has lost votes", () => {
   const forgotten = attestation(1, made.blockId, { round: 0 });
   const at = (height: number) => finalized(hashOf(`tip ${height}`), QUORUM, { height, round: 0 });
   const standsAt = (height: number) =>
     status({ height: height + 1, tipId: at(height).blockId, tipCertificate: height === 0 ? null : at(height) });
 
-  test("the height of a seat that is recovering too does not count, and a recovering seat says that it is", () => {
+  test("reports that it is recovering, and ignores the heights of other recovering validators", () => {
     const seat = createTestSeat({ seat: 1 });
     const told = seat.hear(2, forgotten).flatMap((effect) => (effect.type === "broadcast" ? [effect.message] : []));
     expect(told).toMatchObject([{ type: "status", status: { voteFloor: Number.MAX_SAFE_INTEGER } }]);
@@ -57,9 +57,9 @@ describe("P17: lost memory", () => {
         return seat.hearMessage(2, { type: "ownProposal", proposal: forgotten });
       },
     ],
-    ["its vote stands in a certificate", (seat) => seat.hear(2, nullified([1, 2, 3], { round: 0 }))],
+    ["a certificate contains its vote", (seat) => seat.hear(2, nullified([1, 2, 3], { round: 0 }))],
     [
-      "its vote stands in the certificate of a later block",
+      "a later block's certificate contains its vote",
       (seat) =>
         seat.dispatch({
           type: "decided",
@@ -67,7 +67,7 @@ describe("P17: lost memory", () => {
           certificate: finalized(made.blockId, [0, 1, 2], { height: 5, round: 0 }),
         }),
     ],
-    ["its disk says so", (seat) => seat.dispatch({ type: "forgot" })],
+    ["the store reports the loss", (seat) => seat.dispatch({ type: "forgot" })],
     [
       "it is accused of votes it does not remember",
       (seat) => {
@@ -75,7 +75,7 @@ describe("P17: lost memory", () => {
         return seat.hearMessage(2, { type: "evidence", evidence });
       },
     ],
-  ])("is noticed when %s: it asks everybody and votes for nothing", (_, happen) => {
+  ])("starts recovery and stops voting when %s", (_, happen) => {
     const seat = createTestSeat({ seat: 1 });
     const effects = happen(seat);
     expect(modeOf(seat)).toBe("amnesiac");
@@ -87,13 +87,13 @@ describe("P17: lost memory", () => {
     expect(seat.asked).toEqual([]);
   });
 
-  test("is not what a vote from below the floor tells of: those were dropped on purpose", () => {
+  test("does not start recovery for a vote below its vote floor, which was pruned on purpose", () => {
     const seat = createTestSeat({ seat: 1, voteFloor: 5 });
     seat.hear(2, forgotten);
     expect(modeOf(seat)).toBe("active");
   });
 
-  test("keeps the seat from saying even what was under way", () => {
+  test("does not send a vote that was still being persisted", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
     seat.check(made);
@@ -101,7 +101,7 @@ describe("P17: lost memory", () => {
     expect(said(seat.store())).toEqual([]);
   });
 
-  test("ends when q others have said how far they are: the floor rises to three above the highest, durably", () => {
+  test("recovers once q peers report their heights, by persisting a vote floor 3 above the highest", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, forgotten);
     const raised = [
@@ -116,7 +116,7 @@ describe("P17: lost memory", () => {
     expect(seat.state).toMatchObject({ voteFloor: 14, mode: { type: "active" } });
   });
 
-  test("then it votes from the floor on, and not below", () => {
+  test("votes only at or above the new vote floor after recovery", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, forgotten);
     for (const other of [0, 2, 3]) seat.hear(other, standsAt(0));
@@ -128,7 +128,7 @@ describe("P17: lost memory", () => {
     }
   });
 
-  test("is relayed and synced through meanwhile", () => {
+  test("keeps relaying and syncing during recovery", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, forgotten);
     seat.hear(2, nullified(QUORUM, { round: 0 }));
@@ -136,7 +136,7 @@ describe("P17: lost memory", () => {
     expect(seat.hear(2, standsAt(7))).toContainEqual({ type: "behind", peer: peerOf(2), height: 7 });
   });
 
-  test.each([2, 3])("has no way out at a table of %i: the seat is gone", (n) => {
+  test.each([2, 3])("cannot recover at a table of %i, and becomes an observer", (n) => {
     const seat = createTestSeat({ n, seat: 1 });
     const effects = seat.hear(0, attestation(1, made.blockId, { round: 0 }));
     expect(effects).toContainEqual({ type: "standDown", reason: "memory-lost" });

@@ -26,8 +26,8 @@ function attesting(): TestSeat {
   return seat;
 }
 
-describe("P16: persist, then speak", () => {
-  test("nothing is said, counted or shown in Status before the disk answers", () => {
+describe("P16: votes are persisted before they are sent", () => {
+  test("a vote is neither sent nor counted until its write completes", () => {
     const seat = attesting();
     expect(said(seat.hear(2, attestation(2, made.blockId, { round: 0 })))).toEqual([]);
     expect(said(seat.hear(3, attestation(3, made.blockId, { round: 0 })))).toEqual([]);
@@ -36,13 +36,13 @@ describe("P16: persist, then speak", () => {
     expect(seat.state.current.rounds.get(0)?.attested).not.toBeNull();
   });
 
-  test("a vote of a round that ended meanwhile is said all the same: it was given", () => {
+  test("a vote is still sent if its round ended during the write", () => {
     const seat = attesting();
     seat.hear(2, nullified(QUORUM, { round: 0 }));
     expect(said(seat.store())).toMatchObject([{ type: "attest", round: 0 }]);
   });
 
-  test("the first vote of a later round takes the certificates along that led there, and no second time", () => {
+  test("the certificates that justify a round are persisted once, with the round's first vote", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
     for (const round of [1, 2]) seat.hear(2, nullified(QUORUM, { round }));
@@ -54,7 +54,7 @@ describe("P16: persist, then speak", () => {
     expect(seat.asked[1]?.certificates.map(({ type, round }) => `${type} ${round}`)).toEqual(["nullify 3"]);
   });
 
-  test("certificates that are durable since an earlier life are not written again", () => {
+  test("certificates persisted before a restart are not written again", () => {
     const certificates = [nullified(QUORUM, { round: 0 })];
     const seat = createTestSeat({ seat: 1, certificates });
     expect(seat.state.current.round).toBe(1);
@@ -63,10 +63,10 @@ describe("P16: persist, then speak", () => {
   });
 });
 
-describe("P16: a slot that holds another message", () => {
+describe("P16: if its signing slot already holds a message, a validator", () => {
   const foreign: SlotMessage = attestation(1, other.blockId, { round: 0 });
 
-  test("has a second signer behind it: the seat only watches from then on", () => {
+  test("treats a conflicting vote as proof of a second signer, and becomes an observer", () => {
     const seat = attesting();
     const effects = seat.storeInstead(foreign);
     expect(effects).toContainEqual({ type: "standDown", reason: "another-signer" });
@@ -78,14 +78,14 @@ describe("P16: a slot that holds another message", () => {
     expect(seat.asked).toEqual([]);
   });
 
-  test("but the same value with another signature is its own", () => {
+  test("accepts the same value with a different signature as its own vote", () => {
     const seat = attesting();
     const effects = seat.storeInstead({ ...attestation(1, made.blockId, { round: 0 }), signature: new Uint8Array(64) });
     expect(said(effects)).toMatchObject([{ type: "attest", signature: new Uint8Array(64) }]);
     expect(seat.state.seat).toBe(1);
   });
 
-  test("also where a finality vote met a nullify vote, for they share the slot", () => {
+  test("stops signing if its finality vote conflicts with a stored nullify vote", () => {
     const seat = attesting();
     seat.store();
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
@@ -93,20 +93,20 @@ describe("P16: a slot that holds another message", () => {
     expect(effects).toContainEqual({ type: "standDown", reason: "another-signer" });
   });
 
-  test("a nullify vote with another reason is its own", () => {
+  test("accepts a nullify vote with a different reason as its own vote", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     expect(said(seat.storeInstead(nullifyVote(1, { round: 0 }, 6)))).toMatchObject([{ reason: 6 }]);
   });
 
-  test("and the seat says nothing more, not even a vote that was under way", () => {
+  test("sends no pending vote after a conflict", () => {
     const seat = attesting();
     seat.fire("deadline"); // asks for its nullify vote as well
     seat.storeInstead(foreign);
     expect(said(seat.store())).toEqual([]);
   });
 
-  test("is recognised too when a peer shows it", () => {
+  test("stops signing if a peer sends a conflicting vote signed with the validator's key", () => {
     const seat = attesting();
     seat.store();
     const effects = seat.hear(2, foreign);
@@ -114,7 +114,7 @@ describe("P16: a slot that holds another message", () => {
     expect(effects.filter(({ type }) => type === "evidence")).toEqual([]);
   });
 
-  test("an observer serves on: it answers Status", () => {
+  test("still responds to Status after a conflict has made it an observer", () => {
     const seat = attesting();
     seat.storeInstead(foreign);
     seat.hear(2, nullified(QUORUM, { round: 0 }));
@@ -122,7 +122,7 @@ describe("P16: a slot that holds another message", () => {
   });
 });
 
-test("P17: below the vote floor nothing is asked of the disk, though everything is heard", () => {
+test("P17: below its vote floor, a validator follows the rounds but persists no vote", () => {
   const seat = createTestSeat({ seat: 1, voteFloor: 2 });
   seat.hear(3, proposal(table, 3, made, { round: 0 }));
   seat.check(made);

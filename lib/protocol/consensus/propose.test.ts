@@ -10,7 +10,7 @@ const types = (effects: readonly Effect[]): string[] => effects.map(({ type }) =
 const nudge = (seat: TestSeat, waiting = 0): readonly Effect[] => seat.dispatch({ type: "pool", waiting });
 
 describe("P5: the committing validator", () => {
-  test("proves as soon as it has entered its round, once", () => {
+  test("computes its VRF proof once, as soon as it enters its round", () => {
     const seat = createTestSeat({ links: [] });
     expect(nudge(seat)).toContainEqual(expect.objectContaining({ type: "prove", height: 1, round: 0 }));
     expect(types(nudge(seat))).not.toContain("prove");
@@ -22,7 +22,7 @@ describe("P5: the committing validator", () => {
     expect(types(seat.fire("clearing"))).toContain("prove");
   });
 
-  test("broadcasts its commitment when it is proved, and tells whom it drew", () => {
+  test("broadcasts its commitment once the VRF proof is ready, and reports the elected proposer", () => {
     const seat = createTestSeat();
     const made = commitment(table, 2, { round: 0 });
     const effects = seat.dispatch({ type: "proved", commitment: made });
@@ -42,7 +42,7 @@ describe("P5: the committing validator", () => {
     expect(types(seat.hear(2, nullified([0, 2, 3], { round: 0 })))).toContain("prove");
   });
 
-  test("keeps its hands still when it only watches, listens, or the deadline has passed", () => {
+  test("computes no VRF proof as an observer, while waiting after a restart, or after the deadline", () => {
     expect(types(nudge(createTestSeat({ seat: null })))).not.toContain("prove");
     expect(types(nudge(createTestSeat({ restarted: true })))).not.toContain("prove");
     const late = createTestSeat({ links: [], params: { clearingMs: 200 } });
@@ -50,13 +50,13 @@ describe("P5: the committing validator", () => {
     expect(types(late.fire("clearing"))).not.toContain("prove");
   });
 
-  test("needs no commitment of its own where one is known already", () => {
+  test("computes no VRF proof if the round's commitment is already known", () => {
     const seat = createTestSeat({ links: [], params: { clearingMs: 200 } });
     seat.hear(1, commitment(table, 2, { round: 0 }));
     expect(types(seat.fire("clearing"))).not.toContain("prove");
   });
 
-  test("counts the first commitment of a round, since there is one", () => {
+  test("has only its first commitment of a round counted by peers", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(0, commitment(table, 2, { round: 0 }));
     seat.hear(3, commitment(table, 3, { round: 0 }));
@@ -64,14 +64,14 @@ describe("P5: the committing validator", () => {
   });
 });
 
-describe("P7: the drawn seat", () => {
+describe("P7: the elected proposer", () => {
   const drawn = (seat = 0): TestSeat => {
     const made = createTestSeat({ seat });
     made.hear(3, commitment(table, seat, { round: 0 }));
     return made;
   };
 
-  test("P6: asks for a fresh block when it is drawn and something waits", () => {
+  test("P6: builds a new block if transactions are pending", () => {
     const made = commitment(table, 0, { round: 0 });
     const seat = createTestSeat();
     nudge(seat, 3);
@@ -84,13 +84,13 @@ describe("P7: the drawn seat", () => {
     });
   });
 
-  test("P6: is nobody else", () => {
+  test("P6: is the only validator that builds a block", () => {
     const seat = createTestSeat({ seat: 1 });
     nudge(seat, 3);
     expect(types(seat.hear(0, commitment(table, 2, { round: 0 })))).not.toContain("build");
   });
 
-  test("waits with an empty pool until idleMs after entering the round", () => {
+  test("waits until idleMs after entering the round if the mempool is empty", () => {
     const seat = drawn();
     expect(types(nudge(seat))).not.toContain("build");
     expect(seat.pending("idle")?.delayMs).toBe(table.params.idleMs);
@@ -108,7 +108,7 @@ describe("P7: the drawn seat", () => {
     expect(types(seat.fire("clearing"))).toContain("build");
   });
 
-  test("proposes once, and P16: says so when the slot and the block are durable", () => {
+  test("proposes once, and P16: broadcasts only after the proposal and the block are persisted", () => {
     const seat = drawn();
     nudge(seat, 1);
     const fresh = block(table, 0, { round: 0 });
@@ -122,7 +122,7 @@ describe("P7: the drawn seat", () => {
     expect(types(nudge(seat, 2))).not.toContain("build");
   });
 
-  test("is told of once, like another's proposal", () => {
+  test("emits one `proposed` event for its own proposal", () => {
     const seat = drawn();
     nudge(seat, 1);
     const fresh = block(table, 0, { round: 0 });
@@ -167,7 +167,7 @@ describe("P7: the drawn seat", () => {
       "a block is attested already",
       (seat) => seat.hear(2, attested(block(table, 0, { round: 0 }).blockId, [1, 2, 3], { round: 0 })),
     ],
-  ])("drops a block that comes when %s", (_, meanwhile) => {
+  ])("discards a block that finishes building when %s", (_, meanwhile) => {
     const seat = drawn();
     nudge(seat, 1);
     meanwhile(seat);
@@ -180,7 +180,7 @@ describe("P7: the drawn seat", () => {
     expect(votesAsked(built)).not.toContain("propose");
   });
 
-  test("does not begin after the deadline", () => {
+  test("does not start building after the deadline", () => {
     const seat = drawn();
     seat.fire("deadline");
     expect(types(nudge(seat, 1))).not.toContain("build");
@@ -206,7 +206,7 @@ describe("P7: with an attested block", () => {
     [[0], 0],
     [[1], 1],
     [[0, 1], 1],
-  ])("in rounds %j it carries that block, from round %i, unchanged and at once", (attestedIn, carriedFrom) => {
+  ])("in rounds %j, the proposer at once re-proposes that block from round %i", (attestedIn, carriedFrom) => {
     const seat = inRoundTwo(attestedIn);
     const drawn = seat.hear(3, commitment(table, 2, { round: 2 }));
     expect(types(drawn)).not.toContain("build");
@@ -215,7 +215,7 @@ describe("P7: with an attested block", () => {
     expect(message).toMatchObject({ bundle: { header: first.header, attestation: { round: carriedFrom } } });
   });
 
-  test("whose body is not here, it proposes nothing yet", () => {
+  test("whose body is missing, the proposer waits for the body before proposing", () => {
     const seat = createTestSeat({ seat: 2 });
     seat.hear(3, attested(first.blockId, [0, 1, 3], { round: 0 }));
     seat.hear(3, nullified([0, 1, 3], { round: 1 }));
@@ -223,7 +223,7 @@ describe("P7: with an attested block", () => {
     expect(votesAsked(seat.check(first))).toEqual(["propose"]);
   });
 
-  test("there is no fresh block, even with every earlier round nullified too", () => {
+  test("the proposer builds no new block, even if every earlier round is also nullified", () => {
     const seat = inRoundTwo([1]);
     nudge(seat, 5);
     seat.fire("idle");

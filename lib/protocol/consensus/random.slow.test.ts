@@ -198,7 +198,7 @@ function anyProposal({ draw }: Life, some: BuiltBlock, round: number) {
 }
 
 // The invariants are asserted after every single input, by the test seat.
-test("P16 P10: whatever is said to a seat, in whatever order, over all its lives, it keeps its promises", () => {
+test("P16 P10: a validator keeps its safety invariants under random messages, timers and restarts", () => {
   fc.assert(
     fc.property(fc.integer(), (seed) => {
       live(seededDraw(seed), 250);
@@ -207,7 +207,7 @@ test("P16 P10: whatever is said to a seat, in whatever order, over all its lives
   );
 });
 
-test("such lives are not empty: every kind of vote is cast in them, heights are decided, seats restart", () => {
+test("the random runs cover every kind of vote, finalized heights and restarts", () => {
   const total = new Map<string, number>();
   for (let seed = 0; seed < 60; seed++)
     for (const [what, times] of live(seededDraw(seed), 250).counts) total.set(what, (total.get(what) ?? 0) + times);
@@ -215,7 +215,7 @@ test("such lives are not empty: every kind of vote is cast in them, heights are 
     expect(total.get(what) ?? 0, what).toBeGreaterThan(5);
 });
 
-test("P16: the core is a function: the same inputs give the same effects", () => {
+test("P16: the consensus core is deterministic: the same inputs give the same state", () => {
   const [one, other] = [live(seededDraw(77), 250), live(seededDraw(77), 250)];
   expect(one.seat.state).toEqual(other.seat.state);
 });

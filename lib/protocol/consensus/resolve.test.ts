@@ -17,8 +17,8 @@ function withBlock(options: TestSeatOptions = {}): TestSeat {
   return seat;
 }
 
-describe("P9: a seat votes for finality", () => {
-  test("on the attestation certificate of its round, P16: with which the vote is durable", () => {
+describe("P9: a validator", () => {
+  test("votes to finalize on its round's attestation certificate, P16: and persists both together", () => {
     const seat = withBlock();
     seat.store();
     expect(votesAsked(seat.hear(2, certificate))).toEqual(["finality"]);
@@ -27,7 +27,7 @@ describe("P9: a seat votes for finality", () => {
     expect(votesAsked(seat.hear(3, certificate))).toEqual([]);
   });
 
-  test("P2: on q attestations of one block, counted one by one", () => {
+  test("P2: votes to finalize after q distinct attestations of one block", () => {
     const seat = withBlock();
     seat.store(); // Its own attestation is the first.
     expect(votesAsked(seat.hear(2, attestation(2, made.blockId, { round: 0 })))).toEqual([]);
@@ -37,13 +37,13 @@ describe("P9: a seat votes for finality", () => {
     expect(votesAsked(seat.hear(3, attestation(3, made.blockId, { round: 0 })))).toEqual(["finality"]);
   });
 
-  test("without having attested", () => {
+  test("may vote to finalize a block that it has not attested", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, certificate);
     expect(votesAsked(seat.check(made))).toEqual(["finality"]);
   });
 
-  test("not without the body, which is asked of those who attested", () => {
+  test("does not vote to finalize without the block body, and requests the body from the attesters", () => {
     const seat = createTestSeat({ seat: 1 });
     const effects = seat.hear(2, certificate);
     expect(votesAsked(effects)).toEqual([]);
@@ -58,13 +58,13 @@ describe("P9: a seat votes for finality", () => {
     });
   });
 
-  test("not for a block it holds bad", () => {
+  test("does not vote to finalize a block that it found invalid", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, certificate);
     expect(votesAsked(seat.check(made, BAD))).toEqual([]);
   });
 
-  test("not after it has nullified the round, even if the disk has not answered yet", () => {
+  test("does not vote to finalize after its nullify vote, even if that vote is not yet persisted", () => {
     const seat = withBlock();
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
     expect(votesAsked(seat.hear(2, certificate))).toEqual([]);
@@ -72,7 +72,7 @@ describe("P9: a seat votes for finality", () => {
     expect(votesAsked(seat.hear(2, certificate))).toEqual([]);
   });
 
-  test("not in a round it has left", () => {
+  test("does not vote to finalize in a round that it has left", () => {
     const seat = withBlock();
     seat.hear(2, nullified([0, 2, 3], { round: 0 }));
     expect(votesAsked(seat.hear(2, certificate))).toEqual([]);
@@ -80,14 +80,14 @@ describe("P9: a seat votes for finality", () => {
 
   test.each<readonly [string, TestSeatOptions]>([
     ["an observer", { seat: null }],
-    ["P17: a seat that listens", { restarted: true }],
-    ["P17: a seat below its floor", { voteFloor: 2 }],
-  ])("not as %s", (_, options) => {
+    ["P17: a validator that is waiting after a restart", { restarted: true }],
+    ["P17: a validator below its vote floor", { voteFloor: 2 }],
+  ])("does not vote to finalize as %s", (_, options) => {
     expect(votesAsked(withBlock(options).hear(2, certificate))).toEqual([]);
   });
 });
 
-describe("P10: a seat nullifies", () => {
+describe("P10: a validator", () => {
   test.each<readonly [string, number, (seat: TestSeat) => void]>([
     ["no commitment", 1, () => undefined],
     ["no proposal", 2, (seat) => seat.hear(0, commitment(table, 3, { round: 0 }))],
@@ -108,14 +108,14 @@ describe("P10: a seat nullifies", () => {
         seat.check(made);
       },
     ],
-  ])("at the deadline, and says why: %s is reason %i", (_, reason, before) => {
+  ])("votes to nullify at the deadline, and reports %s as reason %i", (_, reason, before) => {
     const seat = createTestSeat({ seat: 1 });
     before(seat);
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
     expect(said(seat.store())).toContainEqual(expect.objectContaining({ type: "nullify", seat: 1, reason }));
   });
 
-  test("when f + 1 others have, and says that it followed", () => {
+  test("votes to nullify with reason 6 once f + 1 others have done so", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(votesAsked(seat.hear(2, nullifyVote(2, { round: 0 })))).toEqual([]);
     expect(votesAsked(seat.hear(2, nullifyVote(2, { round: 0 }, 5)))).toEqual([]);
@@ -129,7 +129,7 @@ describe("P10: a seat nullifies", () => {
     [4, 2],
     [7, 3],
     [10, 4],
-  ])("at a table of %i when %i others have", (n, followed) => {
+  ])("at a table of %i votes to nullify once %i others have done so", (n, followed) => {
     const seat = createTestSeat({ n, seat: 0 });
     const votes = Array.from({ length: followed }, (_, i) =>
       votesAsked(seat.hear(i + 1, nullifyVote(i + 1, { round: 0 }))),
@@ -138,20 +138,20 @@ describe("P10: a seat nullifies", () => {
     expect(votes.at(-1)).toEqual(["nullify"]);
   });
 
-  test("after it has attested", () => {
+  test("may vote to nullify after it has attested", () => {
     const seat = withBlock();
     expect(said(seat.store())).toMatchObject([{ type: "attest" }]);
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
   });
 
-  test("once a round", () => {
+  test("votes to nullify at most once per round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     expect(votesAsked(seat.hear(2, nullifyVote(2, { round: 0 })))).toEqual([]);
     expect(votesAsked(seat.hear(3, nullifyVote(3, { round: 0 })))).toEqual([]);
   });
 
-  test("never a round for whose finality it has voted: not at the deadline, not with all the others", () => {
+  test("never votes to nullify after its finality vote, even at the deadline or if others do", () => {
     const seat = withBlock();
     expect(votesAsked(seat.hear(2, certificate))).toEqual(["finality"]);
     const later = [
@@ -164,7 +164,7 @@ describe("P10: a seat nullifies", () => {
     expect(later).toEqual([]);
   });
 
-  test("not a round that is yet to come, nor one that is over", () => {
+  test("does not vote to nullify a future or past round", () => {
     const seat = createTestSeat({ seat: 1 });
     for (const other of [2, 3]) seat.hear(other, nullifyVote(other, { round: 1 }));
     expect(seat.asked).toEqual([]);
@@ -175,9 +175,9 @@ describe("P10: a seat nullifies", () => {
 
   test.each<readonly [string, TestSeatOptions]>([
     ["an observer", { seat: null }],
-    ["P17: a seat that listens", { restarted: true }],
-    ["P17: a seat below its floor", { voteFloor: 2 }],
-  ])("not as %s", (_, options) => {
+    ["P17: a validator that is waiting after a restart", { restarted: true }],
+    ["P17: a validator below its vote floor", { voteFloor: 2 }],
+  ])("does not vote to nullify as %s", (_, options) => {
     expect(votesAsked(createTestSeat({ seat: 1, ...options }).fire("deadline"))).toEqual([]);
   });
 });

@@ -27,7 +27,7 @@ const modeOf = (seat: TestSeat): string => seat.state.mode.type;
 const notes = (effects: readonly Effect[], type: string) =>
   effects.flatMap((effect) => (effect.type === "note" && effect.note.type === type ? [effect.note] : []));
 
-describe("P17: a restarted seat enters again", () => {
+describe("P17: a restarted validator resumes", () => {
   const propose: SlotMessage = { ...proposal(table, 1, made, { round: 3 }).proposal };
 
   test.each<readonly [string, readonly SlotMessage[], readonly Certificate[], number]>([
@@ -42,24 +42,24 @@ describe("P17: a restarted seat enters again", () => {
     ["the round after the highest nullified one", [], [nullified(QUORUM, { round: 2 })], 3],
     ["the highest attested round", [], [attested(made.blockId, QUORUM, { round: 2 })], 2],
     [
-      "the highest of all these",
+      "the highest round that its votes and certificates justify",
       [attestation(1, made.blockId, { round: 1 })],
       [nullified(QUORUM, { round: 2 }), attested(made.blockId, QUORUM, { round: 3 })],
       3,
     ],
     ["round 0 when all it did was at another height", [nullifyVote(1, { round: 9, height: 7 })], [], 0],
-  ])("%s", (_, slots, certificates, round) => {
+  ])("in %s", (_, slots, certificates, round) => {
     // Without a link nothing has happened yet that could have led it on.
     const seat = restarted({ slots, certificates, links: [] });
     expect(seat.state.current).toMatchObject({ height: 1, round });
   });
 
-  test("at the height after its tip, where its floor is at least that", () => {
+  test("at the height after its tip, with its vote floor at that height", () => {
     const seat = restarted({ tip: tipAfter(made), tipCertificate: finalized(made.blockId, QUORUM, { round: 0 }) });
     expect(seat.state).toMatchObject({ voteFloor: 2, current: { height: 2, round: 0 } });
   });
 
-  test("and knows its slots: it votes in none of them again", () => {
+  test("without signing its stored votes again", () => {
     const slots = [attestation(1, made.blockId, { round: 0 }), nullifyVote(1, { round: 0 })];
     const seat = restarted({ slots });
     seat.fire("listen");
@@ -70,7 +70,7 @@ describe("P17: a restarted seat enters again", () => {
     expect(seat.asked).toEqual([]);
   });
 
-  test("and does not propose twice in a round", () => {
+  test("without proposing twice in a round", () => {
     const seat = restarted({ slots: [{ ...proposal(table, 1, made, { round: 0 }).proposal }] });
     seat.fire("listen");
     seat.dispatch({ type: "pool", waiting: 9 });
@@ -93,7 +93,7 @@ describe("P17: a restarted seat enters again", () => {
     expect(counted).toEqual(rounds);
   });
 
-  test("a table of one goes on alone", () => {
+  test("and finalizes on its own if it is the only validator", () => {
     const one = sampleTable(1);
     const own = block(one, 0, { round: 0 });
     const seat = createTestSeat({
@@ -108,13 +108,13 @@ describe("P17: a restarted seat enters again", () => {
   });
 });
 
-describe("P17: before it votes a restarted seat listens", () => {
+describe("P17: a validator's wait before voting after a restart", () => {
   test.each([
     [2, 1],
     [3, 1],
     [4, 2],
     [7, 3],
-  ])("at a table of %i until %i others have said where they stand", (n, needed) => {
+  ])("ends at a table of %i when %i other validators have sent a Status", (n, needed) => {
     const seat = createTestSeat({ n, seat: 1, restarted: true });
     const others = Array.from({ length: n }, (_, other) => other).filter((other) => other !== 1);
     const heard = others.slice(0, needed).map((other) => [seat.hear(other, status()), modeOf(seat)] as const);
@@ -122,7 +122,7 @@ describe("P17: before it votes a restarted seat listens", () => {
     expect(notes(heard.at(-1)?.[0] ?? [], "voting")).toHaveLength(1);
   });
 
-  test("counts a seat once, an observer not at all, and believes a height with its certificate alone", () => {
+  test("counts each validator once, and ignores observers and heights without a certificate", () => {
     const seat = restarted({ links: [2, 3] });
     seat.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     for (const from of [2, 2, 9]) seat.hear(from, status());
@@ -132,7 +132,7 @@ describe("P17: before it votes a restarted seat listens", () => {
     expect(modeOf(seat)).toBe("active");
   });
 
-  test("or until one roundMs has passed", () => {
+  test("times out after roundMs", () => {
     const seat = restarted({ links: [] });
     expect(seat.pending("listen")?.delayMs).toBe(table.params.roundMs);
     expect(modeOf(seat)).toBe("listening");
@@ -151,14 +151,14 @@ describe("P17: before it votes a restarted seat listens", () => {
           certificate: finalized(made.blockId, QUORUM, { round: 0 }),
         }),
     ],
-  ])("one roundMs in all, though it has entered %s meanwhile", (_, happen) => {
+  ])("still times out if the validator has entered %s meanwhile", (_, happen) => {
     const seat = restarted({ links: [2] });
     happen(seat);
     seat.fire("listen");
     expect(modeOf(seat)).toBe("active");
   });
 
-  test("it enters rounds by certificates and votes for nothing", () => {
+  test("lets certificates advance the round, but allows no votes", () => {
     const seat = restarted();
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
     seat.check(made);
@@ -168,7 +168,7 @@ describe("P17: before it votes a restarted seat listens", () => {
     expect(seat.asked).toEqual([]);
   });
 
-  test("then it says its own votes of every round again, and votes", () => {
+  test("ends with a rebroadcast of the validator's stored votes of every round", () => {
     const slots = [
       attestation(1, made.blockId, { round: 0 }),
       nullifyVote(1, { round: 0 }),
@@ -181,7 +181,7 @@ describe("P17: before it votes a restarted seat listens", () => {
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
   });
 
-  test("a first start has nothing to hear", () => {
+  test("is skipped on a first start and by observers", () => {
     expect(modeOf(createTestSeat({ seat: 1 }))).toBe("active");
     expect(modeOf(restarted({ seat: null }))).toBe("active");
   });

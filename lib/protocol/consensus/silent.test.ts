@@ -44,7 +44,7 @@ const reasons = (effects: readonly Effect[]): number[] =>
     effect.type === "persist" && effect.vote.type === "nullify" ? [effect.vote.reason] : [],
   );
 
-describe("P44: a validator marks", () => {
+describe("P44: a validator marks as silent", () => {
   test("the committer whose commitment did not come", () => {
     const seat = afterFailure();
     expect(committerOf(seat.table, 1, 0)).toBe(SILENT);
@@ -58,7 +58,7 @@ describe("P44: a validator marks", () => {
     expect(marked(seat)).toEqual([3]);
   });
 
-  test("no leader that has voted to nullify the round, or has proposed", () => {
+  test("no leader that has proposed or has voted to nullify the round", () => {
     const voted = createTestSeat({ seat: 1, n: N });
     voted.hear(2, nullified([0, 2, 3, 4, 5], { round: 0 }));
     const proposed = createTestSeat({ seat: 1, n: N });
@@ -67,7 +67,7 @@ describe("P44: a validator marks", () => {
     expect([marked(voted), marked(proposed)]).toEqual([[], []]);
   });
 
-  test("never itself", () => {
+  test("only other validators, never itself", () => {
     expect(marked(afterFailure({ seat: SILENT, voteFloor: 2 }))).toEqual([]);
   });
 
@@ -78,13 +78,13 @@ describe("P44: a validator marks", () => {
   });
 });
 
-describe("P44: a mark", () => {
+describe("P44: a validator's mark as silent", () => {
   test.each<[string, (seat: TestSeat) => Parameters<TestSeat["hear"]>[1]]>([
     ["a vote", (seat) => attestation(SILENT, block(seat.table, 2, { round: 1 }).blockId, { round: 1 })],
     ["a late vote", () => nullifyVote(SILENT, { round: 0 })],
     ["a vote inside a certificate", () => nullified([SILENT, 2, 3, 4, 5], { round: 1 })],
     ["a commitment", (seat) => commitment(seat.table, 2, { round: 7 })],
-  ])("ends with %s of that seat", (_, message) => {
+  ])("is cleared by %s from that validator", (_, message) => {
     const seat = afterFailure();
     seat.hear(SILENT, message(seat));
     expect(marked(seat)).toEqual([]);
@@ -106,9 +106,9 @@ describe("P44: a Status", () => {
     seat.dispatch({ type: "decided", tip: { ...seat.state.tip, height: height - 1 }, certificate: null });
 
   test.each([
-    ["clears the mark of a validator that follows the chain", 16, 1, []],
-    ["leaves the mark of a validator that is far behind", 17, 1, [SILENT]],
-    ["leaves the mark of a validator that may not vote", 0, HEIGHT + 1, [SILENT]],
+    ["clears the silent mark of a validator that follows the chain", 16, 1, []],
+    ["keeps a validator marked as silent if it is far behind", 17, 1, [SILENT]],
+    ["keeps a validator marked as silent if it may not vote", 0, HEIGHT + 1, [SILENT]],
   ])("%s", (_, lag, voteFloor, expected) => {
     const seat = withMark();
     expect(marked(seat)).toEqual([SILENT]);
@@ -116,7 +116,7 @@ describe("P44: a Status", () => {
     expect(marked(seat)).toEqual(expected);
   });
 
-  test("replaces live traffic once the mark is five heights old, and goes out once in half of roundMs", () => {
+  test("replaces live traffic to a validator silent for five heights, once per half roundMs", () => {
     const seat = withMark();
     const isBySync = [4, 5].map((heights) => {
       reach(seat, HEIGHT + heights);
@@ -131,7 +131,7 @@ describe("P44: a Status", () => {
     expect(sentTo(seat.fire("half"), SILENT)).toMatchObject([{ type: "status" }]);
   });
 
-  test("never replaces live traffic at a host that does not skip", () => {
+  test("never replaces live traffic if the node does not skip silent leaders", () => {
     const seat = withMark({ params: { clearingMs: 200 } });
     reach(seat, HEIGHT + 100);
     expect([marked(seat), followsBySync(seat.table, seat.state, SILENT)]).toEqual([[SILENT], false]);
@@ -161,7 +161,7 @@ describe("P44: a round", () => {
     expect(reasons(seat.hear(2, commitment(seat.table, SILENT, { round: 2 })))).toEqual([2]);
   });
 
-  test("at a table with a clearing phase is skipped only if the host asks for it", () => {
+  test("at a table with a clearing phase is skipped only if `alwaysSkips` is set", () => {
     const params = { clearingMs: 200 };
     expect([false, true].map((alwaysSkips) => reasons(jumpTo(afterFailure({ params, alwaysSkips }), 7)))).toEqual([
       [],
@@ -172,14 +172,14 @@ describe("P44: a round", () => {
   test.each([
     ["at once", 0, ["silent", "skipped"]],
     ["at its deadline", 1, []],
-  ])("that others end %s gives a host that does not skip its notes", (_, rounds, expected) => {
+  ])("that peers nullify %s is reported as skipped only if it ended early", (_, rounds, expected) => {
     const seat = afterFailure({ params: { clearingMs: 200 } });
     seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));
     seat.wait(rounds * seat.table.params.roundMs);
     expect(notes(jumpTo(seat, 2))).toEqual(expected);
   });
 
-  test("from 16 on has its whole deadline", () => {
+  test("numbered 16 or higher is not skipped, even if its leader is silent", () => {
     const seat = afterFailure();
     const votes = [13, 16].map((round) => {
       jumpTo(seat, round);
@@ -188,7 +188,7 @@ describe("P44: a round", () => {
     expect(votes).toEqual([[2], []]);
   });
 
-  test("that is skipped does not lengthen the deadlines, but the round that made the mark does", () => {
+  test("that is skipped does not raise the timeout, but the leader's first silent round does", () => {
     const seat = afterFailure();
     expect(seat.state.current.leaderless).toBe(0);
     seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));

@@ -27,18 +27,18 @@ function roundsOf(n: number, seat: number, rounds: number): (readonly [told: num
 }
 
 describe("P13: at a large table", () => {
-  test.each([6, 7, 16, 64])("of %i a seat tells four others at most of a round, and everybody in turn", (n) => {
+  test.each([6, 7, 16, 64])("of %i, a validator gossips to at most four validators at a time, in rotation", (n) => {
     const occasions = roundsOf(n, 2, Math.ceil(n / 12) + 1);
     for (const [told] of occasions) expect(told.length).toBeLessThanOrEqual(5);
     const all = new Set(occasions.flatMap(([told]) => told));
     expect([...all].toSorted((a, b) => a - b)).toEqual([...othersOf(2, n), OBSERVER]);
   });
 
-  test("observers hear all of it: the certificate that led here, and where the seat stands", () => {
+  test("observers receive every round's certificate and every Status", () => {
     expect(roundsOf(16, 2, 1).map(([, types]) => types)).toEqual([["certificate", "status"], ["status"], ["status"]]);
   });
 
-  test("each seat is told of a round by three or four others", () => {
+  test("each validator is notified of a new round by three or four others", () => {
     const n = 16;
     const entries = Array.from({ length: n }, (_, seat) => roundsOf(n, seat, 1)[0]?.[0] ?? []);
     const times = Array.from({ length: n }, (_, seat) => entries.filter((told) => told.includes(seat)).length);

@@ -27,7 +27,7 @@ const statuses = (effects: readonly Effect[]) =>
   broadcasts(effects).flatMap((message) => (message.type === "status" ? [message.status] : []));
 
 describe("P13: Status", () => {
-  test("says where the seat stands and what it has seen", () => {
+  test("reports the validator's height, round, certificates and received votes", () => {
     const seat = createTestSeat({ seat: 1, links: [0, 3] });
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
@@ -48,7 +48,7 @@ describe("P13: Status", () => {
     expect([0, 1, 2, 3].filter((round) => said && bitmapHas(said.nullified, round))).toEqual([2]);
   });
 
-  test("is sent to a peer when the link comes up, and to nobody else", () => {
+  test("is sent only to the new peer when a peer connects", () => {
     const seat = createTestSeat({ seat: 1, links: [0] });
     const effects = seat.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
     expect(sentTo(effects, 2)).toMatchObject([{ type: "status" }]);
@@ -69,7 +69,7 @@ describe("P13: Status", () => {
     [250, [250, 500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]],
     [2_000, [2_000, 4_000, 8_000, 16_000, 30_000]],
     [600_000, [5_000, 10_000, 20_000, 30_000, 30_000]],
-  ])("with rounds of %i ms comes again %j ms after the deadline, and on", (roundMs, delays) => {
+  ])("with rounds of %i ms is repeated after the deadline at intervals of %j ms", (roundMs, delays) => {
     const seat = createTestSeat({ seat: 1, params: { roundMs, idleMs: 0 } });
     seat.fire("deadline");
     for (const delayMs of delays) {
@@ -78,7 +78,7 @@ describe("P13: Status", () => {
     }
   });
 
-  test("begins to wait anew in the next round", () => {
+  test("resets its retry backoff in the next round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     seat.fire("status");
@@ -120,7 +120,7 @@ describe("P13: the response to a Status", () => {
       }
     });
 
-  test("is everything to one who has nothing: certificates, the proposal, and the seat's own votes of every round", () => {
+  test("has the certificates, the proposal and all of the responder's votes if the peer has nothing", () => {
     const seat = inRoundTwo();
     seat.store(); // attests round 2 as well
     expect(brief(seat.hear(2, status({ round: 2 })))).toEqual([
@@ -133,14 +133,14 @@ describe("P13: the response to a Status", () => {
     ]);
   });
 
-  test("P12: begins with the finality certificate where the block that is final has not come yet", () => {
+  test("P12: has the finality certificate even if the responder still lacks the final block", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, finalized(made.blockId, QUORUM, { round: 0 }));
     expect(seat.state.tip.height).toBe(0);
     expect(brief(seat.hear(2, status()))).toEqual(["finality certificate 0"]);
   });
 
-  test("has the commitment and the proposal of the round its certificates lead to, for one who is rounds behind", () => {
+  test("has the current round's commitment or proposal if the peer is rounds behind", () => {
     expect(brief(inRoundTwo().hear(2, status({ round: 0 })))).toContain("proposal 2");
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, nullified(QUORUM, { round: 0 }));
@@ -149,7 +149,7 @@ describe("P13: the response to a Status", () => {
     expect(brief(seat.hear(2, status({ round: 0 })))).toContain("commitment 2");
   });
 
-  test("is nothing to one who has everything", () => {
+  test("is empty if the peer lacks nothing", () => {
     const seat = inRoundTwo();
     seat.store();
     const heard = status({
@@ -179,7 +179,7 @@ describe("P13: the response to a Status", () => {
     ]);
   });
 
-  test("has no attestation certificate that is not higher than the peer's", () => {
+  test("has an attestation certificate only if it is higher than the peer's", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, attested(made.blockId, QUORUM, { round: 3 }));
     const knows = (round: number) => status({ round, attestation: attested(made.blockId, QUORUM, { round }) });
@@ -196,7 +196,7 @@ describe("P13: the response to a Status", () => {
     expect(brief(seat.hear(2, status({ round: 2 })))).toContain("attest 0/2");
   });
 
-  test("P26: has the votes of others in a round that this seat has left, to one who is still in it", () => {
+  test("P26: has other validators' votes of an earlier round if the peer is still in that round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(0, attestation(0, made.blockId, { round: 0 }));
     seat.hear(3, nullifyVote(3, { round: 0 }));
@@ -205,7 +205,7 @@ describe("P13: the response to a Status", () => {
     expect(brief(seat.hear(2, status({ round: 0, seen })))).toEqual(["nullify certificate 2", "attest 0/0"]);
   });
 
-  test("P23: comes at most twice a second to one peer, and to each", () => {
+  test("P23: is rate-limited to two per second for each peer", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, nullified(QUORUM, { round: 0 }));
     const answered = (from: number) => brief(seat.hear(from, status()), from).length > 0;
@@ -226,7 +226,7 @@ describe("P13: the response to a Status", () => {
     expect([ask(false), ask(true)]).toEqual([["commitment 2"], []]);
   });
 
-  test("is not given to one who has left", () => {
+  test("is not sent to a disconnected peer", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(3, nullified(QUORUM, { round: 0 }));
     seat.dispatch({ type: "peerDown", peer: peerOf(2) });
@@ -241,7 +241,7 @@ describe("P13: across heights", () => {
     return seat;
   };
 
-  test("who has decided answers one who has not with the finality certificate, and with nothing else", () => {
+  test("a validator sends a peer that is one height behind only the finality certificate", () => {
     const effects = decided(createTestSeat({ seat: 1 })).hear(2, status({ height: 1 }));
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
   });
@@ -262,19 +262,19 @@ describe("P13: across heights", () => {
     expect(createTestSeat({ seat: 1 }).dispatch({ ...asked, status: ahead })).toEqual([]);
   });
 
-  test("an observer serves like a seat", () => {
+  test("an observer serves finality certificates as a validator does", () => {
     const effects = decided(createTestSeat({ seat: null })).hear(2, status({ height: 1 }));
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
   });
 
-  test("who hears of the next height takes the tip's certificate as the decision of its own", () => {
+  test("a validator uses the tip certificate of a peer one height ahead to finalize its own height", () => {
     const seat = createTestSeat({ seat: 1 });
     const heard = seat.hear(2, status({ height: 2, tipId: made.blockId, tipCertificate: certificate }));
     expect(heard).toContainEqual(expect.objectContaining({ type: "checkBlock", blockId: made.blockId }));
     expect(heard).toContainEqual({ type: "behind", peer: peerOf(2), height: 1 });
   });
 
-  test("who hears of a height far away asks to catch up, and learns nothing about its own", () => {
+  test("a validator that learns of a much greater height only starts to sync", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = finalized(hashOf("far"), QUORUM, { height: 40, round: 0 });
     const heard = seat.hear(2, status({ height: 41, tipId: far.blockId, tipCertificate: far }));

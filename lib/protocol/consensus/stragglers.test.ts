@@ -8,7 +8,7 @@ const table = sampleTable(4, { clearingMs: 0 });
 const made = block(table, 3, { round: 0 });
 const QUORUM = [0, 2, 3];
 
-describe("P13: tells by Status that a block is final", () => {
+describe("P13: the Status that announces a final block", () => {
   const certificate = finalized(made.blockId, QUORUM, { round: 0 });
   const news = [
     {
@@ -18,7 +18,7 @@ describe("P13: tells by Status that a block is final", () => {
   ];
   const decided = { type: "decided", tip: tipAfter(made), certificate } as const;
 
-  test("those whose votes have not come, and nothing to the others", () => {
+  test("goes only to peers whose votes have not arrived", () => {
     const seat = createTestSeat({ seat: 1, n: 5, links: [0, 2, 3, 4] });
     seat.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     seat.hear(2, certificate);
@@ -28,14 +28,14 @@ describe("P13: tells by Status that a block is final", () => {
     expect([4, 9].map((other) => sentTo(effects, other))).toMatchObject([news, news]);
   });
 
-  test("nothing to a seat that has attested it: that gets the same votes", () => {
+  test("does not go to a validator that attested the block, which receives the same votes anyway", () => {
     const seat = createTestSeat({ seat: 1, n: 5 });
     seat.hear(4, attestation(4, made.blockId, { round: 0 }));
     seat.hear(2, certificate);
     expect(sentTo(seat.dispatch(decided), 4)).toEqual([]);
   });
 
-  test("at a large table each late seat by three or four others", () => {
+  test("reaches each lagging validator of a large table from three or four others", () => {
     const all = Array.from({ length: 16 }, (_, seat) => seat);
     const signers = all.slice(0, quorum(all.length));
     const tellers = all.map((seat) => {
@@ -51,7 +51,7 @@ describe("P13: tells by Status that a block is final", () => {
     expect(told.slice(signers.length).filter((times) => times < 3 || times > 4)).toEqual([]);
   });
 
-  test("an observer with links to all validators by only one of them, and only at the height at which it said so", () => {
+  test("reaches an observer from only one validator at a height where it reported links to all", () => {
     const told = [0, 1, 2, 3].map((seat) => {
       const teller = createTestSeat({ seat, links: [0, 1, 2, 3].filter((other) => other !== seat) });
       teller.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
@@ -66,7 +66,7 @@ describe("P13: tells by Status that a block is final", () => {
     expect(told).toEqual([0, 1, 0, 0].map((first) => [first, 1]));
   });
 
-  test("everybody where seats change hands", () => {
+  test("is broadcast if the validator set changes", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, certificate);
     const peers = new Map(QUORUM.map((other) => [peerOf(other), other]));
@@ -74,7 +74,7 @@ describe("P13: tells by Status that a block is final", () => {
     expect(broadcasts(effects)).toMatchObject(news);
   });
 
-  test("only other observers, as an observer", () => {
+  test("goes only to other observers if the sender is an observer", () => {
     const observer = createTestSeat({ seat: null });
     observer.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     observer.hear(2, certificate);

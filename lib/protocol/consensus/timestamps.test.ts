@@ -12,7 +12,7 @@ const PROPOSER = 3;
 const proposedTo = (seat: TestSeat, made: BuiltBlock, round = 0) =>
   seat.hear(PROPOSER, proposal(table, PROPOSER, made, { round }));
 
-describe("P15: a fresh block's time", () => {
+describe("P15: a new block's timestamp", () => {
   const params = { maxDriftMs: 500 };
   const ahead = (aheadMs: number, round = 0) => block(table, PROPOSER, { round }, { aheadMs });
   /** The wall clock stands 1 000 ms after the genesis. */
@@ -23,7 +23,7 @@ describe("P15: a fresh block's time", () => {
     [inTimeMs, ["attest"]],
     [inTimeMs + 1, []],
     [inTimeMs + 1_000_000, []],
-  ])("%i ms after its parent: %j", (aheadMs, votes) => {
+  ])("%i ms after the parent's results in the votes %j", (aheadMs, votes) => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(aheadMs));
     expect(votesAsked(seat.check(ahead(aheadMs)))).toEqual(votes);
@@ -36,7 +36,7 @@ describe("P15: a fresh block's time", () => {
     expect(votesAsked(seat.check(ahead(1)))).toEqual(["attest"]);
   });
 
-  test("that is early by less than the rest of the round is held, and attested in time", () => {
+  test("slightly in the future delays the attestation until the clock catches up", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(inTimeMs + 300));
     expect(votesAsked(seat.check(ahead(inTimeMs + 300)))).toEqual([]);
@@ -44,14 +44,14 @@ describe("P15: a fresh block's time", () => {
     expect(votesAsked(seat.fire("hold"))).toEqual(["attest"]);
   });
 
-  test("that is too early for this round is not waited for", () => {
+  test("too far in the future for this round starts no timer", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(inTimeMs + table.params.roundMs));
     seat.check(ahead(inTimeMs + table.params.roundMs));
     expect(seat.pending("hold")).toBeUndefined();
   });
 
-  test("that is still too early at the deadline is noted, with the clocks as the cause", () => {
+  test("still in the future at the deadline is reported as a clock error", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(90_000));
     seat.check(ahead(90_000));
@@ -62,7 +62,7 @@ describe("P15: a fresh block's time", () => {
     });
   });
 
-  test("is held for what is left of the round: less than a whole one late in it, more in a longer one", () => {
+  test("in the future is waited for only if the wait fits into the rest of the round", () => {
     const late = createTestSeat({ seat: 1, params });
     late.wait(1_500);
     proposedTo(late, ahead(inTimeMs + 1_500 + 600));
@@ -76,7 +76,7 @@ describe("P15: a fresh block's time", () => {
     expect(long.pending("hold")?.delayMs).toBe(3_000);
   });
 
-  test("is looked at once more when the wall clock went back meanwhile", () => {
+  test("is checked again if the wall clock went back during the wait", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(inTimeMs + 300));
     seat.check(ahead(inTimeMs + 300));

@@ -13,11 +13,11 @@ describe.each(ENGINES)("AES-GCM by %s", (_name, subtle) => {
   test.each([
     ["", "58e2fccefa7e3061367f1d57a4e7455a"],
     ["00000000000000000000000000000000", "0388dace60b6a392f328c2b971b2fe78ab6e47d42cec13bdf53a67b21257bddf"],
-  ])("of %j", async (plain, encrypted) => {
+  ])("encrypts %j as in the test vector", async (plain, encrypted) => {
     expect(toHex(await encryptOnce(subtle, KEY, fromHex(plain)))).toBe(encrypted);
   });
 
-  test("is read by both, with its key only, and only unchanged", async () => {
+  test("gives ciphertext that both engines decrypt, unless the key or the ciphertext is changed", async () => {
     const key = crypto.getRandomValues(new Uint8Array(AES_KEY_BYTES));
     const plain = new TextEncoder().encode("Zoë was silent");
     const encrypted = await encryptOnce(subtle, key, plain);

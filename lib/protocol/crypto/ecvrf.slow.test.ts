@@ -28,7 +28,7 @@ test("refuses a proof with any one bit flipped", () => {
 const secretKeys = fc.uint8Array({ minLength: 32, maxLength: 32 });
 const alphas = fc.uint8Array({ maxLength: 200 });
 
-test("what a key proves verifies, for that key and alpha only, and draws one value", () => {
+test("a VRF proof is deterministic, and verifies only for its own key and input", () => {
   fc.assert(
     fc.property(secretKeys, secretKeys, alphas, alphas, (mine, other, alpha, otherAlpha) => {
       const key = vrfKey(mine);
@@ -49,7 +49,7 @@ test("what a key proves verifies, for that key and alpha only, and draws one val
   );
 });
 
-test("is total: hostile bytes have a verdict", () => {
+test("verification rejects arbitrary bytes without throwing", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), alphas, fc.uint8Array({ maxLength: 100 }), (key, alpha, proof) => {
       expect(vrfVerify(key, alpha, proof).ok).toBe(false);
@@ -106,14 +106,14 @@ test.each<[string, Bytes]>([
   ["order 2", littleEndian(2n ** 255n - 20n, 32)],
   ["order 4", littleEndian(0n, 32)],
   ["order 8", fromHex("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05")],
-  ["a second spelling of the identity", littleEndian(2n ** 255n - 18n, 32)],
+  ["a non-canonical encoding of the identity", littleEndian(2n ** 255n - 18n, 32)],
   ["a point off the curve", littleEndian(2n, 32)],
   ["31 bytes", KEY.publicKey.slice(0, 31)],
 ])("refuses a key that is %s (P3)", (_, publicKey) => {
   expect(vrfVerify(publicKey, ALPHA, PROOF)).toEqual(err("vrf-key-invalid"));
 });
 
-test("a fresh key is a usable one, and every key is fresh", () => {
+test("generated keys are distinct and produce valid proofs", () => {
   const [one, other] = [vrfKeygen(), vrfKeygen()];
   expect(one).not.toEqual(other);
   expect(vrfVerify(vrfKey(one).publicKey, ALPHA, vrfProve(vrfKey(one), ALPHA)).ok).toBe(true);
@@ -124,7 +124,7 @@ test("shares the key derivation of Ed25519", () => {
   expect(vrfKey(secretKey).publicKey).toEqual(ed25519.getPublicKey(secretKey));
 });
 
-test("a secret key of a wrong length is our own mistake", () => {
+test("a secret key of the wrong length fails an assertion", () => {
   expect(() => vrfKey(new Uint8Array(31))).toThrow(AssertionError);
 });
 

@@ -26,7 +26,7 @@ test("accepts what was signed and refuses it with one bit changed in signature, 
   );
 });
 
-test("is total: every length of signature and key has a verdict", () => {
+test("rejects signatures and keys of the wrong length without throwing", () => {
   const lengths = fc.nat({ max: 130 });
   fc.assert(
     fc.property(lengths, lengths, (signatureBytes, keyBytes) => {
@@ -56,9 +56,9 @@ test("refuses the eight keys of small order (P1)", () => {
 const P = 2n ** 255n - 19n;
 
 test.each([
-  ["y = p, a second spelling of 0", littleEndian32(P)],
-  ["y = p + 1, a second spelling of the identity", littleEndian32(P + 1n)],
-  ["y = p + 3, a second spelling of a point of large order", littleEndian32(P + 3n)],
+  ["y = p, a non-canonical 0", littleEndian32(P)],
+  ["y = p + 1, a non-canonical identity", littleEndian32(P + 1n)],
+  ["y = p + 3, a non-canonical point of large order", littleEndian32(P + 3n)],
   ["y = 2^255 - 1", littleEndian32(2n ** 255n - 1n)],
   ["x = 0 with its sign bit set", littleEndian32(1n + 2n ** 255n)],
   ["y = 2, which no point has", littleEndian32(2n)],
@@ -69,7 +69,7 @@ test.each([
   expect(isAcceptableKey(key)).toBe(false);
 });
 
-test("accepts every key that a secret key has (P1)", () => {
+test("accepts every public key derived from a secret key (P1)", () => {
   fc.assert(
     fc.property(fc.uint8Array({ minLength: 32, maxLength: 32 }), (secretKey) => {
       expect(isAcceptableKey(ed25519.getPublicKey(secretKey))).toBe(true);

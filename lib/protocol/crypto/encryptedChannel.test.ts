@@ -12,7 +12,7 @@ function pair(): [EncryptedChannel, EncryptedChannel] {
 }
 
 describe("an encrypted channel", () => {
-  test("carries messages both ways, each under its number", () => {
+  test("decrypts messages in both directions, only with the right sequence number", () => {
     const [ada, ben] = pair();
     const ciphertext = ada.encrypt(7, TEXT);
     expect(ciphertext).toHaveLength(TEXT.length + AUTH_TAG_BYTES);
@@ -22,7 +22,7 @@ describe("an encrypted channel", () => {
     expect(ada.open(0, ben.encrypt(2 ** 32, TEXT))).toBeNull();
   });
 
-  test("opens nothing that was changed, that it encrypted itself, or that is too short", () => {
+  test("rejects modified, reflected and truncated ciphertexts", () => {
     const [ada, ben] = pair();
     const ciphertext = ada.encrypt(0, TEXT);
     for (let at = 0; at < ciphertext.length; at++) {
@@ -34,7 +34,7 @@ describe("an encrypted channel", () => {
     expect(ben.open(0, ciphertext.subarray(0, AUTH_TAG_BYTES - 1))).toBeNull();
   });
 
-  test("does not come about with a point of small order, or with too few bytes", () => {
+  test("cannot be established with a public key that has small order or is too short", () => {
     expect(createChannelHalf(ADA).join(new Uint8Array(32), true)).toBeNull();
     expect(createChannelHalf(ADA).join(new Uint8Array(31), true)).toBeNull();
   });

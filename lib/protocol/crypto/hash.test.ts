@@ -16,7 +16,7 @@ test.each([
   expect(sha256Hex(ascii(text))).toBe(digest);
 });
 
-test("a tagged hash is the hash of tag and parts in one", () => {
+test("a tagged hash is SHA-256 of the concatenated tag and parts", () => {
   fc.assert(
     fc.property(fc.stringMatching(/^[ -~]{1,20}$/), fc.array(fc.uint8Array({ maxLength: 100 })), (tag, parts) => {
       expect(taggedHash(tag, ...parts)).toEqual(sha256(concatBytes(ascii(tag), ...parts)));
@@ -24,6 +24,6 @@ test("a tagged hash is the hash of tag and parts in one", () => {
   );
 });
 
-test("a tag that is not ASCII is our own mistake", () => {
+test("a non-ASCII tag fails an assertion", () => {
   expect(() => taggedHash("rt/größe/v1")).toThrow(AssertionError);
 });

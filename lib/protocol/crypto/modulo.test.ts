@@ -22,6 +22,6 @@ test("reads the bytes as a big-endian integer", () => {
   expect(modBytes(new Uint8Array(64).fill(0xff), 1)).toBe(0);
 });
 
-test.each([0, -1, 1.5, Number.NaN, MODULUS_MAX + 1])("a modulus of %d is our own mistake", (n) => {
+test.each([0, -1, 1.5, Number.NaN, MODULUS_MAX + 1])("a modulus of %d fails an assertion", (n) => {
   expect(() => modBytes(Uint8Array.of(1), n)).toThrow(AssertionError);
 });

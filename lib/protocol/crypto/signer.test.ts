@@ -41,7 +41,7 @@ test("the private half of a WebCrypto key cannot be read", async () => {
   await expect(subtle.exportKey("pkcs8", stored.privateKey)).rejects.toThrow();
 });
 
-test("two keys are two keys", async () => {
+test("two generated keys differ", async () => {
   const [one, other] = [await generateSigningKey(), await generateSigningKey()];
   expect(one.publicKey).not.toEqual(other.publicKey);
 });
@@ -61,21 +61,21 @@ const unsupported = async (): Promise<never> => {
   throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
 };
 
-test("a private key beside the public key of another is a fault", async () => {
+test("loading fails if the private key does not match the public key", async () => {
   const [ada, ben] = [await generateSigningKey(subtle), await generateSigningKey(subtle)];
   if (ada.stored.type !== "webcrypto") throw new Error("this platform has WebCrypto");
   const mixed = await openSigningKey({ ...ada.stored, publicKey: ben.publicKey }, subtle);
   expect(mixed).toMatchObject({ ok: false, error: { code: "signing-key-unusable" } });
 });
 
-test("a stored key that cannot sign is a fault", async () => {
+test("loading fails if the stored key cannot sign", async () => {
   const pair = await subtle.generateKey({ name: "Ed25519" }, false, ["sign", "verify"]);
   const publicKey = new Uint8Array(await subtle.exportKey("raw", pair.publicKey));
   const opened = await openSigningKey({ type: "webcrypto", publicKey, privateKey: pair.publicKey }, subtle);
   expect(opened).toMatchObject({ ok: false, error: { code: "signing-key-unusable" } });
 });
 
-test("a WebCrypto key without WebCrypto is a fault, not a new identity", async () => {
+test("loading a WebCrypto key without WebCrypto fails instead of generating a new key", async () => {
   const { stored } = await generateSigningKey(subtle);
   expect(await openSigningKey(stored)).toMatchObject({ ok: false, error: { code: "signing-key-unusable" } });
 });
@@ -83,11 +83,11 @@ test("a WebCrypto key without WebCrypto is a fault, not a new identity", async (
 test.each<[string, StoredSigningKey]>([
   ["a secret key cut short", { type: "raw", secretKey: new Uint8Array(31) }],
   ["a secret key with a byte too many", { type: "raw", secretKey: new Uint8Array(33) }],
-])("%s is a fault", async (_, stored) => {
+])("loading fails for %s", async (_, stored) => {
   expect(await openSigningKey(stored)).toMatchObject({ ok: false, error: { code: "signing-key-malformed" } });
 });
 
-test("a public key of small order is a fault (P1)", async () => {
+test("loading fails for a public key of small order (P1)", async () => {
   const { stored } = await generateSigningKey(subtle);
   if (stored.type !== "webcrypto") throw new Error("this platform has WebCrypto");
   const publicKey = ed25519.Point.ZERO.toBytes().slice();

@@ -43,7 +43,7 @@ describe.each(engines)("with %s", (_, verify) => {
     expect(wrongVerdicts(await ed25519Verdicts(cases, verify))).toEqual([]);
   });
 
-  test.skipIf(absent)("the 12 cases of speccheck come out as ZIP-215's row", async () => {
+  test.skipIf(absent)("the 12 speccheck cases give the results that ZIP-215 requires", async () => {
     const cases = speccheckCases(read<SpeccheckFile>("speccheck-ed25519-cases.json"));
     expect(cases).toHaveLength(12);
     expect(wrongVerdicts(await ed25519Verdicts(cases, verify))).toEqual([]);

@@ -42,7 +42,7 @@ test.each<[string, SubtleCrypto | undefined]>([
   ["with a WebCrypto that accepts everything", platform({ verify: async () => true })],
   ["with a WebCrypto that does not bound S", platform({ verify: verifyAnyS })],
   ["with a WebCrypto that refuses everything", platform({ verify: async () => false })],
-])("%s the verdicts are the same", async (_, engine) => {
+])("%s, verification gives the same results", async (_, engine) => {
   const { verify } = createVerifier(engine);
   expect(wrongVerdicts(await ed25519Verdicts(rfc8032Cases(RFC_8032), verify))).toEqual([]);
   const [first] = rfc8032Cases(RFC_8032);
@@ -51,7 +51,7 @@ test.each<[string, SubtleCrypto | undefined]>([
   expect(await verify(plusOrder(first.signature), first.message, first.publicKey)).toBe(false);
 });
 
-test("what WebCrypto refuses and ZIP-215 accepts is valid", async () => {
+test("a signature that WebCrypto rejects but ZIP-215 accepts is valid", async () => {
   // The identity as key and R, S = 0: a signature of every message, which no genesis lets anyone hold (P1).
   const publicKey = fromHex(`01${"00".repeat(31)}`);
   const nonCanonical = fromHex(`ee${"ff".repeat(30)}7f`);
@@ -61,7 +61,7 @@ test("what WebCrypto refuses and ZIP-215 accepts is valid", async () => {
   expect(await createVerifier(subtle).verify(signature, MESSAGE, publicKey)).toBe(true);
 });
 
-test("bytes of a wrong length are refused, not thrown at", async () => {
+test("keys and signatures of the wrong length are rejected without throwing", async () => {
   const { verify } = createVerifier(subtle);
   for (const bytes of [0, 31, 33, 64]) {
     expect(await verify(new Uint8Array(64), MESSAGE, new Uint8Array(bytes).fill(9))).toBe(false);

@@ -50,7 +50,7 @@ test("the Montgomery form of a VRF key pair is an X25519 key pair", () => {
     expect(noble.publicKey(montgomerySecretOf(secret))).toEqual(montgomeryKeyOf(vrfKey(secret).publicKey));
 });
 
-test("a peer gives the same results before and after it gets a table, also if negated or with a torsion component", () => {
+test("key exchange gives the same result with precomputation, a negated key or a torsion component", () => {
   const point = Point.fromBytes(vrfKey(named("VRF key")).publicKey);
   const want = SECRETS.map((secret) => noble.peerOf(bytesOf(point)).exchange(secret));
   for (const variant of [point.negate(), ...TORSION.map((torsion) => point.add(torsion))]) {
@@ -62,7 +62,7 @@ test("a peer gives the same results before and after it gets a table, also if ne
   }
 });
 
-test("a peer of small order gives no shared secret, and leaves the public key intact, also with a table", () => {
+test("a peer key of small order gives our public key but no shared secret, also with precomputation", () => {
   const want = { publicKey: noble.publicKey(named("a")), shared: null };
   for (const point of TORSION.filter((each) => !each.is0())) {
     const peer = wasm.peerOf(bytesOf(point));

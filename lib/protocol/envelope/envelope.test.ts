@@ -80,7 +80,7 @@ describe("P37: sealing", () => {
     },
   );
 
-  test("refuses what could not be opened, or would not be secret", () => {
+  test("throws for an empty payload, a reserved namespace, a short secret or an unsupported table", () => {
     expect(() => seal(p, t.table, { ...PLAIN, payload: EMPTY }, SECRET)).toThrow("empty payload");
     expect(() => seal(p, t.table, { ...PLAIN, namespace: ANSWERS_NAMESPACE }, SECRET)).toThrow("not reserved");
     expect(() => seal(p, t.table, PLAIN, SECRET.slice(1))).toThrow("want 32");
@@ -107,7 +107,7 @@ describe("P37: sealing", () => {
     expect(new Set([SECRET, ...values].map(toHex)).size).toBe(values.length + 1);
   });
 
-  test("the tags mean something only with sealedMax, and each only in its namespaces", () => {
+  test("envelope and answer tags are recognized only with sealedMax, and only in their namespaces", () => {
     const answer = t.answerOf(1, 0, [present(t.entryOf(0, sender.tx), "an entry")]);
     expect([isEnvelope(SEALING, sender.tx), isAnswer(SEALING, answer)]).toEqual([true, true]);
     for (const off of [{}, { sealedMax: 0 }]) expect(isEnvelope(off, sender.tx) || isAnswer(off, answer)).toBe(false);
@@ -118,7 +118,7 @@ describe("P37: sealing", () => {
   });
 });
 
-describe("P38: a stranger gets no share of a victim's envelope", () => {
+describe("P38: an attacker gets no key share of a victim's envelope", () => {
   const isAnswered = (tx: Transaction, at = t) => at.entryOf(1, tx) !== null;
 
   test("by changing any byte, or by cutting or extending it", () => {
@@ -170,7 +170,7 @@ describe("P38: a stranger gets no share of a victim's envelope", () => {
   });
 });
 
-describe("P39: an envelope that its sender has signed but not sealed by the rule is void for every pair of seats", () => {
+describe("P39: a signed but incorrectly sealed envelope is void, whichever validators answer, if it has", () => {
   const { envelope, keys, seed, signed, slotOf } = sender;
   const seats = [0, 1, 2, 3];
   const trueShare = (seat: number) => shareAt(seed, keys.coefficients(1), seat + 1);
@@ -231,7 +231,7 @@ describe("P39: an envelope that its sender has signed but not sealed by the rule
   });
 });
 
-test("a batch of envelopes gets the results of single checks, and needs those only if a signature is bad", () => {
+test("batch verification of envelopes matches single checks, and falls back only on a bad signature", () => {
   const good = ["a", "b", "c"].map((name) => seal(p, t.table, PLAIN, named(name)));
   const faulty = [{ ...sender.tx, payload: ENVELOPE_TAG }, seal(p, sealedTable(p, 7).table, PLAIN, SECRET)];
   const verify = vi.fn(p.verify);

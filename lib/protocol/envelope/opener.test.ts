@@ -98,7 +98,7 @@ describe("P39: the opener", () => {
     expect(take()).toEqual([[10, result]]);
   });
 
-  test("counts separately for an envelope that is final twice", () => {
+  test("counts shares separately for each block that includes the same envelope", () => {
     const { block, answers, take } = reader();
     block(1, A);
     block(2, A);

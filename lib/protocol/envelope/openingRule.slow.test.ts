@@ -20,20 +20,20 @@ const PLAIN = { namespace: 7, salt: new Uint8Array(0), payload: ascii("swap") };
 const KINDS: readonly SlotKind[] = ["good", "garbled", "inconsistent"];
 const real = await loadPrimitives();
 
-test("P39: four seats, the first one faulty: every mix of slots, every order and any number of lies", () => {
+test("P39: four seats, seat 0 faulty: only well-formed envelopes open, for any answers in any order", () => {
   const world = worldOf(4);
   const results = mixes(4).map((kinds) => explore(world.caseOf(kinds, [0]), byTally));
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: four seats, the same for each faulty seat", { tags: ["long"], timeout: 600_000 }, () => {
+test("P39: four seats, any one faulty: only well-formed envelopes open", { tags: ["long"], timeout: 600_000 }, () => {
   const world = worldOf(4);
   const results = mixes(4).flatMap((kinds) => seats(4).map((seat) => explore(world.caseOf(kinds, [seat]), byTally)));
   expect(results).toHaveLength(324);
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: four seats, every order with one lie, without merging logs", { tags: ["long"], timeout: 600_000 }, () => {
+test("P39: four seats, one lie: the opening rule holds in every order", { tags: ["long"], timeout: 600_000 }, () => {
   const world = worldOf(4);
   const results = mixes(4).flatMap((kinds) => seats(4).map((seat) => explore(world.caseOf(kinds, [seat]), byLog)));
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
@@ -44,7 +44,7 @@ test("P39: four seats, every order with one lie, without merging logs", { tags: 
  * and how many faulty seats have each kind of slot: 21 · 6 classes. The first test takes one case of each class, and
  * rotates the seats from class to class. Interpolation does depend on the seats, so the second test takes every mix.
  */
-test("P39: seven seats: every class of mixes, every order and any number of lies", {
+test("P39: seven seats, two faulty: only well-formed envelopes open, for any answers in any order", {
   tags: ["long"],
   timeout: 900_000,
 }, () => {
@@ -60,7 +60,7 @@ test("P39: seven seats: every class of mixes, every order and any number of lies
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: seven seats: every mix of slots, opened with every three seats", {
+test("P39: seven seats: any three shares open an envelope only if all its slots are well-formed", {
   tags: ["long"],
   timeout: 600_000,
 }, () => {

@@ -25,8 +25,8 @@ const bodyOf = (assembly: Assembly, name: string): string | undefined =>
     ?.body.map(({ payload }) => Buffer.from(payload).toString())
     .join("");
 
-describe("P8: a block is put together", () => {
-  test("from what is known and what arrives, in its own order", () => {
+describe("P8: block assembly", () => {
+  test("combines known and arriving transactions in block order", () => {
     const assembly = createAssembly();
     expect(begin(assembly, blockId("x"), content("abcd"), knows("bd"))).toEqual([idOf("a"), idOf("c")]);
     expect(bodyOf(assembly, "x")).toBeUndefined();
@@ -35,21 +35,21 @@ describe("P8: a block is put together", () => {
     expect(bodyOf(assembly, "x")).toBe("abcd");
   });
 
-  test("at once when all is known, or nothing is in it", () => {
+  test("completes at once if all transactions are known or the block is empty", () => {
     const assembly = createAssembly();
     expect(begin(assembly, blockId("x"), content("ab"), knows("ab"))).toEqual([]);
     expect(begin(assembly, blockId("y"), content(""), nothing)).toEqual([]);
     expect([bodyOf(assembly, "x"), bodyOf(assembly, "y")]).toEqual(["ab", ""]);
   });
 
-  test("by its id alone, until header and ids are here", () => {
+  test("can start from a block ID, before the header and the transaction IDs arrive", () => {
     const assembly = createAssembly();
     begin(assembly, blockId("x"), null, nothing);
     expect(bodyOf(assembly, "x")).toBeUndefined();
     expect(begin(assembly, blockId("x"), content("a"), nothing)).toEqual([idOf("a")]);
   });
 
-  test("and one transaction serves all the blocks that wait for it", () => {
+  test("supplies one transaction to all blocks that are waiting for it", () => {
     const assembly = createAssembly();
     for (const [name, names] of [
       ["x", "ab"],
@@ -63,7 +63,7 @@ describe("P8: a block is put together", () => {
     expect([bodyIn(assembly, idOf("c")), assembly.missing.size]).toEqual([undefined, 1]);
   });
 
-  test("and is not begun twice, nor disturbed by what it does not need", () => {
+  test("ignores a second start, and unneeded or repeated transactions", () => {
     const assembly = createAssembly();
     begin(assembly, blockId("x"), content("a"), nothing);
     expect(begin(assembly, blockId("x"), content("b"), nothing)).toEqual([]);
@@ -74,7 +74,7 @@ describe("P8: a block is put together", () => {
   });
 });
 
-test("P8: in whatever order bodies arrive, each block is complete exactly when its last one is here", () => {
+test("P8: in any arrival order, a block is complete exactly when its last transaction arrives", () => {
   const names = fc.uniqueArray(fc.constantFrom(..."abcdefgh"), { maxLength: 6 }).map((it) => it.join(""));
   const arrivals = fc.shuffledSubarray([..."abcdefgh"], { minLength: 0 });
   fc.assert(

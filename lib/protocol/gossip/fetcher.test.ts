@@ -23,7 +23,7 @@ const peers = (names: string): PeerId[] => [...names].map(peer);
 const asked = (fetcher: Fetcher<TxId>, nowMs: number, anyone = ""): string =>
   [...due(fetcher, nowMs, peers(anyone))].map(([to, ids]) => `${to}${ids.length}`).join(" ");
 
-describe("P23: what is wanted", () => {
+describe("P23: a missing transaction", () => {
   test("is not requested again while its holder keeps delivering, unless a block needs it or it takes too long", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("xy"), false);
@@ -47,7 +47,7 @@ describe("P23: what is wanted", () => {
     expect([asked(fetcher, 1), [...fetcher.wants.keys()], [...fetcher.announced]]).toEqual(["y1", [A], [["y", 1]]]);
   });
 
-  test("is asked of who announced it first, once until it is late", () => {
+  test("is requested from its first announcer, and from the next announcer after a timeout", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("x"), false);
     want(fetcher, A, peers("y"), false);
@@ -57,7 +57,7 @@ describe("P23: what is wanted", () => {
     expect(asked(fetcher, 2 * FETCH_RETRY_MS)).toBe("x1");
   });
 
-  test("is asked for together where one peer has it all", () => {
+  test("is batched with other requests to the same peer", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("x"), false);
     want(fetcher, C, peers("y"), false);
@@ -69,14 +69,14 @@ describe("P23: what is wanted", () => {
     );
   });
 
-  test("is not asked for any more when it is here", () => {
+  test("is no longer requested once it has arrived", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("x"), true);
     expect([got(fetcher, A), got(fetcher, A)]).toEqual([true, false]);
     expect(asked(fetcher, 0, "xyz")).toBe("");
   });
 
-  test("but not needed is given up after five requests, or when nobody is left who has it", () => {
+  test("that no block needs is abandoned after five requests, or when no connected peer has it", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("xy"), false);
     const requests = Array.from({ length: 9 }, (_, i) => asked(fetcher, i * FETCH_RETRY_MS, "xyz"));
@@ -88,7 +88,7 @@ describe("P23: what is wanted", () => {
     expect(fetcher.wants.size).toBe(0);
   });
 
-  test("and needed is asked of its holders first, in the end of everybody, and for ever", () => {
+  test("that a block needs is requested from its holders first, then from all peers indefinitely", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("x"), true);
     const requests = Array.from({ length: 8 }, (_, i) => asked(fetcher, i * FETCH_RETRY_MS, "wxyz"));
@@ -97,14 +97,14 @@ describe("P23: what is wanted", () => {
     expect(requests.slice(4).every((request) => request !== "")).toBe(true);
   });
 
-  test("and needed with nobody there waits for somebody", () => {
+  test("that a block needs is requested as soon as the first peer connects", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, [], true);
     expect(asked(fetcher, 0)).toBe("");
     expect(asked(fetcher, 1, "x")).toBe("x1");
   });
 
-  test("becomes needed when a block needs it, and stays so", () => {
+  test("stays marked as needed by a block despite later announcements and retries", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("x"), false);
     want(fetcher, A, [], true);
@@ -113,7 +113,7 @@ describe("P23: what is wanted", () => {
     expect(fetcher.wants.get(A)?.needed).toBe(true);
   });
 
-  test("is asked of the next at once when the one who was asked has left", () => {
+  test("is requested from the next holder at once if the current holder disconnects", () => {
     const fetcher = createFetcher<TxId>();
     want(fetcher, A, peers("xy"), false);
     expect(asked(fetcher, 0)).toBe("x1");
@@ -121,7 +121,7 @@ describe("P23: what is wanted", () => {
     expect(asked(fetcher, 1)).toBe("y1");
   });
 
-  test("has a bound for each peer: announcements beyond it are ignored, needs and other peers' are not", () => {
+  test("is ignored if its announcer is over the per-peer limit, unless a block needs it", () => {
     const fetcher = createFetcher<TxId>();
     for (let i = 0; i < 4_097; i++) want(fetcher, `${i}` as TxId, peers("x"), false);
     expect(fetcher.wants.size).toBe(4_096);
@@ -131,7 +131,7 @@ describe("P23: what is wanted", () => {
     expect([A, B, C].map((id) => fetcher.wants.has(id))).toEqual([true, true, false]);
   });
 
-  test("makes room when it comes, is needed, is given up, or its announcer leaves", () => {
+  test("frees its announcer's quota on arrival, when needed or abandoned, or if the announcer leaves", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B, C]) want(fetcher, id, peers("xy"), false);
     expect([...fetcher.announced]).toEqual([["x", 3]]);
@@ -144,14 +144,14 @@ describe("P23: what is wanted", () => {
     expect([...fetcher.announced]).toEqual([]);
   });
 
-  test("remembers eight holders", () => {
+  test("has at most eight recorded holders", () => {
     const fetcher = createFetcher<TxId>();
     for (const holder of peers("abcdefghijklm")) want(fetcher, A, [holder], false);
     expect(fetcher.wants.get(A)?.holders).toEqual(peers("abcdefgh"));
   });
 });
 
-test("P23: whatever happens, a thing is asked of one peer at a time, and only of one who is there", () => {
+test("P23: under random events, a transaction is requested from only one connected peer at a time", () => {
   const step = fc.oneof(
     fc.record({
       type: fc.constant("want" as const),

@@ -22,8 +22,8 @@ async function stepsOf(check: (tell: (step: CheckStep) => void) => Promise<boole
 const checkBlock = (block: typeof chain.block) =>
   stepsOf((tell) => verifyBlock(block, chain.table, verifier, clock, tell));
 
-describe("P20: a block, checked by who believes nobody", () => {
-  test("holds in every step", async () => {
+describe("P20: a block verified by the light client", () => {
+  test("passes every step if it is valid", async () => {
     const [holds, steps] = await checkBlock(chain.block);
     expect(steps.filter(({ ok }) => !ok)).toEqual([]);
     expect([holds, steps.map(({ name }) => name)]).toEqual([
@@ -39,13 +39,13 @@ describe("P20: a block, checked by who believes nobody", () => {
     signature: "signatures",
     transaction: "log root",
   };
-  test.each(TAMPERINGS)("is refused with another %s, by the step that looks at it", async (what) => {
+  test.each(TAMPERINGS)("is refused at the matching step after tampering: %s", async (what) => {
     const [holds, steps] = await checkBlock(tampered(chain.block, what));
     expect([holds, steps.at(-1)?.name, steps.at(-1)?.ok]).toEqual([false, CAUGHT[what], false]);
     expect(steps.at(-1)?.found).toMatch(/^got /);
   });
 
-  test("is refused with another proposer than the draw names", async () => {
+  test("is refused if its proposer is not the elected validator", async () => {
     const { header } = chain.block;
     const other = { ...chain.block, header: { ...header, proposer: (header.proposer + 1) % 4 } };
     const [holds, steps] = await checkBlock({ ...other, blockId: blockIdOf(other.header) });
@@ -56,11 +56,11 @@ describe("P20: a block, checked by who believes nobody", () => {
   const { genesisTimeMs } = chain.table.genesis;
   const ANOTHER = hashOf("another");
   test.each<readonly [string, Parameters<typeof realChain>, CheckStep["name"], string]>([
-    ["a time that is its parent's", [{ timestampMs: genesisTimeMs }], "parent link", "want more than the parent's"],
-    ["a height that leaves one out", [{ height: 2 }], "parent link", "got height 2, want 1"],
+    ["its parent's timestamp", [{ timestampMs: genesisTimeMs }], "parent link", "want more than the parent's"],
+    ["a skipped height", [{ height: 2 }], "parent link", "got height 2, want 1"],
     ["another parent", [{ parentId: hashOf("another") }], "parent link", `got parent ${ANOTHER}, want`],
-    ["another log size than follows", [{ logSize: 4_000 }], "parent link", "got log size 4000, want 5"],
-    ["a seed that somebody chose", [{ seedAfter: hashOf("another") }], "proposer", `got seed ${ANOTHER}, want`],
+    ["a wrong log size", [{ logSize: 4_000 }], "parent link", "got log size 4000, want 5"],
+    ["an arbitrary seed", [{ seedAfter: hashOf("another") }], "proposer", `got seed ${ANOTHER}, want`],
     ["a transaction twice", [{}, ["a", "b", "a"]], "log root", "got a transaction twice in one block"],
     ["a transaction that is too large", [{}, [LARGE]], "log root", "want at most 65536"],
   ])("is refused with %s, though a quorum has signed it", async (_what, about, step, found) => {
@@ -75,7 +75,7 @@ describe("P20: a block, checked by who believes nobody", () => {
     expect([holds, steps.at(-1)?.found]).toEqual([false, "got a certificate of height 2, want 1"]);
   });
 
-  test("is refused in a log that has no room for it", async () => {
+  test("is refused if it exceeds maxLogSize", async () => {
     const table = { ...chain.table, params: { ...chain.table.params, maxLogSize: 4 } };
     const [holds, steps] = await stepsOf((tell) => verifyBlock(chain.block, table, verifier, clock, tell));
     expect([holds, steps.at(-1)?.found]).toEqual([false, "got log size 5, want at most 4"]);
@@ -84,7 +84,7 @@ describe("P20: a block, checked by who believes nobody", () => {
   test.each([
     ["one too many", [new Uint8Array(32)]],
     ["of another length", [new Uint8Array(31)]],
-  ])("is refused with hashes of the log before it that cannot be: %s", async (_what, rangeBefore) => {
+  ])("is refused if the Merkle hashes of the preceding log are malformed: %s", async (_what, rangeBefore) => {
     const [holds, steps] = await checkBlock({ ...chain.block, rangeBefore });
     expect([holds, steps.at(-1)?.name, steps.at(-1)?.ok]).toEqual([false, "log root", false]);
     expect(steps.at(-1)?.found).toBe(
@@ -93,32 +93,32 @@ describe("P20: a block, checked by who believes nobody", () => {
   });
 });
 
-describe("P21: a proof that stands alone", () => {
+describe("P21: a self-contained inclusion proof", () => {
   test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))("of entry %i holds", async (_i, bundle) => {
     const [holds, steps] = await stepsOf((tell) => verifyBundle(bundle, verifier, clock, tell));
     expect([holds, steps.filter(({ ok }) => !ok)]).toEqual([true, []]);
   });
 
-  test("survives its file", () => {
+  test("round-trips through its file format", () => {
     expect(bundleFromText(bundleToText(third))).toEqual({ ok: true, value: third });
   });
 
   const file = bundleToText(third);
   const fields = JSON.parse(file) as Readonly<Record<string, unknown>>;
   test.each<readonly [string, string]>([
-    ["a line's end", `${file}\r\n`],
+    ["a trailing newline", `${file}\r\n`],
     ["line ends", `\n${file}\n\n`],
     ["spaces", file.replaceAll(":", ": ").replaceAll(",", ", ")],
     ["indentation, as on Windows", `${JSON.stringify(fields, null, "\t").replaceAll("\n", "\r\n")}\r\n`],
     ["its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
     ["a byte order mark", `\uFEFF${file}`],
     ["slashes that are escaped", file.replace("/", "\\/")],
-    ["seats in other digits", file.replace('"seats":4', '"seats":4.0')],
-  ])("survives a program that saves it with %s", (_what, text) => {
+    ["the seat count written as 4.0", file.replace('"seats":4', '"seats":4.0')],
+  ])("is still parsed if its file is saved with %s", (_what, text) => {
     expect(bundleFromText(text)).toEqual({ ok: true, value: third });
   });
 
-  test("in UTF-16 is told as that", () => {
+  test("saved as UTF-16 is refused with an error that names the encoding", () => {
     const inUtf16 = [...file].map((character) => `${character}\0`).join("");
     expect(bundleFromText(inUtf16)).toMatchObject({ ok: false, error: expect.stringContaining("UTF-16") });
   });
@@ -127,11 +127,11 @@ describe("P21: a proof that stands alone", () => {
     ...[5, 6, 7, 8].map((seats) => [`${seats} seats`, file.replace('"seats":4', `"seats":${seats}`)] as const),
     ["a further key", file.replace(/\}$/, ',"paidTo":"ada"}')],
     ["a key twice", file.replace("{", '{"bytes":"00",')],
-  ])("is refused with %s, though its bytes prove", (_what, text) => {
+  ])("is refused if its file has %s, even though the proof bytes are valid", (_what, text) => {
     expect(bundleFromText(text)).toMatchObject({ ok: false, error: expect.stringMatching(/^got .*, want /) });
   });
 
-  test("with any byte changed is another file, and refused or no proof", async () => {
+  test("fails parsing or verification if a byte of its file is changed", async () => {
     // Every 97th: each takes as many signatures as lie before it.
     for (let at = 0; at < file.length; at += 97) {
       const other = file[at] === "0" ? "1" : "0";
@@ -151,13 +151,13 @@ describe("P21: a proof that stands alone", () => {
     ['{"format":"roundtable-proof/1","seats":1e9,"bytes":"00"}', /got 1000000000 seats, want 1 to 64/],
     ['{"format":"roundtable-proof/1","seats":4,"bytes":"00"}', /proof/],
     ["x".repeat(2_000_000), /got 2000000 characters/],
-  ])("another file is refused with what is wrong: %.40s", (text, why) => {
+  ])("in a malformed file is refused with the reason: %.40s", (text, why) => {
     const read = bundleFromText(text);
     expect(read.ok ? "accepted" : read.error).toMatch(why);
   });
 });
 
-describe("the way from a leaf to the root", () => {
+describe("the Merkle path from a leaf to the root", () => {
   test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))(
     "of entry %i ends at the signed root",
     (_i, bundle) => {
@@ -166,14 +166,14 @@ describe("the way from a leaf to the root", () => {
     },
   );
 
-  test("one bit of the transaction spoils every hash above it", () => {
+  test("has only wrong hashes if one bit of the transaction is flipped", () => {
     const path = inclusionPath(third, { type: "transaction" });
     if (!path.ok) throw new Error(path.error);
     expect([path.value.isLeafWrong, path.value.holds]).toEqual([true, false]);
     expect(path.value.steps.map(({ isWrong }) => isWrong)).toEqual([true, true, true]);
   });
 
-  test("one bit of a sibling spoils what lies above it, and nothing below", () => {
+  test("has wrong hashes only above a sibling with a flipped bit", () => {
     const path = inclusionPath(third, { type: "sibling", at: 1 });
     if (!path.ok) throw new Error(path.error);
     expect([path.value.isLeafWrong, path.value.holds]).toEqual([false, false]);
@@ -184,7 +184,7 @@ describe("the way from a leaf to the root", () => {
     ]);
   });
 
-  test("a path that does not fit the log is refused", () => {
+  test("is refused if its length does not match the log size", () => {
     expect(inclusionPath({ ...third, path: third.path.slice(1) }, null)).toMatchObject({ ok: false });
   });
 });

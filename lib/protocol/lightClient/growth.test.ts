@@ -22,19 +22,19 @@ async function check(growth: Growth): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
-describe("P21: a log that only grew", () => {
+describe("P21: a log consistency proof", () => {
   test("holds between heads that a quorum signed", async () => {
     expect(await check(same)).toEqual([true, expect.objectContaining({ name: "consistency", ok: true })]);
   });
 
-  test("is refused with a proof that is not theirs", async () => {
+  test("is refused after tampering", async () => {
     expect(await check(tamperedGrowth(same))).toEqual([
       false,
       expect.objectContaining({ name: "consistency", found: expect.stringMatching(/^got /) }),
     ]);
   });
 
-  test.each(["older", "newer"] as const)("is refused when nobody signed the %s head", async (which) => {
+  test.each(["older", "newer"] as const)("is refused if the %s head is not certified", async (which) => {
     const forged = { ...block, header: { ...block.header, logSize: block.header.logSize + 1 } };
     const refused = expect.objectContaining({ name: `${which} block`, ok: false });
     expect(await check({ ...same, [which]: forged })).toEqual([false, refused]);

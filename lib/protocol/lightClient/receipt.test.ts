@@ -29,7 +29,7 @@ async function check(given: Receipt): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
-test("the gateway's response about a final transaction is read as its receipt, if it says nothing else", () => {
+test("a gateway's response for a final transaction parses as a receipt, unless fields differ or are extra", () => {
   const { txId: id, height, index } = receipt;
   const saved = (more: object) =>
     proofFromText(JSON.stringify({ id, type: "final", height, index, receipt: JSON.parse(file), ...more }));
@@ -56,23 +56,23 @@ describe("a receipt", () => {
   const other = receiptOf(chain, 1, 0);
   const CHANGES: readonly (readonly [string, Partial<Receipt>, CheckStep["name"], string])[] = [
     ["another network", { networkId: hashOf("another") }, "acknowledgements", "want"],
-    ["a block that it does not lead to", { headers: other.headers }, "certificate", "got a certificate of height 4"],
+    ["another block's headers", { headers: other.headers }, "certificate", "got a certificate of height 4"],
     ["a gap in its headers", { headers: [...receipt.headers, ...other.headers] }, "parent link", "want 2"],
     ["another transaction", { tx: other.tx }, "transaction id", "got "],
     ["another id", { txId: other.txId }, "transaction id", "want"],
     ["another index", { index: 2 }, "inclusion", "got "],
-    ["the path of another", { path: other.path }, "inclusion", "want"],
+    ["another receipt's path", { path: other.path }, "inclusion", "want"],
     ["another height", { height: 4 }, "place", "got height 4, want 3"],
     ["another position", { position: 0 }, "place", "got position 0, want 1"],
   ];
-  test.each(CHANGES)("with %s is refused by the step that looks at it", async (_what, change, name, found) => {
+  test.each(CHANGES)("with %s is refused at the matching step", async (_what, change, name, found) => {
     expect(await check({ ...receipt, ...change })).toEqual([
       false,
       expect.objectContaining({ name, ok: false, found: expect.stringContaining(found) }),
     ]);
   });
 
-  test("of an earlier block, proven in the log of a later one, is refused: it would not show the place", async () => {
+  test("that proves a transaction against a later block is refused, because its position is unproven", async () => {
     const later = receiptOf(chain, 3, 0);
     const entry = { tx: other.tx, txId: other.txId, index: 0, position: 0 };
     const wrong = { ...later, ...entry, path: referenceInclusion(0, leavesOf(chain.blocks.slice(0, 3))) };
@@ -88,17 +88,17 @@ describe("a receipt's file", () => {
     ["with its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
     ["with a byte order mark", `\uFEFF${file}`],
     ["with escapes", file.replace("/", "\\/").replace('"tx"', '"\\u0074x"')],
-    ["with numbers in other digits", file.replace('"height":3', '"height":3.0')],
+    ["with 3 written as 3.0", file.replace('"height":3', '"height":3.0')],
   ])("is read %s", (_what, text) => {
     expect(proofFromText(text)).toEqual({ ok: true, value: receipt });
   });
 
   test.each<readonly [string, string, string]>([
     ["a further field", file.replace(/\}$/, ',"paidTo":"ada"}'), "got paidTo, want no such field"],
-    ["one inside", file.replace('"salt"', '"to":"ada","salt"'), "got tx.to, want no such field"],
+    ["an extra nested field", file.replace('"salt"', '"to":"ada","salt"'), "got tx.to, want no such field"],
     ["a field twice", file.replace("{", '{"height":9,'), "got height twice, want each field once"],
-    ["one twice in other letters", file.replace("{", '{"\\u0068eight":9,'), "got height twice"],
-    ["one twice inside", file.replace('"salt"', '"namespace":8,"salt"'), "got namespace twice"],
+    ["an escaped duplicate field", file.replace("{", '{"\\u0068eight":9,'), "got height twice"],
+    ["a duplicate nested field", file.replace('"salt"', '"namespace":8,"salt"'), "got namespace twice"],
     ["a field missing", file.replace('"position":1,', ""), "got position none, want an integer"],
     ["a text for a number", file.replace('"height":3', '"height":"3"'), 'got height "3", want an integer'],
     ["digits in upper case", file.replace(/"txId":"\w+"/, (id) => id.toUpperCase().replace("TXID", "txId")), "want 64"],
@@ -108,14 +108,14 @@ describe("a receipt's file", () => {
     ["more than a MiB", file + " ".repeat(2 ** 20), "want at most 1048576"],
     ["UTF-16", [...file].map((character) => `${character}\0`).join(""), "UTF-16"],
     ["nothing", " ", "got nothing"],
-    ["something else", "[1]", "got [1], want an object"],
+    ["a JSON array", "[1]", "got [1], want an object"],
     ["no JSON", "{", "invalid JSON"],
   ])("is refused with %s", (_what, text, why) => {
     const read = receiptFromText(text);
     expect(read.ok ? "accepted" : read.error).toContain(why);
   });
 
-  test("of the older format is read beside it", async () => {
+  test("in the older proof format is still parsed and verified", async () => {
     const bundle = present((await realChain()).bundles[2], "a third transaction");
     const read = proofFromText(bundleToText(bundle));
     if (!read.ok) throw new Error(read.error);

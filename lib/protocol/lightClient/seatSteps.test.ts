@@ -47,13 +47,13 @@ const two = await replaced(one.after, one.tip);
 const follow = (table: ChainConfig, steps: readonly SeatStep[]) => followSeats(table, steps, verifier);
 const refused = { ok: false, error: expect.stringMatching(/^got /) };
 
-describe("P30: a chain whose validators change", () => {
-  test("is followed step by step, each certified by the set before it", async () => {
+describe("P30: the light client", () => {
+  test("follows validator set changes that are each certified by the previous set", async () => {
     expect(await follow(first.table, [])).toEqual({ ok: true, value: first.table });
     expect(await follow(first.table, [one.step, two.step])).toEqual({ ok: true, value: two.after.table });
   });
 
-  test("is not followed by a step that others certified, that is missing, or that names other seats", async () => {
+  test("rejects a set change with the wrong signers or validators, and a skipped or repeated change", async () => {
     const byOthers = { ...two.step, certificate: await certify(first, two.step.header) };
     expect(await follow(first.table, [one.step, byOthers])).toEqual(refused);
     expect(await follow(first.table, [two.step])).toEqual(refused);

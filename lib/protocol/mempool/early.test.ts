@@ -105,7 +105,7 @@ test("S16: however transactions are shared, routed, lost and cut into blocks, ea
   );
 });
 
-test("S16: a relay that is an origin too passes each origin's order on, whatever the next node misses", () => {
+test("S16: a relay that also submits keeps each origin's order, whichever messages are lost", () => {
   const order = (name: string) =>
     fc.shuffledSubarray([`${name}0`, `${name}1`, `${name}2`, "s0", "s1"], { minLength: 3 });
   const steps = fc.array(fc.tuple(fc.nat(7), fc.nat(10)), { maxLength: 120, size: "max" });
@@ -142,7 +142,7 @@ test("S16: a relay that is an origin too passes each origin's order on, whatever
   );
 });
 
-test("P19: a relay forwards the successor of transactions that two lanes order differently, and it overtakes none", () => {
+test("P19: if two lanes order transactions differently, their successor is relayed and overtakes none", () => {
   const ids = [..."abcdef"];
   const first = fc.shuffledSubarray(ids, { minLength: ids.length });
   const some = fc.shuffledSubarray(ids);
@@ -236,7 +236,7 @@ test("the backlog that a validator forwards for an observer delays only what fol
   expect(log.join("")).toBe("1y234567");
 });
 
-test("S16: what a link has delivered before an anchor is no predecessor afterwards, pending or final", () => {
+test("S16: after the mempool is reset at an anchor, earlier deliveries do not count as predecessors", () => {
   const { pool, receive, log } = createProposer();
   receive("guest 0", "x", null);
   receive("guest 0", "d", "x");
@@ -249,7 +249,7 @@ test("S16: what a link has delivered before an anchor is no predecessor afterwar
   expect(predecessorToSend(pool, "y" as TxId)).toBe("x");
 });
 
-test("P23: a gap is requested once, with a limited part of what precedes it", () => {
+test("P23: a missing predecessor is requested once, with a limited number of earlier transactions", () => {
   const { pool, early, receive } = createProposer();
   receive("seat 2", "y", "d");
   for (const id of "abcd") receive("seat 1", id, null, txOf(100_000));
@@ -272,7 +272,7 @@ test("P23: an orphan is requested again once for each time that it arrives", () 
 test.each([
   ["is", false, "d"],
   ["is not", true, "x"],
-])("S16: a peer's transaction that is submitted here %s a predecessor (relayed: %s)", (_, isRelayed, expected) => {
+])("S16: a peer's transaction, resubmitted locally, %s a predecessor (relayed: %s)", (_, isRelayed, expected) => {
   const { pool, receive } = createProposer();
   receive("guest 0", "d", null);
   if (isRelayed) predecessorToSend(pool, "d" as TxId);
@@ -316,7 +316,7 @@ test("S16: a transaction that waits for room does not overtake in the lane of it
   expect(takeGaps(pool, early, "guest 0" as PeerId, "seat 1")).toEqual(["a0"]);
 });
 
-test("an own submission follows the last one that was stored", () => {
+test("a local submission's predecessor is the last submission that was stored successfully", () => {
   const pool = createPool();
   const [first, failed, third] = ["first", "failed", "third"] as [TxId, TxId, TxId];
   for (const id of [first, failed, third]) submitToPool(pool, id, txOf());
@@ -338,7 +338,7 @@ test("a peer's transaction that could not be stored here keeps its place before 
   expect(log).toEqual([first, second]);
 });
 
-test("an own submission whose second write succeeds after a later one does not block the own lane", () => {
+test("a local submission whose retried write completes out of order does not block the local lane", () => {
   const { pool, decide, log } = createProposer();
   const [twice, other] = ["twice", "other"] as [TxId, TxId];
   for (const id of [twice, other, twice]) submitToPool(pool, id, txOf());

@@ -43,14 +43,14 @@ const taken = (pool: Pool, limits: Partial<typeof ALL> = {}, turn = 0): string =
     .map(({ id }) => namesOf.get(id))
     .join("");
 
-describe("P19: the proposer takes", () => {
-  test("first in, first out inside a lane", () => {
+describe("P19: from the mempool, the proposer takes", () => {
+  test("the transactions of a lane in FIFO order", () => {
     const pool = createPool();
     add(pool, "own", "cab");
     expect(taken(pool)).toBe("cab");
   });
 
-  test("from the lanes in turn, one each", () => {
+  test("one transaction from each lane, round-robin", () => {
     const pool = createPool();
     add(pool, "own", "abcd");
     add(pool, "guest 0", "e");
@@ -58,7 +58,7 @@ describe("P19: the proposer takes", () => {
     expect(taken(pool)).toBe("aefbgcd");
   });
 
-  test("from all observers together as much as from one seat, and from each of them in turn", () => {
+  test("as much from all observers together as from one validator, rotating among the observers", () => {
     const pool = createPool();
     add(pool, "guest 0", "abc");
     add(pool, "guest 1", "de");
@@ -77,7 +77,7 @@ describe("P19: the proposer takes", () => {
     expect(taken(pool, { bytes: 99 })).toBe("");
   });
 
-  test("nothing that comes behind what does not fit any more, so that order holds in a lane", () => {
+  test("nothing after a lane's first transaction that does not fit, to keep the lane's order", () => {
     const pool = createPool();
     add(pool, "own", "a");
     add(pool, "own", "b", txOf(1_000));
@@ -86,7 +86,7 @@ describe("P19: the proposer takes", () => {
     expect(taken(pool, { bytes: 500 })).toBe("ade");
   });
 
-  test("beginning with another lane each time, so that small blocks starve nobody", () => {
+  test("from a different lane first each time, so that small blocks starve no lane", () => {
     const pool = createPool();
     add(pool, "own", "abc");
     add(pool, "guest 0", "x");
@@ -98,14 +98,14 @@ describe("P19: the proposer takes", () => {
     expect(taken(createPool(), {}, 7)).toBe("");
   });
 
-  test("without removing: a round may fail", () => {
+  test("transactions without removing them, because the round may fail", () => {
     const pool = createPool();
     add(pool, "own", "ab");
     expect([taken(pool), taken(pool), poolSize(pool)]).toEqual(["ab", "ab", 2]);
   });
 });
 
-describe("P19: the pool", () => {
+describe("P19: the mempool", () => {
   test("counts and proposes a transaction once, however many lanes have it", () => {
     const pool = createPool();
     expect(add(pool, "guest 0", "aa")).toEqual(["added", "duplicate"]);
@@ -114,7 +114,7 @@ describe("P19: the pool", () => {
     expect([taken(pool), poolBytes(pool)]).toEqual(["a", encodedTxBytes(SMALL)]);
   });
 
-  test("makes a peer's transaction its own when it is submitted here, behind the others submitted here", () => {
+  test("appends a peer's transaction to the local lane if it is also submitted locally", () => {
     const pool = createPool();
     add(pool, "seat 1", "ab");
     add(pool, "own", "c");
@@ -125,7 +125,7 @@ describe("P19: the pool", () => {
     expect(isOwn(pool, idOf("a"))).toBe(true);
   });
 
-  test("forgets what is final, and asks nothing about what it never had", () => {
+  test("removes finalized transactions, and ignores unknown IDs", () => {
     const pool = createPool();
     add(pool, "own", "ab");
     removeFromPool(pool, [idOf("a"), idOf("z")]);
@@ -145,7 +145,7 @@ describe("P19: the pool", () => {
   });
 });
 
-describe("P23: a full lane", () => {
+describe("P23: a full mempool lane", () => {
   function full(lane: LaneId, size: number, tx: Transaction): Pool {
     const pool = createPool();
     for (let i = 0; i < size; i++) addToPool(pool, lane, `${i}` as TxId, tx);
@@ -159,7 +159,7 @@ describe("P23: a full lane", () => {
     ["guest 0", LANE_LIMITS.other.bytes / 262_144, 262_144],
     ["seat 2", LANE_LIMITS.other.bytes / 262_144, 262_144],
     ["guest 0", LANE_LIMITS.other.txs, 14],
-  ])("refuses (%s, after %i transactions of %i bytes), and no other lane does", (lane, count, bytes) => {
+  ])("(%s, with %i transactions of %i bytes) refuses more, while other lanes accept", (lane, count, bytes) => {
     const pool = full(lane, count, txOf(bytes));
     expect(addToPool(pool, lane, idOf("one more"), txOf(14))).toMatchObject(refused);
     expect(pooledTx(pool, idOf("one more"))).toBeUndefined();
@@ -169,7 +169,7 @@ describe("P23: a full lane", () => {
     expect(addToPool(pool, lane, idOf("one more"), txOf(14))).toBe("added");
   });
 
-  test("of own submissions leaves a peer's transaction where it was", () => {
+  test("for local submissions refuses a peer's transaction, which stays in the peer's lane", () => {
     const pool = full("own", 64, txOf(262_144));
     add(pool, "seat 1", "a");
     expect(add(pool, "own", "a")).toMatchObject([refused]);
@@ -178,7 +178,7 @@ describe("P23: a full lane", () => {
   });
 });
 
-test("P19: the pool does what a plain list does", () => {
+test("P19: the mempool matches a naive list implementation under random operations", () => {
   const lane = fc.constantFrom<LaneId>("own", "guest 0", "guest 1", "guest 2", "seat 1", "seat 2");
   const name = fc.constantFrom(..."abcdefghijklmnop");
   const operation = fc.oneof(
@@ -226,7 +226,7 @@ test("P19: the pool does what a plain list does", () => {
   );
 });
 
-test("the size that counts is the encoded one", () => {
+test("a transaction's size is its encoded length", () => {
   expect(encodedTxBytes(txOf(100))).toBe(100);
 });
 
@@ -235,7 +235,7 @@ describe("P19: a submission that is being written", () => {
   /** What may be proposed, how many they are said to be, and what peers are told of. */
   const seen = (pool: Pool) => [taken(pool), poolSize(pool), ownIds(pool).length];
 
-  test("is seen by nobody before it is durable", () => {
+  test("is neither proposed nor announced until it is persisted", () => {
     const pool = createPool();
     expect(submitToPool(pool, A, SMALL)).toBe("added");
     add(pool, "own", "b");
@@ -271,7 +271,7 @@ describe("P19: a submission that is being written", () => {
     expect([...seen(pool), pool.laneOf.get(A)]).toEqual(["a", 1, 0, "seat 3"]);
   });
 
-  test("may become final by others meanwhile", () => {
+  test("is not added back if it is finalized during the write", () => {
     const pool = createPool();
     submitToPool(pool, A, SMALL);
     removeFromPool(pool, [A]);

@@ -33,7 +33,7 @@ test("consistency proofs equal the reference's for every pair up to 64 (P21)", (
   }
 });
 
-test("both equal the reference's in larger logs, also at sizes the log has grown past", () => {
+test("inclusion and consistency proofs match the reference in a larger log, also for earlier sizes", () => {
   const leaves = leavesOf(3000);
   const log = createTestLog(leaves);
   fc.assert(
@@ -46,7 +46,7 @@ test("both equal the reference's in larger logs, also at sizes the log has grown
   );
 });
 
-test("a log with three tiers of tiles proves likewise", () => {
+test("proofs match the reference in a log with three tiers of tiles", () => {
   const leaves = leavesOf(66_000);
   const log = createTestLog(leaves);
   for (const size of [65_536, 65_537, 66_000]) {
@@ -82,7 +82,7 @@ test.each([
   [0.5, 5, "got index 0.5, want an integer from 0 to 4"],
   [0, LOG_SIZE_MAX + 1, "got size 9007199254740992, want an integer from 1 to 9007199254740991"],
   [0, Number.NaN, "got size NaN, want an integer from 1 to 9007199254740991"],
-])("no inclusion of leaf %d in a log of %d", (index, size, detail) => {
+])("an inclusion proof for leaf %d in a log of %d is out of range", (index, size, detail) => {
   expect(planInclusion(index, size)).toEqual(err({ code: "out-of-range", detail }));
 });
 
@@ -90,11 +90,11 @@ test.each([
   [6, 5, "got first size 6, want an integer from 0 to 5"],
   [-1, 5, "got first size -1, want an integer from 0 to 5"],
   [1, LOG_SIZE_MAX + 1, "got second size 9007199254740992, want an integer from 0 to 9007199254740991"],
-])("no consistency of a log of %d with one of %d", (first, second, detail) => {
+])("a consistency proof from size %d to size %d is out of range", (first, second, detail) => {
   expect(planConsistency(first, second)).toEqual(err({ code: "out-of-range", detail }));
 });
 
-test("a node that storage does not have is named", () => {
+test("if storage lacks a Merkle node, the error names the node", () => {
   const plan = planInclusion(0, 2);
   if (!plan.ok) throw new Error(plan.error.detail);
   expect(assembleProof(plan.value, () => undefined)).toEqual(

@@ -37,7 +37,7 @@ test("has the reference's root at every size up to 130", () => {
   });
 });
 
-test("it does not matter in which portions leaves are appended", () => {
+test("the root does not depend on how appended leaves are batched", () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 200 }), { maxLength: 8 }), (portions) => {
       const leaves = leavesOf(portions.reduce((sum, portion) => sum + portion, 0));
@@ -50,7 +50,7 @@ test("it does not matter in which portions leaves are appended", () => {
   );
 });
 
-test("appending leaves the given range as it was", () => {
+test("append does not mutate the given range", () => {
   const before = append(EMPTY_RANGE, leavesOf(7));
   const copy = structuredClone(before);
   append(before, leavesOf(9));
@@ -93,13 +93,13 @@ test.each<[number, number, readonly NodeId[]]>([
   expect(coverage(begin, end)).toEqual(nodes);
 });
 
-test("a range whose hashes do not fit its size is our own mistake", () => {
+test("a range whose hash count does not match its size fails an assertion", () => {
   const broken = { size: 3, hashes: leavesOf(1) };
   expect(() => append(broken, leavesOf(1))).toThrow(AssertionError);
   expect(() => rootOf(broken)).toThrow(AssertionError);
 });
 
-test("a log that outgrows its bound is our own mistake", () => {
+test("appending beyond the maximum log size fails an assertion", () => {
   const full = { size: LOG_SIZE_MAX, hashes: leavesOf(53) };
   expect(() => append(full, leavesOf(1))).toThrow(AssertionError);
 });

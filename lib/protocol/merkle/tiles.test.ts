@@ -8,7 +8,7 @@ import { referenceRoot } from "./testing/reference";
 import { createTestLog, leavesOf } from "./testing/testLog";
 import { appendToTiles, dirtyTiles, readNode, TILE_BYTES_MAX, tileKey, tileOf, tilesOf } from "./tiles";
 
-test("a tile is its even rows in the order in which they complete", () => {
+test("a tile stores the hashes of even tree levels, in order of completion", () => {
   const leaves = leavesOf(17);
   const [root4, root16] = [4, 16].map((size) => (at: number) => referenceRoot(leaves.slice(at, at + size)));
   if (root4 === undefined || root16 === undefined) throw new Error("there are two row heights");
@@ -55,7 +55,7 @@ const leaf0 = leavesOf(1)[0] ?? new Uint8Array(0);
 const spelled = (tiles: ReadonlyMap<string, Bytes>): readonly string[] =>
   [...tiles].map(([key, tile]) => `${key} ${toHex(tile)}`).toSorted();
 
-test("whatever the portions: tiles only grow at their end, and just the dirty ones change", () => {
+test("for any batch sizes, tiles are append-only and only the dirty tiles change", () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 400 }), { maxLength: 6 }), (portions) => {
       const leaves = leavesOf(portions.reduce((sum, portion) => sum + portion, 0));
@@ -80,7 +80,7 @@ test("whatever the portions: tiles only grow at their end, and just the dirty on
   );
 });
 
-test("a small append dirties one tile, and one a tier where nodes complete further up", () => {
+test("a small append dirties its leaf tiles, and a tile in each higher tier where a node completes", () => {
   const keysOf = (before: number, after: number) => dirtyTiles(before, after).map(({ tile }) => tileKey(tile));
   expect(keysOf(5, 5)).toEqual([]);
   expect(keysOf(1000, 1001)).toEqual(["0/3"]);
@@ -89,7 +89,7 @@ test("a small append dirties one tile, and one a tier where nodes complete furth
   expect(keysOf(2 ** 26 - 1, 2 ** 26)).toEqual(["0/262143", "1/1023", "2/3", "3/0"]);
 });
 
-test("a node's tile is named by its level and its place", () => {
+test("a node's level and index determine its tile", () => {
   expect(tileOf({ level: 0, index: 255 })).toEqual({ tier: 0, column: 0 });
   expect(tileOf({ level: 0, index: 256 })).toEqual({ tier: 0, column: 1 });
   expect(tileOf({ level: 7, index: 3 })).toEqual({ tier: 0, column: 1 });
@@ -99,12 +99,12 @@ test("a node's tile is named by its level and its place", () => {
   expect(tilesOf(nodes).map(tileKey)).toEqual(["0/0", "0/1"]);
 });
 
-test("an odd row is hashed from the row below", () => {
+test("a node at an odd level is computed from its children", () => {
   const [a = leaf0, b = leaf0] = leavesOf(2);
   expect(createTestLog([a, b]).node({ level: 1, index: 0 })).toEqual(nodeHash(a, b));
 });
 
-test("a partial tile that is missing or of a wrong length is our own mistake", () => {
+test("a partial tile that is missing or has the wrong length fails an assertion", () => {
   const { range } = appendToTiles(EMPTY_RANGE, leavesOf(3), new Map());
   expect(() => appendToTiles(range, leavesOf(1), new Map())).toThrow(AssertionError);
   expect(() => appendToTiles(range, leavesOf(1), new Map([["0/0", new Uint8Array(64)]]))).toThrow(AssertionError);

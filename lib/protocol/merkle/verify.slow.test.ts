@@ -102,7 +102,7 @@ test("an inner node is not accepted as a leaf", () => {
   expect(verifyInclusion(inner, 0, 8, upper, root(8))).toMatchObject({ error: { code: "proof-too-short" } });
 });
 
-test("is total: any integers and hashes have a verdict", () => {
+test("verification returns a result for arbitrary sizes and hashes without throwing", () => {
   const anyHash = fc.uint8Array({ minLength: 30, maxLength: 33 });
   const anySize = fc.oneof(fc.integer({ min: -2, max: 40 }), fc.maxSafeInteger(), fc.double());
   fc.assert(
@@ -128,7 +128,7 @@ test.each<[string, Parameters<typeof verifyInclusion>, string]>([
   ["a hash too few", [leaf(0), 0, 2, [], root(2)], "proof-too-short"],
   ["another root", [leaf(0), 0, 2, [leaf(1)], root(3)], "root-mismatch"],
   ["a root cut short", [leaf(0), 0, 1, [], leaf(0).slice(1)], "root-mismatch"],
-])("an inclusion proof with %s says so", (_, args, code) => {
+])("an inclusion proof with %s fails with the matching error code", (_, args, code) => {
   expect(verifyInclusion(...args)).toMatchObject({ ok: false, error: { code } });
 });
 
@@ -145,7 +145,7 @@ test.each<[string, Parameters<typeof verifyConsistency>, string]>([
   ["a wrong root of the empty log at both ends", [0, 0, root(0), root(1), []], "root-mismatch"],
   ["another first root", [3, 5, root(2), root(5), LOG.consistency(3, 5)], "root-mismatch"],
   ["another second root", [3, 5, root(3), root(6), LOG.consistency(3, 5)], "root-mismatch"],
-])("a consistency proof with %s says so", (_, args, code) => {
+])("a consistency proof with %s fails with the matching error code", (_, args, code) => {
   expect(verifyConsistency(...args)).toMatchObject({ ok: false, error: { code } });
 });
 

@@ -65,7 +65,7 @@ describe.each([
     }
   });
 
-  test("has its inclusion proofs, which hold at no position 2^32 away", () => {
+  test("has the reference's inclusion proofs, which fail if the index is off by 2^32", () => {
     for (const size of sizes)
       for (const index of [0, 2 ** 30 + 5, ...places].filter((each) => each < size)) {
         const [plan, proof] = [planInclusion(index, size), reference.inclusion(index, size)];
@@ -76,7 +76,7 @@ describe.each([
       }
   });
 
-  test("has its consistency proofs", () => {
+  test("has the reference's consistency proofs", () => {
     for (const second of sizes)
       for (const first of [1, 2 ** 31, 2 ** 32, ...places].filter((each) => each <= second)) {
         const [plan, proof] = [planConsistency(first, second), reference.consistency(first, second)];

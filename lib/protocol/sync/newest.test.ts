@@ -13,7 +13,7 @@ const requested = (sync: Sync, tip: Height, nowMs: number) => [
 const due = (sync: Sync, tip: Height, nowMs = 0): string[] => written(requested(sync, tip, nowMs));
 
 describe("P22: a validator that is far behind", () => {
-  test("asks for the newest blocks first where far more is missing, and then for those that have come since", () => {
+  test("requests the newest blocks first, and later the blocks finalized since", () => {
     const sync = syncWith({ a: 100_000 });
     expect(due(sync, 0)).toEqual(["a 99977+24"]);
     arrive(sync, peer("a"), rangeOf(99_977, 24), 10);
@@ -27,7 +27,7 @@ describe("P22: a validator that is far behind", () => {
     expect(due(sync, 0, 2_100)).toEqual(["a 100001+3"]);
   });
 
-  test("asks for the newest blocks more and more seldom where none of them can be proven", () => {
+  test("backs off its requests for the newest blocks if none of them can be verified", () => {
     const sync = syncWith({ a: 100_000 });
     const askedAtS: number[] = [];
     for (let second = 0; second < 30; second++)
@@ -40,7 +40,7 @@ describe("P22: a validator that is far behind", () => {
     expect(askedAtS).toEqual([0, 2, 6, 14]);
   });
 
-  test("hears of the newest blocks from others where one names a height that there is not", () => {
+  test("requests the newest blocks from another peer if one peer claims a false height", () => {
     const sync = syncWith({ liar: 9_000_000, honest: 100_000 });
     expect(due(sync, 0)).toEqual(["liar 8999977+24", "honest 1+256"]);
     arrive(sync, peer("liar"), rangeOf(8_999_977, 0), 100);
@@ -48,7 +48,7 @@ describe("P22: a validator that is far behind", () => {
     expect(due(sync, 0, 2_000)).toEqual(["honest 99977+24"]);
   });
 
-  test("asks in messages that can be sent, however high the height is that a liar names", () => {
+  test("makes only encodable requests, however large a height a faulty peer claims", () => {
     const [liar, other] = [Number.MAX_SAFE_INTEGER, 2 ** 40];
     const requests = requested({ ...syncWith({ liar, other }), wholeUntil: 0 }, 5, 0);
     expect(requests.map(({ from }) => from)).toEqual([liar - 23, 6]);

@@ -29,7 +29,7 @@ test.each([
   ["three peers over one line of 1 Mbit/s", 3, 125],
   ["six peers over one line of 2 Mbit/s", 6, 250],
   ["six peers over one line of 20 Mbit/s", 6, 2_500],
-])("P22: %s: what arrives is mostly what it lacks, not what it was impatient for", (_, peers, bytesPerMs) => {
+])("P22: %s: sync takes under three times the ideal bytes and time", (_, peers, bytesPerMs) => {
   const { tookMs, bytes } = catchUp(peers, bytesPerMs);
   expect(bytes / LACKING_BYTES).toBeLessThan(3);
   expect(tookMs).toBeLessThan(3 * (LACKING_BYTES / bytesPerMs));

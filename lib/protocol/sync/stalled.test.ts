@@ -36,16 +36,16 @@ function catchUp(liars: readonly string[], part: (count: number) => number): num
   return nowMs;
 }
 
-describe("P22: a peer that answers as late as it may", () => {
+describe("P22: a peer that responds just before the timeout", () => {
   test.each<readonly [string, readonly string[], (count: number) => number]>([
     ["with one block", ["liar"], () => 1],
     ["with all that was asked for", ["liar"], (count) => count],
-    ["with one block, and has seven friends", Array.from({ length: 8 }, (_, i) => `liar ${i}`), () => 1],
-  ])("%s, holds up nobody for long", (_, liars, part) => {
+    ["with one block, as do seven other peers,", Array.from({ length: 8 }, (_, i) => `liar ${i}`), () => 1],
+  ])("%s delays sync only briefly", (_, liars, part) => {
     expect(catchUp(liars, part)).toBeLessThan(15_000);
   });
 
-  test("earns no patience with a part of what was asked for", () => {
+  test("does not raise the timeout with a partial response", () => {
     const sync = createSync();
     noteHead(sync, peer("a"), 600);
     requestsDue(sync, 0, 0);
@@ -57,8 +57,8 @@ describe("P22: a peer that answers as late as it may", () => {
   });
 });
 
-describe("P22: what follows the tip", () => {
-  test("is asked of a second peer when it does not come", () => {
+describe("P22: the block range right after the tip", () => {
+  test("is requested from a second peer after half the timeout", () => {
     const sync = createSync();
     noteHead(sync, peer("a"), 100);
     expect(due(sync, 0, 0)).toEqual(["a 1+100"]);
@@ -66,7 +66,7 @@ describe("P22: what follows the tip", () => {
     expect([due(sync, 0, 2_499), due(sync, 0, 2_500), due(sync, 0, 2_600)]).toEqual([[], ["b 1+100"], []]);
   });
 
-  test("is asked for sooner where another one has answered quickly, and of a third after twice that time", () => {
+  test("is retried sooner if another peer was fast, and with a third peer after twice that delay", () => {
     const sync = createSync();
     for (const name of "abc") noteHead(sync, peer(name), 512);
     expect(due(sync, 0, 0)).toEqual(["a 1+256", "b 257+256"]);
@@ -75,7 +75,7 @@ describe("P22: what follows the tip", () => {
     expect([due(sync, 0, 1_999), due(sync, 0, 2_000)]).toEqual([[], ["c 1+256"]]);
   });
 
-  test("is asked of who answered in whole before, then of who is new, then of those who failed, in turn", () => {
+  test("is requested first from peers that responded in full, then new peers, then peers that failed", () => {
     const sync = createSync();
     const told = () => {
       for (const name of "abc") noteHead(sync, peer(name), 10_000);
@@ -92,8 +92,8 @@ describe("P22: what follows the tip", () => {
   });
 });
 
-describe("P33: a height that is not proven", () => {
-  test("does not make a peer with a proven one wait, however often its requests have timed out", () => {
+describe("P33: an unproven height", () => {
+  test("does not delay requests to a peer with a proven height, even after many timeouts", () => {
     const sync = createSync();
     for (let nowMs = 0; nowMs <= 200_000; nowMs += 1_000) {
       noteClaim(sync, peer("liar"), 1_000);
@@ -105,7 +105,7 @@ describe("P33: a height that is not proven", () => {
     expect(due(sync, 0, askedAtMs + 2_500)).toEqual(["honest 1+100"]);
   });
 
-  test("is what a proven one becomes when too few of its signers may be left", () => {
+  test("is no longer the sync goal, even if once proven, when too few of its signers may remain", () => {
     const sync = createSync();
     noteHead(sync, peer("former validators"), 1e9);
     expect([ageGoal(sync, 2, 10), sync.goal]).toEqual([false, 1e9]);

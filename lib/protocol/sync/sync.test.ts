@@ -17,7 +17,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 10)).toEqual([]);
   });
 
-  test("asks each for no more than it has", () => {
+  test("asks each peer only for blocks that the peer has", () => {
     const sync = syncWith({ a: 12, b: 300 });
     expect(due(sync, 10)).toEqual(["a 11+2", "b 267+34"]);
     arrive(sync, peer("b"), rangeOf(267, 34), 0);
@@ -36,7 +36,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 256)).toEqual(["a 1537+256"]);
   });
 
-  test("asks for what follows its tip though six later ranges are here: they wait for it (seed 21261)", () => {
+  test("requests the block after its tip even if six later ranges are buffered (seed 21261)", () => {
     const sync = syncWith({ a: 92 });
     for (const [from, count] of [
       [11, 1],
@@ -63,7 +63,7 @@ describe("P22: a validator that is behind", () => {
     expect(nextRange(sync, 256)?.peer).toBe("b");
   });
 
-  test("asks for nothing twice that is being checked and stored, and keeps in mind who has it", () => {
+  test("does not request a range again during its verification, but does if the range is refused", () => {
     const sync = syncWith({ a: 256, b: 600 });
     due(sync, 0);
     arrive(sync, peer("a"), rangeOf(1, 256), 0);
@@ -81,8 +81,8 @@ describe("P22: a validator that is behind", () => {
   });
 
   test.each<readonly [string, string, Range]>([
-    ["nobody asked for", "b", rangeOf(1, 10)],
-    ["begins elsewhere", "a", rangeOf(2, 10)],
+    ["was not requested", "b", rangeOf(1, 10)],
+    ["starts at the wrong height", "a", rangeOf(2, 10)],
     ["is longer than asked", "a", rangeOf(1, RANGE_BLOCKS_MAX + 1)],
   ])("ignores a range that %s", (_, from, range) => {
     const sync = syncWith({ a: 600, c: 600 });
@@ -92,7 +92,7 @@ describe("P22: a validator that is behind", () => {
     expect(arrive(sync, peer("a"), rangeOf(1, 10), 0)).toBe(true);
   });
 
-  test("asks for a gap that nobody can prove together with the blocks after it", () => {
+  test("requests a gap that a peer could not prove together with the blocks after the gap", () => {
     const sync = syncWith({ a: 40 });
     expect(due(sync, 12)).toEqual(["a 13+28"]);
     noteHead(sync, peer("b"), 59);
@@ -102,7 +102,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 12)).toEqual(["b 13+47"]);
   });
 
-  test("believes an empty range: that peer has nothing for now, and is asked again later", () => {
+  test("retries a peer that returned an empty range only after a delay", () => {
     const sync = syncWith({ a: 600, b: 600 });
     due(sync, 0);
     expect(arrive(sync, peer("a"), rangeOf(1, 0), 0)).toBe(true);
@@ -115,7 +115,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 512, TIMEOUT_MS)).toEqual(["a 513+89"]);
   });
 
-  test("knows that nobody serves what it lacks, and asks again now and then", () => {
+  test("detects that no peer serves the missing blocks, and retries periodically", () => {
     const sync = syncWith({ a: 600, b: 600 });
     expect(unserved(sync, 0)).toBe(0);
     due(sync, 0);
@@ -131,7 +131,7 @@ describe("P22: a validator that is behind", () => {
     expect([unserved(sync, 0), unserved(sync, 699), unserved(sync, 700)]).toEqual([700, 0, 0]);
   });
 
-  test("asks somebody else when a peer does not answer in time", () => {
+  test("asks another peer when a request times out", () => {
     const sync = syncWith({ a: 600 });
     expect(due(sync, 0)).toEqual(["a 1+256"]);
     noteHead(sync, peer("b"), 256);
@@ -140,7 +140,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 0, TIMEOUT_MS)).toEqual(["b 1+256"]);
   });
 
-  test("takes a late response all the same, once", () => {
+  test("accepts a late response, but only once", () => {
     const sync = syncWith({ a: 100, b: 100 });
     due(sync, 0);
     due(sync, 0, TIMEOUT_MS);
@@ -151,7 +151,7 @@ describe("P22: a validator that is behind", () => {
     expect(nextRange(sync, 100)).toBeNull();
   });
 
-  test("asks somebody else when a peer has left", () => {
+  test("asks another peer when a peer disconnects", () => {
     const sync = syncWith({ a: 100, b: 100 });
     due(sync, 0);
     dropPeer(sync, peer("a"));
@@ -171,8 +171,8 @@ describe("P22: a validator that is behind", () => {
   });
 });
 
-describe("P22: a peer whose range fails", () => {
-  test("is asked nothing more, and what else it handed over is dropped", () => {
+describe("P22: a peer whose range fails verification", () => {
+  test("gets no more requests, and its buffered ranges are dropped", () => {
     const sync = syncWith({ a: 600, b: 600 });
     due(sync, 0);
     arrive(sync, peer("b"), rangeOf(257, 256), 0);
@@ -184,7 +184,7 @@ describe("P22: a peer whose range fails", () => {
     expect(due(sync, 0)).toEqual(["a 257+256"]);
   });
 
-  test("P23: is forgotten with its link", () => {
+  test("P23: is removed from the ban list when it disconnects", () => {
     const sync = createSync();
     for (let i = 0; i < 100; i++) {
       ban(sync, peer(`${i}`));
@@ -194,7 +194,7 @@ describe("P22: a peer whose range fails", () => {
   });
 });
 
-test("P22: whatever peers do, only what follows the tip is asked of two, and one honest one is enough to arrive", () => {
+test("P22: one honest peer suffices to sync, and only the range after the tip is requested in parallel", () => {
   const step = fc.record({
     who: fc.constantFrom("liar", "slow", "honest"),
     does: fc.constantFrom("head", "answer", "part", "empty", "nonsense", "leave", "wait"),

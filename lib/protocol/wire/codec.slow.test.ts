@@ -134,7 +134,7 @@ const SEATS = 7;
 const wire = createWire(SEATS);
 
 describe.each(kinds)("P26: a message of kind %s", (kind) => {
-  test.each([1, 4, 9, 64])("comes out as it went in, at a table of %i", (n) => {
+  test.each([1, 4, 9, 64])("round-trips through the codec at a table of %i", (n) => {
     const anyMessage = fc.gen().map((g) => KINDS[kind]((max) => g(fc.nat, { max }), n));
     const { encode, decode } = createWire(n);
     fc.assert(
@@ -145,17 +145,17 @@ describe.each(kinds)("P26: a message of kind %s", (kind) => {
     );
   });
 
-  test("has a place in the queues of the mesh", () => {
+  test("has a send priority", () => {
     expect(["control", "votes", "blocks", "sync"]).toContain(priorityOf(KINDS[kind](seededDraw(1), SEATS)));
   });
 });
 
-test("P26: a level has the bytes of an empty range from height 0, which older releases drop", () => {
+test("P26: a `level` message encodes as an empty range from height 0, which older releases drop", () => {
   const range = { type: "range", from: 0, blocks: [], prunedBelow: 1 } as const;
   expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
 });
 
-test("P40: without its special meaning, as in release 1.1.0, an `upgrade` is refused with a request to upgrade", () => {
+test("P40: an `upgrade` message decoded as release 1.1.0 would gives an error that says to upgrade", () => {
   expect(wire.decode(Uint8Array.of(...wire.encode({ type: "upgrade" }), 0))).toMatchObject({
     error: { detail: expect.stringContaining('"amended: upgrade Roundtable": this table needs a later release') },
   });
@@ -166,7 +166,7 @@ describe("P26: hostile bytes", () => {
   const draw = seededDraw(SEED);
   const seeds = kinds.flatMap((kind) => Array.from({ length: 24 }, () => wire.encode(KINDS[kind](draw, SEATS))));
 
-  test(`are never more than a Rejection, and never two readings of one message (seed ${SEED})`, () => {
+  test(`are either rejected or re-encode to the same bytes (seed ${SEED})`, () => {
     let accepted = 0;
     // `npm run fuzz` changes as many as it is told.
     for (let i = 0; i < 30_000; i++) {
@@ -193,19 +193,19 @@ describe("P26: hostile bytes", () => {
     expect(wire.decode(bytes)).toMatchObject({ ok: false, error: { code: "malformed", action: "reject" } });
   });
 
-  test("over the largest message are not even looked at", () => {
+  test("above the message size limit are rejected as oversize", () => {
     expect(wire.decode(new Uint8Array(MESSAGE_BYTES_MAX + 1))).toMatchObject({
       ok: false,
       error: { code: "oversize" },
     });
   });
 
-  test("of one table make no sense at a larger one", () => {
+  test("that encode a certificate for 7 seats are rejected at a table of 9", () => {
     const certificate = sampleAttested(draw, SEATS);
     expect(createWire(9).decode(wire.encode({ type: "certificate", certificate })).ok).toBe(false);
   });
 
-  test("that promise a million ids cost nothing", () => {
+  test("that declare 2^32 - 1 IDs are rejected", () => {
     const announce = wire.encode({ type: "announce", ids: [] });
     announce.set([0xff, 0xff, 0xff, 0xff], announce.length - 4);
     expect(wire.decode(announce)).toMatchObject({ ok: false });
@@ -224,7 +224,7 @@ function mutated(bytes: Bytes, draw: Draw): Bytes {
   return copy;
 }
 
-describe("P23: the largest message fits", () => {
+describe("P23: the message size limits", () => {
   const n = 64;
   const big = createWire(n);
   /** All seats sign, every list is full. */
@@ -313,7 +313,7 @@ describe("P23: the largest message fits", () => {
     ],
   ];
 
-  test.each(largest)("%s", (_, message) => {
+  test.each(largest)("allow the largest %s", (_, message) => {
     const bytes = big.encode(message);
     expect(bytes.length).toBeLessThanOrEqual(MESSAGE_BYTES_MAX);
     expect(big.decode(bytes).ok).toBe(true);
@@ -331,7 +331,7 @@ describe("P23: the largest message fits", () => {
         bundle: { ...sampleBundle(most, n), nullifications: [...nullifications, ...nullifications.slice(15)] },
       },
     ],
-  ])("and one with more %s is not made", (_, message) => {
+  ])("make encoding throw for too many %s", (_, message) => {
     expect(() => big.encode(message)).toThrow();
   });
 });

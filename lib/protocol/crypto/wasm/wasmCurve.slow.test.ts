@@ -28,7 +28,7 @@ function expectAlike(compute: (curve: Curve) => unknown): void {
   expect(compute(wasm)).toEqual(compute(NOBLE_CURVE));
 }
 
-describe("as noble does, it", () => {
+describe("like noble, the WebAssembly curve", () => {
   const expectDecodedAlike = (bytes: Uint8Array): void =>
     expectAlike((curve) => {
       const point = curve.decode(bytes);
@@ -117,7 +117,7 @@ describe("a batch", () => {
   });
 });
 
-test("is absent, and no error, where WebAssembly is switched off", async () => {
+test("createWasmCurve returns undefined if WebAssembly is disabled", async () => {
   onTestFinished(() => void vi.unstubAllGlobals());
   vi.stubGlobal("WebAssembly", undefined);
   expect(await createWasmCurve()).toBeUndefined();
