@@ -22,7 +22,7 @@ function historyOf(databases: IDBFactory | null = new IDBFactory()) {
 describe("an excerpt of the history", () => {
   test.each([
     ["in the archive", 9_500],
-    ["across its end into memory", 14_000],
+    ["spanning the archive and memory", 14_000],
     ["in memory", EVENTS.length],
   ])("%s has no gaps", async (_, until) => {
     const excerpt = await excerptUntil(historyOf(), until);
@@ -31,7 +31,7 @@ describe("an excerpt of the history", () => {
     expect(excerpt.length).toBeLessThan(EXCERPT_EVENTS_MAX + SEGMENT_EVENTS_MAX);
   });
 
-  test("begins with the history, and ends with it", async () => {
+  test("is clamped to the first and last events of the history", async () => {
     const history = historyOf();
     expect((await excerptUntil(history, 2_500)).map(({ seq }) => seq)).toEqual(
       Array.from({ length: 2_500 }, (_, i) => i + 1),
@@ -39,11 +39,11 @@ describe("an excerpt of the history", () => {
     expect((await excerptUntil(history, 10 * EVENTS.length)).at(-1)).toEqual(EVENTS.at(-1));
   });
 
-  test("is empty where the archive has lost it", async () => {
+  test("is empty if the archive has lost its events", async () => {
     expect(await excerptUntil(historyOf(null), 5_000)).toEqual([]);
   });
 
-  test("around a moment has it in its middle, and is another one only after many events", async () => {
+  test("is centered on a given event, and shifts only in large steps", async () => {
     const seqs = Array.from({ length: 3_000 }, (_, i) => 5_001 + i);
     expect(new Set(seqs.map(excerptAround)).size).toBe(3);
     for (const seq of seqs) {

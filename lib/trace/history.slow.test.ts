@@ -21,7 +21,7 @@ beforeAll(() => {
 });
 
 describe("the history of a tab", () => {
-  test("draws moments of memory at once, and older ones out of the archive", async () => {
+  test("returns recent states from memory synchronously, and loads older states from the archive", async () => {
     const history = createHistory(createArchive(new IDBFactory(), "page", () => 1));
     history.take(EVENTS);
     expect(history.range()).toEqual({ first: 1, last: EVENTS.length });
@@ -36,7 +36,7 @@ describe("the history of a tab", () => {
     );
   });
 
-  test("goes on from a view that it is offered, unless that is of another moment than its last", () => {
+  test("reuses an offered view only if the view is at the history's latest event", () => {
     const history = createHistory(null);
     const marked = (seq: number) => ({ ...folded(seq), storageFull: true });
     history.take(EVENTS.slice(0, SEGMENT_EVENTS_MAX - 10));
@@ -49,7 +49,7 @@ describe("the history of a tab", () => {
     expect(history.stateAt(2 * SEGMENT_EVENTS_MAX + 1)?.storageFull).toBe(true);
   });
 
-  test("forgets the view that it was offered when another session begins", () => {
+  test("discards an offered view when a new session begins", () => {
     const history = createHistory(null);
     history.take(EVENTS.slice(0, 500));
     history.offer({ ...folded(500), storageFull: true });
@@ -59,16 +59,16 @@ describe("the history of a tab", () => {
   });
 
   test.each([
-    ["without databases", null],
-    ["where opening one throws", { open: () => raise(new DOMException("denied", "SecurityError")) }],
-  ])("%s the far past is gone, and said to be", async (_where, databases) => {
+    ["without IndexedDB", null],
+    ["if opening IndexedDB throws", { open: () => raise(new DOMException("denied", "SecurityError")) }],
+  ])("%s, loading an old state returns null", async (_where, databases) => {
     const history = createHistory(createArchive(databases as IDBFactory | null, "page", () => 1));
     history.take(EVENTS);
     expect(await history.load(400)).toBeNull();
     expect(await history.pieceBefore(401)).toBeNull();
   });
 
-  test("P23: the archive is bounded, and what pages left a day ago is removed", async () => {
+  test("P23: bounds its archive, and deletes other pages' segments after a day", async () => {
     const databases = new IDBFactory();
     const archive = createArchive(databases, "old", () => 1);
     for (let piece = 0; piece <= SEGMENTS_ARCHIVED_MAX; piece++) archive.put(piece, { base: BEFORE_ALL, events: [] });
@@ -80,7 +80,7 @@ describe("the history of a tab", () => {
     expect(await archive.get(1)).toBeNull();
   });
 
-  test("another life begins anew", () => {
+  test("is empty after a restart", () => {
     const history = createHistory(createArchive(null, "page", () => 1));
     history.take(EVENTS.slice(0, 10));
     history.restart(BEFORE_ALL);
@@ -90,7 +90,7 @@ describe("the history of a tab", () => {
   });
 });
 
-describe("what the page was not sent", () => {
+describe("the backfill of events that the page missed", () => {
   /** A worker that keeps events from `first` on. */
   function stage(first = 1) {
     const history = createHistory(createArchive(null, "page", () => 1));
@@ -107,7 +107,7 @@ describe("what the page was not sent", () => {
   }
   const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-  test("is asked of the worker, once", async () => {
+  test("requests the missing events from the worker once", async () => {
     const { history, backfill, asked, listed } = stage();
     backfill.take(EVENTS.slice(0, 5));
     backfill.reach(40);
@@ -120,7 +120,7 @@ describe("what the page was not sent", () => {
     expect(history.stateAt(62)).toEqual(folded(62));
   });
 
-  test("and has forgotten too: history begins where it remembers", async () => {
+  test("starts the history at the worker's oldest event if the worker has dropped earlier events", async () => {
     const { history, backfill } = stage(30);
     backfill.reach(60);
     await settle();
@@ -128,7 +128,7 @@ describe("what the page was not sent", () => {
     expect(history.stateAt(60)).toEqual(folded(60));
   });
 
-  test("a response to an earlier life is not taken", async () => {
+  test("ignores a response to a request from before a restart", async () => {
     const { history, backfill } = stage();
     backfill.reach(60);
     backfill.restart();

@@ -34,7 +34,7 @@ const ROUND = [WAITING, ENTERED, DRAWN, PROPOSED];
 
 describe("a proposal's delay", () => {
   test.each<[string, readonly Timed[], number]>([
-    ["the draw", ROUND, 650],
+    ["the proposer's election", ROUND, 650],
     ["the end of the clearing time", [WAITING, ENTERED, [10, drawn(0, 0, 2)], PROPOSED], 700],
     ["the first transaction", [ENTERED, DRAWN, [500, pool(1)], [600, pool(2)], PROPOSED], 300],
     ["a transaction after the mempool was empty", [...ROUND, [200, pool(0)], [700, pool(1)]], 100],
@@ -43,15 +43,15 @@ describe("a proposal's delay", () => {
   });
 
   test.each<[string, readonly Timed[]]>([
-    ["no transaction waits", [ENTERED, DRAWN, PROPOSED]],
+    ["the mempool is empty", [ENTERED, DRAWN, PROPOSED]],
     ["the last block may have emptied the mempool", [...ROUND, [-1, final(0)]]],
     ["the block is empty", [WAITING, ENTERED, DRAWN, [800, proposal(0, null)]]],
-    ["the block is carried", [WAITING, ENTERED, DRAWN, [800, proposal(2, 0)]]],
+    ["the block is a re-proposal", [WAITING, ENTERED, DRAWN, [800, proposal(2, 0)]]],
     ["this node has not entered the round", [WAITING, DRAWN, PROPOSED]],
     ["this node was paused", [...ROUND, [200, mode("paused")], [799, mode("validating")]]],
     ["this node is behind", [...ROUND, [-20, { type: "behind", by: 5 }]]],
     [
-      "this node synced the block before",
+      "this node synced the previous block",
       [[0, { type: "final", block: blockAt(0), synced: true }], ENTERED, [1, pool(1)], DRAWN, PROPOSED],
     ],
     ["this node slept", [WAITING, ENTERED, DRAWN, [30_000, proposed(0, 2)]]],
@@ -64,7 +64,7 @@ describe("a proposal's delay", () => {
     expect(play(ROUND, full).seats[2]?.delaysMs).toEqual([...times(DELAY_SAMPLES_MAX - 1, 1), 650]);
   });
 
-  test("is measured in a trace file whose first view is older than the measurement", () => {
+  test("is measured in an older trace file whose initial view lacks the delay fields", () => {
     const { waitingSince: _, interruptedAt: __, seats, ...old } = viewOf([]);
     const base = readBase({ ...old, seats: seats.map(({ delaysMs: _, ...seat }) => seat) });
     expect(base.ok && play(ROUND, base.value).seats[2]?.delaysMs).toEqual([650]);
@@ -77,17 +77,17 @@ const viewWith = (delays: readonly (readonly number[])[]): View => ({
   seats: delays.map((delaysMs) => ({ ...EMPTY_SEAT, delaysMs })),
 });
 
-describe("the late seats", () => {
+describe("late proposer detection", () => {
   const { roundMs } = TABLE.params;
   const [prompt, slow] = [times(8, 5), times(8, 0.8 * roundMs)];
   test.each<[string, readonly (readonly number[])[], readonly number[]]>([
-    ["one seat is slow", [prompt, prompt, slow, prompt], [2]],
-    ["two of seven seats are slow", [prompt, slow, prompt, prompt, slow, prompt, prompt], [1, 4]],
-    ["a slow seat has too few samples", [prompt, prompt, slow.slice(1), prompt], []],
-    ["a seat was slow a few times", [prompt, prompt, [...prompt, ...slow.slice(1)], prompt], []],
-    ["this node's own link is slow", [prompt, slow, slow, slow], []],
-    ["no other seat was measured", [[], [], slow, []], []],
-  ])("if %s", (_, delays, late) => {
+    ["the only slow seat", [prompt, prompt, slow, prompt], [2]],
+    ["two slow seats of seven", [prompt, slow, prompt, prompt, slow, prompt, prompt], [1, 4]],
+    ["no seat that has too few samples", [prompt, prompt, slow.slice(1), prompt], []],
+    ["no seat that was slow only a few times", [prompt, prompt, [...prompt, ...slow.slice(1)], prompt], []],
+    ["no seat if this node's own link is slow", [prompt, slow, slow, slow], []],
+    ["no seat if only one seat was measured", [[], [], slow, []], []],
+  ])("flags %s", (_, delays, late) => {
     expect(seatDelays(viewWith(delays)).flatMap(({ seat, isLate }) => (isLate ? [seat] : []))).toEqual(late);
   });
 });

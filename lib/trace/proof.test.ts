@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { coverWords } from "./proof";
 
-test("the words beside the tick say what it is no word on", () => {
+test("the summary of a verified replay states which events are not verified", () => {
   const covered = { events: 190, of: 2_210, from: 12, until: null };
   expect(coverWords(covered)).toBe(
     "Of 2210 events, 190 follow from the recorded inputs. The others (messages, links, the mempool …), all times and everything before event 12 are reported by the tab, not verified",

@@ -42,7 +42,7 @@ describe("the view of one height", () => {
     ]);
   });
 
-  test("leaves failed rounds standing below the current one, and begins anew with the next height", () => {
+  test("keeps failed rounds before the current round, and resets at the next height", () => {
     const failed = viewOf([...story, counted("nullify", 0, 0), certified("nullify", 0), entered(1, "nullified")]);
     expect(failed.rounds.map(({ round, nullified }) => [round, nullified.length])).toEqual([
       [0, 1],
@@ -52,12 +52,12 @@ describe("the view of one height", () => {
     expect(next).toMatchObject({ height: 2, tip: { height: 1 }, final: 1, rounds: [{ round: 0, committer: 1 }] });
   });
 
-  test("keeps votes of a round that come before it is entered", () => {
+  test("keeps votes that arrive before the validator enters their round", () => {
     const view = viewOf([entered(0), counted("nullify", 1, 2), entered(1, "nullified")]);
     expect(view.rounds[1]).toMatchObject({ round: 1, committer: 1, enteredAt: 1_002, nullified: [{ seat: 2 }] });
   });
 
-  test("P23: keeps so many rounds and no more", () => {
+  test("P23: keeps only the latest 64 rounds", () => {
     const view = viewOf(Array.from({ length: 200 }, (_, round) => entered(round, "nullified")));
     expect([view.rounds.length, view.rounds.at(-1)?.round]).toEqual([64, 199]);
   });
@@ -77,28 +77,28 @@ describe("the view of one height", () => {
   });
 });
 
-describe("what is counted of a seat", () => {
+describe("per-validator statistics", () => {
   const seats = (facts: readonly TraceFact[]) =>
     viewOf(facts).seats.map(({ committed, proposed, missedCommits, missedProposals }) =>
       [committed, proposed, missedCommits, missedProposals].join(" "),
     );
 
-  test("P5 P7: a proposal is to the credit of its committer and of its proposer", () => {
+  test("P5 P7: a proposal is credited to its committer and its proposer", () => {
     expect(seats([entered(0), drawn(0, 0, 3), proposed(0, 3)])).toEqual(["1 0 0 0", "0 0 0 0", "0 0 0 0", "0 1 0 0"]);
   });
 
-  test("of the round it is for, whichever round is the current one", () => {
+  test("an early or late proposal is credited to the leaders of its own round", () => {
     const early = [entered(0), drawn(2, 2, 3), proposed(2, 3)];
     expect(seats(early)).toEqual(["0 0 0 0", "0 0 0 0", "1 0 0 0", "0 1 0 0"]);
     const late = [entered(0), entered(1, "nullified"), drawn(0, 0, 2), proposed(0, 2)];
     expect(seats(late)).toEqual(["1 0 1 0", "0 0 0 0", "0 1 0 0", "0 0 0 0"]);
   });
 
-  test("P4: by the rule, of a round that was not entered and whose draw did not come", () => {
+  test("P4: if a proposal's round and draw were not seen, its committer is computed from the rotation", () => {
     expect(seats([entered(0), proposed(1, 3)])).toEqual(["0 0 0 0", "1 0 0 0", "0 0 0 0", "0 1 0 0"]);
   });
 
-  test("a round without a commitment is its committer's miss, and nobody else's", () => {
+  test("a round without a commitment counts as a miss for its committer only", () => {
     const votesAhead = [counted("nullify", 1, 2), counted("nullify", 3, 3)];
     expect(seats([entered(0), ...votesAhead, entered(1, "nullified")])).toEqual([
       "0 0 1 0",
@@ -108,7 +108,7 @@ describe("what is counted of a seat", () => {
     ]);
   });
 
-  test("a round with a draw and no proposal is the drawn seat's miss", () => {
+  test("a round with an elected proposer but no proposal counts as a miss for the proposer", () => {
     expect(seats([entered(0), drawn(0, 0, 2), counted("nullify", 1, 3), entered(1, "nullified")])).toEqual([
       "1 0 0 0",
       "0 0 0 0",
@@ -117,11 +117,11 @@ describe("what is counted of a seat", () => {
     ]);
   });
 
-  test("a round that ended otherwise is nobody's", () => {
+  test("a round that ends without being nullified counts as no validator's miss", () => {
     expect(seats([entered(0), entered(1, "grace")])).toEqual(Array(4).fill("0 0 0 0"));
   });
 
-  test("who signed the last blocks, where this tab knows it", () => {
+  test("each recent block is recorded as signed, missed or unknown", () => {
     const view = viewOf([final(1, [0, 1, 2]), final(2, null), final(3, [1, 2, 3])]);
     expect(view.seats.map(({ recent }) => recent)).toEqual([
       ["signed", "unknown", "missed"],
@@ -131,17 +131,17 @@ describe("what is counted of a seat", () => {
     ]);
   });
 
-  test("P18: how often it stood accused", () => {
+  test("P18: evidence is counted against the accused validator", () => {
     const accused: TraceFact = { type: "accused", seat: 2, height: 1, round: 0 };
     expect(viewOf([accused, accused]).seats.map(({ evidence }) => evidence)).toEqual([0, 0, 2, 0]);
   });
 });
 
-describe("what is around the height", () => {
+describe("the view of peers, transactions and node status", () => {
   const peer = { peer: "p", seat: 2, session: "s" };
   const link = { peer: "p" as PeerId, rttMs: 12, bytesIn: 1, bytesOut: 2, queuedBytes: 3, dropped: 0, suspect: true };
 
-  test("links come, are measured, and go", () => {
+  test("adds a peer on connect, updates its link metrics, and removes it on disconnect", () => {
     const up = viewOf([{ type: "peerUp", ...peer }]);
     expect(up.peers).toMatchObject([{ ...peer, state: "connected", rttMs: null }]);
     const measured = viewOf([{ type: "links", links: [link, { ...link, peer: "other" as PeerId }] }], up);
@@ -154,7 +154,7 @@ describe("what is around the height", () => {
 
   test.each<[string, TraceFact[], { code: string; detail: string }]>([
     [
-      "by the worker, whose words the end of the link repeats",
+      "by the worker, and repeated in the disconnect reason",
       [
         { type: "blamed", peer: "p", seat: 2, code: "bad-signature", detail: "got x" },
         { type: "peerDown", peer: "p", seat: 2, code: "fault", detail: "bad-signature: got x" },
@@ -166,13 +166,13 @@ describe("what is around the height", () => {
       [{ type: "peerDown", peer: "p", seat: 2, code: "fault", detail: "got frame kind 99, which is none" }],
       { code: "fault", detail: "got frame kind 99, which is none" },
     ],
-  ])("who broke the protocol stays named though the link is gone: found %s", (_, facts, blamed) => {
+  ])("still blames a disconnected peer for a protocol violation detected %s", (_, facts, blamed) => {
     const view = viewOf([{ type: "peerUp", ...peer }, ...facts]);
     expect(view.peers).toEqual([]);
     expect(view.seats.map((seat) => seat.blamed)).toEqual([null, null, blamed, null]);
   });
 
-  test("own transactions are followed from the pool to the log, the newest ones", () => {
+  test("tracks the node's newest own transactions from the mempool to finality", () => {
     const id = hashOf<TxId>("tx");
     const told = (status: TxStatus, of = id): TraceFact => ({ type: "tx", id: of, status });
     const view = viewOf([
@@ -189,7 +189,7 @@ describe("what is around the height", () => {
     expect(many.transactions).toHaveLength(TRACKED_TXS_MAX);
   });
 
-  test("a new life starts from the store, and lists the links that it is told of, each once", () => {
+  test("starts a new session from the stored chain, and lists a reconnected peer once", () => {
     const before = viewOf([{ type: "peerUp", ...peer }, entered(0), final(1)]);
     const blocks = [blockAt(1), blockAt(2, null)];
     const tip = { height: 2, id: hashOf<BlockId>("block 2") };
@@ -201,13 +201,13 @@ describe("what is around the height", () => {
     expect(view.seats[0]?.recent).toEqual(["signed", "unknown"]);
   });
 
-  test("P24: a halt names both blocks and the liars", () => {
+  test("P24: records both conflicting blocks and the equivocating validators at a halt", () => {
     const blockIds = [hashOf<BlockId>("a"), hashOf<BlockId>("b")] as const;
     const view = viewOf([{ type: "halted", height: 7, blockIds, liars: [0, 2] }]);
     expect(view).toMatchObject({ mode: { type: "halted" }, halt: { height: 7, blockIds, liars: [0, 2] } });
   });
 
-  test("mode, pool, distance and disk are what was said last; messages change nothing", () => {
+  test("shows the last reported mode, mempool size, sync lag and storage status", () => {
     const facts: TraceFact[] = [
       { type: "mode", mode: { type: "validating" } },
       { type: "pool", waiting: 9, own: 4 },
@@ -229,14 +229,14 @@ describe("what is around the height", () => {
     expect({ ...view, ...rest }).toEqual(view);
   });
 
-  test("P23: keeps so many blocks", () => {
+  test("P23: keeps a bounded number of recent blocks", () => {
     const view = viewOf(Array.from({ length: 80 }, (_, i) => final(i + 1)));
     expect([view.blocks.length, view.blocks[0]?.height]).toEqual([RECENT_BLOCKS_MAX, 31]);
     expect(view.seats[0]?.recent).toHaveLength(RECENT_BLOCKS_MAX);
   });
 });
 
-test("steps of transactions give the same view in one batch as one by one, also for dropped transactions", () => {
+test("transaction events give the same view in a batch as one by one, also for evicted transactions", () => {
   const numbers = [...Array(TRACKED_TXS_MAX + 20).keys(), 100, 0, 20, 100];
   const events = numbers.map((number, seq): TraceEvent => {
     const status: TxStatus = seq % 3 === 0 ? { type: "unknown" } : { type: "pooled", own: true };

@@ -6,8 +6,8 @@ import { BLOCK, blockAt, certified, counted, drawn, entered, final, proposed, vi
 import type { TraceFact } from "./trace";
 import { DECIDED_ROUNDS_MAX, FAILED_ROUNDS_MAX, POOL_SHOWN_MAX } from "./view";
 
-describe("what outlives its height", () => {
-  test("keeps the rounds that did not decide, with their reasons, and not the one that did", () => {
+describe("the view across heights", () => {
+  test("lists failed rounds with their nullify votes, but not the deciding round", () => {
     const view = viewOf([
       entered(0),
       counted("nullify", 0, 2),
@@ -20,7 +20,7 @@ describe("what outlives its height", () => {
     expect(view.rounds.map(({ round }) => round)).toEqual([0]);
   });
 
-  test("P23: keeps a bounded number of them", () => {
+  test("P23: keeps a bounded number of failed rounds", () => {
     const rounds = Array.from({ length: 3 * FAILED_ROUNDS_MAX }, (_, i) => [
       entered(0, "decided", 2 * i + 1),
       entered(1, "nullified", 2 * i + 1),
@@ -38,7 +38,7 @@ describe("what outlives its height", () => {
     );
   });
 
-  test("knows of each seat the highest height it voted in, and how its clock differs", () => {
+  test("tracks each validator's highest voted height and clock offset", () => {
     const timed = { ...blockAt(1), id: BLOCK, timestampMs: 1_050 };
     const peer = { peer: "dee" as PeerId, seat: 3 as const, session: "" };
     const measured = { ...peer, rttMs: 20, bytesIn: 0, bytesOut: 0, queuedBytes: 0, dropped: 0, suspect: false };
@@ -59,7 +59,7 @@ describe("what outlives its height", () => {
   });
 });
 
-describe("the pool, one by one", () => {
+describe("the view's list of mempool transactions", () => {
   const [a, b, c] = ["a", "b", "c"].map((name) => hashOf<TxId>(name)) as [TxId, TxId, TxId];
   const pooled = (ids: TxId[], own = false): TraceFact => ({
     type: "pooled",
@@ -70,7 +70,7 @@ describe("the pool, one by one", () => {
   });
   const shown = (facts: readonly TraceFact[]) => viewOf(facts).pool.shown.map(({ id }) => id);
 
-  test("shows what waits with size and owner, until its block is final", () => {
+  test("shows each pending transaction's size and origin until its block is final", () => {
     const { pool } = viewOf([pooled([a], true), pooled([b, c]), { type: "pool", waiting: 3, own: 1 }]);
     expect(pool.shown.map(({ id, bytes, own }) => [id, bytes, own])).toEqual([
       [a, 40, true],
@@ -83,7 +83,7 @@ describe("the pool, one by one", () => {
     ]);
   });
 
-  test("drops the oldest where a large block listed only some of its transactions", () => {
+  test("drops the oldest entries if the mempool has become smaller than the list", () => {
     expect(shown([pooled([a, b, c]), { type: "pool", waiting: 1, own: 0 }])).toEqual([c]);
     expect(shown([pooled([a, b, c]), { type: "pool", waiting: 0, own: 0 }])).toEqual([]);
   });
@@ -96,7 +96,7 @@ describe("the pool, one by one", () => {
   });
 });
 
-test("counts what this validator checked, and not its own votes", () => {
+test("the view counts the validator's verifications, excluding its own votes", () => {
   const message = (verified: boolean | null): TraceFact => ({
     type: "message",
     kind: "vote",

@@ -20,8 +20,8 @@ function segmentOf(events: readonly TraceEvent[]) {
   return segment;
 }
 
-describe("a segment", () => {
-  test("any moment is the fold of all events before it, in whatever order they are looked at", () => {
+describe("a trace segment", () => {
+  test("returns the state that results from all events up to a given event, in any lookup order", () => {
     fc.assert(
       fc.property(fc.array(dice, { maxLength: 600 }), fc.array(fc.nat(700), { maxLength: 12 }), (thrown, looks) => {
         const events = numbered(thrown.map(someFact));
@@ -33,7 +33,7 @@ describe("a segment", () => {
     );
   });
 
-  test("of 20 000 events draws any within 200 ms", () => {
+  test("with 20,000 events returns any state within 200 ms, after the first lookup", () => {
     const segment = segmentOf(manyEvents(20_000));
     const startMs = performance.now();
     stateAt(segment, 20_000);
@@ -49,7 +49,7 @@ describe("a segment", () => {
     expect(segment.checkpoints.length).toBeGreaterThan(20_000 / CHECKPOINT_EVENTS_MAX - 2);
   });
 
-  test("has no gaps", () => {
+  test("rejects an event that would leave a gap", () => {
     const events = manyEvents(3);
     const segment = segmentOf(events.slice(0, 1));
     expect(() => append(segment, events[2] as TraceEvent)).toThrow(/gaps/);

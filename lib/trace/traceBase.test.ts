@@ -8,8 +8,8 @@ const VIEW = manyEvents(400).reduce(reduce, BEFORE_ALL);
 const without = <T extends object>(whole: T, field: keyof T): object =>
   Object.fromEntries(Object.entries(whole).filter(([key]) => key !== field));
 
-describe("the view that a trace file begins with", () => {
-  test("has rounds and seats to be told of, and comes back as it was", () => {
+describe("the initial view of a trace file", () => {
+  test("is parsed unchanged, including its rounds and seats", () => {
     expect(VIEW.rounds.length).toBeGreaterThan(0);
     expect(VIEW.seats.length).toBeGreaterThan(0);
     expect(readBase(VIEW)).toEqual({ ok: true, value: VIEW });
@@ -31,11 +31,11 @@ describe("the view that a trace file begins with", () => {
     "storageFull",
     "faults",
     "halt",
-  ] as const)("written before there was %s begins with what an empty view has", (field) => {
+  ] as const)("defaults the field %s if an older file lacks it", (field) => {
     expect(readBase(without(VIEW, field))).toEqual({ ok: true, value: { ...VIEW, [field]: BEFORE_ALL[field] } });
   });
 
-  test("written before a part of a part was counted begins it at nothing", () => {
+  test("defaults nested fields that an older file lacks", () => {
     const [round, seat] = [VIEW.rounds[0] as object, VIEW.seats[0] as object];
     const old = {
       ...VIEW,
@@ -55,19 +55,19 @@ describe("the view that a trace file begins with", () => {
   });
 
   test.each([
-    ["nothing", undefined, "got no base, want the view before the first event"],
+    ["no view", undefined, "got no base, want the view before the first event"],
     ["no height", without(VIEW, "height"), "got no base.height, want what was there before the first event"],
-    ["a text for rounds", { ...VIEW, rounds: "many" }, 'got base.rounds "many", want a list'],
+    ["a string for rounds", { ...VIEW, rounds: "many" }, 'got base.rounds "many", want a list'],
     ["null for the pool", { ...VIEW, pool: null }, "got base.pool null, want its fields"],
     ["a number for a round", { ...VIEW, rounds: [7] }, "got base.rounds.0 7, want its fields"],
     ["a seat without its count", { ...VIEW, seats: [{}] }, /^got no base\.seats\.0\.committed, want /],
-  ])("%s is refused by its place", (_, value, detail) => {
+  ])("is rejected with the field's path, given %s", (_, value, detail) => {
     const read = readBase(value);
     expect(read.ok).toBe(false);
     if (!read.ok) expect(read.error).toMatch(detail);
   });
 
-  test("is refused by the name of any field that has another kind, or is not known", () => {
+  test("is rejected with the field's path if any field has a wrong type or is unknown", () => {
     const odd = Object.values(SAMPLES)
       .flat()
       .map((fact, i) => ({ ...fact, seq: VIEW.seq + i + 1, at: VIEW.at, causeSeq: null }))

@@ -41,14 +41,14 @@ const PLAIN: Readonly<Record<string, readonly unknown[]>> = {
   object: ["none"],
 };
 
-describe.each(Object.entries(SAMPLES))("%s in a trace file", (type, facts) => {
-  test.each(facts.map((fact) => eventOf(fact, 2)))("opens, form %#", async (event) => {
+describe.each(Object.entries(SAMPLES))("the event %s in a trace file", (type, facts) => {
+  test.each(facts.map((fact) => eventOf(fact, 2)))("is parsed, sample %#", async (event) => {
     const perspectives = [{ events: [{}, event] }];
     expect(await readTraceFile(fileOf(event))).toMatchObject({ ok: true, value: { perspectives } });
   });
 
   test.each(facts.map((fact) => eventOf(fact, 2)))(
-    "is refused by line and field where one is wrong, form %#",
+    "is rejected with the line and field if a field is invalid, sample %#",
     async (event) => {
       for (const path of pathsOf(event)) {
         const isAsked = path.join() === "type" || path.join() === "seq";
@@ -62,7 +62,7 @@ describe.each(Object.entries(SAMPLES))("%s in a trace file", (type, facts) => {
     },
   );
 
-  test("is refused with a field that it does not have", () => {
+  test("is rejected if it has an unknown field", () => {
     const read = readEvent(eventOf({ ...facts[0], more: 1 }, 2), 2);
     expect(read).toMatchObject({ ok: false, error: expect.stringContaining(`got ${type}.more, want only `) });
   });
@@ -94,7 +94,7 @@ test.each([
   ["behind", "at", 8.64e15 + 1],
   ["final", "block.timestampMs", -9e15],
   ["halted", "blockIds", [hexId(1)]],
-])("%s: a %s that there is not is refused by its name: %j", (type, field, wrong) => {
+])("event %s: an invalid %s is rejected with the field's name: %j", (type, field, wrong) => {
   const path = field.split(".");
   const known = ALL.find((fact) => fact.type === type && at(eventOf(fact, 1), path) !== undefined);
   const event = changed(eventOf(known ?? BEGAN, 1), path, wrong);
@@ -104,9 +104,9 @@ test.each([
 test.each([
   ["a seat without a validator", { n: 7, f: 2, q: 5 }, "got 7 seats and 4 validators, want as many of both"],
   ["no seats", { n: 0, f: 0, q: 1, validators: [] }, "got 0 seats and 0 validators, want as many of both"],
-  ["a quorum of its own", { q: 2 }, "got f 1 and q 2, want 1 and 3 of 4"],
+  ["a wrong quorum size", { q: 2 }, "got f 1 and q 2, want 1 and 3 of 4"],
   [
-    "rounds of no time",
+    "a roundMs of 0",
     { params: { ...PRESETS.fast, roundMs: 0 } },
     "got roundMs 0, want an integer from 250 to 600000",
   ],

@@ -35,14 +35,14 @@ async function written(...of: Parameters<typeof writeTrace>) {
 }
 
 describe("an exported trace", () => {
-  test("holds what memory has and what the archive has, and opens again", async () => {
+  test("contains the events from memory and from the archive, and can be read back", async () => {
     const { events, steps, isWhole, seen, recording } = await written(HEADER, historyOf(), STEPS);
     expect({ events, steps, isWhole }).toEqual({ events: EVENTS.length, steps: 1, isWhole: true });
     expect(seen).toEqual({ name: "seat 2", base: BEFORE_ALL, events: EVENTS });
     expect(recording).toEqual(LINES);
   });
 
-  test("holds the newest events where a file may not hold more, and says so", async () => {
+  test("keeps the newest events if it exceeds the size limit, and is marked incomplete", async () => {
     const bytesMax = 2_000_000;
     const { events, isWhole, seen, bytes } = await written(HEADER, historyOf(), STEPS, bytesMax);
     expect(isWhole).toBe(false);
@@ -52,14 +52,14 @@ describe("an exported trace", () => {
     expect(seen?.base).toEqual(EVENTS.slice(0, -events).reduce(reduce, BEFORE_ALL));
   });
 
-  test("ends with its recording: what happened since then follows from nothing in it", async () => {
+  test("omits events after the last recorded input, which a replay could not verify", async () => {
     const until = EVENTS.length - SEGMENT_EVENTS_MAX - 500;
     const { events, seen, recording } = await written(HEADER, historyOf(), { lines: LINES, until });
     expect([events, recording]).toEqual([until, LINES]);
     expect(seen).toEqual({ name: "seat 2", base: BEFORE_ALL, events: EVENTS.slice(0, until) });
   });
 
-  test("holds all events where nothing was recorded, or where the page knows of later ones only", async () => {
+  test("contains all events if no inputs were recorded, or if the recording predates all events", async () => {
     expect(await written(HEADER, historyOf(), NOTHING)).toMatchObject({ events: EVENTS.length, steps: 0 });
     const later = historyOf([]);
     later.restart({ ...BEFORE_ALL, seq: 50 });
@@ -68,7 +68,7 @@ describe("an exported trace", () => {
     expect(await written(HEADER, later, { lines: LINES, until: 51 })).toMatchObject({ events: 1, steps: 1 });
   });
 
-  test("leaves a recording out that would leave no room for events", async () => {
+  test("omits the recorded inputs if they would leave no room for events", async () => {
     const { steps, recording, events } = await written(
       HEADER,
       historyOf(),
@@ -79,12 +79,12 @@ describe("an exported trace", () => {
     expect(events).toBeGreaterThan(0);
   });
 
-  test("holds what memory has where the archive has lost the rest", async () => {
+  test("contains only the events in memory if the archive has lost the rest", async () => {
     const { events, isWhole } = await written(HEADER, historyOf(EVENTS, null), STEPS);
     expect({ events, isWhole }).toEqual({ events: EVENTS.length - 3 * SEGMENT_EVENTS_MAX, isWhole: false });
   });
 
-  test("of a table where nothing has happened yet opens as well", async () => {
+  test("can be read back even if it has no events", async () => {
     const { events, isWhole, seen } = await written(HEADER, historyOf([]), NOTHING);
     expect({ events, isWhole, base: seen?.base }).toEqual({ events: 0, isWhole: true, base: BEFORE_ALL });
   });

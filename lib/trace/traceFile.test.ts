@@ -24,7 +24,7 @@ const sorted = (value: unknown): unknown =>
       );
 
 describe("a trace file", () => {
-  test("comes back as it was written", async () => {
+  test("round-trips through writing and reading", async () => {
     const file = await readTraceFile(textOf(LINES));
     expect(file).toEqual({
       ok: true,
@@ -61,7 +61,7 @@ describe("a trace file", () => {
     ],
     [304, "", "got , want an event, a step or the end"],
     [305, '{"type":"end","events":299,"recorded":2}', "got 300 events and 2 steps, want 299 and 2"],
-  ])("line %i corrupt is refused by its number: %s", async (line, text = "", detail) => {
+  ])("with a corrupt line %i is rejected with the line number: %s", async (line, text = "", detail) => {
     const file = await readTraceFile(replaced(line, text));
     expect(file).toMatchObject({ ok: false, error: { line } });
     if (!file.ok) expect(file.error.detail).toMatch(detail);
@@ -73,7 +73,7 @@ describe("a trace file", () => {
     ['{"type":{"toString":1}}', "got no header, want roundtable-trace of version 1"],
     ['{"type":"run","version":{"toString":1}}', "got run of version fields, want roundtable-trace of version 1"],
     ["[]", "got no header, want roundtable-trace of version 1"],
-  ])("a file that is none, %j, is told as what it is", async (text, detail) => {
+  ])("that is empty or has no valid header, %j, is rejected with the reason", async (text, detail) => {
     expect(await readTraceFile(text)).toEqual({ ok: false, error: { line: 1, detail } });
   });
 
@@ -85,9 +85,9 @@ describe("a trace file", () => {
     ["on Windows", textOf(LINES).replaceAll("\n", "\r\n")],
     ["with line ends of an old Mac", textOf(LINES).replaceAll("\n", "\r")],
     ["with blank lines at its end", `${textOf(LINES)}\n\n`],
-    ["without a line's end", textOf(LINES).trimEnd()],
+    ["without a final newline", textOf(LINES).trimEnd()],
     ["after a byte order mark", `\uFEFF${textOf(LINES)}`],
-  ])("that a program has saved again %s opens as before", async (_what, text) => {
+  ])("that was re-saved %s parses to the same content", async (_what, text) => {
     const [was, is] = [await readTraceFile(textOf(LINES)), await readTraceFile(text)];
     if (!(was.ok && is.ok)) return expect(is).toEqual(was);
     const { recording, ...rest } = is.value;
@@ -99,7 +99,7 @@ describe("a trace file", () => {
     expect(recording[0]).toMatch(/^\{"type":"state","seq":1,/);
   });
 
-  test("in UTF-16 is told as that", async () => {
+  test("in UTF-16 is rejected with an error that names the encoding", async () => {
     const inUtf16 = Array.from(LINES[0] ?? "", (character) => `${character}\0`).join("");
     expect(await readTraceFile(inUtf16)).toMatchObject({
       ok: false,
@@ -107,18 +107,18 @@ describe("a trace file", () => {
     });
   });
 
-  test("that does not name its rules was recorded under the first ones", async () => {
+  test("without a rules version defaults to the first version", async () => {
     const old = replaced(1, (LINES[0] ?? "").replace(`,"rules":${RULES_VERSION}`, ""));
     expect(await readTraceFile(old)).toMatchObject({ ok: true, value: { of: { rules: RULES_FIRST } } });
   });
 
-  test("of a build that did not know a field yet opens, with the field as an empty view has it", async () => {
+  test("from an older build opens with the default for a missing field", async () => {
     const { unserved: _, ...old } = later;
     const file = await readTraceFile(replaced(2, toText({ type: "base", view: old })));
     expect(file).toMatchObject({ ok: true, value: { perspectives: [{ base: { ...later, unserved: false } }] } });
   });
 
-  test("that ends too early, or goes on after its end, is refused", async () => {
+  test("that is truncated or has trailing data is rejected", async () => {
     expect(await readTraceFile(textOf(LINES.slice(0, -1)))).toMatchObject({ ok: false, error: { line: 305 } });
     expect(await readTraceFile(textOf([...LINES, "more"]))).toMatchObject({ ok: false, error: { line: 306 } });
     expect(await readTraceFile("")).toMatchObject({ ok: false, error: { line: 1 } });

@@ -19,8 +19,8 @@ function stage() {
   };
 }
 
-describe("the page's trace", () => {
-  test("is told of together, and stays the same array in between", () => {
+describe("the page's event log", () => {
+  test("notifies subscribers once per batch, and returns the same array between batches", () => {
     const { log, pass } = stage();
     let told = 0;
     const stop = log.subscribe(() => told++);
@@ -38,7 +38,7 @@ describe("the page's trace", () => {
     expect(told).toBe(1);
   });
 
-  test("forgets the oldest", () => {
+  test("drops the oldest events when full", () => {
     const { log, pass } = stage();
     for (let at = 0; at < 5; at++) log.take(range(1 + at * LOG_EVENTS_MAX, LOG_EVENTS_MAX));
     pass();
@@ -47,7 +47,7 @@ describe("the page's trace", () => {
     expect(log.events()[0]?.seq).toBe(4 * LOG_EVENTS_MAX + 1);
   });
 
-  test("holds one life only, and says at once that another has begun", () => {
+  test("clears its events on restart, and notifies subscribers immediately", () => {
     const { log, pass } = stage();
     log.take(range(1, 5));
     pass();

@@ -15,20 +15,20 @@ const FILE: TraceFile = {
 };
 const CHECKED = { ok: true, steps: 1, digest: "ab", events: 9, from: 1, until: 30, ends: 30, left: 0 } as const;
 
-test("a trace that shows all that was decided is alike; where its recording ends is said", () => {
+test("a trace with all replayed decisions matches, and the result says where the recording ends", () => {
   const covered = { events: 9, of: 30, from: 1, until: null };
   expect(proofOf(CHECKED, FILE)).toEqual({ type: "alike", steps: 1, digest: "ab", covered });
   expect(proofOf({ ...CHECKED, ends: 20 }, FILE)).toMatchObject({ covered: { until: 20 } });
 });
 
-test("one that leaves out what was decided is not", () => {
+test("a trace that omits replayed decisions is reported as differing", () => {
   expect(proofOf({ ...CHECKED, left: 2 }, FILE)).toMatchObject({
     type: "differs",
     detail: expect.stringContaining("last 2 decisions"),
   });
 });
 
-test("that it came out otherwise says nothing against a recording under other rules", () => {
+test("a mismatch under another rules version is reported as a difference of rules", () => {
   const differs = { type: "differs", line: 3, detail: "" } as const;
   expect(underRules(differs, RULES_VERSION)).toBe(differs);
   expect(underRules(differs, RULES_FIRST)).toEqual({ type: "other rules", recorded: RULES_FIRST, here: RULES_VERSION });
