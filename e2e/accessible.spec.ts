@@ -5,12 +5,12 @@ import { type Actor, choose, expectBlocks, expectRole, openView, test } from "./
 import { expectAccessible } from "./axe";
 import { openOneTable } from "./oneTable";
 
-test("the landing page", async ({ page }) => {
+test("the landing page passes the accessibility checks", async ({ page }) => {
   await page.goto("/");
   await expectAccessible(page, "landing");
 });
 
-test("a table that waits, and one that runs", async ({ network }) => {
+test("the lobby and a running table pass the accessibility checks", async ({ network }) => {
   const room = await network.room({ seats: 2, preset: "live" });
   const ada = await network.tab(room, "?new");
   await expectRole(ada, "waiting");
@@ -23,10 +23,10 @@ test("a table that waits, and one that runs", async ({ network }) => {
   await expectAccessible(ada.page, "a validator's details");
 });
 
-test.describe("at a table of one", () => {
+test.describe("on a table with one validator", () => {
   const table = openOneTable(1, { preset: "live" });
 
-  test("what opens over a table", async () => {
+  test("the dialogs pass the accessibility checks", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     for (const [keys, name] of [
       ["s", "Share this table"],
@@ -44,7 +44,7 @@ test.describe("at a table of one", () => {
     await page.keyboard.press("Escape");
   });
 
-  test("what closes gives the focus back to where it was, also where one dialog led to another", async () => {
+  test("closing a dialog restores the focus, even if another dialog opened it", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     const seat = page.getByRole("button", { name: /^Seat 0, / });
     await seat.focus();
@@ -80,7 +80,7 @@ test.describe("at a table of one", () => {
     await expect(page.getByRole("complementary", { name: "Details" })).toBeFocused();
   });
 
-  test("what a control has to say besides is shown to pointer and keyboard, one at a time, and goes on Escape", async () => {
+  test("tooltips open on hover and on focus, one at a time, and close on Escape", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     const tip = page.getByRole("tooltip");
     const share = page.getByRole("button", { name: "Share this table" });
@@ -111,7 +111,7 @@ test.describe("at a table of one", () => {
     await expect(page.getByRole("dialog")).toHaveCount(0);
   });
 
-  test("a phone, and what opens on it", async () => {
+  test("on a phone the Live view and the More menu are accessible, and the roster fits the page", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     await page.setViewportSize({ width: 390, height: 844 });
     await expectAccessible(page, "live on a phone");
@@ -126,7 +126,7 @@ test.describe("at a table of one", () => {
   });
 });
 
-test("what goes by what is done in it leaves the focus on what comes, not at the beginning of the page", async ({
+test("when an action removes the focused control, the focus moves to the content that replaces it", async ({
   network,
 }) => {
   const { page } = await network.tab(await network.room({ seats: 2, preset: "live" }), "?new");
@@ -185,7 +185,7 @@ test("what goes by what is done in it leaves the focus on what comes, not at the
   await expect(page.getByRole("main")).toBeFocused();
 });
 
-test("a sentence that changes does not hold up who goes on by keyboard", async ({ page }) => {
+test("the changing sentence of the Learn view adds no tab stop", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=learn");
   const learn = page.getByRole("main", { name: "Learn" });
   await expect(learn.getByText(/^Block \d+: .+ proposer\.$/)).toBeVisible();

@@ -17,7 +17,7 @@ async function proposeRemoval(page: Page): Promise<void> {
   await press(page, "Propose the removal");
 }
 
-test("a page with practice validators turns sealing on, and removes a member", async ({ network }) => {
+test("a page with practice validators enables sealed transactions, and removes a validator", async ({ network }) => {
   const ada = await network.tab(await network.room({ seats: 5, params: { sealedMax: 0 }, version: 3 }));
   const { page } = ada;
   await press(page, "Fill with 4 practice validators");
@@ -69,7 +69,7 @@ test("a page with practice validators turns sealing on, and removes a member", a
   await expectAccessible(page, "a refused removal");
 });
 
-test("two operators turn readers on, and admit a tab that was turned away", async ({ network, browser }) => {
+test("two operators restrict reading to listed peers, then admit a rejected tab", async ({ network, browser }) => {
   const [ada, ben] = (await network.open(2, { version: 3 })) as [Actor, Actor];
   await openAmendments(ada.page);
   await press(ada.page, "Propose an amendment");
@@ -114,7 +114,7 @@ test("two operators turn readers on, and admit a tab that was turned away", asyn
   await expectFinal(again, (await ada.submit("in a new tab of that browser")).id);
 });
 
-test("a table that a damaged store has stopped says so, and continues when both operators revive it", async ({
+test("a table halted by a corrupt store shows a notice, and resumes when both operators revive it", async ({
   network,
   browser,
 }) => {

@@ -8,7 +8,7 @@ const WIDTHS = [320, 336, 360, 384, 390, 416, 430, 640, 767, 768, 800, 895, 896,
 /** Of them those at which a lesson is shown to others, in larger type. */
 const PRESENTED = WIDTHS.filter((width) => width === 390 || width >= 640);
 
-test("nothing in the bar lies on anything else or outside of the window", { tag: "@long" }, async ({ network }) => {
+test("items in the top bar neither overlap nor overflow the window", { tag: "@long" }, async ({ network }) => {
   const code = await network.room({ seats: 1 });
   const ada = await network.tab(code, "?new");
   await expectBlocks(ada, 1);

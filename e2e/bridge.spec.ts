@@ -46,7 +46,10 @@ async function openOn(
   return actors;
 }
 
-test("a visitor plays the four stories with practice validators", { tag: "@long" }, async ({ page, network }, info) => {
+test("a visitor runs the four bridge demos with practice validators", { tag: "@long" }, async ({
+  page,
+  network,
+}, info) => {
   test.setTimeout(2 * STORY_MS);
   await startTable(page, network, /practice validators/);
   const story = (title: string) => page.getByRole("button", { name: `Play: ${title}` });
@@ -74,7 +77,7 @@ test("a visitor plays the four stories with practice validators", { tag: "@long"
   await expect(story("Deposit")).toContainText("The portal is frozen.");
 });
 
-test("a visitor moves ether with the forms, beside a second relaying tab and across a reload", {
+test("a visitor bridges ether with the forms, while a second tab also relays, and across a reload", {
   tag: "@long",
 }, async ({ page, network }) => {
   await startTable(page, network, "Start now with 1 seat");
@@ -127,7 +130,7 @@ test("a visitor moves ether with the forms, beside a second relaying tab and acr
   await expect(l2).toContainText(/^Layer 2 · this table0 ETH/);
 });
 
-test("a visitor freezes a dead table, reloads beside a silent validator, and leaves", { tag: "@long" }, async ({
+test("a visitor freezes a stalled table's portal, reloads, and escapes to the L1", { tag: "@long" }, async ({
   network,
 }) => {
   const [{ page }, ben] = await openOn(network, 2, PRACTICE_L1.chainId, 10);
@@ -149,7 +152,9 @@ test("a visitor freezes a dead table, reloads beside a silent validator, and lea
   await expect(portal).toContainText(/L10 ETHLocked.*refunded/);
 });
 
-test("on another L1 the page offers no stories, and names a wrong endpoint", { tag: "@long" }, async ({ network }) => {
+test("with an external L1 the page offers no demos, and reports a wrong chain ID", { tag: "@long" }, async ({
+  network,
+}) => {
   const [{ page }] = await openOn(network, 1, 31_337, 600);
   await expect(page.getByText("An operator relays")).toBeVisible({ timeout: JOIN_MS });
   await expect(page.getByText("serves chain 900, but the table settles on chain 31337")).toBeVisible();

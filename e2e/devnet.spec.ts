@@ -53,7 +53,7 @@ const childrenOf = (pid: number): number[] =>
       Number(parent) === pid && !command?.endsWith("esbuild") ? [Number(child)] : [],
     );
 
-test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves nothing", async ({
+test("a devnet's printed curl command works, a tab pauses a validator, and Ctrl+C cleans up", async ({
   start,
   workspace: { folder: home },
   network,
@@ -104,7 +104,7 @@ test("the printed curl line works, a tab pauses a validator, and Ctrl+C leaves n
   expect(readdirSync(home)).toEqual([]);
 });
 
-test("--data resumes the same table after a kill, and refuses a second devnet and other options", {
+test("--data resumes the same table after a kill, and rejects a second devnet or changed options", {
   tag: "@long",
 }, async ({ start, workspace: { folder: home } }) => {
   const submit = async ({ api }: Announcement, text: string): Promise<unknown> =>

@@ -98,7 +98,7 @@ test("a visitor gets funds, pays another tab in ether and in a token, and adds t
   await expect(card(ben, "Your account")).toContainText("Balance: 1.5 ETH", { timeout: JOIN_MS });
 });
 
-test("another table does not offer the Ethereum view, and shows the Live view in its place", async ({ network }) => {
+test("a table without an Ethereum chain shows the Live view instead of the Ethereum view", async ({ network }) => {
   const { page } = await network.tab(await network.room({ seats: 1 }), "?v=ethereum");
   await expect(page.getByRole("main", { name: "Live" })).toBeVisible({ timeout: JOIN_MS });
   await expect(page.getByRole("button", { name: "Ethereum" })).toHaveCount(0);

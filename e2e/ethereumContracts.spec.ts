@@ -23,7 +23,7 @@ async function openFunction(contracts: Locator, signature: string): Promise<Loca
   return item;
 }
 
-test("a visitor deploys an artifact and calls it, and another attaches to it and sees the events", async ({
+test("a visitor deploys and calls a contract, and a second visitor attaches to it and sees its events", async ({
   network,
   browser,
 }) => {

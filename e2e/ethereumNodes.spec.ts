@@ -10,7 +10,9 @@ import { startGateway } from "./processes";
 
 type Four = [Actor, Actor, Actor, Actor];
 
-test("payments continue without one validator, wait without two, and are each executed once", async ({ network }) => {
+test("payments continue with one of four validators paused, stall with two, and each executes once", async ({
+  network,
+}) => {
   const tabs = await network.open(4, { params: { ...EVM, roundMs: 1_000, idleMs: 700 } });
   const [ada, ben, cai, dee] = tabs as Four;
   const payments = await paymentsOn(ada);
@@ -55,7 +57,7 @@ const announcedChainId = (page: Page): Promise<unknown> =>
 /** Texts that only the engine, ox, SQLite and the node's part in the page contain. */
 const MARKS = ["The EVM engine", "Hex.SizeExceedsPaddingSizeError", "sqlite3InitModule", "eip6963:requestProvider"];
 
-test("only the page of a table with an Ethereum chain loads that code", { tag: "@long" }, async ({ network }) => {
+test("a page loads the EVM code only if its table has an Ethereum chain", { tag: "@long" }, async ({ network }) => {
   const bodies: Promise<string>[] = [];
   network.context.on("request", (request) => {
     if (request.url().includes("/_next/static/")) bodies.push(fetch(request.url()).then((response) => response.text()));

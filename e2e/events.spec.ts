@@ -28,7 +28,7 @@ async function longTrace(): Promise<{ readonly text: string; readonly story: rea
   return { text: lines.map((line) => `${line}\n`).join(""), story };
 }
 
-test("what the list does not hold any more is looked through when asked for, by the query that is there", async ({
+test("the Events view searches older events on request, with the current query", async ({
   page,
 }, info) => {
   const { text, story } = await longTrace();
@@ -61,7 +61,9 @@ test("what the list does not hold any more is looked through when asked for, by 
   await expect(older).toHaveCount(0);
 });
 
-test("the timeline shows the rounds of any moment, however long ago, and those asked for", async ({ page }, info) => {
+test("the timeline shows the rounds at any point of a long trace, and pages to older and newer rounds", async ({
+  page,
+}, info) => {
   const { text } = await longTrace();
   const path = info.outputPath("long.ndjson");
   await writeFile(path, text);
@@ -92,7 +94,7 @@ test("the timeline shows the rounds of any moment, however long ago, and those a
   await expectAccessible(page, "timeline of the past");
 });
 
-test("a file that is chosen before the page listens is opened all the same", async ({ page }) => {
+test("a trace file that is chosen before hydration is still opened", async ({ page }) => {
   let choose = () => {};
   const chosen = new Promise<void>((resolve) => {
     choose = resolve;

@@ -11,7 +11,7 @@ type Four = [Actor, Actor, Actor, Actor];
 /** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
 const table = openOneTable(4, { preset: "live" });
 
-test("the validators tell what may still be lost, and a failed round whose fault it was", async () => {
+test("the Validators view shows how many more may fail, and a failed round names the faulty validator", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, , , dee] = actors as Four;
   const { page } = ada;
@@ -63,7 +63,7 @@ test("the validators tell what may still be lost, and a failed round whose fault
   ).toBeVisible();
 });
 
-test("with two of four paused nothing becomes final, and with one of them back it goes on", async () => {
+test("finality stops with two of four validators paused, and continues when one resumes", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
   await cai.pause();
@@ -104,7 +104,7 @@ async function expectStatusesFrom(speaker: Actor, listener: Actor, more: number)
     .toBeGreaterThanOrEqual(before + more);
 }
 
-test("a partition leaves no side a quorum, and when it heals the table goes on; faults end by chip, by key and with the tab", async () => {
+test("a 2–2 partition stops finality until it heals; a click, a shortcut or a reload clears faults", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
   const seats = await Promise.all([cai, dee].map(async (actor) => (await actor.status()).seat as number));
@@ -147,7 +147,7 @@ test("a partition leaves no side a quorum, and when it heals the table goes on; 
 const placeOf = (actor: Actor, id: string): Promise<string | undefined> =>
   actor.page.evaluate(async (txId) => (await window.roundtable?.transaction(txId))?.type, id);
 
-test("a tab reloads in the middle of a round: same seat, no second vote, chain kept", async () => {
+test("a tab that reloads mid-round keeps its seat and chain, and does not double-sign", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben] = actors as Four;
   const before = await ada.status();

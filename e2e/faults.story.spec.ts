@@ -22,7 +22,7 @@ type Four = [Actor, Actor, Actor, Actor];
 /** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
 const table = oneTableBy((network) => openTabs(network, 4));
 
-test("the Live view names the parts of a round, with few controls", async () => {
+test("the Live view labels the roles and votes of a round, and has at most 35 controls", async () => {
   const [{ page }] = (await table.begin()).actors as Four;
   const live = page.getByRole("main", { name: "Live" });
   await expect(live.getByText(/^Block \d+: .+ drew .+ as the proposer\.$/)).toBeVisible();
@@ -39,7 +39,7 @@ test("the Live view names the parts of a round, with few controls", async () => 
   expect(counted.length, counted.join(" | ")).toBeLessThanOrEqual(35);
 });
 
-test("one press plays each edge case: its round is held and explained, the next decides, nothing is lost (P10)", async () => {
+test("one click triggers and explains each kind of failed round, and no transaction is lost (P10)", async () => {
   const { actors } = await table.begin();
   const [ada] = actors as Four;
   const sent: string[] = [];
@@ -80,7 +80,7 @@ test("one press plays each edge case: its round is held and explained, the next 
   await expect(ada.page.getByRole("group", { name: "Edge cases" }).locator("[data-selected=true]")).toHaveCount(0);
 });
 
-test("with one of four paused a round fails for the reason it says, and the network goes on", async () => {
+test("with one of four validators paused, its rounds fail with the right reason and finality continues", async () => {
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
   const away = (await dee.status()).seat as number;

@@ -6,7 +6,7 @@ import { expectAccessible } from "./axe";
 /** A check of a whole proof, on processors that other tabs use too. */
 const CHECK_MS = 15_000;
 
-test("somebody finds their transaction by its text, and a friend sees it by its link, without a seat", async ({
+test("a user finds a transaction by its text, and a second user opens its URL as an observer", async ({
   network,
   browser,
 }) => {
@@ -58,7 +58,7 @@ test("somebody finds their transaction by its text, and a friend sees it by its 
   await elsewhere.close();
 });
 
-test("a block's address takes no seat, a cut id is completed, one page follows another, and sees what arrived there", {
+test("a block URL joins as an observer, an ID prefix resolves, and a tab follows another tab and gets its view", {
   tag: "@long",
 }, async ({ network }) => {
   const room = await network.room({ seats: 2 });

@@ -23,7 +23,7 @@ const test = network.extend<{ firefox: FirefoxBrowser }>({
 });
 
 // Four seats need three votes: every block here is signed in both browsers.
-test("two tabs of Firefox and two of Chromium are one table", { tag: "@long" }, async ({
+test("two Firefox tabs and two Chromium tabs finalize a transaction together", { tag: "@long" }, async ({
   firefox,
   network,
   baseURL,

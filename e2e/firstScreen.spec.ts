@@ -8,10 +8,10 @@ const OPENS_MS = 30_000;
 const ROUND_MS = 60_000;
 
 const table = (page: Page) => page.getByRole("region", { name: "Four validators at work" });
-test.describe("with motion", () => {
+test.describe("the landing page's demo, with animations enabled", () => {
   test.use({ contextOptions: { reducedMotion: "no-preference" } });
 
-  test("one silences a validator by keyboard: the round fails, says why, and the next one decides", async ({
+  test("pausing a validator by keyboard fails a round with a reason, and the next round finalizes", async ({
     page,
   }) => {
     await page.goto("/");
@@ -25,7 +25,7 @@ test.describe("with motion", () => {
   });
 });
 
-test("who wants no motion gets a still picture, and a button that plays it", async ({ page }) => {
+test("with reduced motion, the landing page's demo stays still until the user starts it", async ({ page }) => {
   await page.goto("/");
   await expect(table(page).getByRole("listitem")).toHaveCount(3, { timeout: OPENS_MS });
   const order = table(page).getByRole("list");

@@ -5,7 +5,9 @@ const BRIEFLY = { timeout: 200 };
 
 test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}` });
 
-test("a transaction that is final at some validators is neither final at all nor at none", async ({ roundtable }) => {
+test("toFinalize and its negation both fail if only some validators have finalized the transaction", async ({
+  roundtable,
+}) => {
   const { validators } = await roundtable.devnet();
   const [ada, ben, cai, dee] = validators;
   await expect(validators).toFinalize((await ada.submit("pay Cai 1")).id);
@@ -39,7 +41,7 @@ test("a matcher fails if it has nothing to check", async ({ roundtable }) => {
   await expect(expect(leaving).not.toFinalize(id, BRIEFLY)).rejects.toThrow("does not respond");
 });
 
-test("a table of one seat agrees once it has a final block", async ({ roundtable }) => {
+test("toAgree passes for a single validator once it has a final block", async ({ roundtable }) => {
   await expect(await roundtable.open(1)).toAgree();
 });
 

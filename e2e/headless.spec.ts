@@ -15,7 +15,7 @@ const test = network.extend<{ start: (room: string, name: string) => HeadlessAct
   start: ({ workspace, baseURL }, use) => use((room, name) => startHeadless(workspace, baseURL ?? "", room, name)),
 });
 
-test("four processes finalize typed transactions, and one that is killed comes back to its seat", {
+test("four headless validators finalize transactions from stdin, and a killed validator regains its seat", {
   tag: "@long",
 }, async ({ network: { room }, start }) => {
   const code = await room({ seats: 4 });
@@ -45,7 +45,7 @@ test("four processes finalize typed transactions, and one that is killed comes b
   }
 });
 
-test("three tabs and a process are one table", async ({ network, start }) => {
+test("three tabs and a headless validator finalize the same chain", async ({ network, start }) => {
   const code = await network.room({ seats: 4 });
   const process = start(code, "node");
   const [ada, ben, cai] = [await network.tab(code), await network.tab(code, "?new"), await network.tab(code, "?new")];
@@ -61,7 +61,7 @@ test("three tabs and a process are one table", async ({ network, start }) => {
   await expect.poll(() => expectOneChain([process]).get(height), { timeout: READY_MS }).toBe(await ada.blockId(height));
 });
 
-test("a folder belongs to one process, a room that is not there is said, and a refused line or the last one ends nothing", async ({
+test("a headless validator reports a locked folder or unknown room, and survives bad input and EOF", async ({
   network,
   start,
 }) => {
@@ -83,7 +83,7 @@ test("a folder belongs to one process, a room that is not there is said, and a r
   await expect.poll(() => ada.of("block").length, { timeout: READY_MS }).toBeGreaterThan(blocks + 1);
 });
 
-test("a tab and a process warn before they abandon pending transactions, and when the log fills up", async ({
+test("tabs and headless validators warn before they abandon pending transactions, and as the log fills", async ({
   network,
   start,
 }) => {

@@ -6,7 +6,7 @@ import { button, EDGE_CASES, lastFailure, notices, press, readHeldRound } from "
 
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, reducedMotion: "reduce" } as const;
 
-test("throttled at 390 px: another phone is asked to pause and to resume, and the steps show with the ring", async ({
+test("a slow phone asks a peer to pause and resume, and shows the failed round with the validator ring", async ({
   network,
   browser,
 }) => {

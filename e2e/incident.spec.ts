@@ -16,7 +16,7 @@ const PROOF_MS = 60_000;
 /** Two twins at a table of four, which bears one: this seed forks. */
 const SEED = 3;
 
-test("a failing run of the simulator opens, fails again alike, and a changed line is named", async ({ page }, info) => {
+test("a failed simulator run replays with the same result, and an edited line is reported", async ({ page }, info) => {
   const dials = forkOf(4, SEED);
   const invariant = run(SEED, dials).violation?.invariant ?? "none";
   const { text } = traceOfFailure(SEED, dials, invariant);

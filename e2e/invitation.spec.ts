@@ -4,7 +4,7 @@ import { expectBlocks, expectGuest, expectRole, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
 import { expectValidating, startHeadless } from "./processes";
 
-test("the creator admits a tab and a process by fingerprint, and a third joiner only watches", async ({
+test("the creator admits a tab and a headless validator by fingerprint, and a third peer only observes", async ({
   network,
   page,
   browser,

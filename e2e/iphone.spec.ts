@@ -35,7 +35,7 @@ test("a long press opens the menu of a seat without a contextmenu event", async 
   expect(isClicked).toBe(false);
 });
 
-test("only one resting finger is a long press", async ({ page }) => {
+test("a long press needs one stationary finger: a tap, scroll, drag or pinch opens no menu", async ({ page }) => {
   await page.clock.install();
   await page.goto("/sandbox?events=300");
   const seat = page.locator("button[data-seat='1']");
@@ -61,7 +61,7 @@ test("only one resting finger is a long press", async ({ page }) => {
   }
 });
 
-test("the press that opens the menu of a seat chooses nothing", async ({ page }) => {
+test("releasing the click that opened a seat's menu selects no item", async ({ page }) => {
   await page.goto("/sandbox?events=300");
   const seat = page.locator("button[data-seat='1']");
   const details = page.getByRole("menuitem", { name: "Details" });
@@ -102,7 +102,7 @@ test("Enter and Escape in an input method neither submit nor close", async ({ pa
   await expect(page.getByRole("dialog")).toBeHidden();
 });
 
-test("a field neither zooms the page nor corrects its text", async ({ page }) => {
+test("text fields trigger neither iOS zoom nor autocorrect", async ({ page }) => {
   await page.goto("/sandbox?v=events&events=300");
   await expect(page.getByLabel("Query")).toHaveAttribute("autocorrect", "off", { timeout: JOIN_MS });
   for (const field of await page.locator("input, select, textarea").all())
@@ -111,7 +111,10 @@ test("a field neither zooms the page nor corrects its text", async ({ page }) =>
 });
 
 for (const canParse of [true, false])
-  test(`an old browser that ${canParse ? "can" : "cannot"} parse the scripts is told so`, async ({ network, page }) => {
+  test(`an old browser that ${canParse ? "can" : "cannot"} parse the scripts shows a "too old" message`, async ({
+    network,
+    page,
+  }) => {
     await page.addInitScript(() => Reflect.deleteProperty(window, "DecompressionStream"));
     if (!canParse) await page.route("**/*.js", (route) => route.fulfill({ contentType: "text/javascript", body: "@" }));
     await page.goto(`/r/${await network.room({ seats: 4 })}`, { waitUntil: "commit" });

@@ -2,7 +2,7 @@
 import { expect, test } from "@playwright/test";
 import { widthWithLargeText } from "./largeText";
 
-test("the landing page says what this is, and the console stays silent", async ({ page }) => {
+test("the landing page loads without console errors or warnings", async ({ page }) => {
   const complaints: string[] = [];
   page.on("console", (message) => {
     if (message.type() === "error" || message.type() === "warning") complaints.push(message.text());
@@ -18,7 +18,7 @@ test("the landing page says what this is, and the console stays silent", async (
   await expect(page.locator("html")).toHaveAttribute("translate", "no");
 });
 
-test("on a phone the landing page fits with letters of twice the size too", async ({ page }) => {
+test("the landing page fits a phone's width at twice the font size", async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 800 });
   await page.goto("/");
   await expect(page.getByRole("link", { name: "Use it from a program" })).toBeVisible();
@@ -26,7 +26,7 @@ test("on a phone the landing page fits with letters of twice the size too", asyn
   expect(await widthWithLargeText(page)).toBeLessThanOrEqual(390);
 });
 
-test("what needs no table is one click away", async ({ page }) => {
+test("the landing page links to the sandbox and the replay page", async ({ page }) => {
   await page.goto("/");
   await page.getByRole("link", { name: "Try the sandbox" }).click();
   await expect(page.getByRole("button", { name: "Freeze", exact: true })).toBeVisible();
@@ -36,7 +36,7 @@ test("what needs no table is one click away", async ({ page }) => {
   await expect(page.getByRole("heading", { name: "Replay a trace" })).toBeVisible();
 });
 
-test("an address that leads nowhere says so, in the house's own style, and leads to the start page", async ({
+test("an unknown URL shows the app's own 404 page, which links to the start page", async ({
   page,
 }) => {
   const complaints: string[] = [];
@@ -51,7 +51,7 @@ test("an address that leads nowhere says so, in the house's own style, and leads
   await expect(page).toHaveURL("/");
 });
 
-test("a code as it is heard leads to the table's one address, with what was asked for beside it", async ({
+test("a loosely typed room code redirects to the canonical URL, and keeps the query", async ({
   request,
 }) => {
   for (const [heard, address] of [
@@ -66,7 +66,7 @@ test("a code as it is heard leads to the table's one address, with what was aske
   }
 });
 
-test("a pasted link that lost a part of its identity says so, before anybody sits down by it", async ({ page }) => {
+test("a pasted URL with a truncated network ID is reported as damaged", async ({ page }) => {
   await page.goto("/");
   await page
     .getByLabel("Join with a code")

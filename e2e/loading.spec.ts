@@ -47,7 +47,7 @@ test("views and dialogs say that they are loading, and that loading failed", asy
   await expect(loading(page, "the view")).toBeHidden();
 });
 
-test("a page says that it is loading before its scripts are there", async ({ page, network }) => {
+test("a page shows a loading message until its scripts arrive", async ({ page, network }) => {
   const code = await network.room();
   await page.route(SCRIPTS, (route) => route.abort());
   for (const [path, what] of [
@@ -60,7 +60,10 @@ test("a page says that it is loading before its scripts are there", async ({ pag
   }
 });
 
-test("the server takes an address as it is typed", async ({ request, baseURL }) => {
+test("the server tolerates spaces, dashes, case and trailing punctuation in a typed URL", async ({
+  request,
+  baseURL,
+}) => {
   for (const path of ["/r/7QK4%20MZ2X", "/r/7qk4-mz2x", "/R/7QK4MZ2X", "/r/%E2%80%8E7QK4%C2%A0MZ2X."])
     expect((await request.get(`${path}?watch=1`)).url()).toBe(`${baseURL}/r/7QK4MZ2X?watch=1`);
   expect(await (await request.get(`/remote/${"AB".repeat(16)}).`)).text()).toContain("Ready to begin");

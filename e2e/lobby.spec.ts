@@ -3,7 +3,7 @@ import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectRole, expectSameTip, JOIN_MS, test } from "./actors";
 import { withoutRelay } from "./walls";
 
-test("who watches a table that still wants somebody may take the seat", async ({ network }) => {
+test("an observer in the lobby can take a free seat", async ({ network }) => {
   const code = await network.room({ seats: 3 });
   const ada = await network.tab(code, "?new");
   const guest = await network.tab(code, "?watch");
@@ -18,7 +18,9 @@ test("who watches a table that still wants somebody may take the seat", async ({
   expect([(await guest.status()).seat, (await witness.status()).seat]).toEqual([2, null]);
 });
 
-test("who sits alone for a while is offered the sandbox beside the seat", { tag: "@long" }, async ({ network }) => {
+test("a user who waits alone in the lobby can open the sandbox and keep the seat", { tag: "@long" }, async ({
+  network,
+}) => {
   const code = await network.room({ seats: 2 });
   const ada = await network.tab(code, "?new");
   const offer = ada.page.getByRole("link", { name: "sandbox" });
@@ -30,7 +32,7 @@ test("who sits alone for a while is offered the sandbox beside the seat", { tag:
   await expect(offer).toBeHidden();
 });
 
-test("tabs that cannot reach each other are told so, and their table begins when they can", { tag: "@long" }, async ({
+test("tabs that cannot connect show an alert, and the table starts once they can", { tag: "@long" }, async ({
   network,
   context,
 }) => {

@@ -6,7 +6,7 @@ import { runInPage } from "./pageProgram";
 /** More than a newcomer may ask for at once (P22). */
 const BLOCKS = 2_500;
 
-test("a newcomer at a long chain is shown its newest blocks first, and how far it is", { tag: "@long" }, async ({
+test("an observer syncing a long chain first gets the newest blocks and its lag", { tag: "@long" }, async ({
   network,
   baseURL,
 }) => {

@@ -60,7 +60,7 @@ async function openTrace(page: Page, view: string): Promise<void> {
   await page.evaluate(() => document.fonts.ready.then(() => undefined));
 }
 
-test("the landing page looks as it is known", async ({ page }) => {
+test("the landing page matches its reference screenshots", async ({ page }) => {
   await page.goto("/");
   const table = page.getByRole("region", { name: "Four validators at work" });
   await expect(table.getByRole("listitem")).toHaveCount(3);
@@ -74,7 +74,7 @@ test("the landing page looks as it is known", async ({ page }) => {
   await expectLook(page, ["landing-phone", PHONE, "dark"]);
 });
 
-test("a recorded table looks as it is known, in every view that draws it", async ({ page }) => {
+test("the views of a recorded table match their reference screenshots", async ({ page }) => {
   await page.setViewportSize(WIDE);
   await openTrace(page, "live");
   for (const view of ["live", "timeline", "chain", "validators", "events"]) {
@@ -87,7 +87,7 @@ test("a recorded table looks as it is known, in every view that draws it", async
   }
 });
 
-test("on a phone held sideways no validator lies on another", { tag: "@long" }, async ({ page }) => {
+test("validators do not overlap on a phone, in landscape or portrait", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   for (const size of [{ width: 844, height: 390 }, PHONE]) {
     await page.setViewportSize(size);
@@ -116,7 +116,7 @@ const shareOfView = (page: Page): Promise<number> =>
     return (Math.min(bottom, window.innerHeight, ...bars.map((it) => it.top)) - Math.max(0, top)) / window.innerHeight;
   });
 
-test("on a phone held sideways, and at four times its size, a view has most of the window and none is too wide", async ({
+test("in phone landscape and at 400 % zoom, each view fills most of the window without overflowing", async ({
   page,
 }) => {
   for (const view of ["live", "timeline", "chain", "pool", "validators", "lab", "events", "learn"]) {
@@ -134,7 +134,7 @@ test("on a phone held sideways, and at four times its size, a view has most of t
   }
 });
 
-test("on a narrow page no button lies on the name of the topmost seat", { tag: "@long" }, async ({ page }) => {
+test("on a narrow page no button covers the label of the topmost seat", { tag: "@long" }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 568 });
   await page.goto("/sandbox?preset=fast&named=0");
   const name = await page.getByRole("main").getByText("seat 0", { exact: true }).first().boundingBox();
@@ -146,7 +146,7 @@ test("on a narrow page no button lies on the name of the topmost seat", { tag: "
   }
 });
 
-test("nothing lies on the table that Live can be read as", { tag: "@long" }, async ({ page }) => {
+test("in the Live view's tabular mode, the button does not cover the rows", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   await choose(page, "Table view");
   for (const size of [WIDE, { width: 390, height: 844 }]) {
@@ -160,13 +160,13 @@ test("nothing lies on the table that Live can be read as", { tag: "@long" }, asy
   }
 });
 
-test("a recording has nobody to play, and says so", async ({ page }) => {
+test("in a replay, the Lab says that a recording cannot run scenarios", async ({ page }) => {
   await openTrace(page, "lab");
   await expect(page.getByRole("article").first()).toContainText("This is a recording");
   await expect(page.getByText("not started yet")).toHaveCount(0);
 });
 
-test("with type twice as large no line of a list lies on another", async () => {
+test("list rows do not overlap at twice the font size", async () => {
   const known = await findBrowser();
   const browser = await chromium.launch({ ...known, args: [...known.args, "--blink-settings=defaultFontSize=32"] });
   const page = await browser.newPage({ baseURL: test.info().project.use.baseURL ?? "", viewport: WIDE });
@@ -182,7 +182,7 @@ test("with type twice as large no line of a list lies on another", async () => {
   await browser.close();
 });
 
-test("on a tablet a finger meets 44 px; a contrast theme leaves sliders their track, and outlines what is chosen", async ({
+test("on a tablet touch targets are 44 px high, and forced colors keep sliders and selections visible", async ({
   browser,
 }) => {
   const baseURL = test.info().project.use.baseURL ?? "";
@@ -207,7 +207,7 @@ test("on a tablet a finger meets 44 px; a contrast theme leaves sliders their tr
   await context.close();
 });
 
-test("by keyboard alone the events are gone through, also where the details lie over them", async ({ page }) => {
+test("the event list works by keyboard, even when the details open in a dialog", async ({ page }) => {
   await page.setViewportSize({ width: 900, height: 800 });
   await openTrace(page, "events");
   const list = page.getByRole("group", { name: "Events" });
@@ -229,7 +229,7 @@ test("by keyboard alone the events are gone through, also where the details lie 
   await expect(page.getByRole("dialog")).toHaveCount(0);
 });
 
-test("the events show the moment that is held, wherever it is stepped to, and live again their end", {
+test("the event list scrolls to the current event while stepping, and to its end on going live", {
   tag: "@long",
 }, async ({ page }) => {
   await openTrace(page, "events");
@@ -249,7 +249,7 @@ test("the events show the moment that is held, wherever it is stepped to, and li
   await expect(held).not.toBeInViewport();
 });
 
-test("another theme, a missing panel and an empty ring are seen", { tag: "@long" }, async ({ page }) => {
+test("screenshot comparison detects a wrong theme or a missing element", { tag: "@long" }, async ({ page }) => {
   await openTrace(page, "live");
   await page.setViewportSize(WIDE);
   await page.emulateMedia({ colorScheme: "dark", reducedMotion: "reduce" });

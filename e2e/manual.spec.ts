@@ -8,7 +8,7 @@ test("every link, anchor and image of the manual resolves", async ({ baseURL, re
   expect((await request.get("/docs/..%2Fpackage.json")).status()).toBe(404);
 });
 
-test("a rule's ID leads to the rule, which prints in dark ink from the dark theme", async ({ page }) => {
+test("a rule's URL scrolls to the rule, and the dark theme prints dark text", async ({ page }) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await page.goto("/docs/rules/P8");
   const heading = page.getByRole("heading", { name: "P8 Attest" });
@@ -19,7 +19,7 @@ test("a rule's ID leads to the rule, which prints in dark ink from the dark them
   await expect(page.getByRole("navigation")).toHaveCount(0);
 });
 
-test("an unknown address says so, and the keyboard leads past the navigation to all pages", async ({ page }) => {
+test("an unknown manual page returns 404, and its skip link bypasses the navigation", async ({ page }) => {
   expect((await page.goto("/docs/guides/unknown"))?.status()).toBe(404);
   await expect(page.getByRole("heading", { name: "The manual has no such page" })).toBeVisible();
   for (const key of ["Tab", "Enter", "Tab"]) await page.keyboard.press(key);

@@ -32,7 +32,9 @@ test("a seat's menu opens by pointer and by key, and gives the focus back", asyn
   await expect(seat).toBeFocused();
 });
 
-test("a click on a link cuts it, another mends it; a split says what follows and cuts both sides", async ({ page }) => {
+test("clicking a connection cuts or restores it; the split dialog predicts and creates a partition", async ({
+  page,
+}) => {
   await openSandbox(page);
   const link = page.locator('[data-link="1"]');
   await link.dispatchEvent("click");
@@ -56,7 +58,7 @@ test("a click on a link cuts it, another mends it; a split says what follows and
   await expect(chips(page)).toBeHidden();
 });
 
-test("delay and loss are dragged, of one seat and of all links, and stand in the link", { tag: "@long" }, async ({
+test("sliders set one seat's delay and all links' loss, and the URL records both", { tag: "@long" }, async ({
   page,
   context,
 }) => {

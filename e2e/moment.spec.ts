@@ -9,7 +9,7 @@ const FAILED_ROUND_MS = 60_000;
 const OPENS_MS = 30_000;
 const WHY = /no (commitment|proposal) from .+/;
 
-test("one sends a friend the moment a round failed, who plays it, steps through it and asks why", async ({
+test("a user shares a replay of a failed round, and the recipient steps through it and sees the reason", async ({
   network,
   browser,
 }) => {

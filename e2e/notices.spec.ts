@@ -71,7 +71,7 @@ const REPORTED: readonly (readonly [readonly TraceFact[], string, string, string
   [[{ type: "storage", full: true }], "This disk is almost full", "to leave room for its votes", null],
 ];
 
-test("what a validator reports of itself is said in a sentence, with at most one thing to do", async ({ network }) => {
+test("each condition that a validator reports shows a notice with at most one action", async ({ network }) => {
   const page = await network.context.newPage();
   await page.addInitScript(keepWorker);
   const ada = await network.visit(page, await network.room({ seats: 1 }), "?new");
@@ -106,7 +106,7 @@ function report(view: View): void {
   window.hear?.call(validator, new MessageEvent("message", { data: { type: "batch", snapshot: view, events: [] } }));
 }
 
-test("who cannot be reached is told from who is not there", { tag: "@long" }, async ({ network, context }) => {
+test("notices distinguish unreachable validators from closed tabs", { tag: "@long" }, async ({ network, context }) => {
   await context.addInitScript(keepLinks);
   await withoutRelay(context);
   const [ada, ben, cai, dee] = (await network.open(4)) as [Actor, Actor, Actor, Actor];
@@ -135,7 +135,7 @@ test("who cannot be reached is told from who is not there", { tag: "@long" }, as
   await expectRole(dee, "validating");
 });
 
-test("without its server a table goes on; a tab without links as well is offline", { tag: "@long" }, async ({
+test("a table runs without its server; a tab that also has no peers is offline", { tag: "@long" }, async ({
   context,
 }) => {
   await context.addInitScript(keepLinks);
@@ -158,7 +158,7 @@ test("without its server a table goes on; a tab without links as well is offline
   }
 });
 
-test("a clock that is off is said, and who comes back is told what was missed", async ({ network, context }) => {
+test("notices report clock skew, and what happened while the tab was hidden", async ({ network, context }) => {
   await context.addInitScript((aheadMs) => {
     const { now } = Date;
     window.aheadMs = aheadMs;

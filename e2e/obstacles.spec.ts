@@ -2,7 +2,7 @@ import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectTrouble, JOIN_MS } from "./actors";
 import { test } from "./ownBrowsers";
 
-test("a browser with neither WebRTC nor the relay is told so, and validates when the relay is back", async ({
+test("a tab with neither WebRTC nor the relay reports no-webrtc, and validates once the relay is back", async ({
   network,
   browser,
 }) => {
@@ -22,7 +22,7 @@ test("a browser with neither WebRTC nor the relay is told so, and validates when
   await without.close();
 });
 
-test("a page that an extension changed before it began works all the same", { tag: "@long" }, async ({
+test("a page works even if an extension changes the DOM before hydration", { tag: "@long" }, async ({
   network,
   page,
 }) => {
@@ -48,7 +48,7 @@ test("a page that an extension changed before it began works all the same", { ta
   }
 });
 
-test("a server that is gone starts no table, and the button does not wait for ever", async ({ page, context }) => {
+test("if the server is unreachable, starting a table shows an error and can be retried", async ({ page, context }) => {
   await page.goto("/");
   await page.waitForLoadState("networkidle");
   await context.setOffline(true);
@@ -59,7 +59,7 @@ test("a server that is gone starts no table, and the button does not wait for ev
   await expect(page).toHaveURL(/\/r\//, { timeout: JOIN_MS });
 });
 
-test("a browser that allows no worker, or forbids databases by throwing, is told what that means", async ({
+test("a tab reports blocked workers, and still validates if only the page's IndexedDB access throws", async ({
   network,
   browser,
 }) => {
@@ -88,7 +88,10 @@ test("a browser that allows no worker, or forbids databases by throwing, is told
   for (const context of [idle, forbidding]) await context.close();
 });
 
-test("a new name stands at one's own seat, and a link to another table joins none", async ({ network, browser }) => {
+test("the lobby shows a user's new name, and a URL with the wrong network ID joins no table", async ({
+  network,
+  browser,
+}) => {
   const ada = await network.tab(await network.room({ seats: 2 }), "?new");
   await expectRole(ada, "waiting");
   await ada.page.getByRole("button", { name: "Change your name" }).click();
@@ -105,7 +108,7 @@ test("a new name stands at one's own seat, and a link to another table joins non
   await elsewhere.close();
 });
 
-test("a page says how many practice validators it can bear, and offers no more", { tag: "@long" }, async ({
+test("the lobby offers at most 7 practice validators per page", { tag: "@long" }, async ({
   network,
 }) => {
   const ada = await network.tab(await network.room({ seats: 16 }), "?new");

@@ -11,7 +11,7 @@ const seatsStored = ({ page }: Actor) =>
 const practiceKept = ({ page }: Actor) =>
   page.evaluate(() => Object.keys(localStorage).filter((item) => item.startsWith("roundtable/practice/")).length);
 
-test("practice validators return with their page, give way to a real tab, and go with the table", async ({
+test("practice validators survive a reload, yield a seat to a real tab, and are deleted with the table", async ({
   network,
 }) => {
   const code = await network.room({ seats: 3, version: 3 });
@@ -47,7 +47,10 @@ async function submitted(actor: Actor) {
   return actor.submit(`from ${actor.name} at ${Date.now()}`);
 }
 
-test("late people get seats, and those who stay start over when too many have left", async ({ network, browser }) => {
+test("late joiners get new seats, and the remaining users start a new table when the quorum is lost", async ({
+  network,
+  browser,
+}) => {
   const [ada] = (await network.open(1, { version: 3 })) as [Actor];
   const { room } = await ada.status();
   const phone = await browser.newContext(PHONE);

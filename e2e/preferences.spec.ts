@@ -10,7 +10,7 @@ declare global {
   }
 }
 
-test("a key, a column and notifications are as somebody has set them, also after the page is loaded again", async ({
+test("settings for shortcuts, columns and notifications persist across a reload", async ({
   network,
 }) => {
   // A browser without a screen shows none, so what the page asks it for is noted.

@@ -25,7 +25,7 @@ async function expectEnded(phone: Page): Promise<void> {
   await expect(phone.getByRole("button")).toHaveCount(0);
 }
 
-test("a presenter's phone says what happens on the wall, and its button moves the lesson on", async ({
+test("a presenter's phone mirrors the narration on the screen, and advances the presentation", async ({
   network,
   browser,
 }) => {
@@ -58,7 +58,7 @@ test("a presenter's phone says what happens on the wall, and its button moves th
   await phones.close();
 });
 
-test("the phone notices a screen that closes in the middle of a step, even if its last request is lost", {
+test("the presenter's phone detects that the screen closed mid-step, even if the screen's last request is lost", {
   tag: "@long",
 }, async ({ network, browser }) => {
   const { page } = network.adopt(await network.context.newPage());

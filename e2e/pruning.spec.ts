@@ -23,7 +23,7 @@ const storedBlocks = ({ page }: Actor): Promise<number> =>
     return count;
   });
 
-test("a tab prunes and keeps voting, and a newcomer joins at an anchor and takes the seat", { tag: "@long" }, async ({
+test("a pruned tab keeps voting; a newcomer syncs recent blocks and takes its seat", { tag: "@long" }, async ({
   network,
   browser,
 }) => {

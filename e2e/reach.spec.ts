@@ -33,7 +33,7 @@ test("relayed validators return by themselves after the server is killed, and lo
   }
 });
 
-test("with RELAY=0, the lobby of two tabs without a path names that cause", async ({ context }) => {
+test("with RELAY=0 and no direct path between two tabs, the lobby says that the relay is off", async ({ context }) => {
   const server = await serveBundle(undefined, { STUN_PORT: "0", RELAY: "0" });
   try {
     await withoutUdp(context);

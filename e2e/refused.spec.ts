@@ -12,7 +12,7 @@ import { type Actor, expectBlocks, expectFinal, expectGuest, expectRole, expectT
 
 const STREAM = "ab".repeat(16);
 
-test("signaling bodies that are not what they should be get a 4xx with a code and a reason", async ({
+test("invalid signaling requests get a 4xx with a code and a reason", async ({
   network,
   baseURL,
 }) => {
@@ -79,7 +79,7 @@ test("signaling bodies that are not what they should be get a 4xx with a code an
   }
 });
 
-test("tables that are not there, or not for us, are told apart", async ({ network }) => {
+test("a tab reports an unknown room, and joins a full table as an observer", async ({ network }) => {
   const nowhere = await network.tab("ZZZZZZZZ", "?new");
   expect(await expectTrouble(nowhere, "unknown-room")).toMatchObject({ action: "home" });
   await expect(nowhere.submit("to nobody")).rejects.toThrow(/before the table has started/);
@@ -92,7 +92,9 @@ test("tables that are not there, or not for us, are told apart", async ({ networ
   for (const actor of [ada, ben, late]) await expectFinal(actor, id);
 });
 
-test("a transaction that is too large, empty or early, and an id that is none", async ({ network }) => {
+test("oversized, empty or premature transactions and malformed IDs are rejected with error codes", async ({
+  network,
+}) => {
   const code = await network.room({ seats: 2, params: { maxTxBytes: 1_024 } });
   const ada = await network.tab(code, "?new");
   await expectRole(ada, "waiting");

@@ -6,7 +6,7 @@ import { expectOneVotePerSlot } from "./votes";
 
 const table = openOneTable(2);
 
-test("while a tab reloads the others say that it is away and connecting, and not that it is cut off", async () => {
+test("while a tab reloads, a peer shows it as offline or connecting, never as unreachable", async () => {
   const [ada, ben] = (await table.begin()).actors as [Actor, Actor];
   const seat = ada.page.getByRole("button", { name: new RegExp(`^Seat ${(await ben.status()).seat}, `) });
   await expect(seat).toHaveAccessibleName(/connected/);
@@ -26,7 +26,7 @@ test("while a tab reloads the others say that it is away and connecting, and not
   expect(said).not.toContain("no link");
 });
 
-test("a copied tab finds its seat in use, watches, says so, and takes it over when the first one is closed", async () => {
+test("a duplicated tab observes while its seat is in use, and validates once the original closes", async () => {
   const { network, actors } = await table.begin();
   const [ada, ben] = actors as [Actor, Actor];
   const seat = (await ada.status()).seat;

@@ -4,7 +4,7 @@ import { JOIN_MS } from "./actors";
 import { expectAccessible } from "./axe";
 import { button, press } from "./visitor";
 
-test("the grid says who is paused and which round failed, and a press holds that round", async ({ page }) => {
+test("the rounds grid marks paused validators and failed rounds, and a click inspects a round", async ({ page }) => {
   await page.setViewportSize({ width: 1_366, height: 768 });
   await page.goto("/sandbox");
   const grid = page.getByRole("region", { name: "Rounds", exact: true });

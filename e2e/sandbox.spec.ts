@@ -11,7 +11,7 @@ const OPENS_MS = 30_000;
 const clock = (page: Page) => page.getByRole("region", { name: "Sandbox clock" });
 const digest = (page: Page) => clock(page).locator("[data-digest]").getAttribute("data-digest");
 
-test("a play that is named in the link runs to PASS", async ({ page }) => {
+test("a scenario named in the URL runs and passes", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=lab&run=committer-silent");
   const play = page.getByRole("region", { name: "Fails to commit" });
   await expect(play).toBeVisible({ timeout: OPENS_MS });
@@ -19,7 +19,7 @@ test("a play that is named in the link runs to PASS", async ({ page }) => {
   await expect(page.getByRole("region", { name: "Active faults" })).toBeHidden();
 });
 
-test("the same link makes the same moment in another browser, and every moment can be gone back to", {
+test("a sandbox URL reproduces the same state in another browser, and rewinding restores an earlier state", {
   tag: "@long",
 }, async ({ page, browser }) => {
   await page.goto("/sandbox?seats=7&seed=9&events=3000");
@@ -51,13 +51,13 @@ test("the same link makes the same moment in another browser, and every moment c
   expect((await other.getByRole("main").boundingBox())?.height).toBeGreaterThan(400);
 });
 
-test("a link with mistakes says what was taken instead", async ({ page }) => {
+test("for invalid URL parameters, the sandbox shows the values that it uses instead", async ({ page }) => {
   await page.goto("/sandbox?seats=99&preset=slow");
   await expect(clock(page).getByText(/using 64/)).toBeVisible({ timeout: OPENS_MS });
   await expect(clock(page).getByText(/using steady/)).toBeVisible();
 });
 
-test("a sandbox offers no table to share and no network to leave: there is none", async ({ page }) => {
+test("the sandbox has no Share or Leave controls", async ({ page }) => {
   await page.goto("/sandbox");
   const self = page.getByRole("button", { name: /^You:/ });
   await expect(self).toBeVisible({ timeout: OPENS_MS });
@@ -75,7 +75,7 @@ test("a sandbox offers no table to share and no network to leave: there is none"
   await expect(page.getByRole("list", { name: "Joining" })).toHaveCount(0);
 });
 
-test("a table with nothing to order says that it is idle, and leaves idle mode by a button", async ({ page }) => {
+test("a table without transactions shows idle mode, and a button ends idle mode", async ({ page }) => {
   await page.goto("/sandbox");
   await page.getByRole("switch", { name: "Sample payments", checked: true }).click({ timeout: OPENS_MS });
   const speed = clock(page).getByRole("combobox", { name: "Speed" });
@@ -133,7 +133,7 @@ for (const [signal, hidden] of [
     await expect(slide(0)).toContainText("no proposal from", { timeout: 60_000 });
   });
 
-test("a frame that blocks the server's scripts says what to change", async ({ page, baseURL }) => {
+test("an iframe whose sandbox attribute blocks scripts shows what to allow", async ({ page, baseURL }) => {
   const outcomes = {
     "": /needs JavaScript/,
     "allow-scripts": /Add allow-same-origin/,
@@ -148,7 +148,7 @@ test("a frame that blocks the server's scripts says what to change", async ({ pa
   }
 });
 
-test("another site can frame the sandbox, which then leads to no other page; those refuse a frame", async ({
+test("another site can embed the sandbox, which hides its links to other pages, but not the replay page", async ({
   page,
   baseURL,
 }) => {

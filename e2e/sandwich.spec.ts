@@ -66,7 +66,9 @@ async function expectStory(page: Page): Promise<void> {
   await expect(sealed.getByRole("definition")).toHaveText(["909 tokens", "909 tokens", "0 tokens", "0 coins"]);
 }
 
-test("the Lab shows the loss and the full price, twice on one table", { tag: "@long" }, async ({ network }) => {
+test("the Lab's sandwich scenario shows a loss only without sealing, in two runs", { tag: "@long" }, async ({
+  network,
+}) => {
   const ada = await network.tab(await network.room({ seats: 4, params: { sealedMax: 8 } }), "?new");
   await ada.page.getByRole("button", { name: /practice/i }).click();
   await expect
@@ -80,12 +82,12 @@ test("the Lab shows the loss and the full price, twice on one table", { tag: "@l
   }
 });
 
-test("the sandbox shows the same", { tag: "@long" }, async ({ page }) => {
+test("the sandwich scenario also passes in the sandbox", { tag: "@long" }, async ({ page }) => {
   await page.goto("/sandbox?v=lab&preset=fast&run=sandwich");
   await expectStory(page);
 });
 
-test("on the Ethereum chain the replay of a skipped swap fails, and only this story loads the engine", {
+test("replaying a skipped sealed swap fails on the Ethereum chain, and only that scenario loads the EVM", {
   tag: "@long",
 }, async ({ page, context }) => {
   const scripts: Promise<string>[] = [];

@@ -142,7 +142,10 @@ async function showTransaction(page: Page, id: string): Promise<void> {
     .click();
 }
 
-test("a table that starts early with one seat has no sealing, and says why", async ({ page, network }) => {
+test("a table that starts with one seat disables sealed transactions, and the page says why", async ({
+  page,
+  network,
+}) => {
   const ada = await startFromForm(network, page);
   await expect(page.getByText("With so few seats, the table has no sealed transactions.")).toBeVisible();
   await page.getByRole("button", { name: "Start now with 1 seat" }).click();

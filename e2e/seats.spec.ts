@@ -2,7 +2,7 @@
 import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectFinal, expectRole, openView, test } from "./actors";
 
-test("who leaves for good gives the seat to somebody who waited, and the chain goes on", async ({
+test("a validator that leaves permanently hands its seat to a waiting observer, and the chain continues", async ({
   network,
   browser,
 }) => {
@@ -23,7 +23,7 @@ test("who leaves for good gives the seat to somebody who waited, and the chain g
   await expectFinal(ada, (await ben.submit("by the second one")).id);
 });
 
-test("a validator that hands over says that it waits for its pending transaction, until that is final", async ({
+test("a seat handover is shown as waiting until the validator's pending transaction is final", async ({
   network,
   browser,
 }) => {

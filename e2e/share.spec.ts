@@ -16,7 +16,9 @@ async function startTable(page: Page, origin = ""): Promise<void> {
   await expect(qrCode(page)).toBeVisible({ timeout: OPENS_MS });
 }
 
-test("a host on loopback gives the lobby a tunnel's address, which outlasts a reload", async ({ page }) => {
+test("a host on localhost enters a tunnel URL for the lobby's QR code, and the URL survives a reload", async ({
+  page,
+}) => {
   await startTable(page);
   const field = page.getByLabel("The tunnel's address");
   await page.getByRole("button", { name: "Use a tunnel" }).click();
@@ -34,7 +36,7 @@ test("a host on loopback gives the lobby a tunnel's address, which outlasts a re
   await expect(qrCode(page)).not.toHaveAccessibleName(/table\.example/);
 });
 
-test("behind a tunnel that rewrites headers and holds streams back, the host sees a guest", async ({
+test("behind a tunnel that rewrites headers and buffers streams, the host sees a guest join", async ({
   page,
   browser,
   baseURL,

@@ -39,7 +39,7 @@ test.beforeEach(async ({ context, baseURL, request }) => {
   setting = { context, origin, room };
 });
 
-test("eight tabs of one browser share one stream, and hear of each other", async () => {
+test("eight tabs of one browser share one signaling stream, and discover each other", async () => {
   const tabs: Tab[] = [];
   for (let n = 0; n < 8; n++) tabs.push(await joined(await openTab(`Tab ${n}`)));
   expect(new Set(tabs.map((tab) => tab.stream())).size).toBe(1);
@@ -69,7 +69,7 @@ test("tabs of one browser find each other with the server out of reach", async (
   await expect.poll(() => dialMessages(ben)).toEqual([{ type: "envelope", envelope: dialMessage, path: "local" }]);
 });
 
-test("a tab that dies is missed at once: by the tabs next door and by the server", async () => {
+test("the server and the browser's other tabs detect a closed tab", async () => {
   const [ada, ben] = [await joined(await openTab("Ada")), await joined(await openTab("Ben"))];
   await expect.poll(() => names(ada)).toEqual(["Ben"]);
   await ben.page.close();
@@ -77,7 +77,7 @@ test("a tab that dies is missed at once: by the tabs next door and by the server
   await expect.poll(async () => (await look()).seats).toEqual([ada.person.seatKey]);
 });
 
-test("bodies that mean no good get a reason, never a 500", async ({ request }) => {
+test("malformed request bodies get a 400 or 413 problem response, never a 500", async ({ request }) => {
   const code = setting.room.code;
   const bodies = ["", "{", "[[[[", '{"__proto__":1}', '{"stream":1e999}', "\u0000", "x".repeat(70_000)];
   for (const path of ["/api/rooms", `/api/rooms/${code}/join`, `/api/rooms/${code}/signal`]) {

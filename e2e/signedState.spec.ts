@@ -56,7 +56,9 @@ test("practice validators sign states, also while the tab's own validator is pau
   await expect(signers(ada).filter({ hasText: /signed$/ })).toHaveCount(4, PATIENT);
 });
 
-test("a late tab loads a snapshot, and the history on demand; a tab without room refuses", async ({ network }) => {
+test("a late tab loads a snapshot, and the history on demand; a tab short of storage refuses to load", async ({
+  network,
+}) => {
   const [ada] = (await network.open(1, { params: SIGNED })) as [Actor];
   const payments = await paymentsOn(ada, SIGNED);
   for (const account of [0, 1, 2] as const) {
@@ -103,7 +105,7 @@ test("a late tab loads a snapshot, and the history on demand; a tab without room
   await expect(alarm(cai, "This tab cannot run the Ethereum chain")).toBeVisible(PATIENT);
 });
 
-test("E20: tabs change to the second rules without a reload, prune, and let a late tab join", async ({ network }) => {
+test("E20: tabs switch to evm.rules 2 without a reload, prune, and let a late tab join", async ({ network }) => {
   const params = { evm: { ...EVM.evm, faucet: false }, dedupWindow: WINDOW };
   const [ada] = (await network.open(1, { params })) as [Actor];
   await openView(ada.page, "Ethereum");
@@ -127,7 +129,7 @@ test("E20: tabs change to the second rules without a reload, prune, and let a la
   await expectHeadCertified(ben);
 });
 
-test("a tab with a wrong state loads the certified one, and a seat with a wrong state is named", async ({
+test("a diverged observer loads the certified state, and a diverged validator is reported", async ({
   network,
 }) => {
   const [ada, ben] = (await network.open(2, { params: SIGNED })) as [Actor, Actor];

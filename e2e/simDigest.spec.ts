@@ -10,7 +10,7 @@ const SEEDS = [3, 4, 6, 10, 13];
 /** That a page runs a script of ours as a worker is this test's doing, whatever the page's own policy is. */
 test.use({ bypassCSP: true });
 
-test("the digests of some seeds are equal in Node and in Chromium", { tag: "@long" }, async ({ page }) => {
+test("seeded simulator runs give the same digests in Node and in Chromium", { tag: "@long" }, async ({ page }) => {
   const dials = SEEDS.map((seed) => dialsOf(seed));
   expect(new Set(dials.map(({ network }) => network.delay.kind)).size).toBe(4);
   expect(new Set(dials.map(({ tier }) => tier)).size).toBe(2);

@@ -2,7 +2,7 @@
 import { expect } from "@playwright/test";
 import { type Actor, test } from "./actors";
 
-test("it stands still under a pointer, goes on when it leaves, and is gone through by arrow keys", async ({
+test("the block strip pauses while hovered, resumes afterwards, and supports arrow keys", async ({
   network,
 }) => {
   const [{ page }] = (await network.open(1)) as [Actor];

@@ -26,7 +26,7 @@ declare global {
   }
 }
 
-test("pages load without violating their policy, isolated from other sites, each with a nonce of its own", async ({
+test("pages load cross-origin isolated, with a fresh nonce and no CSP violation", async ({
   page,
   request,
 }) => {
@@ -47,7 +47,7 @@ test("pages load without violating their policy, isolated from other sites, each
   expect(nonces).not.toContain("");
 });
 
-test("markup that somebody got into the page runs nothing", async ({ page }) => {
+test("the CSP blocks scripts in injected markup", async ({ page }) => {
   const complaints = await watch(page);
   await page.route("/", async (route) => {
     const response = await route.fetch();
@@ -67,7 +67,7 @@ test("markup that somebody got into the page runs nothing", async ({ page }) => 
   expect(await page.evaluate(() => window.injected)).toBe(undefined);
 });
 
-test("a script of ours that handles a string carelessly is stopped", async ({ page }) => {
+test("Trusted Types block raw HTML, inline code and foreign script URLs", async ({ page }) => {
   await page.goto("/");
   const outcomes = await page.evaluate(() => {
     const attempts: Record<string, () => void> = {
@@ -103,7 +103,7 @@ test("a script of ours that handles a string carelessly is stopped", async ({ pa
   ]);
 });
 
-test("no other site may frame a page of ours", async ({ page, baseURL }) => {
+test("another site cannot embed the landing page in an iframe", async ({ page, baseURL }) => {
   await page.route("http://127.0.0.1:1/", (route) =>
     route.fulfill({
       contentType: "text/html",
@@ -117,7 +117,7 @@ test("no other site may frame a page of ours", async ({ page, baseURL }) => {
   await expect.poll(() => ours?.url()).toBe("chrome-error://chromewebdata/");
 });
 
-test("every response carries the headers that make it safe: pages, data, files, errors", async ({ request }) => {
+test("pages, API responses, files and errors all carry the security headers", async ({ request }) => {
   for (const path of ["/", "/api/health", "/stream.js", "/icon.svg", "/api/rooms/NOWHERE0", "/nowhere", "/%ff"]) {
     const headers = (await request.get(path)).headers();
     expect(headers, path).toMatchObject({
@@ -134,7 +134,7 @@ test("every response carries the headers that make it safe: pages, data, files, 
   }
 });
 
-test("what is written into a connection byte by byte is refused with a problem document, never with a 500", async ({
+test("malformed raw HTTP requests get a 4xx problem response or a closed connection, never a 500", async ({
   baseURL,
 }) => {
   const { port } = new URL(baseURL ?? "");

@@ -6,10 +6,10 @@ import { runInPage } from "./pageProgram";
 
 const CHECKER = "e2e/checker.page.ts";
 
-test.describe("at a table of one", () => {
+test.describe("on a table with one validator", () => {
   const table = openOneTable(1);
 
-  test("a proof in which one bit is different proves nothing", async () => {
+  test("a proof with one flipped bit fails verification", async () => {
     const [ada] = (await table.begin()).actors as [Actor];
     const { id } = await ada.submit("a bit");
     await expectFinal(ada, id);
@@ -32,7 +32,7 @@ test.describe("at a table of one", () => {
     expect(accepted).toEqual([]);
   });
 
-  test("a key pressed twice sends once, and what is typed while it is sent stays", async () => {
+  test("a double submit sends one transaction, and keeps text that is typed meanwhile", async () => {
     const { actors, height } = await table.begin();
     const [ada] = actors as [Actor];
     const field = ada.page.getByRole("textbox", { name: "A transaction" });
@@ -52,7 +52,7 @@ test.describe("at a table of one", () => {
     await expect.poll(async () => (await ordered()).length).toBe(2);
   });
 
-  test("a file that is dropped beside its place is checked there and then, and the table stays", async () => {
+  test("a file dropped outside the drop zone is checked without leaving the page", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     await expect(page.getByRole("navigation", { name: "Views" })).toBeVisible();
     const drop = (name: string, text: string) =>

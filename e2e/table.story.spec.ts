@@ -5,7 +5,9 @@ import { runInPage } from "./pageProgram";
 
 const CHECKER = "e2e/checker.page.ts";
 
-test("four tabs join, start, finalize typed transactions in one order, and prove it", async ({ network }) => {
+test("four tabs start a table, finalize transactions in the same order, and verify inclusion proofs", async ({
+  network,
+}) => {
   const actors = await network.open(4);
   const [ada, ben, cai, dee] = actors as [Actor, Actor, Actor, Actor];
   const sent = await Promise.all([ada.submit("one"), ben.submit("two"), cai.submit("three"), dee.submit("four")]);

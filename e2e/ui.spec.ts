@@ -10,7 +10,7 @@ const FAILED_ROUND_MS = 60_000;
 /** More stops than any of our pages has. */
 const TAB_STOPS_MAX = 120;
 
-test("from the landing page to a running table: links, one click each, and practice validators for the rest", async ({
+test("a user starts a table from the landing page, adds tabs, and fills it with practice validators", async ({
   page,
   context,
   network,
@@ -53,10 +53,10 @@ test("from the landing page to a running table: links, one click each, and pract
   await expect(start.getByRole("link", { name: "Open another validator at Tea" })).toBeHidden();
 });
 
-test.describe("at a table of four", () => {
+test.describe("on a table with four validators", () => {
   const table = openOneTable(4, { preset: "live" });
 
-  test("what moves on the ring is painted, and stands still when the view is frozen", async () => {
+  test("the validator ring animates, and stops when the view is frozen", async () => {
     const [{ page }, ...others] = (await table.begin()).actors as [Actor, ...Actor[]];
     const first = await painted(page);
     await expect.poll(() => painted(page)).not.toBe(first);
@@ -72,7 +72,7 @@ test.describe("at a table of four", () => {
     await page.getByRole("button", { name: "Go live" }).click();
   });
 
-  test("pausing by the button shows a frame, others say why their round failed, and leaving is something else", async () => {
+  test("Pause marks the tab as paused and peers explain its failed round; Leave exits the table", async () => {
     const [ada, , , dee] = (await table.begin()).actors as [Actor, Actor, Actor, Actor];
     const { page } = dee;
     await page.bringToFront();
@@ -111,7 +111,7 @@ test.describe("at a table of four", () => {
     await expectBlocks(dee, 1);
   });
 
-  test("a typed transaction becomes final, and its certificate names who is missing: by keyboard alone", async () => {
+  test("by keyboard alone, a user submits a transaction and sees which validators signed its block", async () => {
     const [ada] = (await table.begin()).actors as [Actor];
     const { page } = ada;
     await page.bringToFront();
@@ -156,7 +156,7 @@ async function painted(page: Page): Promise<string> {
   return read();
 }
 
-test("a page that the browser kept and shows again sits down anew", { tag: "@long" }, async ({ network }) => {
+test("a page restored from the back/forward cache validates again", { tag: "@long" }, async ({ network }) => {
   const [ada, ben] = (await network.open(2, { preset: "live" })) as [Actor, Actor];
   await ada.page.evaluate(() => {
     window.dispatchEvent(new PageTransitionEvent("pagehide", { persisted: true }));
@@ -166,7 +166,7 @@ test("a page that the browser kept and shows again sits down anew", { tag: "@lon
   await expectBlocks(ben, 2);
 });
 
-test.describe("at a table of one", () => {
+test.describe("on a table with one validator", () => {
   const table = openOneTable(1, { preset: "fast" });
 
   test("with reduced motion nothing moves while blocks become final", async () => {
@@ -187,7 +187,7 @@ test.describe("at a table of one", () => {
     expect(await moving).toBe(0);
   });
 
-  test("freezing the view stops the picture and not the validator", async () => {
+  test("freezing the view stops rendering, while the validator keeps running", async () => {
     const [ada] = (await table.begin()).actors as [Actor];
     const { page } = ada;
     // The page draws a block a beat after its validator has it.
@@ -203,7 +203,7 @@ test.describe("at a table of one", () => {
     await expect(newestCube(page)).not.toHaveAttribute("aria-label", drawn ?? "");
   });
 
-  test("keys are what they write, whatever a keyboard's layout makes one hold down for it", async () => {
+  test("shortcuts work on keyboard layouts that need Shift or have no Latin letters", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     const press = (key: string, code: string, shiftKey = false) =>
       page.evaluate(
@@ -228,7 +228,7 @@ test.describe("at a table of one", () => {
     await expect(page).not.toHaveURL(/sel=/);
   });
 
-  test("every action is in the palette, and single keys can be switched off", async () => {
+  test("the command palette runs an action, and still opens with single-key shortcuts disabled", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     await page.keyboard.press("Control+k");
     const palette = page.getByRole("dialog", { name: "All actions" });
@@ -245,7 +245,7 @@ test.describe("at a table of one", () => {
     await page.keyboard.press("Escape");
   });
 
-  test("on a phone the views are within reach of a thumb, and nothing scrolls sideways", async () => {
+  test("on a phone the navigation has 44 px touch targets, and nothing scrolls sideways", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     const tabs = page.getByRole("navigation", { name: "Views" }).getByRole("button");
     await tabs.filter({ hasText: "Live" }).click();

@@ -12,13 +12,13 @@ const folder = process.env.ROUNDTABLE_VECTORS ?? "";
 /** That a page runs a script of ours as a worker is this test's doing, whatever the page's own policy is. */
 test.use({ bypassCSP: true });
 
-test("the vectors of RFC 8032 and RFC 9381 in Node and in Chromium", async ({ page }) => {
+test("the test vectors of RFC 8032 and RFC 9381 pass in Node and in Chromium", async ({ page }) => {
   const inNode = await rfcVerdicts(globalThis.crypto.subtle);
   expect(wrongVerdicts(inNode)).toEqual([]);
   expect(await inChromium(page, null)).toEqual(inNode);
 });
 
-test("all published vector files in Node and in Chromium", async ({ page }) => {
+test("all published test vector files pass in Node and in Chromium", async ({ page }) => {
   // biome-ignore lint/suspicious/noSkippedTests: the vectors stay outside the project, and may be absent.
   test.skip(folder === "", "ROUNDTABLE_VECTORS is not set");
   const files = readFiles();

@@ -29,10 +29,10 @@ async function openBlockOf(actor: Actor, text: string): Promise<number> {
   return height;
 }
 
-test.describe("at a table of two", () => {
+test.describe("on a table with two validators", () => {
   const table = openOneTable(2);
 
-  test("a block, and that the log only grew, is verified in the tab, and not when a bit is different", async () => {
+  test("a tab verifies a block and the log's consistency proof, and rejects a tampered block", async () => {
     const [ada, ben] = (await table.begin()).actors as [Actor, Actor];
     const { page } = ada;
     await openBlockOf(ada, "to be verified");
@@ -68,7 +68,10 @@ test.describe("at a table of two", () => {
     await expect(growth.getByRole("listitem").last()).toContainText("prefix of the newer one");
   });
 
-  test("a proof is drawn, spoiled, taken away, and checked by a stranger", async ({ network, browser }) => {
+  test("an inclusion proof is shown, fails if tampered with, and verifies in a tab of another table", async ({
+    network,
+    browser,
+  }) => {
     const [ada, ben] = (await table.begin()).actors as [Actor, Actor];
     await expectFinal(ada, (await ben.submit("before it")).id);
     await openBlockOf(ada, "to be proven");
@@ -114,7 +117,7 @@ test.describe("at a table of two", () => {
     await elsewhere.close();
   });
 
-  test("load becomes final, and what is typed is followed to its block", async () => {
+  test("the Pool view tracks a typed transaction to its block, and generated load is finalized", async () => {
     const [ada, ben] = (await table.begin()).actors as [Actor, Actor];
     const { page } = ada;
     await openView(page, "Pool");
@@ -150,7 +153,7 @@ test.describe("at a table of two", () => {
   });
 });
 
-test("a transaction is found by a word of it, read, proven, and gone back from; a block opens beside", async ({
+test("a user searches for a transaction, verifies its proof, goes back, and opens a block in a new tab", async ({
   network,
 }) => {
   const [ada] = (await network.open(1)) as [Actor];
@@ -197,7 +200,7 @@ test("a transaction is found by a word of it, read, proven, and gone back from; 
   expect((await ada.status()).role).toBe("validating");
 });
 
-test("going back by the browser leads to the view before, not away from the table, and the address keeps to what is drawn", {
+test("the browser's Back button returns to the previous view, and the URL matches the displayed state", {
   tag: "@long",
 }, async ({ network }) => {
   const [ada] = (await network.open(1, { preset: "live" })) as [Actor];
@@ -223,7 +226,7 @@ test("going back by the browser leads to the view before, not away from the tabl
   await expectBlocks(ada, 1);
 });
 
-test("every view can be used by everybody, and a frozen one stands still", async ({ network }) => {
+test("views pass the accessibility checks, and a frozen view does not update", async ({ network }) => {
   // One seat is enough to look at.
   const [ada] = (await network.open(1)) as [Actor];
   const { page } = ada;

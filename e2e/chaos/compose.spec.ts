@@ -88,7 +88,7 @@ async function finalize(table: string, text: string): Promise<unknown> {
   return state();
 }
 
-test("the services start a table, resume it, and run it without the server", async () => {
+test("the Compose services start a table, resume it, and run it without the web server", async () => {
   const host = await createHost();
   try {
     await host.up("server");

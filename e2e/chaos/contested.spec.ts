@@ -7,7 +7,7 @@ import { runInPage } from "@/e2e/pageProgram";
 
 const SLOTS = 10_000;
 
-test(`two tabs with one key contest ${SLOTS} slots, nullify against finality among them: one winner each`, async ({
+test(`two tabs with one key race to sign conflicting votes in ${SLOTS} slots, and one vote wins per slot`, async ({
   context,
 }) => {
   test.setTimeout(300_000);

@@ -12,7 +12,7 @@ const DRAWN_MS = 60_000;
 /** What a quiet machine needs at most; a busy one is not judged by the test, its figure is printed. */
 const SHOWN_MS = 2_000;
 
-test("evidence of two proposals is at every honest tab, exported, and both signatures hold", async ({
+test("every honest tab gets evidence of a double proposal, and both exported signatures verify", async ({
   network,
 }, info) => {
   const code = await network.room({ seats: 4 });

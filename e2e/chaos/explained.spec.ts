@@ -39,7 +39,9 @@ async function replay(page: Page, path: string): Promise<void> {
   await page.getByLabel("Trace file").setInputFiles(path);
 }
 
-test("a failed round is explained, gone back to, exported, and decided again elsewhere", async ({ network }, info) => {
+test("a user inspects a failed round, rewinds to it, exports the trace and replays it on another page", async ({
+  network,
+}, info) => {
   const actors = await network.open(4);
   const [ada, , , dee] = actors as [Actor, Actor, Actor, Actor];
   await expectBlocks(ada, 1);

@@ -3,7 +3,7 @@ import { expect } from "@playwright/test";
 import { type Actor, expectFinal, test } from "@/e2e/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-test("a pool that is full refuses more, and everything it accepted becomes final", async ({ network }) => {
+test("a full mempool rejects new transactions, and all accepted ones are finalized", async ({ network }) => {
   const [ada, ben] = (await network.open(2)) as [Actor, Actor];
   await ben.pause();
   const { accepted, refused } = await ada.page.evaluate(fillPool);

@@ -4,7 +4,7 @@ import { test } from "@/e2e/actors";
 import { expectValidating, READY_MS, startGateway, startHeadless } from "@/e2e/processes";
 import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
 
-test("a table that is open to programs takes their transactions at the web server's address", async ({
+test("a table with the HTTP API enabled accepts transactions at the web server's address", async ({
   network: { room },
   baseURL,
   workspace,
@@ -27,7 +27,7 @@ test("a table that is open to programs takes their transactions at the web serve
   await expect.poll(async () => (await state()).type).toBe("final");
 });
 
-test("whoever was told that a transaction is accepted finds it final once, though the gateway is killed twice", async ({
+test("every accepted transaction is finalized exactly once, although the gateway is killed twice", async ({
   network: { room },
   baseURL,
   workspace,
@@ -54,7 +54,7 @@ test("whoever was told that a transaction is accepted finds it final once, thoug
   await expect.poll(missing, { timeout: READY_MS }).toBe(0);
 });
 
-test("a gateway serves the chain that its link names, and no other", async ({
+test("a gateway serves blocks only if the chain matches the checkpoint in its table URL", async ({
   network: { room },
   baseURL,
   workspace,

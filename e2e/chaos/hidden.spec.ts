@@ -39,7 +39,7 @@ const table = shareTable(async ({ origin, startBrowser }) => {
   return { network, actors, idle };
 });
 
-test("three of four tabs are hidden and held back for long: none is missed, and all that is submitted is final", async () => {
+test("with three of four tabs hidden for a long time, no peer disconnects and transactions finalize", async () => {
   const { network, actors } = table();
   const [ada, , , dee] = actors as [Actor, Actor, Actor, Actor];
   const inSight = await Promise.all(actors.map(({ page }) => page.evaluate(() => document.visibilityState)));
@@ -62,7 +62,7 @@ test("three of four tabs are hidden and held back for long: none is missed, and 
   expect(network.mishaps).toEqual([]);
 });
 
-test("with three of four tabs hidden and held back, blocks go on", async () => {
+test("blocks are finalized while three of four tabs are hidden and throttled", async () => {
   const { network, actors, idle } = table();
   const [ada] = actors as [Actor];
   // Transactions of an earlier test are final at or below this height.

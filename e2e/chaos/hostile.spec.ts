@@ -18,7 +18,7 @@ import type { DeedName } from "./hostile/deeds";
  */
 const LIES: readonly { readonly what: string; readonly deeds: readonly (readonly [DeedName, string | null])[] }[] = [
   {
-    what: "claims heights that nobody has",
+    what: "claims heights that do not exist",
     deeds: [
       ["claim a height", "malformed"],
       ["prove a height", null],
@@ -39,7 +39,7 @@ const LIES: readonly { readonly what: string; readonly deeds: readonly (readonly
 const BEHIND_MAX = 100;
 
 for (const { what, deeds } of LIES)
-  test(`a seat that ${what} is refused by each of the others, named where it can be proven, and nobody's tip moves for it`, async ({
+  test(`a validator that ${what} misleads no peer, and is blamed where the lie is provable`, async ({
     table,
   }) => {
     const { honest, mallory, liar } = table;
@@ -58,7 +58,7 @@ for (const { what, deeds } of LIES)
     }
   });
 
-test("a seat that puts real signatures under another block, or serves such blocks, is named, and whoever it told them catches up elsewhere", async ({
+test("a validator that reuses signatures for a forged block is blamed, and its victim syncs from others", async ({
   table,
 }) => {
   const { honest, mallory, liar } = table;
@@ -82,7 +82,7 @@ test("a seat that puts real signatures under another block, or serves such block
   await expectAllWell(table, await submitted(honest, "with the true chain"));
 });
 
-test("a seat that floods the others is read as fast as it may be and no faster, is named, and finality goes on meanwhile", async ({
+test("a validator that floods its peers is rate-limited and reported, and blocks are still finalized", async ({
   table,
 }) => {
   const { honest, mallory, liar } = table;
@@ -119,12 +119,12 @@ const BODY_CHARS = 60_000;
 const QUEUES_BYTES_MAX = Object.values(LANES).reduce((sum, { queueBytesMax }) => sum + queueBytesMax, 0);
 
 const DEAF: readonly (readonly [string, "read nothing" | "SIGSTOP", LinkDownCode])[] = [
-  ["answers, and deals with nothing that it is sent,", "read nothing", "slow"],
-  ["stands still", "SIGSTOP", "silent"],
+  ["stays connected but processes no messages", "read nothing", "slow"],
+  ["is suspended by SIGSTOP", "SIGSTOP", "silent"],
 ];
 
 for (const [what, how, code] of DEAF)
-  test(`a seat that ${what} loses its links for it, and what waits for it is bounded`, async ({ table }) => {
+  test(`a validator that ${what} is disconnected, and its peer's send queue stays bounded`, async ({ table }) => {
     const { honest, mallory, liar } = table;
     const [ada] = honest;
     if (how === "SIGSTOP") mallory.signal(how);

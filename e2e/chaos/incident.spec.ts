@@ -8,7 +8,7 @@ import { bar, replay } from "@/e2e/replay";
 /** Deciding some thousand steps again on a machine that does other things as well. */
 const PROOF_MS = 60_000;
 
-test("a tab's trace is decided again by another browser, to the same digest", async ({
+test("another browser replays a tab's trace to the same digest", async ({
   network,
   startBrowser,
   baseURL,
@@ -34,7 +34,7 @@ test("a tab's trace is decided again by another browser, to the same digest", as
   await expect(bar(other)).toContainText(`digest ${digest}`);
 });
 
-test("the same link makes the same moment of a sandbox in another browser", async ({ page, startBrowser, baseURL }) => {
+test("a sandbox URL reproduces the same state in another browser", async ({ page, startBrowser, baseURL }) => {
   const deeds = JSON.stringify([
     [300, 1_000, { type: "inject", seat: 1, fault: { type: "withhold", what: "proposal", rounds: null } }],
     [700, 2_400, { type: "submit", seat: 2, text: "hello" }],

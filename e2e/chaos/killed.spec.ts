@@ -8,7 +8,7 @@ import type { RoundtableApi } from "@/lib/validator/session/api";
 
 type Counted = Extract<TraceEvent, { type: "counted" }>;
 
-test("the browser is killed in the middle of a round, and three of four tabs are opened again", async ({
+test("after the browser is killed mid-round, three of four reopened tabs resume the chain", async ({
   startBrowser,
   baseURL,
 }) => {
@@ -37,7 +37,7 @@ test("the browser is killed in the middle of a round, and three of four tabs are
   expect([...network.mishaps, ...again.mishaps]).toEqual([]);
 });
 
-test("a tab that sleeps while the table is starting loses its seat, and sits down again when it wakes", async ({
+test("a tab that is suspended while the table starts loses its seat, and rejoins when it resumes", async ({
   network,
   startBrowser,
   baseURL,

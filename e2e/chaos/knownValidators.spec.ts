@@ -35,7 +35,7 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => installed.remove());
 
-test("the only validator of a table rotates its key, although the table is too small for lost memory", async () => {
+test("a sole validator rotates its key, although its table is too small to recover from a lost store", async () => {
   for (const name of ["old", "new"]) await createKey(name);
   await command("genesis", "small.json", "--validator", `old=${identities.get("old")}`, "--preset", "fast");
   validator("old", "--genesis", "small.json");
@@ -48,7 +48,7 @@ test("the only validator of a table rotates its key, although the table is too s
   await Promise.all(["old", "new"].map(stop));
 });
 
-test("four operators found a table that refuses a fifth validator", async () => {
+test("four operators start a table from a genesis file, and a fifth validator is rejected", async () => {
   await Promise.all([...FOUNDERS, "eve", "gateway", "unlisted", LONG].map(createKey));
   const founders = FOUNDERS.flatMap((name) => ["--validator", `${name}=${identities.get(name)}`]);
   const rules = ["--submitter", identities.get("gateway") ?? "", "--param", `dedupWindow=${WINDOW}`];
@@ -80,13 +80,13 @@ test("only the gateway with the listed key can submit", async () => {
   await logReaches(BATCH);
 });
 
-test("a crashed child restarts with the encrypted key", async () => {
+test("a validator's crashed child process restarts with the encrypted key", async () => {
   process.kill(Number.parseInt(read("cleo", "lock"), 10), "SIGKILL");
   await expect.poll(() => at("cleo").warnings()).toContain("crash");
   await expect.poll(() => seatOf("cleo")).toBe(2);
 });
 
-test("a restored key with an empty folder takes the lost-memory path, after its peers have pruned", async () => {
+test("a validator with a restored key and no data recovers and votes, after its peers have pruned", async () => {
   await logReaches(2 * WINDOW);
   await loseFolder("dan");
   const dan = validator("dan");
@@ -94,7 +94,7 @@ test("a restored key with an empty folder takes the lost-memory path, after its 
   await votes(3);
 });
 
-test("three operators give a dead member's seat to a newcomer", async () => {
+test("three operators give a stopped validator's seat to a newcomer", async () => {
   await stop("dan");
   const eve = validator("eve", "--watch");
   await expect.poll(() => eve.of("block").length).toBeGreaterThan(0);

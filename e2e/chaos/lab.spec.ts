@@ -26,7 +26,7 @@ const openLab = (page: Page) =>
 test.describe("at a table with practice validators", () => {
   const table = shareTable(({ network }) => withPractice(network));
 
-  test("a play begun by its button is told, ticked off and passes; its fault is a chip, its failed round explained", async () => {
+  test("a scenario started by its button is narrated, passes, and explains its failed round", async () => {
     const { page } = table();
     await openLab(page);
     await page.getByRole("button", { name: "Run: Fails to commit" }).click();
@@ -47,7 +47,7 @@ test.describe("at a table with practice validators", () => {
     await expect(page.getByRole("button", { name: "Run: Happy path" })).toBeVisible();
   });
 
-  test("a spectator decides when it goes on; a reload in the middle ends it and leaves no fault", async () => {
+  test("with Auto off a scenario waits for Next; a reload ends a scenario and clears its faults", async () => {
     const ada = table();
     const { page } = ada;
     await openLab(page);
@@ -72,7 +72,7 @@ test.describe("at a table with practice validators", () => {
   });
 });
 
-test("what cannot be played says why, and offers the nearest that can", async ({ network, page }) => {
+test("if a scenario cannot run, the Lab says why and offers an alternative", async ({ network, page }) => {
   // Alone at a table of one: no other validator in this page.
   const [ada] = (await network.open(1)) as [Actor];
   await openLab(ada.page);

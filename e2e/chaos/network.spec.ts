@@ -12,7 +12,7 @@ const HALF_LOSS = 1;
 const REDRAWN_MS = 200;
 const SEED = 20_221_122;
 
-test("over 150 ± 50 ms and 2 % loss blocks go on, nothing is lost, and nobody is blamed", async ({
+test("with 150 ± 50 ms latency and 2 % packet loss, all transactions finalize without a double vote", async ({
   network,
   context,
 }) => {

@@ -25,7 +25,7 @@ import { expectOneVotePerSlot } from "@/e2e/votes";
 import { withoutRelay, withoutUdp } from "@/e2e/walls";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-test("a seat that has neither UDP nor WebSockets is told so, and the others go on without it", async ({
+test("a tab with neither UDP nor WebSockets reports no-route, and the other validators keep finalizing", async ({
   network,
   browser,
 }) => {
@@ -40,7 +40,7 @@ test("a seat that has neither UDP nor WebSockets is told so, and the others go o
   await walled.close();
 });
 
-test("a full disk refuses transactions; without room for votes the seat stops; nothing accepted is lost", async ({
+test("on a full disk a validator rejects transactions, then stops voting, and loses no accepted one", async ({
   network,
   startBrowser,
   baseURL,
@@ -91,7 +91,7 @@ test("a full disk refuses transactions; without room for votes the seat stops; n
   await expectOneVotePerSlot([...actors, dee]);
 });
 
-test("where storage is forbidden a tab cannot vote, says so, and can watch", async ({
+test("if the browser blocks storage, a tab reports that it cannot validate, but can still observe", async ({
   network,
   startBrowser,
   baseURL,
@@ -110,7 +110,7 @@ test("where storage is forbidden a tab cannot vote, says so, and can watch", asy
   await expectFinal(guest, id);
 });
 
-test("a neighbour whose bytes arrive changed is dropped and named, and nobody else is", async ({
+test("validators disconnect a peer whose messages arrive corrupted, and no other peer", async ({
   network,
   browser,
 }) => {

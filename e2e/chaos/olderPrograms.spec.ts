@@ -23,7 +23,7 @@ async function openTable(site: TestSite, about: { readonly version?: number }) {
 }
 
 for (const { version, runOlder } of RELEASES)
-  test(`the SDK and verify of ${version} work with a table that is made by the same request as before`, async ({
+  test(`the SDK and verify of ${version} work with a table that is created without a version`, async ({
     site,
   }) => {
     const { client, receipt, atGateway } = await openTable(site, {});

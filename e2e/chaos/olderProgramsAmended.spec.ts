@@ -180,7 +180,10 @@ for (const { version, startOlder } of releasesFrom("1.2.0"))
   });
 
 for (const { version, startOlder } of releasesOf("1.1.0"))
-  test(`an observer of ${version} is told to upgrade on a table with readers too`, async ({ site, workspace }) => {
+  test(`an observer of ${version} is told to upgrade, even if the table restricts its readers`, async ({
+    site,
+    workspace,
+  }) => {
     const room = await site.room({ version: 3, seats: 4 });
     const { link, amend } = await openTable(site, room, await startSeats(site, room, 4));
     await amend({ readers: "listed" });
@@ -192,7 +195,10 @@ for (const { version, startOlder } of releasesOf("1.1.0"))
   });
 
 for (const { version, runOlder, startOlder } of releasesFrom("1.1.0"))
-  test(`validators of ${version} and today's rotate keys and remove a seat together`, async ({ site, workspace }) => {
+  test(`validators of ${version} and of this release rotate keys and remove a seat together`, async ({
+    site,
+    workspace,
+  }) => {
     const room = await site.room({ version: 3, seats: 5 });
     const old = startOlder(workspace, "validator", "old", ["--room", `${site.origin}/r/${room}`, "--json"]);
     const seats = await startSeats(site, room, 4);

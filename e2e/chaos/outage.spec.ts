@@ -43,7 +43,7 @@ const test = base.extend<{ server: Server }>({
   },
 });
 
-test("with the server killed a member that lost its links finds them again through the one neighbour it has left", async ({
+test("with the server down, a validator reconnects to its peers through its one remaining peer", async ({
   server,
   context,
   browser,
@@ -72,7 +72,7 @@ test("with the server killed a member that lost its links finds them again throu
   expect(network.mishaps).toEqual([]);
 });
 
-test("with the server killed tabs that are loaded already sit down again next door; restarted it learns it all anew", async ({
+test("with the server down, open tabs rejoin within their browser; a restarted server relearns the table", async ({
   server,
   context,
   browser,

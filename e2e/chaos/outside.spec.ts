@@ -7,7 +7,9 @@ import { submitThroughKills } from "@/e2e/package/outside";
 import { must, openShell } from "@/e2e/package/people";
 import { ROOT } from "@/lib/cli/tools";
 
-test("10,000 transactions of a program outside are final once, though the gateway is killed", async ({ context }) => {
+test("an external client's 10,000 transactions finalize exactly once, although the gateway is killed", async ({
+  context,
+}) => {
   test.setTimeout(900_000);
   const packages = mkdtempSync(join(tmpdir(), "roundtable-outside-"));
   try {

@@ -29,7 +29,7 @@ async function first(network: Network) {
   return { ada, page: ada.page, begin };
 }
 
-test("a part that does not come is told of in its place, and comes when it is asked for again", async ({
+test("a view whose script fails to load shows an error, and loads on Retry", async ({
   context,
   baseURL,
 }) => {
@@ -60,7 +60,7 @@ test("a part that does not come is told of in its place, and comes when it is as
   await expect(page.getByPlaceholder("Search actions")).toBeVisible();
 });
 
-test("a table whose server has gone has every view, list and menu", async ({ network }) => {
+test("after preloading, all views, dialogs and menus open without fetching a script", async ({ network }) => {
   const { ada, page, begin } = await first(network);
   const atFirst = await scripts(page);
   await begin();

@@ -18,7 +18,7 @@ const STUDENTS = ["Grace", "Alan", "Barbara", "Leslie", "Nancy", "Edsger", "Radi
 const FROZEN_MS = 60_000;
 const SOON = { timeout: JOIN_MS };
 
-test("a guest has one seat, cannot start the table, and returns after a lock", async ({
+test("a guest on a phone gets one seat, cannot start the table, and rejoins after a screen lock", async ({
   page,
   context,
   startBrowser,
@@ -72,7 +72,7 @@ test("a guest has one seat, cannot start the table, and returns after a lock", a
   await expectFinal(second, (await host.submit("needs both votes")).id);
 });
 
-test("a host and seven phones see the three edge cases, and go on after two phones were frozen", async ({
+test("a host and seven phones see three kinds of failed round, and continue after two phones sleep", async ({
   page: host,
   network,
   startBrowser,

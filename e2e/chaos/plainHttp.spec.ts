@@ -6,7 +6,7 @@ import { test } from "@/e2e/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/plainHttp";
 import { expectOneVotePerSlot } from "@/e2e/votes";
 
-test("over plain http, without Web Locks, a copied tab watches, and takes the seat over when the first is closed", async ({
+test("without Web Locks (plain http), a duplicated tab observes, and validates once the original closes", async ({
   startBrowser,
   baseURL,
 }) => {

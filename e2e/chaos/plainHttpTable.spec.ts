@@ -22,7 +22,7 @@ const IGNORED = /Cross-Origin-Opener-Policy header has been ignored/;
 /** A proof is checked by noble alone, beside four validators. */
 const CHECK_MS = 20_000;
 
-test("over plain http a tab is a validator like any other, and says what that means", async ({
+test("a tab loaded over plain http validates normally, and shows a notice about plain http", async ({
   startBrowser,
   baseURL,
 }) => {

@@ -25,7 +25,7 @@ const table = shareTable(async ({ network, origin, startBrowser }) => {
   return { browser, ...(await threeAndOne(network, browser, origin)) };
 });
 
-test("a tab whose process stops for 20 s is missed, and goes on where the others are", async () => {
+test("a tab whose process is suspended for 20 s is disconnected, then catches up and votes again", async () => {
   const { browser, others, dee, seat } = table();
   const [ada] = others as [Actor];
   const before = await dee.submit("before it stops");
@@ -47,7 +47,7 @@ test("a tab whose process stops for 20 s is missed, and goes on where the others
 });
 
 // This test comes last, because it replaces the fourth tab.
-test("a tab whose process is killed is missed, and opened again it has its seat, its chain and its submissions", async ({
+test("a tab whose process is killed reopens with its seat, its chain and its accepted transactions", async ({
   baseURL,
 }) => {
   const { browser, others, dee, seat, room } = table();

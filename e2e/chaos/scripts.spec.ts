@@ -7,7 +7,10 @@ import { TIMEOUT_MS } from "@/lib/network/http/firstScript";
 /** One script of a page as the server names it; those for browsers without modules are not run. */
 const TAG = /<script src="([^"]+)"(?=[^>]* async)(?![^>]* noModule)/g;
 
-test("where the scripts of a page do not come it says so, and never stays empty", async ({ page, network }) => {
+test("if a page's lazily loaded scripts fail, the page shows an error instead of staying blank", async ({
+  page,
+  network,
+}) => {
   const code = await network.room({ seats: 1 });
   for (const address of [`/r/${code}`, "/sandbox"]) {
     const named = await (await page.request.get(address)).text();
@@ -23,7 +26,7 @@ test("where the scripts of a page do not come it says so, and never stays empty"
   }
 });
 
-test("where one of the scripts that draw a page does not come it says so, whichever it is", async ({
+test("if a page's first or last script fails to load, the page shows an error", async ({
   page,
   network,
 }) => {

@@ -66,7 +66,7 @@ async function expectFinal(actors: readonly Actor[], ids: readonly string[]): Pr
   }
 }
 
-test("four newcomers replace the four founders under load, and every transaction is final once", async ({
+test("all four genesis validators are replaced under load, and each transaction finalizes exactly once", async ({
   network,
   browser,
 }) => {

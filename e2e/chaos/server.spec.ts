@@ -49,7 +49,7 @@ const test = base.extend<{ server: Server }>({
   },
 });
 
-test("the server is restarted: the table goes on meanwhile, and everybody finds it again", async ({
+test("a table keeps finalizing while the server restarts, and all tabs reconnect", async ({
   server,
   context,
   browser,
@@ -84,7 +84,7 @@ test("the server is restarted: the table goes on meanwhile, and everybody finds 
   expect(network.mishaps).toEqual([]);
 });
 
-test("everybody has gone and the server has forgotten the table: who comes back brings it along", async ({
+test("after all tabs close and the server forgets the table, a returning validator restores it", async ({
   server,
   context,
   browser,
@@ -116,7 +116,7 @@ test("everybody has gone and the server has forgotten the table: who comes back 
   expect(network.mishaps).toEqual([]);
 });
 
-test("another table started under the same code is listed, and the link still leads to its own", async ({
+test("if two tables share a room code, the network ID in the URL selects the right table", async ({
   server,
   context,
   browser,

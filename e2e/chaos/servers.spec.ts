@@ -14,7 +14,10 @@ const test = base.extend<{ env: Readonly<Record<string, string>> }>({
   },
 });
 
-test("tabs of two servers make one table, and outlive either server", async ({ env, context }) => {
+test("tabs on two web servers form one table, and keep finalizing when a server is killed", async ({
+  env,
+  context,
+}) => {
   let one: Served = await serveBundle(undefined, env);
   const two: Served = await serveBundle(undefined, env);
   const [here, there] = [createNetwork(context, one.url), createNetwork(context, two.url)];

@@ -24,7 +24,7 @@ import { threeAndOne } from "./twoBrowsers";
 /** Three heights with one seat that only relays: its rounds fail meanwhile. */
 const FORGETFUL_MS = 120_000;
 
-test("a memory wiped under the tab, or while it is away: the seat is gone, says so, and can watch", async ({
+test("a tab whose storage is wiped reports its seat as lost, also after a reload, and can observe", async ({
   network,
   startBrowser,
   baseURL,
@@ -50,7 +50,7 @@ test("a memory wiped under the tab, or while it is away: the seat is gone, says 
   await expectOneVotePerSlot(others);
 });
 
-test("a memory put back to an older state: no second vote, and the seat votes again where that is safe", async ({
+test("a validator restored from an old backup does not double-sign, and votes again at a safe height", async ({
   network,
   startBrowser,
   baseURL,

@@ -3,7 +3,7 @@ import { type Actor, expectBlocks, expectSameOrder, JOIN_MS, test } from "@/e2e/
 import { expectOneVotePerSlot } from "@/e2e/votes";
 
 for (const seats of [8, 12])
-  test(`${seats} tabs in one browser`, async ({ network }) => {
+  test(`${seats} tabs in one browser finalize transactions in the same order`, async ({ network }) => {
     const actors = await network.open(seats, { preset: "live" });
     const sent = await Promise.all(actors.map((actor) => actor.submit(`from ${actor.name}`)));
     await expectSameOrder(

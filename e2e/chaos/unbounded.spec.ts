@@ -4,7 +4,7 @@ import { type Actor, expectFinal, expectGuest, expectRole, JOIN_MS, openView, te
 import { fillWindows, keepRecentOnly, WINDOW } from "@/e2e/pruning";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-test("a tab that was away for longer than the window shows its pending transaction as expired", async ({
+test("a tab that was offline beyond the deduplication window shows its pending transaction as expired", async ({
   network,
   browser,
 }) => {
@@ -43,7 +43,10 @@ test("a tab that was away for longer than the window shows its pending transacti
   await elsewhere.close();
 });
 
-test("on a table with submitters, an observer's page says that it may not submit", async ({ network, browser }) => {
+test("if a table restricts its submitters, an unlisted observer's page disables submitting", async ({
+  network,
+  browser,
+}) => {
   const [ada] = (await network.open(1, { params: { dedupWindow: WINDOW, submitters: [] } })) as [Actor];
   const elsewhere = await browser.newContext({ reducedMotion: "reduce" });
   const observer = await network.tab((await ada.status()).room, "?watch", elsewhere);

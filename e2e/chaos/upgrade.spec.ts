@@ -60,7 +60,7 @@ const test = base.extend<{ openTable: (checkout?: string) => Promise<Table> }>({
 // A busy machine takes a minute for each tab that reloads.
 test.setTimeout(1_200_000);
 
-test("a table of the older release goes on under today's server, and back under the older one", async ({
+test("a table of an older release keeps running through a server upgrade and a rollback", async ({
   openTable,
 }) => {
   const table = await openTable(older);
@@ -87,7 +87,7 @@ test("a table of the older release goes on under today's server, and back under 
   await expectNothingLost(table);
 });
 
-test("a table that the older release cannot read goes on without its server, and keeps the seat of who reloads", async ({
+test("a table survives a rollback to a release that cannot read it, and a reloaded tab keeps its seat", async ({
   openTable,
 }, testInfo) => {
   testInfo.skip(olderVersion !== "0.1.0", "Only release 0.1.0 cannot read today's tables");

@@ -9,7 +9,9 @@ async function throttle(page: Page): Promise<void> {
   await (await page.context().newCDPSession(page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });
 }
 
-test("the first minute, with the CPU throttled four times and a reload after every step", async ({ network }) => {
+test("a visitor pauses a validator and fails rounds, with 4× CPU throttling and a reload after each step", async ({
+  network,
+}) => {
   const actors = await openTabs(network, 4, async (actor) => {
     // Each throttled page keeps one core busy, so only the page that is watched is throttled.
     if (actor.name === "ada") await throttle(actor.page);
@@ -36,7 +38,7 @@ test("the first minute, with the CPU throttled four times and a reload after eve
   await expectFinal(ben, (await ada.submit("after all that")).id);
 });
 
-test("one press plays each edge case with seven tabs", async ({ network }) => {
+test("with seven tabs, one click triggers each kind of failed round", async ({ network }) => {
   const [ada] = (await openTabs(network, 7)) as [Actor];
   await expect(button(ada.page, /^Pause ./)).toHaveCount(6, { timeout: JOIN_MS });
   await button(ada.page, /^Pause ./)
@@ -47,7 +49,7 @@ test("one press plays each edge case with seven tabs", async ({ network }) => {
   await expect(button(ada.page, /^Resume/), "an edge case resumes the paused tab").toHaveCount(0);
 });
 
-test("a class of 12, of whom 5 leave for good and 2 arrive late, goes on", async ({ network, browser }) => {
+test("a class of 12 starts over on a new table after 5 leave, and 2 more join late", async ({ network, browser }) => {
   const code = await network.room({ seats: 12, version: 3, preset: "lecture" });
   async function arrive(): Promise<Actor> {
     const context = await browser.newContext({ reducedMotion: "reduce" });
@@ -91,7 +93,9 @@ test("a class of 12, of whom 5 leave for good and 2 arrive late, goes on", async
   for (const { page } of [teacher, ...students, early, late]) await page.context().close();
 });
 
-test("Firefox plays the first minute", async ({ baseURL }) => {
+test("in Firefox a visitor starts a table, pauses a validator and triggers each kind of failed round", async ({
+  baseURL,
+}) => {
   const executable = findFirefox();
   test.info().skip(executable === undefined, "needs Firefox");
   const firefox = await startFirefox(executable ?? "");

@@ -53,7 +53,7 @@ async function expectLinked(peer: PeerProcess, count: number): Promise<void> {
   expect(tookMs, `${peer.name} links with ${count} validators`).toBeLessThan(LINKED_MS);
 }
 
-test("validators that restart far apart finalize each accepted transaction once, for a new gateway too", async ({
+test("after staggered restarts, each accepted transaction finalizes once, and a new gateway serves it", async ({
   processes,
 }) => {
   const { seats, code, link } = await found(processes, ["ada", "ben", "cleo", "dan"]);
@@ -102,7 +102,9 @@ test("validators that restart far apart finalize each accepted transaction once,
   await poll(() => finalIds(observer).toSorted()).toEqual(accepted.toSorted());
 });
 
-test("a validator with a damaged file and a new port is found again through one peer", async ({ processes }) => {
+test("a validator with a corrupt peers.json and a new port reconnects to all peers through one peer", async ({
+  processes,
+}) => {
   const { seats, link } = await found(processes, ["ada", "ben", "cleo"]);
   await Promise.all(seats.map(({ end }) => end("SIGKILL")));
   const file = join(seats[2]?.folder ?? "", "peers.json");

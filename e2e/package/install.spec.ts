@@ -34,7 +34,7 @@ test.describe.configure({ mode: "default", timeout: 600_000 });
 test.beforeAll(makePackage);
 test.afterAll(removePackage);
 
-test("a program with nothing but the two packages loses nothing while the gateway is killed", { tag: "@long" }, async ({
+test("a client of the packages loses no transaction when the gateway is killed", { tag: "@long" }, async ({
   context,
 }) => {
   await submitThroughKills({ packages: packageHome(), context, seats: 1, transactions: 400 });
@@ -79,7 +79,7 @@ test("npx ./roundtable-X.tgz start", async ({ context }) => {
   await expectToWork(openShell(packageHome()), `npx --yes ./roundtable-${VERSION}.tgz`, context, 2);
 });
 
-test("npm i -g from a checkout's server, on the newest Node; then the commands of its start page", {
+test("npm i -g from a checkout's server works on the newest Node, as do the start page's commands", {
   tag: "@long",
 }, async ({ context, baseURL }) => {
   const prefix = join(packageHome(), "global");
@@ -99,7 +99,7 @@ test("npm i -g from a checkout's server, on the newest Node; then the commands o
 });
 
 /** The commands' own tests, on the newest Node too. */
-test("the commands do the same on the newest Node", { tag: "@long" }, async () => {
+test("the CLI tests pass on the newest Node", { tag: "@long" }, async () => {
   const shell = openShell(ROOT, [await newestNode()]);
   // Whole names, because Vitest takes the beginning of a name for every file below a folder of that name too.
   const tests =

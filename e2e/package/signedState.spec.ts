@@ -52,7 +52,7 @@ test.afterAll(async () => {
   await workspace.close();
 });
 
-test("after all have pruned, a new gateway and a new tab reach the same block beside false pieces", async ({
+test("after all validators prune, a new gateway and tab sync although a peer forges snapshot chunks", async ({
   context,
 }) => {
   const early = await pay();
@@ -90,7 +90,7 @@ test("behind a proxy that falsifies balances, the verifying transport throws", a
   expect(read).toEqual({ plain: `${FALSE_BALANCE}`, verified: { thrown: "not-proven" } });
 });
 
-test("certificates continue while all four seats are replaced in turn, and one withholds its votes", async () => {
+test("states are still certified while all four validators are replaced and one withholds its votes", async () => {
   await mallory.ask("withhold");
   for (const [seat, name] of ["eve", "fay", "gus", "hal"].entries()) {
     expect(await signersOfNewState()).toEqual(keysOf(seats.filter((each) => each !== mallory)));
