@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createBuckets } from "./buckets";
 
-test("a burst passes, then the rate; the wait it names is enough", () => {
+test("a token bucket allows a burst, then its rate, and returns a sufficient retry delay", () => {
   const buckets = createBuckets({ burst: 3, perSecond: 2, keysMax: 10 });
   expect([1, 2, 3, 4].map(() => buckets.take("a", 1, 0))).toEqual([0, 0, 0, 500]);
   const waitMs = buckets.take("a", 1, 400);
@@ -29,7 +29,7 @@ test("law: within any time t a key is given at most burst + rate × t", () => {
   );
 });
 
-test("what is owed is paid before anything else, and is no more than a burst", () => {
+test("a key's debt is repaid before its next request, and is capped at one burst", () => {
   const buckets = createBuckets({ burst: 10, perSecond: 2, keysMax: 10 });
   buckets.owe("a", 14, 0);
   expect(buckets.take("a", 1, 0)).toBe(2_500);
@@ -40,7 +40,7 @@ test("what is owed is paid before anything else, and is no more than a burst", (
   expect(buckets.take("b", 10, 2_500)).toBe(0);
 });
 
-test("law: with debts too a key uses at most burst + rate × t, and what its last request came to", () => {
+test("law: with debts, a key uses at most burst + rate × t, plus the debt of its last request", () => {
   const asks = fc.array(fc.record({ waitMs: fc.nat(2_000), more: fc.nat(8) }), { maxLength: 60 });
   fc.assert(
     fc.property(asks, fc.integer({ min: 8, max: 20 }), fc.integer({ min: 1, max: 10 }), (list, burst, perSecond) => {
@@ -58,14 +58,14 @@ test("law: with debts too a key uses at most burst + rate × t, and what its las
   );
 });
 
-test("a clock that goes back takes nothing away", () => {
+test("a clock that is set back removes no tokens", () => {
   const buckets = createBuckets({ burst: 3, perSecond: 2, keysMax: 10 });
   expect(buckets.take("a", 1, 3_600_000)).toBe(0);
   expect([1, 2, 3].map(() => buckets.take("a", 1, 1_000))).toEqual([0, 0, 500]);
   expect(buckets.take("a", 1, 1_500)).toBe(0);
 });
 
-test("keys are bounded: the one unused longest is forgotten, and starts anew", () => {
+test("at the key limit, the least recently used key is evicted and restarts with a full bucket", () => {
   const buckets = createBuckets({ burst: 1, perSecond: 1, keysMax: 2 });
   for (const key of ["a", "b", "a", "c"]) buckets.take(key, 1, 0);
   expect(buckets.take("a", 1, 0)).toBe(1_000);

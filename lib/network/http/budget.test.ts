@@ -4,7 +4,7 @@ import { createBudget } from "./budget";
 const SIZE = { total: 100, perClient: 40, waitingPerClient: 2 };
 const NEVER = new AbortController().signal;
 
-test("clients that take all they can leave room for a newcomer", () => {
+test("clients that take their maximum share leave budget for a new client", () => {
   const budget = createBudget(SIZE);
   const shares = ["a", "b", "c", "d"].map((client) => {
     let taken = 0;
@@ -30,7 +30,7 @@ test("a client's requests wait in order, up to a limit, and delay no other clien
   expect([served, budget.used]).toEqual([[30, 1], 31]);
 });
 
-test("a request that gives up lets the next one in", async () => {
+test("an aborted request unblocks the next waiting request", async () => {
   const budget = createBudget(SIZE);
   budget.tryTake("a", 30);
   const client = new AbortController();
@@ -40,7 +40,7 @@ test("a request that gives up lets the next one in", async () => {
   expect([await budget.take("a", 30, 1, NEVER), budget.used]).toEqual([null, 35]);
 });
 
-test("an amount above a client's share is served alone", () => {
+test("a request above a client's share is granted, and blocks that client's next request", () => {
   const budget = createBudget(SIZE);
   expect([budget.tryTake("a", 60) !== null, budget.tryTake("a", 1)]).toEqual([true, null]);
 });

@@ -25,12 +25,12 @@ test.each(PROXIES)("behind a proxy that %s, our page is accepted and other sites
     expect(faultOf({ ...headers, "sec-fetch-site": site })).toContain(`another site (${site})`);
 });
 
-test("behind a proxy that hides the host, the browser's word counts, and without it the proxy is told what to set", () => {
+test("if a proxy hides Host, Sec-Fetch-Site decides; without it, the error names the headers to set", () => {
   expect(faultOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toBeUndefined();
   expect(faultOf(HIDDEN)).toMatch(/keep the Host header or set X-Forwarded-Host/);
 });
 
-test("another site is not told of proxies", () => {
+test("the error for a cross-site request has no advice about proxies", () => {
   const detail = faultOf({ ...HIDDEN, origin: "https://evil.example", "sec-fetch-site": "cross-site" });
   expect(detail).toBe("got a request from https://evil.example, want http://127.0.0.1:3000");
 });

@@ -14,21 +14,21 @@ const directives = (policy: string) =>
     }),
   );
 
-describe("the policy of a page", () => {
+describe("a page's Content-Security-Policy", () => {
   const policy = directives(pagePolicy("bm9uY2U=", false));
 
-  test("lets scripts run by the nonce alone, and nothing from elsewhere", () => {
+  test("allows scripts only by nonce, and no external source", () => {
     expect(policy.get("script-src")).toEqual(["'nonce-bm9uY2U='", "'strict-dynamic'"]);
     const allowed = [...policy.values()].flat().filter((source) => !source.startsWith("'"));
     expect(allowed).toEqual(["data:", "default"]);
   });
 
-  test("denies what it does not name", () => {
+  test("denies by default, including base-uri and frame-ancestors", () => {
     expect(policy.get("default-src")).toEqual(["'none'"]);
     for (const name of ["base-uri", "frame-ancestors"]) expect(policy.get(name)).toEqual(["'none'"]);
   });
 
-  test("lets other sites frame the sandbox alone", () => {
+  test("lets other sites frame only the sandbox", () => {
     const paths = ["/sandbox", "/sandbox/x", "/", "/r/sandbox"];
     expect(paths.filter((path) => !pagePolicy("", false, path).includes("frame-ancestors"))).toEqual(["/sandbox"]);
   });
@@ -41,7 +41,7 @@ describe("the policy of a page", () => {
   });
 });
 
-test("the style sheets it names are those of the sonner that is installed", () => {
+test("the allowed style hashes match the installed sonner package", () => {
   const source = readFileSync("node_modules/sonner/dist/index.mjs", "utf8");
   const [, literal] = /^__insertCSS\((".*")\);?$/m.exec(source) ?? [];
   const text: unknown = JSON.parse(literal ?? "null");
@@ -80,7 +80,7 @@ describe("the trusted-types policy", () => {
     ["data:text/javascript,1", false],
     ["javascript:1", false],
     ["blob:null/1", false],
-  ])("a script from %s: %s", (address, allowed) => {
+  ])("a script from %s is allowed: %s", (address, allowed) => {
     const { name, rules } = created("http://table.example/r/ABCD2345");
     expect(name).toBe("default");
     expect(rules.createScriptURL(address)).toBe(allowed ? address : null);
@@ -93,7 +93,7 @@ describe("the trusted-types policy", () => {
     ["<script>first()</script>", false],
     ["<b>bold</b>", false],
     ["", false],
-  ])("the markup %s: %s", (text, allowed) => {
+  ])("the markup %s is allowed: %s", (text, allowed) => {
     expect(created("http://table.example/").rules.createHTML(text)).toBe(allowed ? text : null);
   });
 
@@ -101,7 +101,7 @@ describe("the trusted-types policy", () => {
     expect(created("http://table.example/").rules).not.toHaveProperty("createScript");
   });
 
-  test("leaves the nonce where style sheets of dialogs look for it", () => {
+  test("exposes the nonce as __webpack_nonce__, for the style sheets of dialogs", () => {
     expect(created("http://table.example/").nonce).toBe("abc");
   });
 });

@@ -26,13 +26,13 @@ test.each([
   expect(listenAddress(text, "box")).toBe(address);
 });
 
-test("addresses that other devices share come before those of containers", () => {
+test("LAN addresses are listed before container addresses", () => {
   expect(lanAddresses(INTERFACES)).toEqual(["192.168.1.5", "172.17.0.1"]);
 });
 
-describe("a page opened as", () => {
+describe("the origins to share with other devices, for a page opened at", () => {
   test.each(["localhost:3000", "127.0.0.1:3000", "[::1]:3000", "table.localhost:3000"])(
-    "%s is found by others under the addresses of the machine",
+    "%s, are the machine's LAN addresses",
     (host) => {
       expect(originsForOthers({ host, from: "127.0.0.1" }, "0.0.0.0", INTERFACES)).toEqual([
         "http://192.168.1.5:3000",
@@ -42,29 +42,29 @@ describe("a page opened as", () => {
   );
 
   test.each(["192.168.1.5:3000", "roundtable.example", "127.0.0.1.example:3000", "no host at all", null])(
-    "%s is found by others like that",
+    "%s, are null, so the page keeps its own origin",
     (host) => expect(originsForOthers({ host, from: "127.0.0.1" }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 
   test.each(["192.168.1.9", "203.0.113.7", "localhost.example", "", null])(
-    "localhost by somebody at %s, who says so for no good reason, is told nothing of this machine",
+    "localhost, are not disclosed to a remote client at %s",
     (from) => expect(originsForOthers({ host: "localhost:3000", from }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 
   test.each(["::", "::0", "0:0:0:0:0:0:0:0"])(
-    "localhost is found like that too if the server listens on %s",
+    "localhost, are the same as for 0.0.0.0 if the server listens on %s",
     (every) => {
       const asked = { host: "localhost:3000", from: "::1" };
       expect(originsForOthers(asked, every, INTERFACES)).toEqual(originsForOthers(asked, "0.0.0.0", INTERFACES));
     },
   );
 
-  test("localhost is found by nobody else if the server listens to this machine alone", () => {
+  test("localhost, are empty if the server is reachable only on loopback", () => {
     expect(originsForOthers({ host: "localhost:3000", from: "::1" }, "127.0.0.1", INTERFACES)).toEqual([]);
     expect(originsForOthers({ host: "localhost:3000", from: "::1" }, "0.0.0.0", { lo: INTERFACES.lo })).toEqual([]);
   });
 
-  test("localhost is found under the one address that the server listens on", () => {
+  test("localhost, have only the address that the server listens on", () => {
     const from = "::ffff:127.0.0.1";
     expect(originsForOthers({ host: "localhost", from }, "192.168.1.5", INTERFACES)).toEqual(["http://192.168.1.5"]);
     const asked = { host: "localhost:3000", from };
@@ -80,6 +80,6 @@ test.each([
   ["Ethernet 2", "192.168.56.1", "Wi-Fi"],
   ["utun4", "10.8.0.2", "en0"],
   ["en5", "169.254.7.7", "en0"],
-])("%s at %s comes after %s", (name, address, shared) => {
+])("the interface %s at %s is listed after %s", (name, address, shared) => {
   expect(lanAddresses({ [name]: [ipv4(address)], [shared]: [ipv4("192.168.1.5")] })).toEqual(["192.168.1.5", address]);
 });

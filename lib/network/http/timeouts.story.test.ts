@@ -78,7 +78,7 @@ describe("a request gets its response", () => {
     expect(await status).toBe("101");
   });
 
-  test.each([0, 1024 * 1024])("if a patient server leaves its %i bytes unanswered for long", async (bytes) => {
+  test.each([0, 1024 * 1024])("if a server in patient mode reads its %i bytes only after a timeout", async (bytes) => {
     const late: RequestListener = (request, response) => {
       request.socket.setTimeout(200);
       setTimeout(respond, CHECKED_MS, request, response);
@@ -88,7 +88,7 @@ describe("a request gets its response", () => {
     expect(await status).toBe("200");
   });
 
-  test("if the server has stalled for longer than a connection may be stuck", async () => {
+  test("if the server has stalled for longer than the socket timeout", async () => {
     const { client, accepted, status } = await open({});
     await stall(200, () => {
       accepted.setTimeout(100);

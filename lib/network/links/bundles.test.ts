@@ -13,13 +13,13 @@ async function sent(frames: readonly Bytes[]): Promise<Bytes[]> {
   return messages;
 }
 
-test("frames of one moment are one message, and one alone stays as it is", async () => {
+test("frames sent in one tick are bundled into one message, and a single frame is sent unchanged", async () => {
   const [one, other] = [Uint8Array.of(32, 1), Uint8Array.of(33)];
   expect(await sent([one, other])).toEqual([Uint8Array.of(64, 0, 2, 32, 1, 0, 1, 33)]);
   expect(await sent([one])).toEqual([one]);
 });
 
-test("frames of any sizes arrive whole and in order, in messages that browsers carry", async () => {
+test("frames of any size arrive whole and in order, in messages within the size limit", async () => {
   const sizes = fc
     .constantFrom(300, FRAME_BYTES_MAX)
     .chain((max) => fc.array(fc.integer({ min: 1, max }), { maxLength: 40, size: "max" }));
@@ -49,7 +49,7 @@ test.each<[string, number[]]>([
   });
 });
 
-test("a description says that bundles are read and traffic is heard, which that of an earlier release does not", () => {
+test("the SDP advertises the bundle and traffic features, unlike the SDP of earlier releases", () => {
   const descriptions = [withFeatures("v=0\r\n"), "v=0\r\na=x-roundtable-sealed\r\n", "v=0\r\n"];
   expect(descriptions.map(saysBundles)).toEqual([true, false, false]);
   expect(descriptions.map(saysTraffic)).toEqual([true, false, false]);

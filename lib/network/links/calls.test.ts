@@ -21,8 +21,8 @@ describe("a dial message", () => {
     ({ from: tab.session, kind: "offer", connectionId: `${seq}`.padStart(32, "0"), seq, body }) as const;
 
   test.each([
-    [4_000, "is heard when that comes", 1],
-    [6_000, "is forgotten if that is too late", 0],
+    [4_000, "is handled when the presence arrives", 1],
+    [6_000, "is dropped as expired", 0],
   ])("that is %i ms ahead of its sender's presence %s", async (aheadMs, _, heard) => {
     const table = createMemoryTable(15);
     const ada = table.open("ada", "ada");
@@ -34,7 +34,7 @@ describe("a dial message", () => {
     expect(table.network.made("ada")).toBe(heard);
   });
 
-  test("that was seen before is a replay, in whatever order it comes", async () => {
+  test("with a used sequence number is rejected as a replay, in any order of arrival", async () => {
     const { low, high } = await call();
     expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "answer" })).toBe("no-such-connection");
     expect(high.mesh.onDialMessage(offer(low, 500))).toBe("replayed");
@@ -42,33 +42,33 @@ describe("a dial message", () => {
     expect(high.mesh.onDialMessage(offer(low, 400))).toBe("replayed");
   });
 
-  test("older than the window is a replay", async () => {
+  test("older than the replay window is rejected as a replay", async () => {
     const { low, high } = await call();
     high.mesh.onDialMessage({ ...offer(low, 5_000), kind: "answer" });
     expect(high.mesh.onDialMessage(offer(low, 5_000 - 1_024))).toBe("replayed");
   });
 
-  test("of an unknown peer is kept", async () => {
+  test("from an unknown peer gets the result unknown-peer", async () => {
     const { low, high } = await call();
     expect(high.mesh.onDialMessage({ ...offer(low, 500), from: "ee".repeat(32) as Tab["session"] })).toBe(
       "unknown-peer",
     );
   });
 
-  test("that offers from the wrong side is refused, and so is a dial request", async () => {
+  test("is refused if an offer or a dial request comes from the wrong side", async () => {
     const { low, high } = await call();
     expect(low.mesh.onDialMessage(offer(high, 500))).toBe("wrong-side");
     expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "poke" })).toBe("wrong-side");
   });
 
-  test("that repeats an offer under a new number finds the connection there", async () => {
+  test("that repeats an offer with a new sequence number is a replay, and the link stays up", async () => {
     const { low, high } = await call();
     const [connectionId = ""] = high.links.keys();
     expect(high.mesh.onDialMessage({ ...offer(low, 500), connectionId })).toBe("replayed");
     expect(story(high)).toEqual(["up"]);
   });
 
-  test("that meddles with the connection of another is refused", async () => {
+  test("that names another peer's connection is refused", async () => {
     const { table, low, high } = await call();
     const cai = table.open("cai", "cai");
     expect(await table.whenReady(() => isFullMesh([low, high, cai]), 5_000)).toBe(true);
@@ -79,7 +79,7 @@ describe("a dial message", () => {
     expect(isFullMesh([low, high, cai])).toBe(true);
   });
 
-  test("with a body that is no offer costs its author the attempt, and more of them his welcome", async () => {
+  test("with an invalid offer fails the attempt and gets its sender banned", async () => {
     const { low, high } = await call();
     expect(high.mesh.onDialMessage(offer(low, 500))).toBe("taken");
     expect(high.events.at(-1)).toMatchObject({ type: "unreached", reason: { code: "fault" } });
@@ -87,7 +87,7 @@ describe("a dial message", () => {
     expect(story(high)).toEqual(["up"]);
   });
 
-  test("fuzzed in every field changes nothing for the others and throws nothing", async () => {
+  test("with fuzzed fields never throws, and leaves the link between other peers up", async () => {
     const { table, low, high } = await call();
     const cai = table.open("cai", "cai");
     expect(await table.whenReady(() => isFullMesh([low, high, cai]), 5_000)).toBe(true);

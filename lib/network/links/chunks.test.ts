@@ -33,7 +33,7 @@ const length = fc.oneof(
 );
 
 describe("messages through lanes", () => {
-  test("arrive whole and, where one is under way at a time, in order, whatever the receiver's pace", () => {
+  test("arrive whole at any read rate, and in order on lanes that send one message at a time", () => {
     const given = fc.array(fc.record({ lane: fc.constantFrom(...LANE_NAMES), length }), { maxLength: 60 });
     const pace = fc.infiniteStream(fc.nat(3));
     fc.assert(
@@ -83,7 +83,7 @@ describe("messages through lanes", () => {
     START_CHUNK_BYTES + 1,
     START_CHUNK_BYTES + NEXT_CHUNK_BYTES,
     LANES.sync.messageBytesMax,
-  ])("of %i bytes are cut as a naive cutter cuts them", (length) => {
+  ])("of %i bytes are split into the same chunks as by a reference implementation", (length) => {
     const outbox = createOutbox();
     const bytes = content(length, 1);
     push(outbox, "sync", bytes, NOW);
@@ -93,7 +93,7 @@ describe("messages through lanes", () => {
     expect(framesOf(outbox).map(({ chunk }) => digest(chunk))).toEqual(naive.map(digest));
   });
 
-  test("never exceed a window, however little the receiver reads", () => {
+  test("never exceed the flow-control window, even if the receiver reads nothing", () => {
     const outbox = createOutbox();
     const inbox = createInbox();
     while (push(outbox, "sync", new Uint8Array(256 * 1024), NOW));
@@ -102,7 +102,7 @@ describe("messages through lanes", () => {
     expect(outbox.waitingBytes).toBeGreaterThan(0);
   });
 
-  test("of the largest size follow each other, although credit is returned in lumps", () => {
+  test("of the maximum size can be sent back to back, although credit is returned in batches", () => {
     for (const lane of LANE_NAMES) {
       const [outbox, inbox] = [createOutbox(), createInbox()];
       const { messageBytesMax } = LANES[lane];
@@ -129,7 +129,7 @@ describe("the order of frames", () => {
     expect(nextFrame(outbox, NOW)).toMatchObject({ type: "start", lane: "votes", total: 100 });
   });
 
-  test("is by urgency first", () => {
+  test("follows lane priority", () => {
     const outbox = createOutbox();
     for (const lane of ["sync", "blocks", "votes", "control", "mesh"] as const) push(outbox, lane, content(9, 0), NOW);
     const lanes = framesOf(outbox).map((frame) => (frame.type === "start" ? frame.lane : ""));
@@ -153,8 +153,8 @@ describe("the order of frames", () => {
   });
 });
 
-describe("a queue", () => {
-  test.each(LANE_NAMES)("of %s takes no more than its bound", (lane) => {
+describe("a send queue", () => {
+  test.each(LANE_NAMES)("of the lane %s accepts messages only up to its limit", (lane) => {
     const outbox = createOutbox();
     let taken = 0;
     while (push(outbox, lane, new Uint8Array(1_000), NOW)) taken++;
@@ -162,7 +162,7 @@ describe("a queue", () => {
     expect(taken).toBe(Math.min(queueMessagesMax, Math.floor(queueBytesMax / 1_000)));
   });
 
-  test("that waits for credit is stalled after a while, and credit ends that", () => {
+  test("that waits for credit counts as stalled after the timeout, until credit arrives", () => {
     const outbox = createOutbox();
     const size = LANES.sync.messageBytesMax;
     push(outbox, "sync", new Uint8Array(size), NOW);
@@ -179,7 +179,7 @@ describe("a queue", () => {
   });
 });
 
-describe("a liar", () => {
+describe("a faulty peer", () => {
   const chunk = new Uint8Array(10);
   const start = (id: number, total: number, lane: Lane = "votes"): Frame => ({ type: "start", lane, id, total, chunk });
   const full = (id: number, total: number): Frame => ({
@@ -198,8 +198,8 @@ describe("a liar", () => {
       /65537 bytes in mesh/,
     ],
     ["begins one message twice", [full(1, 99_999), full(1, 99_999)], /start of message 1 twice/],
-    ["continues what was not begun", [{ type: "next", id: 5, chunk }], /without its start/],
-    ["continues what is whole", [start(1, 10), { type: "next", id: 1, chunk }], /without its start/],
+    ["continues a message that it never started", [{ type: "next", id: 5, chunk }], /without its start/],
+    ["continues a complete message", [start(1, 10), { type: "next", id: 1, chunk }], /without its start/],
     ["cuts a first chunk short", [start(1, 11)], /got a chunk of 10 bytes, want 11/],
     ["sends more than announced", [start(1, 9)], /got a chunk of 10 bytes, want 9/],
     ["cuts a further chunk short", [full(1, 99_999), { type: "next", id: 1, chunk }], /want 16379/],
@@ -213,13 +213,13 @@ describe("a liar", () => {
       [full(1, LANES.sync.messageBytesMax), full(2, LANES.sync.messageBytesMax)],
       /in flight in sync/,
     ],
-  ])("who %s is found out", (_, frames, error) => {
+  ])("that %s is detected", (_, frames, error) => {
     const inbox = createInbox();
     const last = frames.map((frame) => accept(inbox, frame as Chunk, NOW)).at(-1);
     expect(last).toMatchObject({ ok: false, error: expect.stringMatching(error) });
   });
 
-  test("who returns credit that nobody owes him is found out", () => {
+  test("that returns more credit than it owes is detected", () => {
     const outbox = createOutbox();
     const owed = creditBytes(LANES.votes);
     push(outbox, "votes", content(owed, 0), NOW);
@@ -229,7 +229,7 @@ describe("a liar", () => {
   });
 
   test.each([0, 1, creditBytes(LANES.sync) - 1])(
-    "who keeps a link for ever with credit for %i bytes is found out",
+    "that returns only %i bytes of credit to keep a stalled link open is detected",
     (bytes) => {
       const outbox = createOutbox();
       const size = LANES.sync.messageBytesMax;
@@ -240,7 +240,7 @@ describe("a liar", () => {
     },
   );
 
-  test("who leaves a message unfinished is noticed", () => {
+  test("that leaves a message unfinished is detected after the reassembly timeout", () => {
     const inbox = createInbox();
     accept(inbox, full(1, 99_999) as Chunk, NOW);
     expect(isAbandoned(inbox, REASSEMBLY_IDLE_MS - 1)).toBe(false);

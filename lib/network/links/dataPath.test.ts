@@ -93,7 +93,7 @@ describe("messages", () => {
   test.each([
     [true, 1],
     [false, 2],
-  ])("of one moment share a send only if the other side reads bundles: %s", async (readsBundles, sends) => {
+  ])("of one tick are bundled only if the peer supports bundles: %s", async (readsBundles, sends) => {
     const { ada, ben } = pair();
     for (const { path, channel } of [ada, ben]) {
       path.open(readsBundles);
@@ -124,7 +124,7 @@ describe("messages", () => {
     expect(ben.got).toHaveLength(1);
   });
 
-  test("that come before the other side is proven wait here, and none is answered", async () => {
+  test("that arrive before the peer is authenticated are buffered, and get no response", async () => {
     const { ada, ben } = pair();
     for (const { channel } of [ada, ben]) channel.open();
     ada.path.open();
@@ -137,15 +137,15 @@ describe("messages", () => {
   });
 });
 
-describe("the link is of no use any more", () => {
+describe("the data path reports a broken link", () => {
   const voteOf = (chunk: Uint8Array): Bytes => encodeFrame({ type: "start", lane: "votes", id: 0, total: 1, chunk });
 
   test.each<readonly [string, unknown, string]>([
-    ["bytes that are no frame", new Uint8Array([99]).buffer, "fault"],
+    ["an invalid frame", new Uint8Array([99]).buffer, "fault"],
     ["text", "hello", "fault"],
     ["a handshake", encodeFrame({ type: "hello", nonce: new Uint8Array(NONCE_BYTES) }).buffer, "fault"],
     ["a heartbeat", encodeFrame({ type: "ping", id: 1 }).buffer, "fault"],
-    ["what pages say", encodeFrame({ type: "start", lane: "mesh", id: 0, total: 1, chunk: bytes(1) }).buffer, "fault"],
+    ["a mesh frame", encodeFrame({ type: "start", lane: "mesh", id: 0, total: 1, chunk: bytes(1) }).buffer, "fault"],
     ["credit that is not owed", encodeFrame({ type: "credit", lane: "votes", bytes: 5 }).buffer, "fault"],
   ])("after %s", (_, data, code) => {
     const { ben } = pair();
@@ -161,7 +161,7 @@ describe("the link is of no use any more", () => {
     expect(ben.got).toEqual([]);
   });
 
-  test("after more than is held of somebody who has proven nothing", () => {
+  test("when an unauthenticated peer exceeds the buffer limit", () => {
     const { ben } = pair();
     for (let heldBytes = 0; heldBytes < HELD_BYTES_MAX; heldBytes += 16_384)
       ben.channel.say("message", bytes(16_384).buffer);
@@ -170,7 +170,7 @@ describe("the link is of no use any more", () => {
     expect(ben.broken).toMatchObject([{ code: "handshake" }]);
   });
 
-  test("when the channel closes by itself, but not when it is closed here", () => {
+  test("when the channel closes unexpectedly, but not after a local close", () => {
     const { ada, ben } = pair();
     ada.channel.say("close");
     expect(ada.broken).toMatchObject([{ code: "closed" }]);
@@ -180,7 +180,7 @@ describe("the link is of no use any more", () => {
     expect(ben.path.send("votes", bytes(1))).toBe(false);
   });
 
-  test("when the channel does not open and something waits", () => {
+  test("when a queued message times out because the channel never opens", () => {
     const { ada, sleep } = pair();
     ada.path.open();
     ada.path.send("votes", bytes(1));

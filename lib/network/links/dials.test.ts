@@ -4,8 +4,8 @@ import type { Standing } from "./topology";
 
 const MINUTE_MS = 60_000;
 
-describe("budgets (P23)", () => {
-  test("give seats a full mesh of 64 twice and one a second, observers 40 and 40 in ten minutes, each from their own", () => {
+describe("dial budgets (P23)", () => {
+  test("are separate: 126 dials and then one a second for validators, 40 and then four a minute for observers", () => {
     const dials = createDials();
     const made = (standing: Standing, nowMs: number): number =>
       Array.from({ length: 200 }, (_, at) => spend(dials, `${standing}${at}`, standing, nowMs)).filter(Boolean).length;
@@ -19,7 +19,7 @@ describe("budgets (P23)", () => {
     expect(made("seat", 1_000 * MINUTE_MS)).toBe(2 * 63);
   });
 
-  test("give one neighbour six at once and six a minute, and a refusal costs nothing", () => {
+  test("allow each peer a burst of six dials and six a minute, and a refused dial is not charged", () => {
     const dials = createDials();
     const made = (nowMs: number) =>
       Array.from({ length: 20 }, () => spend(dials, "ada", "seat", nowMs)).filter(Boolean).length;
@@ -37,8 +37,8 @@ describe("budgets (P23)", () => {
   });
 });
 
-describe("whoever could not be reached", () => {
-  test("waits twice as long each time, up to 30 s", () => {
+describe("the backoff for an unreachable peer", () => {
+  test("doubles after each failure, up to 30 s", () => {
     const dials = createDials();
     const pausesMs: number[] = [];
     for (let attempt = 0, nowMs = 0; attempt < 9; attempt++) {
@@ -50,7 +50,7 @@ describe("whoever could not be reached", () => {
     expect(pausesMs).toEqual([500, 1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000, 30_000]);
   });
 
-  test("is tried somewhere in the second half of the pause", () => {
+  test("is jittered between half and all of its length", () => {
     for (const [chance, pauseMs] of [
       [0, 250],
       [0.5, 375],
@@ -63,7 +63,7 @@ describe("whoever could not be reached", () => {
     }
   });
 
-  test("begins anew after a link that held", () => {
+  test("is reset after a stable link", () => {
     const dials = createDials();
     for (let attempt = 0; attempt < 5; attempt++) failed(dials, "ada", false, 1, 0);
     held(dials, "ada");
@@ -72,7 +72,7 @@ describe("whoever could not be reached", () => {
   });
 });
 
-test("a provable fault costs a minute, then more, and is not forgiven for a link that held", () => {
+test("a provable fault bans a peer for a minute, and repeats for longer, even after a stable link", () => {
   const dials = createDials();
   failed(dials, "eve", true, 1, 0);
   expect(isBanned(dials, "eve", MINUTE_MS - 1)).toBe(true);
@@ -84,13 +84,13 @@ test("a provable fault costs a minute, then more, and is not forgiven for a link
   expect(isBanned(dials, "eve", 13 * MINUTE_MS)).toBe(false);
 });
 
-test("slowness is never banned", () => {
+test("a peer is never banned for failed dials alone", () => {
   const dials = createDials();
   for (let attempt = 0; attempt < 50; attempt++) failed(dials, "ada", false, 1, 0);
   expect(isBanned(dials, "ada", 1)).toBe(false);
 });
 
-test("no more neighbours are remembered than a room could have", () => {
+test("dial state is kept for at most 256 peers", () => {
   const dials = createDials();
   for (let at = 0; at < 10_000; at++) failed(dials, `session${at}`, false, 1, 0);
   expect(dials.neighbours.size).toBe(256);

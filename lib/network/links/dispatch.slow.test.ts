@@ -18,7 +18,7 @@ import {
   within,
 } from "./testing/dispatchWorld";
 
-describe("with the server there", () => {
+describe("signaling while the server is up", () => {
   test("tabs find each other by signed dial messages, numbered without gaps", async () => {
     const world = createWorld(1);
     for (const { sent } of await seated(world, ["ada", "ben", "cai"])) {
@@ -27,7 +27,7 @@ describe("with the server there", () => {
     }
   });
 
-  test("whoever joins makes the first connection with the ICE servers that the server names", async () => {
+  test("a joining tab uses the ICE servers from the join response for its first connection", async () => {
     const world = createWorld(7);
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const iceServers = [{ urls: "stun:table.example" }];
@@ -36,7 +36,7 @@ describe("with the server there", () => {
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
     expect(tabs.map(({ dialledWith }) => dialledWith)).toEqual([[iceServers], [iceServers]]);
   });
-  test("tabs of one browser hear of each other first, and wait for the ICE servers too", async () => {
+  test("tabs of one browser that discover each other locally wait for the ICE servers before linking", async () => {
     const world = createWorld(8);
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const [ada, ben] = tabs as [Tab, Tab];
@@ -50,7 +50,7 @@ describe("with the server there", () => {
     expect(tabs.map(({ dialledWith }) => dialledWith)).toEqual([[iceServers], [iceServers]]);
   });
 
-  test("where the server cannot be reached they do without", async () => {
+  test("tabs that cannot reach the server link without ICE servers", async () => {
     const world = createWorld(9);
     const tabs = [await open(world, "ada"), await open(world, "ben")];
     const [ada, ben] = tabs as [Tab, Tab];
@@ -60,7 +60,7 @@ describe("with the server there", () => {
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
   });
 
-  test("the mesh learns of a snapshot's seats first, because observers dial the first", async () => {
+  test("the mesh gets a snapshot's validators first, because observers dial the first known peers", async () => {
     const world = createWorld(10);
     const [ada, ben, cai] = [await open(world, "ada"), await open(world, "ben"), await open(world, "cai")];
     const learned = vi.spyOn(ada.mesh, "onPresence");
@@ -69,7 +69,7 @@ describe("with the server there", () => {
     expect(learned.mock.calls.map(([{ session }]) => session)).toEqual([cai.session, ben.session]);
   });
 
-  test("a snapshot tells who left: no link ends, and nobody is dialled in vain", async () => {
+  test("a peer that is missing from a snapshot keeps its link, but is not dialled again", async () => {
     const world = createWorld(2);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const room = { ...emptyRoom(), networks: [] };
@@ -85,7 +85,7 @@ describe("with the server there", () => {
   });
 });
 
-describe("with the server away", () => {
+describe("signaling while the server is down", () => {
   test("a lost link is dialled again through a neighbour", async () => {
     const world = createWorld(3);
     const tabs = await seated(world, ["ada", "ben", "cai"]);
@@ -98,7 +98,7 @@ describe("with the server away", () => {
     expect(await within(world, 60_000, isDone)).toBe(true);
   });
 
-  test("a tab of the same browser as one member is linked with all, by way of that one", async () => {
+  test("a new tab links with all members through a member in the same browser", async () => {
     const world = createWorld(4);
     const [ada] = (await seated(world, ["ada", "ben", "cai"])) as [Tab];
     takeDown(world);
@@ -121,7 +121,7 @@ describe("with the server away", () => {
   });
 });
 
-test("a server that swallows dial messages is got round at the second attempt", async () => {
+test("if the server drops dial messages, peers still restore a lost link", async () => {
   const world = createWorld(5);
   const tabs = await seated(world, ["ada", "ben", "cai"]);
   const isDone = isRelinked(tabs);
@@ -132,19 +132,19 @@ test("a server that swallows dial messages is got round at the second attempt", 
   expect(await within(world, 90_000, isDone)).toBe(true);
 });
 
-describe("a relayed signal that does not verify changes nothing", () => {
+describe("a relayed signal", () => {
   const encode = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value)) as Bytes;
 
   test.each<[string, (ada: Tab, ben: Tab, dee: Tab) => Promise<readonly unknown[]>]>([
-    ["no JSON", async () => ["{"]],
-    ["a presence signed by another", async (_, ben, dee) => [{ presence: { ...dee.presence, session: ben.session } }]],
+    ["not JSON", async () => ["{"]],
+    ["a forged presence", async (_, ben, dee) => [{ presence: { ...dee.presence, session: ben.session } }]],
     ["a presence that was changed", async (_ada, _ben, dee) => [{ presence: { ...dee.presence, name: "Eve" } }]],
     // Of the two only one would be obeyed: which depends on whose key is smaller.
     [
       "a dial message that its sender did not sign",
       async (ada, ben) => [await forge(ada, ben, "poke"), await forge(ada, ben, "offer")],
     ],
-  ])("%s", async (_, write) => {
+  ])("is ignored if it is %s", async (_, write) => {
     const world = createWorld(6);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const dee = await open(world, "dee");
@@ -157,9 +157,9 @@ describe("a relayed signal that does not verify changes nothing", () => {
   });
 
   test.each([
-    ["for somebody else", "dee", ROOM],
-    ["of another room", "ben", "TABE0002"],
-  ])("nor does one that proves itself but is %s", async (_, to, room) => {
+    ["for another peer", "dee", ROOM],
+    ["for another room", "ben", "TABE0002"],
+  ])("is ignored if it is validly signed but %s", async (_, to, room) => {
     const world = createWorld(8);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const dee = await open(world, "dee");
@@ -173,7 +173,7 @@ describe("a relayed signal that does not verify changes nothing", () => {
     expect(world.network.made("ben")).toBe(made);
   });
 
-  test("one that does is acted upon", async () => {
+  test("with a valid presence makes the receiver dial that peer", async () => {
     const world = createWorld(7);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const dee = await open(world, "dee");
@@ -182,7 +182,7 @@ describe("a relayed signal that does not verify changes nothing", () => {
     expect(ben.sent.some(({ to }) => to === dee.session)).toBe(true);
   });
 
-  test("presences keep their order if the first takes longer to verify, because observers dial the first", async () => {
+  test("with a presence is handled in order of arrival, even if it is slow to verify", async () => {
     const world = createWorld(7);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const others = [await open(world, "cai"), await open(world, "dee")];

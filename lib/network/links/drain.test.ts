@@ -17,7 +17,7 @@ function createChannel() {
   return { about, channel };
 }
 
-test("small messages never ask the channel, and a full buffer is known exactly", async () => {
+test("bufferedAmount is not read below the low-water mark, and is polled above it until drained", async () => {
   const time = createVirtualTime(1);
   const { about, channel } = createChannel();
   let drained = 0;

@@ -22,8 +22,8 @@ const say = (from: Tab, to: Tab, bytes: Bytes): void =>
   from.mesh.obey({ type: "send", to: [linkTo(from, to)], priority: "blocks", bytes });
 const heardBy = (tab: Tab): Bytes[] => tab.events.flatMap((event) => (event.type === "bytes" ? [event.bytes] : []));
 
-describe("two seats that WebRTC does not connect", () => {
-  test("are linked through a third, for messages of any size, both ways", async () => {
+describe("two validators that WebRTC cannot connect", () => {
+  test("exchange messages of any size through a third validator, in both directions", async () => {
     const { table, tabs } = await parted(1);
     const [ada, ben, cai] = tabs;
     const sent = [3 * 1024 * 1024, 1, 100_000, 7].map((length, at) => new Uint8Array(length).fill(at + 1));
@@ -57,7 +57,7 @@ describe("two seats that WebRTC does not connect", () => {
     expect([table.network.living("ada"), table.network.living("ben")]).toEqual([3, 3]);
   });
 
-  test("go on through the fourth when the third is gone", async () => {
+  test("stay linked through the fourth validator when the third leaves", async () => {
     for (const seed of [1, 2, 3, 4]) {
       const { table, tabs } = await parted(seed);
       const [ada, ben, cai, dee] = tabs;
@@ -158,7 +158,7 @@ describe("an encrypted link", () => {
     }
   });
 
-  test("counts as full until the other end has read, and says when there is room again", async () => {
+  test("counts sent bytes as buffered until the peer acknowledges them", async () => {
     const [ada, ben] = await pair();
     const frame = new Uint8Array(10_000);
     ada.link?.send(frame);
@@ -169,7 +169,7 @@ describe("an encrypted link", () => {
     expect(ben.heard).toHaveLength(2);
   });
 
-  test("tells the other side that it is closed, and hears nothing more", async () => {
+  test("notifies the peer when it is closed, and delivers no further message", async () => {
     const [ada, ben] = await pair();
     ada.link?.close();
     await settled();

@@ -25,7 +25,7 @@ const frame: fc.Arbitrary<Frame> = fc.oneof(
 );
 
 describe("a frame", () => {
-  test("is read as it was written", () => {
+  test("survives an encoding round trip", () => {
     fc.assert(
       fc.property(frame, (given) => {
         expect(decodeFrame(encodeFrame(given))).toEqual({ ok: true, value: given });
@@ -33,7 +33,7 @@ describe("a frame", () => {
     );
   });
 
-  test("has one encoding: whatever is read is written the same way", () => {
+  test("has a canonical encoding: decoded bytes re-encode identically", () => {
     const nearlyValid = frame.chain((given) =>
       fc.tuple(fc.nat(100), fc.nat(255)).map(([at, value]) => {
         const mutant = encodeFrame(given);
@@ -51,18 +51,18 @@ describe("a frame", () => {
   });
 
   test.each([
-    ["nothing", "", "got a frame of 0 bytes, want 1 to 16384"],
+    ["empty", "", "got a frame of 0 bytes, want 1 to 16384"],
     ["an unknown kind", "07", "got unknown frame kind 7"],
     ["a hello of another version", `0102${"00".repeat(32)}`, "got link version 2, want 3"],
     ["a hello cut short", `0103${"00".repeat(31)}`, "got 33 bytes of frame kind 1, want 34 to 34"],
-    ["a ready with more behind it", "0300", "got 2 bytes of frame kind 3, want 1 to 1"],
+    ["a ready with trailing bytes", "0300", "got 2 bytes of frame kind 3, want 1 to 1"],
     ["an unknown lane", "20060000000000000001ff", "got unknown lane 6"],
     ["a first chunk without bytes", "20000000000000000001", "got 10 bytes of frame kind 32, want 11 to 16384"],
   ])("that is %s is refused", (_, hex, error) => {
     expect(decodeFrame(fromHex(hex))).toEqual({ ok: false, error });
   });
 
-  test("larger than one send may be is refused", () => {
+  test("over the maximum frame size is refused", () => {
     const large = new Uint8Array(FRAME_BYTES_MAX + 1);
     large[0] = 33;
     expect(decodeFrame(large)).toMatchObject({ ok: false });

@@ -43,7 +43,7 @@ beforeEach(() => {
 
 const pass = (ms: number): Promise<void> => time.runUntil(time.nowMs() + ms);
 
-test("a description leaves with every candidate that came shortly after it", async () => {
+test("an SDP is sent after a quiet period, with all ICE candidates gathered so far", async () => {
   take({ type: "offer", sdp: "v=0" });
   connection.find("1 udp");
   await pass(QUIET_MS - 1);
@@ -54,27 +54,27 @@ test("a description leaves with every candidate that came shortly after it", asy
   expect(sent).toEqual(["offer: v=0\r\na=candidate:1 udp\r\na=candidate:2 udp\r\n"]);
 });
 
-test("it waits for none that cannot come any more", () => {
+test("an SDP is sent at once when ICE gathering is complete", () => {
   take({ type: "answer", sdp: "v=0" });
   connection.find("1 udp");
   connection.complete();
   expect(sent).toEqual(["answer: v=0\r\na=candidate:1 udp\r\n"]);
 });
 
-test("a machine without an address says so within a second", async () => {
+test("without any ICE candidate, the SDP is sent within a second", async () => {
   take({ type: "offer", sdp: "v=0" });
   await pass(1_000);
   expect(sent).toEqual(["offer: v=0\r\n"]);
 });
 
-test("what a distant server tells later follows at once", () => {
+test("an ICE candidate that is found after the SDP was sent is trickled at once", () => {
   take({ type: "offer", sdp: "v=0" });
   connection.complete();
   connection.find("3 udp srflx");
   expect(sent.slice(1)).toEqual(['candidate: {"candidate":"3 udp srflx","sdpMid":"0","sdpMLineIndex":0}']);
 });
 
-test("a machine's own loopback is told only if it has no other address", () => {
+test("loopback candidates are sent only if the machine has no other address", () => {
   take({ type: "offer", sdp: "v=0" });
   connection.find("1 1 udp 2122063615 127.0.0.1 4000 typ host");
   connection.find("2 1 udp 2122136831 ::1 4001 typ host");
@@ -89,7 +89,7 @@ test("a machine's own loopback is told only if it has no other address", () => {
   expect(sent[1]).toBe("answer: v=0\r\na=candidate:3 1 udp 2122194687 192.0.2.2 4002 typ host\r\n");
 });
 
-test("ways by TCP are told only where UDP has not got through", async () => {
+test("TCP candidates are sent only if UDP has not connected in time", async () => {
   take({ type: "offer", sdp: "v=0" });
   connection.find("1 tcp host");
   connection.find("2 udp host");

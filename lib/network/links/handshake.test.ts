@@ -80,14 +80,14 @@ function meet(
 const outcomes = (ends: readonly End[]): Promise<string[]> => Promise.all(ends.map(({ outcome }) => outcome));
 const REFUSED = "got a handshake proof for another channel or from another key";
 
-describe("two sides that see the same channel", () => {
-  test("are done, each after one hello, one proof and one ready", async () => {
+describe("the handshake of two peers on the same channel", () => {
+  test("completes after one hello, one proof and one ready from each peer", async () => {
     const ends = meet(adasView(), bensView());
     expect(await outcomes(ends)).toEqual(["done", "done"]);
     for (const { said } of ends) expect(said.map(({ type }) => type)).toEqual(["hello", "proof", "ready"]);
   });
 
-  test("are done also where one signs more slowly than the other's proof comes and is verified", async () => {
+  test("completes if a peer verifies the remote proof before it has signed its own", async () => {
     let isVerified = (): void => undefined;
     const verified = new Promise<void>((settle) => {
       isVerified = settle;
@@ -104,7 +104,7 @@ describe("two sides that see the same channel", () => {
     expect(one.said.map(({ type }) => type)).toEqual(["hello", "proof", "ready"]);
   });
 
-  test("are not done before the other side is satisfied too", async () => {
+  test("does not complete before the remote peer's ready frame arrives", async () => {
     const ready = new Promise<void>((settle) => {
       const one: End = end(adasView(), ada, (frame) => other.handshake.receive(frame));
       const other: End = end(bensView(), ben, (frame) => {
@@ -117,7 +117,7 @@ describe("two sides that see the same channel", () => {
   });
 });
 
-describe("a signaling server in the middle", () => {
+describe("a man-in-the-middle signaling server", () => {
   test("that swapped the fingerprints and passes on every frame is refused by both sides", async () => {
     const ends = meet(
       { ...adasView(), fingerprints: { self: ADA_PRINT, remote: EVE_PRINT } },
@@ -126,7 +126,7 @@ describe("a signaling server in the middle", () => {
     expect(await outcomes(ends)).toEqual([REFUSED, REFUSED]);
   });
 
-  test("that proves with its own key is refused", async () => {
+  test("that signs the proof with its own key is refused", async () => {
     const [one] = meet({ ...adasView(), fingerprints: { self: ADA_PRINT, remote: EVE_PRINT } }, bensView(), eve);
     expect(await one.outcome).toBe(REFUSED);
   });
@@ -143,13 +143,13 @@ describe("a signaling server in the middle", () => {
 test.each<[string, Partial<Binding>]>([
   ["another connection", { connectionId: "c1".repeat(16) }],
   ["the same role", { role: "offerer" }],
-  ["another session than it is", { self: "ee".repeat(32) as SessionId }],
+  ["another session", { self: "ee".repeat(32) as SessionId }],
 ])("a proof for %s is refused", async (_, difference) => {
   const [one] = meet(adasView(), { ...bensView(), ...difference });
   expect(await one.outcome).toBe(REFUSED);
 });
 
-test("an earlier handshake, played again, is refused", async () => {
+test("a replayed handshake is refused", async () => {
   const [, earlier] = meet(adasView(), bensView());
   await earlier.outcome;
   const again: End = end(adasView(), ada, () => undefined);
@@ -157,7 +157,7 @@ test("an earlier handshake, played again, is refused", async () => {
   expect(await again.outcome).toBe(REFUSED);
 });
 
-test("a side's own frames, thrown back at it, are refused", async () => {
+test("a peer refuses its own reflected handshake frames", async () => {
   const alone: End = end(adasView(), ada, (frame) => alone.handshake.receive(frame));
   expect(await alone.outcome).toBe(REFUSED);
 });
@@ -174,7 +174,7 @@ test.each<[string, readonly HandshakeFrame["type"][], string]>([
   expect(await one.outcome).toBe(error);
 });
 
-test("a stopped handshake says and reports nothing more", async () => {
+test("a stopped handshake sends no further frame", async () => {
   const one: End = end(adasView(), ada, () => undefined);
   const other: End = end(bensView(), ben, () => undefined);
   one.handshake.receive(other.said[0] as HandshakeFrame);

@@ -24,7 +24,7 @@ test("pings at once and then every two seconds", () => {
   expect(pingedAtMs).toEqual([0, PING_MS, 2 * PING_MS, 3 * PING_MS]);
 });
 
-test("messages stand for pings, but for those that measure, and pings go on when the messages end", () => {
+test("outgoing messages replace pings, except those that measure RTT, and pings resume when idle", () => {
   const heart = createHeartbeat(0);
   const [measuredMs, lastMs] = [MEASURED_EVERY * PING_MS, (MEASURED_EVERY + 2) * PING_MS];
   const pingedAtMs: number[] = [];
@@ -57,7 +57,7 @@ test.each([
   expect(health(heart, 1_000 + silentMs)).toBe(expected);
 });
 
-test("answers measure the round trip but are no sign of life: a page answers for a dead worker too", () => {
+test("a pong measures RTT but does not prove liveness, because a page responds even if its worker is dead", () => {
   const heart = createHeartbeat(0);
   const id = beat(heart, 1_000) ?? -1;
   answered(heart, id, 1_030);
@@ -73,7 +73,7 @@ test("a response to an earlier ping measures nothing", () => {
   expect(heart.rttMs).toBeNull();
 });
 
-test("who slept himself gives the others the rest of their time anew", () => {
+test("a node that wakes from sleep marks its peer as suspect, and restarts the remaining timeout", () => {
   const heart = createHeartbeat(0);
   beat(heart, 0);
   beat(heart, 600_000);
@@ -83,7 +83,7 @@ test("who slept himself gives the others the rest of their time anew", () => {
   expect(nowMs).toBe(600_000 + SILENT_MS - SUSPECT_MS);
 });
 
-test("at a table of 64 seats both sides wait four times as long, at one of 16 as long as ever", () => {
+test("ping intervals and timeouts grow with the table's size, to four times as long at 64 seats", () => {
   expect([1, 8, 9, 32, 33, 64].map(slownessOf)).toEqual([1, 1, 2, 2, 3, 4]);
   const heart = { ...createHeartbeat(0), slowness: 4 };
   beat(heart, 0);

@@ -8,7 +8,7 @@ import type { CheckedSignal } from "./sdp";
 import { SESSION_STORIES } from "./testing/sessionStories";
 import type { Played } from "./testing/webrtcStories";
 
-test("a connection that the browser refuses to make ends like any other: later, once, and with the reason", async () => {
+test("if RTCPeerConnection throws, the link closes asynchronously, once, and with the reason", async () => {
   class Refused extends EventTarget {
     constructor() {
       super();
@@ -37,7 +37,7 @@ const run = promisify(execFile);
 const TIMEOUT_MS = 90_000;
 
 test(
-  "over real WebRTC every story of a session goes the same way, and some that only WebRTC can tell",
+  "all session scenarios and the WebRTC-only scenarios pass over real WebRTC",
   async () => {
     const program = fileURLToPath(new URL("./testing/webrtcStories.ts", import.meta.url));
     const { stdout } = await run(process.execPath, ["--import", "tsx", program], { timeout: TIMEOUT_MS });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { createMemoryTable, isFullMesh, type Tab } from "./testing/memoryTable";
 
-test("a table of thirty seats becomes a full mesh, though nobody dials more than eight others at a time", async () => {
+test("thirty validators form a full mesh, with at most eight concurrent dials per validator", async () => {
   const table = createMemoryTable(4);
   const names = Array.from({ length: 30 }, (_, at) => `seat${at}`);
   const tabs = names.map((name) => table.open(name, name));
@@ -16,7 +16,7 @@ test("a table of thirty seats becomes a full mesh, though nobody dials more than
   expect(most).toBe(8);
 });
 
-test("sixteen tabs on a machine that takes seconds to carry a signal make each connection once", async () => {
+test("sixteen tabs make each connection only once, although signals take seconds", async () => {
   const table = createMemoryTable(5, { delayMs: [2_000, 4_000] });
   const names = Array.from({ length: 16 }, (_, at) => `seat${at}`);
   const tabs = names.map((name) => table.open(name, name));

@@ -38,7 +38,7 @@ describe("over a channel of 1 MB/s", () => {
     expect(bufferedMax).toBeLessThanOrEqual(BUFFER_HIGH_BYTES + FRAME_BYTES_MAX);
   });
 
-  test("a receiver that deals with nothing is sent a window of sync, and still hears votes", async () => {
+  test("a receiver that consumes no sync messages gets one window of them, and still gets votes", async () => {
     const time = createVirtualTime(2);
     const { left, right } = connect(time, MB_PER_S, (side, lane, bytes) => {
       if (lane === "votes") side.mux.consumed(lane, bytes);
@@ -53,7 +53,7 @@ describe("over a channel of 1 MB/s", () => {
     expect([...left.broken, ...right.broken]).toEqual([]);
   });
 
-  test("a receiver that deals with nothing for 10 s loses the link, and is called slow", async () => {
+  test("a receiver that grants no credit for 10 s is disconnected as slow", async () => {
     const time = createVirtualTime(3);
     const { left, right } = connect(time, MB_PER_S, () => undefined);
     while (left.mux.send("sync", new Uint8Array(256 * KIB)));
@@ -62,7 +62,7 @@ describe("over a channel of 1 MB/s", () => {
     expect(right.broken).toEqual([]);
   });
 
-  test("sync and blocks without room are dropped and counted, the link stays", async () => {
+  test("if their queues are full, sync and block messages are dropped and counted, and the link stays up", async () => {
     const time = createVirtualTime(4);
     const { left } = connect(time, MB_PER_S, () => undefined);
     for (const lane of ["blocks", "sync"] as const) while (left.mux.send(lane, new Uint8Array(256 * KIB)));
@@ -70,7 +70,7 @@ describe("over a channel of 1 MB/s", () => {
     expect(left.broken).toEqual([]);
   });
 
-  test("votes without room end the link: none is lost in silence", async () => {
+  test("if the vote queue is full, the link closes instead of dropping a vote", async () => {
     const time = createVirtualTime(5);
     const { left } = connect(time, MB_PER_S, () => undefined);
     while (left.mux.send("votes", new Uint8Array(300)));
@@ -79,7 +79,7 @@ describe("over a channel of 1 MB/s", () => {
   });
 });
 
-test("a channel that takes in nothing for 10 s ends the link", async () => {
+test("the link closes if its channel accepts no data for 10 s", async () => {
   const time = createVirtualTime(6);
   const { left } = connect(time, 1e-9, () => undefined);
   left.mux.send("blocks", new Uint8Array(100 * KIB));
@@ -89,7 +89,7 @@ test("a channel that takes in nothing for 10 s ends the link", async () => {
   expect(left.broken).toEqual([{ code: "slow", detail: "the data channel stopped accepting data" }]);
 });
 
-test("a link with nothing to say is never slow", async () => {
+test("an idle link is never closed as slow", async () => {
   const time = createVirtualTime(7);
   const { left, right } = connect(time, MB_PER_S, (side, lane, bytes) => side.mux.consumed(lane, bytes));
   left.mux.send("blocks", new Uint8Array(100 * KIB));

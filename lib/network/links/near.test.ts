@@ -5,7 +5,7 @@ import { createMemoryTable, elapse, isFullMesh, openSeats } from "./testing/memo
 test.each([
   ["near", [1, 5], [2, 2, 2]],
   ["far", [6, 40], [0, 0, 0]],
-] as const)("P35: of neighbours that are %s the worker is told once, or not", async (_, latencyMs, told) => {
+] as const)("P35: only a low-latency peer is reported to the worker, once (peers: %s)", async (_, latencyMs, told) => {
   const table = createMemoryTable(4, {}, { ...FAST, latencyMs });
   const tabs = openSeats(table, 3);
   await table.whenReady(() => isFullMesh(tabs), 5_000);

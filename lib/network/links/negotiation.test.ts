@@ -38,13 +38,13 @@ test("an offer is repeated until it is answered", () => {
   expect(negotiation.fingerprints).toEqual({ self: "ab".repeat(32), remote: "cd".repeat(32) });
 });
 
-test("whoever may refuse has refused without an answer", () => {
+test("if the peer is allowed to decline an offer, the dial fails after 5 s without an answer", () => {
   const { state, wait } = offerer(false);
   wait(ANSWER_MS);
   expect(state.failures).toEqual(["no answer within 5000 ms"]);
 });
 
-test("a tab that was kept from running does not count that time against the other side", () => {
+test("time in which the tab was suspended does not count towards the connection timeout", () => {
   const { state, negotiation, wait } = offerer();
   negotiation.hear("answer", ANSWER);
   state.nowMs += 2 * CONNECT_MS;

@@ -42,7 +42,7 @@ test("a full room of observers leaves links for a newcomer, a validator that ret
   expect(await table.whenReady(() => gateway.links.size > 0, 120_000)).toBe(true);
 });
 
-test("observers that come and go do not use up the dials of a newcomer", async () => {
+test("observer churn does not use up the dial budget for a newcomer", async () => {
   const { table, seats } = await startedTable(32);
   for (let at = 0; at < 80; at++) {
     const observer = come(table, `observer ${at}`, null);

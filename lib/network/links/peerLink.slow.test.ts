@@ -36,8 +36,8 @@ describe("over links in memory", () => {
   });
 });
 
-describe("a session that leads to nothing ends", () => {
-  test("without an answer", async () => {
+describe("a link attempt times out", () => {
+  test("without an SDP answer", async () => {
     const { world, ...stage } = stageOf(1);
     const { ada } = await meet({ ...stage, world, host: (name) => (name === "ben" ? deaf : stage.host(name)) });
     await world.runUntil(CONNECT_MS - 1);
@@ -57,7 +57,7 @@ describe("a session that leads to nothing ends", () => {
     expect(ben.ended).toEqual({ code: "unreachable", detail: "no connection within 15000 ms" });
   });
 
-  test("without a proof", async () => {
+  test("without a handshake proof", async () => {
     const stage = stageOf(3);
     const { world } = stage;
     const { ada } = await meet({
@@ -117,7 +117,7 @@ describe("before the handshake is over", () => {
   });
 });
 
-test("a flood of pings is answered only as far as the channel takes it", async () => {
+test("responses to a flood of pings stop at the channel's buffer limit", async () => {
   const stage = stageOf(6, { latencyMs: [5, 5], bytesPerMs: 1 });
   const { ada, ben } = await meet(stage);
   await stage.until(() => ada.peerLink.isLive && ben.peerLink.isLive);
@@ -130,7 +130,7 @@ test("a flood of pings is answered only as far as the channel takes it", async (
   expect(buffered).toBeLessThan(BUFFER_HIGH_BYTES + 100);
 });
 
-test("a message whose receipt finds the channel closed does not come after the end", async () => {
+test("a message is not delivered if the link closes while returning credit for it", async () => {
   const stage = stageOf(7);
   const { ada, ben } = await meet({
     ...stage,
@@ -142,7 +142,7 @@ test("a message whose receipt finds the channel closed does not come after the e
   expect([ben.ended, ben.got]).toEqual([{ code: "closed", detail: "it was gone" }, []]);
 });
 
-test("a connection that the browser gives up while the peer is silent ends as silent", async () => {
+test("if the browser fails a connection to a silent peer, the close reason is silent", async () => {
   const stage = stageOf(8);
   let isStopped = false;
   let giveUp = (): void => undefined;

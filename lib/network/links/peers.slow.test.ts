@@ -14,8 +14,8 @@ import {
 } from "./testing/memoryTable";
 import { LINKS_WANTED, SERVED_MAX } from "./topology";
 
-describe("two seats", () => {
-  test("find each other and say who they are", async () => {
+describe("two validators", () => {
+  test("link, and report the peer's session and seat key", async () => {
     const table = createMemoryTable(1);
     const [ada, ben] = openSeats(table, 2) as [Tab, Tab];
     expect(await table.whenReady(() => isFullMesh([ada, ben]), 2_000)).toBe(true);
@@ -23,7 +23,7 @@ describe("two seats", () => {
     expect([...ada.links.keys()]).toEqual([...ben.links.keys()]);
   });
 
-  test("dials and dial requests in 500 schedules end up with one link, the same for both", async () => {
+  test("agree on one link in 500 random schedules of crossing dials and dial requests", async () => {
     for (let seed = 0; seed < 500; seed++) {
       const table = createMemoryTable(seed, { delayMs: [0, seed % 2 === 0 ? 50 : 3_000], loss: 0.05, repeats: 0.2 });
       const [ada, ben] = openSeats(table, 2) as [Tab, Tab];
@@ -74,7 +74,7 @@ describe("a table", () => {
     }
   });
 
-  test("survives a storm of reloads, within every budget", async () => {
+  test("becomes a full mesh after all tabs reload three times, within the dial budgets", async () => {
     const table = createMemoryTable(3);
     let tabs = openSeats(table, 7);
     for (let storm = 0; storm < 3; storm++) {
@@ -90,7 +90,7 @@ describe("a table", () => {
     for (const tab of tabs) expect(table.network.living(tab.name)).toBe(6);
   });
 
-  test("does not let one that reloads for ever use up the dials of the others", async () => {
+  test("does not let a tab that keeps reloading use up the dial budget for other peers", async () => {
     const { table, tabs } = await seated(4, 4);
     const [ada] = tabs as [Tab];
     for (let reload = 0; reload < 40; reload++) {
@@ -107,8 +107,8 @@ describe("a table", () => {
   });
 });
 
-describe("a seat", () => {
-  test("that opens a new session takes its links with it", async () => {
+describe("a validator", () => {
+  test("that opens a new session has its links moved to the new session", async () => {
     const { table, tabs } = await seated(5, 3);
     const [ada, ben, cai] = tabs as [Tab, Tab, Tab];
     await elapse(table, 1_000);
@@ -131,7 +131,7 @@ describe("a seat", () => {
     expect(story(ada)).toEqual(["up", "silent"]);
   });
 
-  test("whose worker says nothing for 20 s keeps its link while its machine answers", async () => {
+  test("whose worker is blocked for 20 s keeps its link while its machine is reachable", async () => {
     const { table, tabs } = await seated(17, 2);
     const [ada, ben] = tabs as [Tab, Tab];
     ben.toil(20_000);
@@ -139,7 +139,7 @@ describe("a seat", () => {
     expect([story(ada), table.network.made("ada")]).toEqual([["up"], 1]);
   });
 
-  test("that goes away properly is noticed at once", async () => {
+  test("that shuts down cleanly is noticed at once", async () => {
     const { table, tabs } = await seated(7, 2);
     const [ada, ben] = tabs as [Tab, Tab];
     ben.hide();
@@ -158,7 +158,7 @@ describe("a seat", () => {
     for (const tab of tabs) expect(story(tab)).toEqual(["up", "up", "replaced"]);
   });
 
-  test("keeps its links whatever the server says of leaving", async () => {
+  test("keeps its links when the server reports that its peers have left", async () => {
     const { table, tabs } = await seated(9, 3);
     for (const tab of tabs) for (const other of tabs) tab.mesh.onLeft(other.session);
     await elapse(table, 60_000);
@@ -166,7 +166,7 @@ describe("a seat", () => {
     for (const tab of tabs) expect(story(tab)).toEqual(["up", "up"]);
   });
 
-  test("without a seat at the started table is an observer", async () => {
+  test("whose key is not in the started table's validator set is treated as an observer", async () => {
     const { table, tabs } = await seated(10, 2);
     const seats = ["ada", "ben"].map(seatKeyOf);
     for (const tab of tabs) tab.mesh.setSeats(seats);
@@ -180,7 +180,7 @@ describe("a seat", () => {
   });
 });
 
-describe("where the seats have changed hands (P28)", () => {
+describe("after the whole validator set has changed (P28)", () => {
   const [before, after] = [
     ["ada", "ben", "cai", "dee"],
     ["eve", "fay", "gus", "hal"],
@@ -188,8 +188,8 @@ describe("where the seats have changed hands (P28)", () => {
 
   test.each([
     ["a newcomer", "hal"],
-    ["a former owner who returns", "dee"],
-  ])("%s that knows only validators who are gone finds those who are there", async (_who, name) => {
+    ["a returning former validator", "dee"],
+  ])("%s that knows only the former validators links with the current validators", async (_who, name) => {
     const table = createMemoryTable(21);
     const seats = after.slice(0, 3).map((each) => table.open(each, each));
     for (const tab of seats) tab.mesh.setSeats(after.map(seatKeyOf));
@@ -205,7 +205,7 @@ describe("where the seats have changed hands (P28)", () => {
 });
 
 describe("a provable fault", () => {
-  test("ends the link, names its cause, and keeps its author away for a while, also after a reload", async () => {
+  test("closes the link with the reason, and bans the peer temporarily, even across a reload", async () => {
     const { table, tabs } = await seated(11, 3);
     const [ada, ben, cai] = tabs as [Tab, Tab, Tab];
     const peerTo = (session: string) => [...ada.links].find(([, each]) => each === session)?.[0];
@@ -223,7 +223,7 @@ describe("a provable fault", () => {
 });
 
 describe("observers", () => {
-  test("take three links at most, a seat serves eight, and everybody reaches a seat", async () => {
+  test("link with at most three validators, each serving at most eight, and reach one in two hops", async () => {
     const table = createMemoryTable(12);
     const seats = openSeats(table, 4);
     await elapse(table, 2_000);
@@ -266,7 +266,7 @@ describe("without the server", () => {
   });
 });
 
-test("bytes go to those they are for, and what nobody consumes is bounded", async () => {
+test("a message reaches only its recipients, and an unknown recipient is ignored", async () => {
   const { table, tabs } = await seated(15, 3);
   const [ada, ben, cai] = tabs as [Tab, Tab, Tab];
   const peer = [...ada.links].find(([, session]) => session === ben.session)?.[0];

@@ -40,7 +40,7 @@ function come(table: MemoryTable, name: string, kind: "observer" | "tab" | "gate
 
 const isTold = (tab: Tab): boolean => tab.events.some(({ type }) => type === "turnedAway");
 
-test("a room full of strangers gets no link, is told so, and does not keep a listed gateway out", async () => {
+test("unlisted peers that fill a room are refused and notified, and a listed gateway still links", async () => {
   const { table, seats } = await startedTable(41, { listed: ["gateway"] });
   const kinds = ["observer", "tab", "gateway"] as const;
   const strangers = Array.from({ length: ROOM_OBSERVERS_MAX - 1 }, (_, at) =>
@@ -64,7 +64,7 @@ test("a peer that is turned away dials each validator at most every ten seconds,
   expect(await table.whenReady(() => isFullMesh([...seats, eve]), TURNED_AWAY_MS + 2_000)).toBe(true);
 });
 
-test("strangers that ignore refusals, as release 1.1.0 does, get brief links, one at a time", async () => {
+test("unlisted peers that ignore refusals, as release 1.1.0 does, get brief links, one at a time", async () => {
   const { table, seats } = await startedTable(47);
   const older = ["eve", "fay", "gus"].map((name) => come(table, name, "observer"));
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body === "not-reader" ? 1e9 : 1) });
@@ -80,7 +80,7 @@ test("strangers that ignore refusals, as release 1.1.0 does, get brief links, on
   expect(story(seats[0] as Tab).length).toBeGreaterThan(seats.length + 1);
 });
 
-test("a proof that arrives after its dial counts, and a proof copied from another session does not", async () => {
+test("a reader's key proof is accepted after its dial, but not if copied from another session", async () => {
   const { table, seats } = await startedTable(43, { listed: ["gateway"] });
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body.startsWith("key ") ? 300 : 1) });
   const gateway = come(table, "gateway", "gateway");
@@ -95,7 +95,7 @@ test("a proof that arrives after its dial counts, and a proof copied from anothe
   for (const { links } of seats) expect([...links.values()]).not.toContain(thief.session);
 });
 
-test("turning readers on ends the links of strangers, and revoking a key ends those of its gateway", async () => {
+test("enabling the reader list disconnects unlisted peers, and revoking a key disconnects its gateway", async () => {
   const { table, seats } = await startedTable(44, null);
   const [gateway, stranger] = [come(table, "gateway", "gateway"), come(table, "stranger", "observer")];
   await elapse(table, 20_000);
@@ -108,7 +108,7 @@ test("turning readers on ends the links of strangers, and revoking a key ends th
   expect([isFullMesh(seats), isTold(gateway)]).toEqual([true, true]);
 });
 
-test("a former validator has links until it knows of its removal, but neither gets nor carries a page's message", async () => {
+test("a former validator that is unaware of its removal has links, but gets no relayed page messages", async () => {
   const { table, seats } = await startedTable(45, { former: ["eve"] });
   const eve = come(table, "eve", "tab");
   await elapse(table, 30_000);
@@ -124,7 +124,7 @@ test("a former validator has links until it knows of its removal, but neither ge
   expect(Math.max(...bytesIn())).toBeLessThan(30_000);
 });
 
-test("a validator that knows only former validators dials the present ones, although it turns their dials away", async () => {
+test("a validator with an outdated validator set dials the current validators, whose dials it refuses", async () => {
   const table = createMemoryTable(46);
   const names = ["ada", "eve", "fay", "gus"];
   const [ada, ...present] = names.map((name) => table.open(name, name)) as [Tab, ...Tab[]];
@@ -136,7 +136,7 @@ test("a validator that knows only former validators dials the present ones, alth
   expect(story(ada)).toEqual(["up", "up", "up"]);
 });
 
-test("a validator that may be behind still ends the link of a stranger that it has only served", async () => {
+test("a validator that may be behind still closes an inbound link from an unlisted peer", async () => {
   const table = createMemoryTable(48);
   const ada = come(table, "ada", "tab");
   come(table, "stranger", "observer");

@@ -63,7 +63,7 @@ async function twoWorkers(consumes = true) {
 const bytesIn = (worker: Worker): number =>
   worker.got.reduce((sum, message) => sum + (message.type === "bytes" ? message.bytes.length : 0), 0);
 
-test("a message goes from worker to worker, and its buffer is given away", async () => {
+test("a message goes from worker to worker, and its buffer is transferred", async () => {
   const { table, peer, one, other } = await twoWorkers();
   const bytes = new Uint8Array([1, 2, 3]);
   one.port.send([peer], "votes", bytes);
@@ -74,7 +74,7 @@ test("a message goes from worker to worker, and its buffer is given away", async
   expect(bytes.byteLength).toBe(0);
 });
 
-test("as much passes as credit comes back for: five windows", async () => {
+test("five send windows of data arrive when the receiver returns credit", async () => {
   const { table, peer, one, other } = await twoWorkers();
   let left = (5 * SEND_WINDOW_BYTES) / MIB;
   table.time.every(20, () => {
@@ -84,14 +84,14 @@ test("as much passes as credit comes back for: five windows", async () => {
   expect(bytesIn(other)).toBe(5 * SEND_WINDOW_BYTES);
 });
 
-test("a worker that deals with nothing is handed one window of sync", async () => {
+test("a worker that consumes nothing gets only one window of sync messages", async () => {
   const { table, peer, one, other } = await twoWorkers(false);
   for (let at = 0; at < 20; at++) one.port.send([peer], "sync", new Uint8Array(MIB));
   await elapse(table, 3_000);
   expect(bytesIn(other)).toBe(5 * MIB);
 });
 
-test("a command that we make a mistake with is said aloud; the others are obeyed, and the credit comes back", () => {
+test("if a command throws, the error is rethrown later, the other commands run, and credit is returned", () => {
   const [tasks, obeyed, posted]: [(() => void)[], string[], MeshToNode[]] = [[], [], []];
   vi.stubGlobal("queueMicrotask", (run: () => void) => tasks.push(run));
   const page: MeshBatchPort = { onmessage: null, postMessage: (batch) => void posted.push(...batch) };
@@ -111,7 +111,7 @@ test("a command that we make a mistake with is said aloud; the others are obeyed
   expect(tasks[0]).toThrow("ours");
 });
 
-test("what happens in one task is one batch", async () => {
+test("the events of one task reach the worker in one batch", async () => {
   const { table, ada, one } = await twoWorkers();
   one.batches.length = 0;
   ada.mesh.close();
@@ -119,7 +119,7 @@ test("what happens in one task is one batch", async () => {
   expect(one.batches.map((batch) => batch.map(({ type }) => type))).toEqual([["linkDown"]]);
 });
 
-test("the worker learns of links, not of relayed signals, and of nothing after the relay stopped", async () => {
+test("the worker gets link events but no relayed signals, and nothing after the relay stops", async () => {
   const { table, ada, one, other } = await twoWorkers();
   ada.mesh.post(null, new TextEncoder().encode('{"to":"nobody"}') as Bytes);
   await elapse(table, 100);

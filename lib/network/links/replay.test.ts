@@ -4,7 +4,7 @@ import { createReplayWindow, isFirst } from "./replay";
 
 const WINDOW = 1_024;
 
-test("takes what a list of everything ever seen would take, save what is older than the window", () => {
+test("the replay window accepts exactly the unseen sequence numbers that are not too old", () => {
   const near = fc.integer({ min: 0, max: 40 });
   const far = fc.integer({ min: 0, max: 5_000 });
   fc.assert(
@@ -22,7 +22,7 @@ test("takes what a list of everything ever seen would take, save what is older t
   );
 });
 
-test("stays small over a long life", () => {
+test("the replay window stays bounded over 100,000 sequence numbers", () => {
   const window = createReplayWindow();
   let taken = 0;
   for (let seq = 0; seq < 100_000; seq++) if (isFirst(window, seq)) taken++;

@@ -25,11 +25,11 @@ async function watch(seconds: readonly (number | undefined)[]) {
   return { leastMs: trip.leastMs, looks: seconds.length - left.length };
 }
 
-test("the shortest round trip counts, and a near neighbour is asked for no more", async () => {
+test("the minimum RTT is kept, and sampling stops once the peer's latency is low", async () => {
   expect(await watch([0.05, undefined, 0.03, 0.004, 0.001])).toEqual({ leastMs: 4, looks: 4 });
 });
 
-test("who stays far is asked for a while, or until the connection is closed", async () => {
+test("a high-latency peer's RTT is sampled six times, or until the connection closes", async () => {
   expect(await watch([0.05, 0.04, 0.045, 0.05, 0.05, 0.06, 0.001])).toEqual({ leastMs: 40, looks: 6 });
   expect(await watch([0.05])).toEqual({ leastMs: 50, looks: 1 });
 });

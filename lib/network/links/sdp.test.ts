@@ -25,8 +25,8 @@ const LINES = [
 const sdp = (lines: readonly string[] = LINES): string => `${lines.join("\r\n")}\r\n`;
 const without = (start: string): string[] => LINES.filter((line) => !line.startsWith(start));
 
-describe("a description", () => {
-  test("of one data channel with one fingerprint is taken", () => {
+describe("an SDP description", () => {
+  test("with one data channel and one fingerprint is accepted", () => {
     const parsed = parseSignal("offer", sdp());
     const value = { type: "offer", sdp: sdp(), fingerprint: `${"ee".repeat(31)}0f`, isEncrypted: false };
     expect(parsed).toEqual({ ok: true, value });
@@ -41,24 +41,24 @@ describe("a description", () => {
     ["with a bare line feed inside", sdp([...LINES, "a=x\na=y"]), /outside printable ASCII/],
     ["with an unfinished line", `${sdp()}a=x`, /outside printable ASCII/],
     ["without media", sdp(without("m=")), /got 0 media sections/],
-    ["with a microphone too", sdp([...LINES, "m=audio 9 UDP/TLS/RTP/SAVPF 111"]), /got 2 media sections/],
+    ["with an audio section", sdp([...LINES, "m=audio 9 UDP/TLS/RTP/SAVPF 111"]), /got 2 media sections/],
     ["of video", sdp([...without("m="), "m=video 9 UDP/TLS/RTP/SAVPF 96"]), /want exactly one data channel/],
     ["without fingerprint", sdp(without("a=fingerprint")), /got 0 fingerprints/],
     ["with two fingerprints", sdp([...LINES, `a=fingerprint:sha-256 ${"00:".repeat(31)}00`]), /got 2 fingerprints/],
-    ["with a second one spelled loudly", sdp([...LINES, `a=FINGERPRINT:sha-256 ${"00:".repeat(31)}00`]), /got 2/],
+    ["with a 2nd, uppercase fingerprint", sdp([...LINES, `a=FINGERPRINT:sha-256 ${"00:".repeat(31)}00`]), /got 2/],
     ["with a SHA-1", sdp([...without("a=fingerprint"), `a=fingerprint:sha-1 ${"00:".repeat(19)}00`]), /one SHA-256/],
     ["with a short hash", sdp([...without("a=fingerprint"), `a=fingerprint:sha-256 ${"00:".repeat(30)}00`]), /SHA-256/],
-  ])("that is %s is refused", (_, body, error) => {
+  ])("is refused: %s", (_, body, error) => {
     expect(parseSignal("offer", body)).toMatchObject({ ok: false, error: expect.stringMatching(error) });
     expect(parseSignal("answer", body).ok).toBe(false);
   });
 });
 
-describe("a candidate", () => {
+describe("an ICE candidate", () => {
   const good = { candidate: "candidate:1 1 udp 2122 192.0.2.2 43410 typ host", sdpMid: "0", sdpMLineIndex: 0 };
 
   test.each([good, { ...good, candidate: "" }, { ...good, sdpMid: null }, { ...good, sdpMLineIndex: null }])(
-    "%j is taken",
+    "%j is accepted",
     (fields) => {
       expect(parseSignal("candidate", candidateBody(fields))).toEqual({
         ok: true,
@@ -71,16 +71,16 @@ describe("a candidate", () => {
     ["no object", "candidate:1"],
     ["a list", [good]],
     ["null", null],
-    ["without a place", { ...good, sdpMid: null, sdpMLineIndex: null }],
+    ["without sdpMid and sdpMLineIndex", { ...good, sdpMid: null, sdpMLineIndex: null }],
     ["of another section", { ...good, sdpMLineIndex: 1 }],
-    ["with a number for a name", { ...good, sdpMid: 0 }],
-    ["with a long name", { ...good, sdpMid: "0".repeat(17) }],
+    ["with a numeric sdpMid", { ...good, sdpMid: 0 }],
+    ["with a long sdpMid", { ...good, sdpMid: "0".repeat(17) }],
     ["with line breaks", { ...good, candidate: "candidate:1\r\na=fingerprint:x" }],
     ["of another kind", { ...good, candidate: "a=ice-ufrag:x" }],
     ["too long", { ...good, candidate: `candidate:${"1".repeat(1_100)}` }],
     ["with more fields", { ...good, renegotiate: true }],
     ["with a prototype", JSON.parse(`{"__proto__":{},"candidate":"","sdpMid":"0","sdpMLineIndex":0}`)],
-  ])("that is %s is refused", (_, fields) => {
+  ])("is rejected: %s", (_, fields) => {
     expect(parseSignal("candidate", JSON.stringify(fields)).ok).toBe(false);
   });
 });

@@ -39,7 +39,7 @@ function createPath() {
   return { window, send };
 }
 
-test.each([100, 1_000, 10_000])("fills a path of %i kB/s, and keeps its queue short", (rate) => {
+test.each([100, 1_000, 10_000])("the send window saturates a path of %i kB/s with a short queue", (rate) => {
   const { send } = createPath();
   send(5_000, rate);
   const { bytesPerMs, queueBytes } = send(5_000, rate);
@@ -47,27 +47,27 @@ test.each([100, 1_000, 10_000])("fills a path of %i kB/s, and keeps its queue sh
   expect(queueBytes).toBeLessThan(2 * BUFFER_HIGH_BYTES);
 });
 
-test("shortens the queue again when the path becomes slower", () => {
+test("the send window shortens the queue when the path becomes slower", () => {
   const { send } = createPath();
   send(5_000, 10_000);
   send(5_000, 500);
   expect(send(5_000, 500).queueBytes).toBeLessThan(2 * BUFFER_HIGH_BYTES);
 });
 
-test("keeps its estimate while there is little to send", () => {
+test("the send window keeps its estimate while there is little to send", () => {
   const { window, send } = createPath();
   send(5_000, 10_000);
   for (let i = 0; i < 10; i++) send(1_000, 10_000, 1);
   expect(window.transitBytes).toBeGreaterThan(0.9 * 10_000 * TRIP_MS);
 });
 
-test("bounds the unread bytes on a path of any speed", () => {
+test("the send window bounds the unacknowledged bytes on a path of any speed", () => {
   const { window, send } = createPath();
   send(20_000, 1e9);
   expect(unreadBytes(window)).toBe(TRANSIT_BYTES_MAX + BUFFER_HIGH_BYTES);
 });
 
-test("gives no credit for bytes that were never sent", () => {
+test("the send window gives no credit for bytes that were never sent", () => {
   const window = createSendWindow();
   noteSent(window, 10, () => 0);
   noteRead(window, 2 ** 32 - 1, 1);

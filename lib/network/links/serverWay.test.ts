@@ -67,7 +67,7 @@ describe("peers without a direct path", () => {
     expect([isFullMesh(tabs), table.relay.sockets.size]).toEqual([true, 0]);
   });
 
-  test("return within seconds after an outage of the server of any length", async () => {
+  test("reconnect within seconds after a server outage of any length", async () => {
     for (const outageMs of [2_000, 40_000, 300_000]) {
       const { table, tabs } = await isolated(outageMs);
       await elapse(table, 20_000);
@@ -81,7 +81,7 @@ describe("peers without a direct path", () => {
     }
   });
 
-  test("return at once if their links are lost while the first WebRTC attempts still go on", async () => {
+  test("reconnect at once if their links are lost during the first WebRTC attempts", async () => {
     const { table, tabs } = await isolated(13, 2);
     table.relay.cut();
     await elapse(table, 100);
@@ -108,7 +108,7 @@ describe("peers without a direct path", () => {
     expect(table.network.made("ada") - before).toBeGreaterThanOrEqual(9);
   });
 
-  test("respond to only a part of a stranger's flood, and keep their links", async () => {
+  test("rate-limit their responses to an unknown sender's flood, and keep their links", async () => {
     const { table, tabs } = await isolated(16, 2);
     const stranger = table.relay.open("5".repeat(64) as SessionId);
     let responses = 0;
@@ -123,7 +123,7 @@ describe("peers without a direct path", () => {
     expect([responses, ...tabs.map(story)]).toEqual([128, ["up"], ["up"]]);
   });
 
-  test("replace a socket that has died without a sign", async () => {
+  test("replace a relay socket that has died silently", async () => {
     const { table, tabs } = await isolated(3);
     await elapse(table, 20_000);
     table.relay.cut(true);
@@ -161,7 +161,7 @@ describe("peers without a direct path", () => {
     },
   );
 
-  test("keep their links while a page is busy for twenty seconds, and then gets all its pulses at once", async () => {
+  test("keep their links if a page is blocked for 20 s and then gets all its timer ticks at once", async () => {
     const { table, tabs } = await isolated(11, 2);
     const [ada] = tabs;
     await elapse(table, 20_000);
@@ -187,7 +187,7 @@ describe("peers without a direct path", () => {
     expect(tabs.map((tab) => useOf(tab).fault)).toEqual([null, null]);
   });
 
-  test("include watchers, and browsers without WebRTC", async () => {
+  test("are also linked if they are observers, or browsers without WebRTC", async () => {
     for (let seed = 1; seed <= 5; seed++) {
       const table = createMemoryTable(seed);
       isolate(table, ["ada", "ben", "watcher"]);
@@ -199,8 +199,8 @@ describe("peers without a direct path", () => {
   });
 });
 
-describe("the server carries nothing", () => {
-  test("for two seats that a neighbour can link", async () => {
+describe("the server relays no traffic", () => {
+  test("for validators that another peer can relay between", async () => {
     const table = createMemoryTable(5);
     isolate(table, ["ada", "ben", "cai"]);
     const tabs = openSeats(table, 4);
@@ -209,7 +209,7 @@ describe("the server carries nothing", () => {
     expect([table.relay.forwardedBytes, table.relay.sockets.size]).toEqual([0, 0]);
   });
 
-  test("for two processes that a third one can link", async () => {
+  test("for two processes that a third process can relay between", async () => {
     const table = createMemoryTable(6);
     isolate(table, ["ada", "ben"]);
     const nodes = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, true));
@@ -245,7 +245,7 @@ describe("the server carries nothing", () => {
   });
 });
 
-test("a WebRTC attempt that succeeds late replaces the relayed link that was made beside it", async () => {
+test("a WebRTC attempt that succeeds late replaces the relayed link that was made meanwhile", async () => {
   const table = createMemoryTable(8, { delayOf: ({ kind }) => (kind === "candidate" ? 6_000 : undefined) });
   const tabs = openSeats(table, 2);
   await elapse(table, 5_000);
@@ -268,7 +268,7 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
 });
 
 test.each([false, true])(
-  "a neighbour that spoils the links that it relays is avoided (processes: %s)",
+  "a peer that corrupts the packets that it relays is avoided (processes: %s)",
   async (hasWires) => {
     const table = createMemoryTable(17);
     isolate(table, ["ada", "ben"]);

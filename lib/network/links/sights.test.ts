@@ -40,7 +40,7 @@ async function room(names: number, change = (bytes: Bytes) => bytes) {
 }
 
 describe("following what another tab displays", () => {
-  test("begins with where it is, goes on with every step, and ends when nobody asks any more", async () => {
+  test("sends the current view and then each change, until the follower's request expires", async () => {
     const { tabs, clock } = await room(3);
     const [ada, ben, cai] = tabs;
     ada.sights.display("v=lab");
@@ -58,7 +58,7 @@ describe("following what another tab displays", () => {
     expect(ben.events).toHaveLength(3);
   });
 
-  test("P42: tells a revoked reader nothing more, and takes nothing from it", async () => {
+  test("P42: sends a revoked reader no updates, and ignores its requests", async () => {
     const { tabs, posted } = await room(3);
     const [ada, ben, cai] = tabs;
     ben.sights.ask(ada.session);
@@ -72,7 +72,7 @@ describe("following what another tab displays", () => {
     expect([ben.events, posted.length]).toEqual([[], 4]);
   });
 
-  test("takes nothing that was changed or repeated on its way, and nothing from who was not asked", async () => {
+  test("ignores modified, replayed and malformed messages", async () => {
     const changed = await room(2, (bytes) => {
       const text = new TextDecoder().decode(bytes);
       return new TextEncoder().encode(text.replace("v=lab", "v=pool")) as Bytes;

@@ -50,7 +50,7 @@ function carry(
 }
 
 describe("a relayed signal", () => {
-  test("reaches its addressee through a common neighbour, and nobody else", () => {
+  test("reaches only its recipient, through a common peer", () => {
     const links = [
       [ADA, BEN],
       [BEN, CAI],
@@ -72,7 +72,7 @@ describe("a relayed signal", () => {
     expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
   });
 
-  test("goes straight to a neighbour", () => {
+  test("is sent directly if the recipient is a linked peer", () => {
     expect(
       carry(
         [
@@ -85,7 +85,7 @@ describe("a relayed signal", () => {
     ).toEqual({ readers: [BEN], carried: 1 });
   });
 
-  test("is carried by three neighbours at most, and read once", () => {
+  test("is forwarded by at most three peers, and delivered once", () => {
     const links = [BEN, CAI, DEE, "f6".repeat(32) as SessionId].flatMap(
       (middle) =>
         [
@@ -109,14 +109,14 @@ describe("a relayed signal", () => {
     expect(carry(line, ADA, CAI).readers).toEqual([CAI]);
   });
 
-  test("to everybody is read once by each in a full mesh", () => {
+  test("that is broadcast is delivered once to each peer of a full mesh", () => {
     const all = [ADA, BEN, CAI, DEE];
     const links = all.flatMap((one, at) => all.slice(at + 1).map((other) => [one, other] as [SessionId, SessionId]));
     const { readers } = carry(links, ADA, null);
     expect(readers.sort()).toEqual([BEN, CAI, DEE]);
   });
 
-  test("to everybody reaches a seat without a link to its sender, and observers, by few messages", () => {
+  test("that is broadcast reaches observers and a validator not linked to the sender, in under 4n messages", () => {
     const seats = Array.from({ length: 64 }, (_, at) => (at + 16).toString(16).repeat(32) as SessionId);
     const [sender, lonely, host] = [seats[5], seats[40], seats[41]] as [SessionId, SessionId, SessionId];
     const links = seats
@@ -128,7 +128,7 @@ describe("a relayed signal", () => {
   });
 });
 
-describe("what a neighbour hands over", () => {
+describe("a signal received from a peer", () => {
   const bytesOf = (hops: number, to: SessionId, length = 3): Bytes => {
     const bytes = new Uint8Array(33 + length).fill(7);
     bytes[0] = hops;
@@ -140,26 +140,26 @@ describe("what a neighbour hands over", () => {
   };
 
   test.each<[string, Bytes]>([
-    ["nothing", new Uint8Array(0)],
+    ["no bytes", new Uint8Array(0)],
     ["only a header", bytesOf(1, ADA, 0)],
     ["no hops left", bytesOf(0, ADA)],
     ["too many hops", bytesOf(3, ADA)],
-    ["too much", bytesOf(1, ADA, SIGNAL_BYTES_MAX + 1)],
-  ])("is ignored if it is %s", (_, bytes) => {
+    ["too many bytes", bytesOf(1, ADA, SIGNAL_BYTES_MAX + 1)],
+  ])("is ignored if it has %s", (_, bytes) => {
     expect(receive(createSignalRelay(ADA), BEN, bytes, [CAI], 0)).toEqual({ signal: null, forward: [] });
   });
 
-  test("never goes back to where it came from", () => {
+  test("is never forwarded back to that peer", () => {
     expect(receive(createSignalRelay(ADA), BEN, bytesOf(2, DEE), [BEN], 0).forward).toEqual([]);
   });
 
-  test("is read once, however often it comes", () => {
+  test("is delivered once, even if duplicates arrive", () => {
     const relay = createSignalRelay(ADA);
     expect(receive(relay, BEN, bytesOf(1, ADA), [], 0).signal).not.toBeNull();
     expect(receive(relay, CAI, bytesOf(2, ADA), [], 0).signal).toBeNull();
   });
 
-  test("is at most a burst of 128 and then 8 a second", () => {
+  test("is rate-limited to a burst of 128 and then 8 a second", () => {
     const relay = createSignalRelay(ADA);
     const readIn = (count: number, nowMs: number, salt: number): number =>
       Array.from({ length: count }, (_, at) => {

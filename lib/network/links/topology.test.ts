@@ -22,7 +22,7 @@ const observer = (at: number): Self => ({ session: id(at), seatKey: null });
 const sessions = (members: readonly Member[]): SessionId[] => members.map(({ session }) => session);
 
 describe("the roster", () => {
-  test("knows one session for a seat: the newest, by its first presence", () => {
+  test("selects a seat's newest session, by the time of each session's first presence", () => {
     const all = roster(2, 0);
     admit(all, { session: id(9), seatKey: seatKeyOf("seat1"), issuedAtMs: 50 }, free);
     expect(sessions(current(all))).toEqual([id(2), id(9)]);
@@ -37,7 +37,7 @@ describe("the roster", () => {
     expect(sessions(current(all)).sort()).toEqual([id(1), id(2)]);
   });
 
-  test("breaks a tie of two sessions the same way whatever came first", () => {
+  test("breaks a tie between two sessions independently of their order of arrival", () => {
     for (const order of [
       [1, 2],
       [2, 1],
@@ -48,7 +48,7 @@ describe("the roster", () => {
     }
   });
 
-  test("forgets whom it has not heard of longest, but nobody with a connection (P23)", () => {
+  test("evicts the least recently seen session, but never a connected session (P23)", () => {
     const all = roster(0, 1_000);
     expect(all.members.size).toBe(2 * ROOM_SESSIONS_MAX);
     expect(all.members.has(id(1_000))).toBe(true);
@@ -61,19 +61,19 @@ describe("the roster", () => {
   });
 });
 
-describe("a seat", () => {
-  test("wants every other seat and no observer", () => {
+describe("a validator", () => {
+  test("dials every other validator and no observer", () => {
     const targets = wanted(seat(2), current(roster(4, 5)), FRESH);
     expect(sessions(targets).sort()).toEqual([id(1), id(3), id(4)]);
   });
 
-  test("wants no other session of its own", () => {
+  test("does not dial another session of its own seat", () => {
     const all = roster(2, 0);
     admit(all, { session: id(9), seatKey: seatKeyOf("seat1"), issuedAtMs: 50 }, free);
     expect(sessions(wanted(seat(1), current(all), FRESH))).toEqual([id(2)]);
   });
 
-  test("wants others with a key too while it knows few seats: they may have taken over", () => {
+  test("that knows few validators also dials newcomers, which may have taken over seats", () => {
     const all = roster(1, 3);
     const newcomers = [11, 12, 13, 14].map(id);
     for (const session of newcomers) admit(all, { session, seatKey: seatKeyOf(session), issuedAtMs: 20 }, free, null);
@@ -88,7 +88,7 @@ describe("a seat", () => {
     expect(new Set(sessions(then))).toEqual(linked);
   });
 
-  test("serves eight observers, and no seat: those it wants itself", () => {
+  test("has eight inbound slots, for observers only", () => {
     const [one, watcher] = [current(roster(1, 0))[0], current(roster(0, 1))[0]] as [Member, Member];
     expect(serves(seat(7), watcher, SERVED_MAX - 1, true)).toBe(true);
     expect(serves(seat(7), watcher, SERVED_MAX, true)).toBe(false);
@@ -97,7 +97,7 @@ describe("a seat", () => {
 });
 
 describe("an observer", () => {
-  test("wants three seats, and keeps those it has", () => {
+  test("dials three validators, and keeps its existing links", () => {
     const members = current(roster(10, 10));
     const first = wanted(observer(99), members, FRESH);
     expect(first).toHaveLength(LINKS_WANTED);
@@ -108,7 +108,7 @@ describe("an observer", () => {
     expect(then).toHaveLength(LINKS_WANTED);
   });
 
-  test("wants other observers only where seats have no room", () => {
+  test("dials other observers only if too few validators have free slots", () => {
     const members = current(roster(4, 3));
     const full = new Set([id(1), id(2), id(3)]);
     const targets = wanted(observer(99), members, { ...FRESH, mayTry: ({ session }) => !full.has(session) });
@@ -116,7 +116,7 @@ describe("an observer", () => {
     expect(targets.filter(({ seatKey }) => seatKey === null)).toHaveLength(2);
   });
 
-  test("asks one seat at a time once one did not answer, and beside it observers", () => {
+  test("dials one other validator and two observers after a validator did not respond", () => {
     const members = current(roster(4, 10));
     const [first] = wanted(observer(99), members, FRESH);
     const targets = wanted(observer(99), members, { ...FRESH, failures: (member) => (member === first ? 1 : 0) });
@@ -125,7 +125,7 @@ describe("an observer", () => {
     expect(seats).not.toContain(first);
   });
 
-  test("goes through all the others before it asks anybody again", () => {
+  test("tries all peers before it retries an observer", () => {
     const members = current(roster(4, 10));
     const asked = new Map<SessionId, number>();
     const failures = ({ session }: Member): number => asked.get(session) ?? 0;
@@ -137,13 +137,13 @@ describe("an observer", () => {
     expect(watchers.map(({ session }) => asked.get(session)).filter((times) => times !== 1)).toHaveLength(2);
   });
 
-  test("serves others only while it reaches a seat itself", () => {
+  test("accepts other observers only while it reaches a validator", () => {
     const watcher = current(roster(0, 1))[0] as Member;
     expect(serves(observer(99), watcher, 0, false)).toBe(false);
     expect(serves(observer(99), watcher, 0, true)).toBe(true);
   });
 
-  test("is one of many that spread over the seats", () => {
+  test("selects validators so that the load of many observers is spread", () => {
     const members = current(roster(8, 0));
     const load = new Map<SessionId, number>();
     for (let at = 100; at < 300; at++)
@@ -153,17 +153,17 @@ describe("an observer", () => {
   });
 });
 
-describe("an observer that links with all", () => {
+describe("an observer with linksWithAll", () => {
   const members = current(roster(7, 5));
   const self = { ...observer(8), linksWithAll: true };
 
-  test("wants every seat once it has a link", () => {
+  test("dials every validator once it has a link", () => {
     const isUp = (session: SessionId): boolean => session === id(2);
     const targets = wanted(self, members, { ...FRESH, isLinked: isUp, isUp });
     expect(sessions(targets).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));
   });
 
-  test("reaches another observer if all seats are full, however its dials to the seats overlap", () => {
+  test("reaches another observer if all validators are full, even while its dials to them overlap", () => {
     const crowd = current(roster(64, 5));
     const isUp = (session: SessionId): boolean => session > id(64) && dials.includes(session);
     const failed: SessionId[] = [];

@@ -20,8 +20,8 @@ const statsOf = ({ events }: Tab) => events.flatMap((event) => (event.type === "
 const bytesOut = (tab: Tab): number => statsOf(tab).at(-1)?.bytesOut ?? 0;
 
 test.each([
-  ["near neighbours leave most pings out", NEAR, 1 / MEASURED_EVERY],
-  ["far ones go on, since a ping may show that they are near", [20, 40], 1],
+  ["low-latency peers skip most pings", NEAR, 1 / MEASURED_EVERY],
+  ["high-latency peers keep pinging, to detect a lower RTT", [20, 40], 1],
 ] as const)("on a busy link %s", async (_, latencyMs, share) => {
   const { table, tabs, ada } = await linked(latencyMs);
   async function sentMeanwhile(): Promise<number> {
@@ -36,7 +36,7 @@ test.each([
   expect(tabs.flatMap(statsOf).filter(({ suspect }) => suspect)).toEqual([]);
 });
 
-test("a neighbour that is gone is noticed, however much is sent to it", async () => {
+test("a crashed peer is detected although outgoing traffic replaces pings", async () => {
   const { table, tabs, ada, ben } = await linked(NEAR);
   for (const tab of tabs) tab.report(BUSY);
   await elapse(table, LONG_MS);

@@ -68,7 +68,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     ]);
   });
 
-  test("that refuses the URL ends the start with advice, and without the password", async () => {
+  test("that refuses the URL fails the startup with advice that omits the password", async () => {
     await runSql(server.url, "create role ada login superuser password 'p@ss/ sesame'");
     writeFileSync(
       join(server.folder, "data", "pg_hba.conf"),
@@ -130,7 +130,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     expect(log.join()).toContain("has lost data");
   });
 
-  test("that falls silent is noticed without a query; queries fail, and work again when it answers", async () => {
+  test("that hangs is detected without a query; queries fail, and succeed again after it recovers", async () => {
     const { relay, url } = await relayed("postgres");
     const postgres = await open(url, QUICK);
     relay.set("silent");
@@ -182,7 +182,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     for (const each of [postgres, strict]) await expect.poll(() => writes(each), SOON).toBe("written");
   });
 
-  test("that allows few connections serves all queries on those", async () => {
+  test("with a low connection limit still serves all queries", async () => {
     const name = await newDatabase(server);
     await runSql(server.url, `create role few login connection limit 2; alter database ${name} owner to few`);
     const postgres = await open(`postgres://few@127.0.0.1:${server.port}/${name}?sslmode=disable`);
@@ -201,7 +201,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     await expect.poll(() => writes(other), SOON).toBe("written");
   });
 
-  test("whose disk is full is reported for a while, and a wrong statement is not", async () => {
+  test("whose disk is full is reported as full for a while; a failing statement is not logged", async () => {
     const postgres = await open(urlAt(server.port, await newDatabase(server)), { ...PATIENT, statementMs: 1_000 });
     await expect(ask(postgres, "select 1 / 0")).rejects.toThrow(DatabaseFault);
     expect(log.join()).not.toContain("division");

@@ -48,7 +48,7 @@ test.each([
   expect(read(`postgres://h/app?${query}`, env).tls.mode).toBe(mode);
 });
 
-test("without a host, PGHOST counts, then this machine", () => {
+test("without a host in the URL, PGHOST is used, and otherwise the local machine", () => {
   expect(read("dbname=app", { PGHOST: "a,b", PGPORT: "7" }).hosts).toMatchObject([{ port: 7 }, { address: "b" }]);
   expect(read("postgres:///app").hosts.map(({ address }) => address)).toContain("/var/run/postgresql");
 });

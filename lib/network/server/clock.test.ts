@@ -27,8 +27,8 @@ const look = () => server.tell<RoomSnapshot>("room", undefined, { code: room.cod
 describe.each([
   ["back by an hour", -HOUR_MS],
   ["forward by two days", 48 * HOUR_MS],
-])("set %s", (_what, byMs) => {
-  test("it tells the new date, and sends nobody away before their time", async () => {
+])("if the server's clock is set %s", (_what, byMs) => {
+  test("the server reports the new time, and presences expire after the usual timeout", async () => {
     server.setClock(byMs);
     server.pass(PRESENCE_MS - 1);
     expect(await look()).toMatchObject({
@@ -39,7 +39,7 @@ describe.each([
     expect((await look()).members).toEqual([]);
   });
 
-  test("an address waits no longer than it should", async () => {
+  test("a rate-limited address waits only the usual time", async () => {
     const headers = { "x-forwarded-for": "203.0.113.7" };
     const ask = async () => (await server.ask("health", undefined, { headers })).status;
     for (let asked = 0; asked < API_BUCKET.burst; asked++) await ask();
@@ -49,7 +49,7 @@ describe.each([
     expect(await ask()).toBe(200);
   });
 
-  test("a draft and a stream that nobody reads have the time they were given", async () => {
+  test("a genesis draft and an idle stream expire after the usual timeouts", async () => {
     server.setClock(byMs);
     server.pass(14_999);
     expect(await look()).toMatchObject({ phase: "sealing", draft: { attempt: 0 } });

@@ -11,7 +11,7 @@ const ask = (server = startServer()) => ({
     server.tell("remote", undefined, { code, query: `?side=${side}&after=${after}` }),
 });
 
-test("each side hears what the other says, at once or as soon as it is said, and not itself", async () => {
+test("a presenter's page and phone each receive only the other's messages, at once or by long poll", async () => {
   const { say, hear } = ask();
   expect(await say("page", "one")).toBe(200);
   expect(await hear("phone", 0)).toEqual({ number: 1, word: "one" });
@@ -22,7 +22,7 @@ test("each side hears what the other says, at once or as soon as it is said, and
   expect(await hear("page", 0)).toEqual({ number: 1, word: "on" });
 });
 
-test("who hears nothing new is told so after a while, and a server that began anew counts from the beginning", async () => {
+test("a long poll times out with no message, and a cursor from before a restart still gets new messages", async () => {
   const remotes = createRemotes(1);
   expect(await remotes.hear(ID, "page", 0)).toEqual({ number: 0, word: null });
   expect(await remotes.hear(ID, "page", 7)).toEqual({ number: 0, word: null });
@@ -30,7 +30,7 @@ test("who hears nothing new is told so after a while, and a server that began an
   expect(await remotes.hear(ID, "page", 7)).toEqual({ number: 1, word: "here" });
 });
 
-test("pairings that nobody uses make room, and another pairing hears nothing", async () => {
+test("unused pairings are evicted, and a pairing gets no messages of another pairing", async () => {
   const remotes = createRemotes(1);
   await remotes.say(ID, "page", "one");
   expect(await remotes.hear("f".repeat(32), "phone", 0)).toEqual({ number: 0, word: null });
@@ -40,8 +40,8 @@ test("pairings that nobody uses make room, and another pairing hears nothing", a
 
 test.each<[string, unknown, string]>([
   ["a guessable id", { side: "page", word: "" }, "1"],
-  ["a side that is none", { side: "cat", word: "" }, ID],
-  ["a word of more than 4 KiB", { side: "page", word: "x".repeat(4_097) }, ID],
+  ["an unknown side", { side: "cat", word: "" }, ID],
+  ["a message over 4 KiB", { side: "page", word: "x".repeat(4_097) }, ID],
 ])("%s is refused", async (_what, body, code) => {
   expect((await startServer().ask("remote", body, { code })).status).toBe(400);
 });

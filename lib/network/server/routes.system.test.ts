@@ -49,7 +49,7 @@ describe("POST /api/rooms", () => {
     ["evil.example,rt.example", "http,https", "https://rt.example"],
     ["rt.example", "https,http", "http://rt.example"],
     ["rt.example, ", "", "http://table.example"],
-  ])("names the link as the caller reached us, by what the nearest proxy says: host %j, scheme %j", async (...said) => {
+  ])("builds the table's URL from the nearest proxy's headers: host %j, scheme %j", async (...said) => {
     const [host, scheme, origin] = said;
     const headers = { "x-forwarded-host": host, "x-forwarded-proto": scheme, origin };
     const { url, code } = await server.tell<{ url: string; code: string }>("rooms", {}, { headers });
@@ -75,7 +75,7 @@ describe("POST /api/rooms", () => {
     expect(await problemIn(await server.ask("rooms", body))).toEqual([400, code]);
   });
 
-  test("forgets the room that stood empty longest when there are too many", async () => {
+  test("evicts the room that has been empty longest at the room limit", async () => {
     const first = await server.room();
     await server.join(first.code, streamId(1), await ada.presence(first.code));
     server.pass(1);
@@ -128,7 +128,7 @@ describe.each<Endpoint>(["rooms", "join", "signal"])("POST %s", (endpoint) => {
     expect(await problemIn(await server.ask(endpoint, body, { code }))).toEqual([400, "malformed"]);
   });
 
-  test("refuses a body over 64 KiB before reading it, announced or not", async () => {
+  test("refuses a body over 64 KiB, with or without a Content-Length", async () => {
     const body = `"${"x".repeat(BODY_BYTES_MAX)}"`;
     expect(await problemIn(await server.ask(endpoint, body))).toEqual([413, "body-too-large"]);
     const headers = { "content-length": "1e9" };
@@ -136,14 +136,14 @@ describe.each<Endpoint>(["rooms", "join", "signal"])("POST %s", (endpoint) => {
   });
 
   test.each(["https://evil.example", "null", "http://table.example:81", "not a url"])(
-    "refuses a page of %s",
+    "refuses the origin %s",
     async (origin) => {
       expect(await problemIn(await server.ask(endpoint, {}, { headers: { origin } }))).toEqual([403, "foreign-origin"]);
     },
   );
 });
 
-test("takes our own page's origin", async () => {
+test("a same-origin request is accepted", async () => {
   const headers = { origin: "http://table.example" };
   expect((await server.ask("rooms", {}, { headers })).status).toBe(201);
 });
@@ -158,13 +158,13 @@ describe("every endpoint", () => {
     ["events", "POST"],
     ["health", "POST"],
   ];
-  test.each(others)("%s answers %s with what it does take", async (endpoint, method) => {
+  test.each(others)("%s responds to %s with 405 and an Allow header", async (endpoint, method) => {
     const response = await server.ask(endpoint, method === "GET" ? undefined : {});
     expect(response.headers.get("allow")).toBe(method === "GET" ? "POST, OPTIONS" : "GET, HEAD, OPTIONS");
     expect(await problemIn(response)).toEqual([405, "method-not-allowed"]);
   });
 
-  test("says what it takes", async () => {
+  test("lists its methods in the response to OPTIONS", async () => {
     const request = new Request("http://table.example/api/rooms", { method: "OPTIONS" });
     const response = await createRoutes(() => server.hub).rooms.OPTIONS(request, {
       params: Promise.resolve(undefined),
@@ -172,7 +172,7 @@ describe("every endpoint", () => {
     expect([response.status, response.headers.get("allow")]).toEqual([204, "POST, OPTIONS"]);
   });
 
-  test("slows one address down after 1200 tokens, and lets it go on with time", async () => {
+  test("rate-limits an address after 1200 tokens, until its bucket refills", async () => {
     const headers = { "x-forwarded-for": "203.0.113.7" };
     const ask = () => server.ask("health", undefined, { headers });
     for (let asked = 0; asked < 1_200; asked++) expect((await ask()).status).toBe(200);
@@ -185,7 +185,7 @@ describe("every endpoint", () => {
   });
 });
 
-describe("what the front of the server has charged", () => {
+describe("the rate-limit cost that the front server has charged", () => {
   const headers = (tokens: number, pass = server.hub.pass) => ({
     "x-forwarded-for": "203.0.113.7",
     [CHARGED_HEADER]: receiptOf(pass, tokens),
@@ -198,13 +198,13 @@ describe("what the front of the server has charged", () => {
   };
 
   test("is not charged again", async () => expect(await rooms(headers(ENDPOINT_COST.rooms))).toBe(130));
-  test("is made up to what is due, wherever the front thought that the request would go", async () =>
+  test("is topped up by the route if it was too low", async () =>
     expect(await rooms(headers(0))).toBe(120));
-  test("is nothing when anybody else says so", async () =>
+  test("is ignored if the header lacks the front server's secret", async () =>
     expect(await rooms(headers(ENDPOINT_COST.rooms, "0".repeat(32)))).toBe(120));
 });
 
-describe("a room that isn't here", () => {
+describe("a room that does not exist", () => {
   test.each(["ZZZZZZZZ", "", "__proto__", "abcd", "constructor"])("%j is unknown", async (code) => {
     expect(await problemIn(await server.ask("room", undefined, { code }))).toEqual([404, "unknown-room"]);
     const message = { stream: streamId(1), messages: [{ type: "leave", session: ada.session }] };
@@ -218,7 +218,7 @@ describe("a room that isn't here", () => {
 });
 
 describe("GET /api/health", () => {
-  test("counts", async () => {
+  test("reports the numbers of rooms, streams and sessions", async () => {
     const { code } = await server.room();
     await server.join(code, streamId(1), await ada.presence(code));
     const { boot } = server.hub;
@@ -226,7 +226,7 @@ describe("GET /api/health", () => {
     expect(await server.tell("health", undefined)).toEqual({ status: "ok", boot, ...counts });
   });
 
-  test("says when ICE_SERVERS can't be read; nobody joins then", async () => {
+  test("returns 503 if ICE_SERVERS is invalid, and so does a join", async () => {
     server = startServer({ iceServers: "stun.example" });
     expect(await problemIn(await server.ask("health"))).toEqual([503, "misconfigured"]);
     const { code } = await server.room();
@@ -247,7 +247,7 @@ test.each([
   ["203.0.113.9, [2001:db8::6]:443", "2001:db8:0:0"],
   ["::1", "0:0:0:0"],
   ["", ""],
-])("x-forwarded-for %j pays from the bucket of %j", (header, address) => {
+])("x-forwarded-for %j is rate-limited as %j", (header, address) => {
   const request = new Request("http://table.example", { headers: { "x-forwarded-for": header } });
   expect(addressOf(request)).toBe(address);
 });

@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 
 describe("P25: a signed genesis", () => {
-  test("proves the network of its genesis", async () => {
+  test("verifies, and yields its network ID", async () => {
     expect(await checks.record(record)).toEqual({ ok: true, value: { record, networkId } });
   });
 
@@ -28,12 +28,12 @@ describe("P25: a signed genesis", () => {
     ["one acknowledgement less", () => ({ ...record, acknowledgements: record.acknowledgements.slice(1) })],
     ["signatures in another order", () => ({ ...record, acknowledgements: record.acknowledgements.toReversed() })],
     ["no seat at all", () => ({ ...record, genesis: { ...record.genesis, validators: [] }, acknowledgements: [] })],
-  ])("with %s proves nothing", async (_what, change) => {
+  ])("with %s is rejected", async (_what, change) => {
     expect(await checks.record(change())).toMatchObject({ ok: false, error: { code: "bad-record" } });
   });
 });
 
-test("P25: an acknowledgement holds for its attempt, network and seat alone", async () => {
+test("P25: an acknowledgement is valid only for its attempt, network and seat", async () => {
   const [ada, ben] = people as [Person, Person];
   const acknowledgement = await ada.acknowledge({ attempt: 3, genesis: record.genesis });
   expect(await checks.acknowledgement(acknowledgement)).toMatchObject({ ok: true });

@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 
 describe("P26: a signed dial message", () => {
-  test("verifies, and survives its journey as JSON", async () => {
+  test("verifies, and survives a JSON round trip", async () => {
     const read = parse(dialMessageSchema, JSON.parse(JSON.stringify(dialMessage)));
     expect(read).toEqual({ ok: true, value: dialMessage });
     expect(await verifyDialMessage(dialMessage, verifier)).toMatchObject({ ok: true });
@@ -34,12 +34,12 @@ describe("P26: a signed dial message", () => {
     ["kind", () => ({ kind: "answer" })],
     ["body", () => ({ body: dialMessage.body.replace("AB", "AC") })],
     ["issuedAtMs", () => ({ issuedAtMs: 0 })],
-  ])("whose %s was changed does not", async (_field, change) => {
+  ])("whose %s was changed fails verification", async (_field, change) => {
     const verdict = await verifyDialMessage({ ...dialMessage, ...change() }, verifier);
     expect(verdict).toMatchObject({ ok: false, error: { code: "bad-signature" } });
   });
 
-  test("of another version is refused by name", async () => {
+  test("of another version is refused with wrong-version", async () => {
     const other = await ada.dialMessage(ben.session, ROOM, { version: 2 });
     expect(await verifyDialMessage(other, verifier)).toMatchObject({ ok: false, error: { code: "wrong-version" } });
   });
@@ -48,12 +48,12 @@ describe("P26: a signed dial message", () => {
     ["one byte too many", { body: "a".repeat(DIAL_BODY_BYTES_MAX + 1) }],
     ["too many bytes in few characters", { body: "é".repeat(DIAL_BODY_BYTES_MAX / 2 + 1) }],
     ["half a surrogate pair, which has no bytes to sign", { body: "\ud800" }],
-    ["a kind nobody knows", { kind: "hangup" }],
+    ["an unknown kind", { kind: "hangup" }],
   ])("does not parse: %s", (_what, change) => {
     expect(parse(dialMessageSchema, { ...dialMessage, ...change })).toMatchObject({ ok: false });
   });
 
-  test("may be as long as its bound", async () => {
+  test("may have a body of exactly the maximum size", async () => {
     const long = await ada.dialMessage(ben.session, ROOM, { body: "a".repeat(DIAL_BODY_BYTES_MAX) });
     expect(parse(dialMessageSchema, long)).toMatchObject({ ok: true });
     expect(await verifyDialMessage(long, verifier)).toMatchObject({ ok: true });

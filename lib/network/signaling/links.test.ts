@@ -23,19 +23,19 @@ const seatsOf = (words: Readonly<Record<string, string | null>>): readonly SeatL
     links: links === null ? null : (links.split("") as PublicKey[]),
   }));
 
-describe("P25: a quorum is linked", () => {
+describe("P25: whether a quorum of validators is linked", () => {
   test.each<[boolean, string, Record<string, string | null>]>([
-    [true, "one alone", { a: "" }],
+    [true, "a single validator", { a: "" }],
     [false, "two without a link", { a: "", b: "" }],
-    [true, "two with one", { a: "b", b: "a" }],
-    [false, "two of whom one has not noticed it yet", { a: "b", b: "" }],
+    [true, "two with a link", { a: "b", b: "a" }],
+    [false, "two with a link that only one reports", { a: "b", b: "" }],
     [true, "three of four", { a: "bc", b: "ac", c: "ab", d: "" }],
     [true, "four of whom two cannot reach each other", { a: "bcd", b: "acd", c: "ab", d: "ab" }],
     [false, "four in two pairs", { a: "b", b: "a", c: "d", d: "c" }],
-    [false, "four round one", { a: "bcd", b: "a", c: "a", d: "a" }],
+    [false, "four in a star", { a: "bcd", b: "a", c: "a", d: "a" }],
     [
       false,
-      "seven, four of them among themselves",
+      "seven, partitioned into four and three",
       { a: "bcd", b: "acd", c: "abd", d: "abc", e: "fg", f: "eg", g: "ef" },
     ],
     [true, "four that never report", { a: null, b: null, c: null, d: null }],
@@ -43,7 +43,7 @@ describe("P25: a quorum is linked", () => {
     [false, "one that never reports beside three without a link", { a: null, b: "", c: "", d: "" }],
   ])("%s: %s", (isLinked, _what, words) => expect(isQuorumLinked(seatsOf(words))).toBe(isLinked));
 
-  test("who lacks a link is told in pairs of places", () =>
+  test("missing links are listed as pairs of seats", () =>
     expect(unlinkedPairs(seatsOf({ a: "bc", b: "a", c: "a", d: null }))).toEqual([
       [0, 3],
       [1, 2],
@@ -59,7 +59,7 @@ const linked = (who: number, ...others: readonly number[]) =>
 describe("P25: a table of three", () => {
   const full = played(room(), [reporting(1), reporting(2), reporting(3)]).room;
 
-  test("does not start while its seats have no links, however long", () => {
+  test("does not start while its validators have no links", () => {
     expect(full.phase.type).toBe("open");
     expect(linkageOf(full)?.unlinked).toEqual([
       [0, 1],
@@ -80,7 +80,7 @@ describe("P25: a table of three", () => {
     expect([started.phase.type, linkageOf(started)]).toEqual(["sealed", undefined]);
   });
 
-  test("that is started early waits for its links too, and says so", () => {
+  test("that is started early reports that it is starting, and waits for its links", () => {
     const started = played(room(), [reporting(1), reporting(2), begin]).room;
     expect([started.phase.type, linkageOf(started)?.starting]).toEqual(["open", true]);
     expect(played(started, [linked(1, 2), linked(2, 1)]).room.phase.type).toBe("sealing");
@@ -89,13 +89,13 @@ describe("P25: a table of three", () => {
   test("starts at once with tabs that never report links", () =>
     expect(played(room(), [come(1), come(2), come(3)]).room.phase.type).toBe("sealing"));
 
-  test("passes over the links of who has left", () => {
+  test("ignores a link report from a session that has left", () => {
     const { room: after, refused } = roomStep(played(full, [leave(3)]).room, linked(3, 1, 2), START_MS, START_MS);
     expect([after.seats.length, refused]).toEqual([2, null]);
   });
 });
 
-test("a report has at most the seats of one room", () => {
+test("a link report lists at most 64 seats", () => {
   const report = {
     type: "links",
     session: sessionOf(1),

@@ -21,13 +21,13 @@ beforeAll(async () => {
 
 const detail = (result: { ok: boolean; error?: { detail: string } }) => result.error?.detail;
 
-describe("what goes out comes in again", () => {
+describe("a JSON round trip preserves", () => {
   const lobby = played(room({ seatsMax: 2 }), [come(1), come(3, { role: "observer" })]);
   const founding = played(lobby.room, [come(2)]);
   const started = played(founding.room, [agree(1, draftOf(founding.room)), agree(2, draftOf(founding.room))]);
 
   test.each([lobby, founding, started].map((step) => [step.room.phase.type, step] as const))(
-    "a snapshot of an %s room, and the events that led there",
+    "the snapshot and the events of a room in the phase %s",
     (_phase, { room: current, events }) => {
       const snapshot = snapshotOf(current, START_MS) ?? expect.fail("the room is open");
       const json = JSON.parse(JSON.stringify(toJson(snapshotSchema, snapshot)));
@@ -40,7 +40,7 @@ describe("what goes out comes in again", () => {
   );
 });
 
-describe("what is asked of POST /api/rooms", () => {
+describe("the request body of POST /api/rooms", () => {
   test("has defaults", () => {
     expect(parse(createRoomSchema, {})).toEqual({ ok: true, value: { seats: 4, preset: "live", api: false } });
     // A name is taken in the one form that is signed, and none can be seen of a blank one.
@@ -81,7 +81,7 @@ describe("a signed genesis in hexadecimal", () => {
     expect(join(text)).toContain(why);
   });
 
-  test("of a full table with the longest names is taken, and has room in a request", () => {
+  test("of a full table with the longest names is accepted, and fits into a request body", () => {
     const { genesis, acknowledgements } = record;
     const name = "नि".repeat(40);
     const filled = <T>(few: readonly T[]) =>
@@ -99,7 +99,7 @@ describe("a signed genesis in hexadecimal", () => {
   });
 });
 
-test("no value at all makes a door throw", () => {
+test("no JSON value makes a message parser throw", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       for (const schema of [createRoomSchema, joinSchema, signalSchema, serverEventSchema])
@@ -108,7 +108,7 @@ test("no value at all makes a door throw", () => {
   );
 });
 
-test("a batch is neither empty nor endless", () => {
+test("a batch must have 1 to 32 messages", () => {
   const message = { type: "start", starter: "00".repeat(16) };
   const batch = (length: number) => ({ stream: "00".repeat(16), messages: Array.from({ length }, () => message) });
   expect([0, 1, 32, 33].map((length) => codeOf(parse(signalSchema, batch(length))))).toEqual([
@@ -155,7 +155,7 @@ describe("ICE_SERVERS", () => {
     ['[{"urls":"stun:a?transport=udp"}]', '"stun:a?transport=udp", want'],
     ['[{"urls":"turn:a?transport=tls","username":"u","credential":"c"}]', '"turn:a?transport=tls", want'],
     ['[{"urls":"turn:u@a","username":"u","credential":"c"}]', '"turn:u@a", want'],
-  ])("%j is refused by name", (text, why) => {
+  ])("%j is refused with the reason", (text, why) => {
     const read = readIceServers(text);
     expect(read).toMatchObject({ ok: false, error: { code: "misconfigured" } });
     expect(detail(read)).toContain(why);

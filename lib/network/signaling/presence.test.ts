@@ -48,11 +48,11 @@ describe("P26: a signed presence", () => {
     ["issuedAtMs", () => ({ issuedAtMs: 0 })],
     ["sessionSignature", () => ({ sessionSignature: seated.seatSignature as SignatureHex })],
     ["seatSignature", () => ({ seatSignature: seated.sessionSignature })],
-  ])("whose %s was changed does not", async (_field, change) => {
+  ])("whose %s was changed fails verification", async (_field, change) => {
     expect(await code({ ...seated, ...change() })).toBe("bad-signature");
   });
 
-  test("can't lend its session's signature to a seat: role and keys are signed", async () => {
+  test("of an observer cannot be turned into a validator's, because role and keys are signed", async () => {
     const { seatKey, vrfKey, seatSignature } = seated;
     expect(await code({ ...observing, role: "seat", seatKey, vrfKey, seatSignature })).toBe("bad-signature");
   });
@@ -61,7 +61,7 @@ describe("P26: a signed presence", () => {
     expect(await code({ ...seated, [field]: "00".repeat(32) })).toBe("bad-key");
   });
 
-  test("of another version is refused by name", async () => {
+  test("of another version is refused with wrong-version", async () => {
     expect(await code(await ada.presence(ROOM, { version: 2 }))).toBe("wrong-version");
   });
 
@@ -69,18 +69,18 @@ describe("P26: a signed presence", () => {
     ["a seat without a VRF key", { vrfKey: null }],
     ["a seat without its signature", { seatSignature: null }],
     ["an observer with a seat key", { role: "observer" }],
-    ["a name that reverses the line", { name: "\u202eAda" }],
+    ["a name with a right-to-left override", { name: "\u202eAda" }],
     ["a negative seq", { seq: -1 }],
     ["a seq beyond 2^53 - 1", { seq: 2 ** 53 }],
     ["a fractional time", { issuedAtMs: 0.5 }],
     ["upper-case hexadecimal", { session: "AA".repeat(32) }],
-    ["a field nobody knows", { extra: 1 }],
+    ["an unknown field", { extra: 1 }],
   ])("does not parse: %s", (_what, change) => {
     expect(parse(presenceSchema, { ...seated, ...change })).toMatchObject({ ok: false, error: { code: "malformed" } });
   });
 });
 
-test("of two presences for one seat the later wins, and everybody breaks a tie the same way", async () => {
+test("of two presences for one seat the later wins, and ties are broken deterministically", async () => {
   const early = await ada.presence(ROOM, { issuedAtMs: 1 });
   const late = await ben.presence(ROOM, { issuedAtMs: 2 });
   expect([isNewer(late, early), isNewer(early, late)]).toEqual([true, false]);

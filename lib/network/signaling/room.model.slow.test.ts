@@ -52,7 +52,7 @@ interface Model {
   readonly started: Set<string>;
 }
 
-test("P25: whatever happens, at most one genesis is signed, and every seat has one key and one speaker", () => {
+test("P25: in any history, at most one genesis is signed, and every seat has one key and one session", () => {
   const seen = { started: 0, freed: 0, second: 0 };
   fc.assert(
     fc.property(

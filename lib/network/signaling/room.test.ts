@@ -50,13 +50,13 @@ describe("before the table starts", () => {
     expect(played(room(), [come(1, { role: "observer" }), come(2)]).room.seats).toEqual(keys(2));
   });
 
-  test("a seat is freed by leaving, and by saying no more about it", () => {
+  test("a seat is freed when its validator leaves or becomes an observer", () => {
     const lobby = played(room(), [come(1), come(2)]).room;
     expect(played(lobby, [leave(1)]).room.seats).toEqual(keys(2));
     expect(played(lobby, [come(1, { role: "observer", seq: 1 })]).room.seats).toEqual(keys(2));
   });
 
-  test("a seat belongs to its key: a newer session takes it over in place, the older one is told", () => {
+  test("a newer session with the same key takes over the seat, and the older session is reported as replaced", () => {
     const lobby = played(room(), [come(1), come(2)]).room;
     const reloaded = come(1, { session: sessionOf(1, 1), issuedAtMs: START_MS + 1 });
     const { room: next, events } = played(lobby, [reloaded]);
@@ -70,11 +70,11 @@ describe("before the table starts", () => {
     ["vrfKey", { vrfKey: presenceOf(1).vrfKey }],
     ["vrfKey as own signing key", { vrfKey: seatKeyOf(2) }],
     ["signing key as vrfKey", { vrfKey: seatKeyOf(1) }],
-  ])("P1: nobody spoils the draft with somebody else's %s", (_what, about) => {
+  ])("P1: a joiner that reuses a key is refused: %s", (_what, about) => {
     expect(refusal(played(room(), [come(1)]).room, come(2, about))).toBe("key-taken");
   });
 
-  test("presences of one session count in order, also after its farewell", () => {
+  test("a presence with a stale sequence number is refused, also after its session has left", () => {
     const lobby = played(room(), [come(1, { seq: 4 })]).room;
     expect(refusal(lobby, come(1, { seq: 3 }))).toBe("stale");
     const empty = played(lobby, [leave(1)]).room;
@@ -82,13 +82,13 @@ describe("before the table starts", () => {
     expect(played(empty, [come(1, { seq: 5 })]).room.seats).toEqual(keys(1));
   });
 
-  test("a session that only fell silent may come back with the same presence", () => {
+  test("a session that timed out may rejoin with the same presence", () => {
     const silent = played(played(room(), [come(1, { seq: 4 })]).room, [tick], START_MS + PRESENCE_MS).room;
     expect(silent.seats).toEqual([]);
     expect(played(silent, [come(1, { seq: 4 })]).room.seats).toEqual(keys(1));
   });
 
-  test("a presence is gone after 45 s of silence, and an equal one renews it without a word", () => {
+  test("a presence expires after 45 s, and resending it renews it without an event", () => {
     const lobby = played(room(), [come(1), come(2)]).room;
     const later = played(lobby, [alive(1)], START_MS + PRESENCE_MS - 1).room;
     const renewed = played(later, [come(1)], START_MS + PRESENCE_MS - 1);
@@ -102,7 +102,7 @@ describe("before the table starts", () => {
     expect(refusal(room(), come(1, { networkId: draftOf(founding).networkId }))).toBe("wrong-network");
   });
 
-  test("observers leave places for all seats", () => {
+  test("observers cannot take the room slots of validators", () => {
     const crowd = Array.from({ length: ROOM_OBSERVERS_MAX }, (_, who) => come(100 + who, { role: "observer" }));
     const full = played(room(), crowd).room;
     expect(refusal(full, come(99, { role: "observer" }))).toBe("members-full");
@@ -121,7 +121,7 @@ describe("P25: founding", () => {
     expect(draft?.genesis.validators.map(({ signingKey }) => signingKey)).toEqual(keys(1, 2, 3));
   });
 
-  test("the draft waits as long as it should, whatever is done to the clock that dates it", () => {
+  test("the draft's timeout is unaffected by changes of the wall clock", () => {
     const { room: dated } = [come(1), come(2), come(3)].reduce(
       (step, input) => roomStep(step.room, input, 1_000, START_MS),
       { room: room() },
@@ -133,7 +133,7 @@ describe("P25: founding", () => {
     expect(types(late.events)).toContain("freed");
   });
 
-  test("n acknowledgements are the signed genesis, told to everybody", () => {
+  test("n acknowledgements form the signed genesis, which is broadcast", () => {
     const { room: next, events } = played(
       founding,
       [1, 3, 2].map((who) => agree(who, draftOf(founding))),
@@ -185,14 +185,14 @@ describe("P25: founding", () => {
     expect(played(next, [agree(1, draftOf(founding)), agree(3, draftOf(founding))]).room.phase.type).toBe("sealed");
   });
 
-  test("nobody new takes a seat while a draft is open", () => {
+  test("no joiner gets a seat while a draft is open", () => {
     expect(refusal(founding, come(4))).toBe("room-full");
     const early = played(room(), [come(1), begin]).room;
     expect(refusal(early, come(2))).toBe("room-sealing");
     expect(refusal(early, come(2, { role: "observer" }))).toBeNull();
   });
 
-  test("the starter goes with those present, and without those who fall silent", () => {
+  test("an early start drafts the validators present, and drafts again without those that time out", () => {
     const early = played(room(), [come(1), come(2), begin]).room;
     expect(draftOf(early).genesis.validators).toHaveLength(2);
     const second = played(early, [agree(1, draftOf(early)), tick], START_MS + FOUNDING_MS);
@@ -200,7 +200,7 @@ describe("P25: founding", () => {
     expect(draftOf(second.room)).toMatchObject({ attempt: 1, genesis: { validators: [{ signingKey: seatKeyOf(1) }] } });
   });
 
-  test("nobody goes alone because a start was asked for earlier", () => {
+  test("a request to start early is dropped when the lobby becomes empty", () => {
     const deserted = played(room(), [come(1), begin, leave(1)]).room;
     expect(played(deserted, [come(2)]).room.phase.type).toBe("open");
   });
@@ -216,7 +216,7 @@ describe("P25: founding", () => {
     expect(refusal(lobby, begin)).toBe(code);
   });
 
-  test("a seat that has started answers with its record, and the room believes what it drafted itself", () => {
+  test("the room accepts the signed genesis of one of its earlier drafts", () => {
     const first = draftOf(founding);
     const next = played(founding, [leave(2), come(4)]).room;
     expect(draftOf(next).attempt).toBe(1);
@@ -225,7 +225,7 @@ describe("P25: founding", () => {
     expect(snapshotOf(started, START_MS)).toMatchObject({ phase: "sealed", seats: keys(1, 2, 3) });
   });
 
-  test("a record of a network never drafted here is false", () => {
+  test("a signed genesis that this room never drafted is refused", () => {
     const forged = { attempt: 0, genesis: { ...draftOf(founding).genesis, genesisTimeMs: 5 } };
     expect(refusal(founding, recordOf(forged))).toBe("wrong-network");
     expect(refusal(room(), recordOf(forged))).toBe("wrong-network");
@@ -238,7 +238,7 @@ describe("after the table has started", () => {
   const { networkId, genesis } = draftOf(founding);
   const another = (time: number) => ({ attempt: 0, genesis: { ...genesis, genesisTimeMs: time } });
 
-  test("a seat is its key in the genesis: it comes and goes, nobody else takes it", () => {
+  test("a seat stays reserved for its genesis key while the validator is away", () => {
     const away = played(started, [leave(2)]).room;
     expect(snapshotOf(away, START_MS)?.seats).toEqual(keys(1, 2, 3));
     expect(refusal(away, come(4))).toBe("room-sealed");
@@ -247,24 +247,24 @@ describe("after the table has started", () => {
     expect(seatOfPresence(played(away, [{ type: "presence", presence: back }]).room, back)).toBe(1);
   });
 
-  test("the key must come with the VRF key that it has in the genesis", () => {
+  test("a validator is refused if its VRF key differs from the genesis", () => {
     expect(refusal(played(started, [leave(2)]).room, come(2, { seq: 1, vrfKey: seatKeyOf(9) }))).toBe("room-sealed");
   });
 
-  test("a session that knows another network is refused", () => {
+  test("a session with another network ID is refused", () => {
     expect(refusal(started, come(7, { role: "observer", networkId: "00".repeat(32) as NetworkId }))).toBe(
       "wrong-network",
     );
   });
 
-  test("a second record is listed, never merged; the first stays the room's", () => {
+  test("a second signed genesis is listed, and the first still determines the seats", () => {
     const { room: two, events } = played(started, [recordOf(another(5))]);
     expect(types(events)).toEqual(["sealed"]);
     expect(snapshotOf(two, START_MS)).toMatchObject({ seats: keys(1, 2, 3), records: [{ genesis }, another(5)] });
     expect(played(two, [recordOf(another(5))]).events).toEqual([]);
   });
 
-  test("a full list drops a network that nobody present speaks for, and never the first", () => {
+  test("a full list of signed geneses evicts a network without members, but never the first network", () => {
     const crowded = played(
       started,
       Array.from({ length: RECORDS_MAX - 1 }, (_, i) => recordOf(another(i))),
@@ -278,7 +278,7 @@ describe("after the table has started", () => {
     expect(refusal(started, begin)).toBe("room-sealed");
   });
 
-  test("24 h after the last presence the room closes; its record opens it again", () => {
+  test("the room closes 24 h after the last presence, and its signed genesis reopens it", () => {
     const empty = played(started, [leave(1), leave(2), leave(3)]).room;
     expect(played(empty, [tick], START_MS + ROOM_IDLE_MS - 1).room.phase.type).toBe("sealed");
     const closed = played(empty, [tick], START_MS + ROOM_IDLE_MS).room;
@@ -289,7 +289,7 @@ describe("after the table has started", () => {
     expect(snapshotOf(again, START_MS)).toMatchObject({ phase: "sealed", seats: keys(1, 2, 3) });
   });
 
-  test("a server that forgot the room takes it from a member's record", () => {
+  test("a server that has lost the room restores it from a member's signed genesis", () => {
     const input = recordOf({ attempt: 0, genesis });
     if (input.type !== "record") throw new Error("a record");
     const revived = roomOfRecord(input.proven, START_MS);

@@ -38,7 +38,7 @@ const { types, problems, messages, hello } = talkWith(() => here);
 const seats = [...emptyRoom().seats];
 
 describe("joining", () => {
-  test("tells the room, with only those members in it that prove themselves", async () => {
+  test("returns the room, without the members whose presence fails verification", async () => {
     room = emptyRoom([adas, bens, { ...bens, name: "Mallory" }]);
     const joined = await here.client.join(adas);
     expect(joined).toMatchObject({ ok: true, value: { seat: 0, room: { code: ROOM, members: [adas, bens] } } });
@@ -47,7 +47,7 @@ describe("joining", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("P25: tells of the open draft and the started networks as events, since they ask for a response", async () => {
+  test("P25: emits the open draft and each valid signed genesis as events", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 1, genesis: record.genesis, deadlineMs: 15_000 };
     room = { ...emptyRoom(), draft, records: [record, { ...record, attempt: 1 }] };
@@ -60,7 +60,7 @@ describe("joining", () => {
     expect(problems()).toEqual([["server", "bad-record"]]);
   });
 
-  test("that is refused for good is not tried again", async () => {
+  test("is not retried after a permanent refusal", async () => {
     here.responses.join = () => problemResponse("room-full");
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "room-full", retryable: false } });
     await here.pass(60_000);
@@ -75,7 +75,7 @@ describe("joining", () => {
     expect(await here.client.join(watching)).toMatchObject({ ok: true });
   });
 
-  test("goes on in the background while the server can't be reached, ever more slowly", async () => {
+  test("is retried in the background with backoff while the server is unreachable", async () => {
     here.responses.join = unreachable;
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
     expect(types()).toEqual(["offline"]);
@@ -101,7 +101,7 @@ describe("joining", () => {
     expect(types()).toEqual(["offline", "online", "joined"]);
   });
 
-  test("waits as long as the server asks", async () => {
+  test("is retried after the delay that the server requests", async () => {
     here.responses.join = () => problemResponse("rate-limited", 7_000);
     await here.client.join(adas);
     await here.pass(6_999);
@@ -114,19 +114,19 @@ describe("joining", () => {
     ["no JSON", () => new Response("<html>", { status: 200 })],
     ["a response of another form", () => ({ room: 1 })],
     ["a status without a reason", () => new Response("{}", { status: 500 })],
-  ])("takes %s for an unreachable server", async (_what, response) => {
+  ])("treats %s as an unreachable server", async (_what, response) => {
     here.responses.join = response;
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "unreachable" } });
   });
 });
 
-describe("events", () => {
+describe("server events", () => {
   beforeEach(async () => {
     await here.client.join(adas);
     here.told.length = 0;
   });
 
-  test("count from the revision of the join's response, in order", async () => {
+  test("are applied in order, starting after the revision of the join response", async () => {
     const late = await ben.presence(ROOM, { seq: 1 });
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: bens, seats });
     expect(types()).toEqual([]);
@@ -136,14 +136,14 @@ describe("events", () => {
     expect(here.told[0]).toEqual({ type: "presence", presence: late, path: "server" });
   });
 
-  test("of somebody coming, going and coming again are told as such", async () => {
+  test("are emitted for a peer that joins, leaves and rejoins", async () => {
     await here.event({ type: "presence", room: ROOM, revision: 4, presence: bens, seats });
     await here.event({ type: "left", room: ROOM, revision: 5, session: ben.session, reason: "expired", seats });
     await here.event({ type: "presence", room: ROOM, revision: 6, presence: bens, seats });
     expect(types()).toEqual(["presence", "seats", "left", "seats", "presence", "seats"]);
   });
 
-  test("that do not prove themselves are dropped, and the server is named", async () => {
+  test("that fail verification are dropped, and reported as problems of the server", async () => {
     const dialMessage = await ben.dialMessage(ada.session, ROOM);
     await here.event({ type: "envelope", room: ROOM, envelope: { ...dialMessage, body: "v=1" } });
     await here.event({ type: "presence", room: ROOM, revision: 4, presence: { ...bens, name: "Mallory" }, seats });
@@ -155,7 +155,7 @@ describe("events", () => {
     ]);
   });
 
-  test("carry dial messages for us, and no others", async () => {
+  test("deliver only the dial messages for this session and room", async () => {
     const mine = await ben.dialMessage(ada.session, ROOM);
     for (const dialMessage of [
       mine,
@@ -166,7 +166,7 @@ describe("events", () => {
     expect(here.told).toEqual([{ type: "envelope", envelope: mine, path: "server" }]);
   });
 
-  test("P25: of a signed genesis are told only if it proves itself and is of this room", async () => {
+  test("P25: with a signed genesis are emitted only if the genesis verifies and is for this room", async () => {
     const params = { params: PRESETS.live, genesisTimeMs: 7 };
     const { record, networkId } = await foundTable(ROOM, params, [ada, ben]);
     const other = await foundTable("ZZZZ9999", params, [ada, ben]);
@@ -180,7 +180,7 @@ describe("events", () => {
     expect(here.told.at(-1)).toEqual({ type: "sealed", network: { record, networkId }, path: "server" });
   });
 
-  test("P25: of a draft, its acknowledgements and its end pass as they are", async () => {
+  test("P25: for a draft, an acknowledgement and a freed seat are emitted unchanged", async () => {
     const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 0, genesis: record.genesis, deadlineMs: 15_000 };
     const { signature } = await ada.acknowledge(draft);
@@ -195,13 +195,13 @@ describe("events", () => {
     ]);
   });
 
-  test("that were missed are made good by a snapshot", async () => {
+  test("that were missed are replaced by a snapshot", async () => {
     await here.event({ type: "snapshot", snapshot: emptyRoom([adas, bens], 9) });
     await here.event({ type: "presence", room: ROOM, revision: 9, presence: bens, seats });
     expect(here.told).toMatchObject([{ type: "snapshot", room: { members: [adas, bens] } }]);
   });
 
-  test("are told on, to all who listen, when one of them makes a mistake; it is said aloud", async () => {
+  test("still reach the other listeners if one listener throws, and the error is rethrown", async () => {
     const said: unknown[] = [];
     vi.stubGlobal("queueMicrotask", (run: () => void) => {
       try {
@@ -223,15 +223,15 @@ describe("events", () => {
     expect(said).toEqual(after.map(() => mistake));
   });
 
-  test("of another room are none of ours", async () => {
+  test("of another room are ignored", async () => {
     await here.event({ type: "presence", room: "ZZZZ9999", revision: 4, presence: bens, seats });
     await here.event({ type: "snapshot", snapshot: { ...emptyRoom([], 9), code: "ZZZZ9999" } });
     expect(here.told).toEqual([]);
   });
 });
 
-describe("the response to a join and the stream", () => {
-  test("may race: what the response contains is not told again, what came after it is", async () => {
+describe("if the join response races with the event stream", () => {
+  test("only the events that are newer than the response are emitted", async () => {
     const held = here.client.join(adas);
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: adas, seats });
     await held;
@@ -256,7 +256,7 @@ describe("the response to a join and the stream", () => {
 });
 
 describe("leaving", () => {
-  test("says farewell so that a page that goes away is heard, and nothing is told any more", async () => {
+  test("sends a leave message to the server and the worker, and emits no further event", async () => {
     await here.client.join(adas);
     const told = here.told.length;
     here.client.leave();
@@ -268,7 +268,7 @@ describe("leaving", () => {
     expect(here.joins).toHaveLength(1);
   });
 
-  test("ends what was tried in the background", async () => {
+  test("stops the background retries", async () => {
     here.responses.join = unreachable;
     await here.client.join(adas);
     here.client.close();
@@ -286,7 +286,7 @@ describe("leaving", () => {
 describe("starting", () => {
   const starter = "ab".repeat(16);
 
-  test("answers what the server answers", async () => {
+  test("returns the server's result", async () => {
     await here.client.join(adas);
     expect(await here.client.start(starter)).toEqual({ ok: true, value: undefined });
     expect(messages()).toEqual([{ type: "start", starter }]);

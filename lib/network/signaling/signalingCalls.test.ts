@@ -13,7 +13,7 @@ const SIGNAL = {
 test.each<readonly [string, typeof fetch]>([
   ["fetch", () => new Promise(() => undefined)],
   ["the body", async () => ({ json: () => new Promise(() => undefined) }) as unknown as Response],
-])("a request ends in time though %s never settles, whatever the signal says", async (_what, deaf) => {
+])("a request times out even if %s never settles and ignores the abort signal", async (_what, deaf) => {
   const response = createCalls("http://table.example", deaf).signal("7QK4MZ2X" as RoomCode, {
     ...SIGNAL,
     messages: [...SIGNAL.messages],

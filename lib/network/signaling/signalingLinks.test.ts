@@ -36,10 +36,10 @@ const reports = (): readonly (readonly PublicKey[])[] =>
 const told = (): readonly number[] =>
   here.told.flatMap((event) => (event.type === "linkage" ? [event.linkage.unlinked.length] : []));
 
-describe("who reports its links", () => {
+describe("a client that reports its links", () => {
   beforeEach(() => here.client.reportLinks([]));
 
-  test("says so when it joins, and again once the table can begin with its links", async () => {
+  test("sets a header on joining, and reports at once when its links let the table start", async () => {
     room = { ...room, seatsMax: 2 };
     await enter();
     expect(here.headers.map((headers) => headers.get(REPORTS_LINKS_HEADER))).toEqual(["1", null]);
@@ -48,7 +48,7 @@ describe("who reports its links", () => {
     expect(reports()).toEqual([[], [ben.seatKey]]);
   });
 
-  test("reports together the links that come up while the table waits for others", async () => {
+  test("batches its new links while the table waits for more validators", async () => {
     await enter();
     const eve = (await createPerson("Eve")).seatKey;
     here.client.reportLinks([ben.seatKey]);
@@ -59,7 +59,7 @@ describe("who reports its links", () => {
     expect(reports()).toEqual([[], [ben.seatKey, eve]]);
   });
 
-  test("is told within 15 s who has no link, and at once when all have one", async () => {
+  test("learns of missing links within 15 s, and at once when no link is missing", async () => {
     room = { ...room, seatsMax: 2 };
     await enter();
     expect(told()).toEqual([0]);
@@ -74,7 +74,7 @@ describe("who reports its links", () => {
     expect(reports().length).toBe(before);
   });
 
-  test("asks again some time after somebody came", async () => {
+  test("requests the link status again after a delay when a peer joins", async () => {
     unlinked = [];
     await enter();
     await here.event({
@@ -89,7 +89,7 @@ describe("who reports its links", () => {
     expect(reports()).toHaveLength(2);
   });
 
-  test("spares a server of the first releases, which refuses such a message", async () => {
+  test("stops reporting if a server of an early release refuses the message", async () => {
     here.responses.signal = () => problemResponse("malformed");
     await enter();
     here.client.reportLinks([ben.seatKey]);
@@ -98,7 +98,7 @@ describe("who reports its links", () => {
     expect(here.told.map(({ type }) => type)).not.toContain("problem");
   });
 
-  test("is silent once the table has started", async () => {
+  test("stops reporting once the table has started", async () => {
     await enter();
     const { record } = await foundTable(ROOM, { params: room.params, genesisTimeMs: 7 }, [ada, ben]);
     await here.event({ type: "sealed", room: ROOM, revision: 1, record });
@@ -109,7 +109,7 @@ describe("who reports its links", () => {
   });
 });
 
-test("who has no links to speak of is not waited for", async () => {
+test("a client that does not report links sends neither the header nor a report", async () => {
   await enter();
   await here.pass(60_000);
   expect([reports(), here.headers.map((headers) => headers.get(REPORTS_LINKS_HEADER))]).toEqual([[], [null]]);

@@ -36,7 +36,7 @@ beforeEach(() => {
 const { types, problems, messages, hello } = talkWith(() => here);
 const seats = [...emptyRoom().seats];
 
-describe("a server that lost us", () => {
+describe("if the server loses a session, the client", () => {
   beforeEach(async () => {
     await here.client.join(adas);
     await hello(ada.session);
@@ -44,18 +44,18 @@ describe("a server that lost us", () => {
     here.told.length = 0;
   });
 
-  test("is joined again when its stream does not know us", async () => {
+  test("rejoins when the stream's hello does not list the session", async () => {
     await hello();
     expect(here.joins).toHaveLength(2);
     expect(types()).toEqual(["joined"]);
   });
 
-  test("is joined again when a keep-alive finds us unknown", async () => {
+  test("rejoins when a keep-alive reports the session as unknown", async () => {
     await here.deliver({ type: "unknown" });
     expect(types()).toEqual(["joined"]);
   });
 
-  test("is joined again when it refuses a message; the message then goes out", async () => {
+  test("rejoins when a message is refused, and then resends the message", async () => {
     const [refused, taken] = [await problemResponse("unknown-session").json(), here.responses.signal];
     here.responses.signal = () => {
       here.responses.signal = taken;
@@ -68,14 +68,14 @@ describe("a server that lost us", () => {
     expect(problems()).toEqual([]);
   });
 
-  test("is joined with the newest presence", async () => {
+  test("rejoins with its newest presence", async () => {
     const renamed = await ada.presence(ROOM, { seq: 1, name: "Ada L." });
     here.client.refresh(renamed);
     await hello();
     expect(here.joins.at(-1)?.presence).toEqual(renamed);
   });
 
-  test("P25: is brought the signed genesis, whether we announced it or followed it", async () => {
+  test("P25: rejoins with the signed genesis, whether it announced or received the genesis", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here.client.announceGenesis(record);
     await here.settled();
@@ -93,7 +93,7 @@ describe("a server that lost us", () => {
     expect(here.joins.at(-1)?.record).toEqual(record);
   });
 
-  test("P25: is brought the record that a tab came back with, in its first join", async () => {
+  test("P25: sends a stored signed genesis with its first join", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here = createSurroundings(() => emptyRoom());
     here.client.announceGenesis(record);
@@ -101,7 +101,7 @@ describe("a server that lost us", () => {
     expect(here.joins.map((join) => join.record)).toEqual([record]);
   });
 
-  test("P25: is asked once more when the record comes while it says that it knows no such room", async () => {
+  test("P25: retries a join that fails with unknown-room if it got the signed genesis meanwhile", async () => {
     const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here = createSurroundings(() => emptyRoom([adas]));
     here.responses.join = () => {
@@ -115,7 +115,7 @@ describe("a server that lost us", () => {
     expect(problems()).toEqual([]);
   });
 
-  test("and has forgotten the room is asked until somebody has brought it back", async () => {
+  test("retries after unknown-room until the room is restored", async () => {
     here.responses.join = () => problemResponse("unknown-room");
     await hello();
     expect(problems()).toEqual([["join", "unknown-room"]]);
@@ -124,7 +124,7 @@ describe("a server that lost us", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("and needs a newer presence says so; a refreshed one gets in", async () => {
+  test("reports a stale presence, and rejoins with a refreshed presence", async () => {
     here.responses.join = () => problemResponse("stale");
     await hello();
     expect(problems()).toEqual([["join", "stale"]]);
@@ -134,7 +134,7 @@ describe("a server that lost us", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("and comes back in a new life says nothing more of its former one", async () => {
+  test("discards buffered events from before a server restart", async () => {
     let answer = (): void => {};
     const restarted = new Promise<void>((resolve) => {
       answer = resolve;
@@ -149,7 +149,7 @@ describe("a server that lost us", () => {
     expect(types()).toEqual(["joined", "presence", "seats"]);
   });
 
-  test("and comes back in a new life is joined once more if what was told after its response was of the former one", async () => {
+  test("joins once more if it has applied events from before a server restart", async () => {
     let answer = (): void => {};
     const restarted = new Promise<void>((resolve) => {
       answer = resolve;
@@ -168,7 +168,7 @@ describe("a server that lost us", () => {
     expect(here.joins).toHaveLength(3);
   });
 
-  test("is not asked more than a few times a second when it keeps losing us", async () => {
+  test("rejoins only a few times a second if the loss repeats", async () => {
     for (let i = 0; i < 50; i++) {
       await here.deliver({ type: "unknown" });
       await here.pass(20);
@@ -176,7 +176,7 @@ describe("a server that lost us", () => {
     expect(here.joins.length).toBeLessThan(8);
   });
 
-  test("is asked anew when it says more than can be checked, and its flood is cut", async () => {
+  test("drops events and rejoins when its verification queue overflows", async () => {
     for (let n = 0; n < 2 * WAITING_MAX; n++) {
       const event = { type: "presence", room: ROOM, revision: 4 + n, presence: bens, seats };
       void here.deliver({ type: "event", path: "server", event });
@@ -186,14 +186,14 @@ describe("a server that lost us", () => {
     expect([here.joins.length, types().includes("joined")]).toEqual([2, true]);
   });
 
-  test("that says we left, replaced by a newer session, is asked why", async () => {
+  test("tries to rejoin after a newer session has replaced it, and reports the refusal", async () => {
     here.responses.join = () => problemResponse("replaced");
     await here.event({ type: "left", room: ROOM, revision: 4, session: ada.session, reason: "replaced", seats });
     await here.pass(1_000);
     expect(problems()).toEqual([["join", "replaced"]]);
   });
 
-  test("goes offline and online with its stream and its responses", async () => {
+  test("emits offline and online as its stream and its requests fail and recover", async () => {
     await here.deliver({ type: "offline" });
     await here.deliver({ type: "offline" });
     await hello(ada.session);
@@ -215,13 +215,13 @@ describe("tabs of one browser", () => {
     here.told.length = 0;
   });
 
-  test("hear of each other with the server down", async () => {
+  test("discover each other while the server is down", async () => {
     expect(here.said).toEqual([{ type: "presence", presence: adas }]);
     await local({ type: "presence", room: ROOM, presence: bens });
     expect(here.told).toEqual([{ type: "presence", presence: bens, path: "local" }]);
   });
 
-  test("send each other dial messages straight", async () => {
+  test("exchange dial messages without the server", async () => {
     await local({ type: "presence", room: ROOM, presence: bens });
     const dialMessage = await ada.dialMessage(ben.session, ROOM);
     here.client.send(dialMessage);
@@ -232,14 +232,14 @@ describe("tabs of one browser", () => {
     expect(here.signals).toEqual([]);
   });
 
-  test("are checked like anybody", async () => {
+  test("verify each other's messages like those of remote peers", async () => {
     await local({ type: "presence", room: ROOM, presence: { ...bens, name: "Mallory" } });
     await local({ type: "envelope", envelope: { ...(await ben.dialMessage(ada.session, ROOM)), seq: 9 } });
     await local({ type: "nonsense" });
     expect(types().filter((type) => type !== "problem")).toEqual([]);
   });
 
-  test("are gone when their worker says so, not when the server does", async () => {
+  test("count as left when the shared worker reports it, not when the server does", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
@@ -252,7 +252,7 @@ describe("tabs of one browser", () => {
     expect(messages().at(-1)?.type).toBe("envelope");
   });
 
-  test("are gone when their worker says so, though a snapshot of the server came meanwhile without them", async () => {
+  test("count as left when the shared worker reports it, even after a server snapshot without them", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
@@ -261,7 +261,7 @@ describe("tabs of one browser", () => {
     expect(here.told.at(-1)).toEqual({ type: "left", session: ben.session, reason: "left", path: "local" });
   });
 
-  test("that died with their worker are gone when the server says so; those that live say that they do", async () => {
+  test("whose worker restarted count as left when the server reports it, unless they announce again", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
@@ -277,7 +277,7 @@ describe("tabs of one browser", () => {
     expect(types()).toContain("left");
   });
 
-  test("P25: hand on the signed genesis", async () => {
+  test("P25: share the signed genesis", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     here.client.announceGenesis(record);
     const said = here.said.at(-1);

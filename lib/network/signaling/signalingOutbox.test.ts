@@ -103,14 +103,14 @@ async function pass(ms: number): Promise<void> {
 }
 const numbers = () => requests.map((messages) => messages.map(numberOf));
 
-describe("requests", () => {
-  test("go one at a time; what gathers meanwhile goes with the next", async () => {
+describe("the outbox's requests", () => {
+  test("are sent one at a time, and messages queued meanwhile share the next request", async () => {
     for (let n = 0; n < 5; n++) outbox.push(leave(n));
     await settled();
     expect(numbers()).toEqual([[0], [1, 2, 3, 4]]);
   });
 
-  test("hold at most a batch", async () => {
+  test("have at most BATCH_MAX messages", async () => {
     outbox.pause();
     for (let n = 0; n < BATCH_MAX + 1; n++) outbox.push(leave(n));
     outbox.resume();
@@ -118,7 +118,7 @@ describe("requests", () => {
     expect(requests.map(({ length }) => length)).toEqual([BATCH_MAX, 1]);
   });
 
-  test("law: everything goes once, in order, in bodies the server takes", async () => {
+  test("law: every message is sent once, in order, within the body size limit", async () => {
     const sizes = fc.array(fc.nat(16_000), { minLength: 1, maxLength: 40 });
     await fc.assert(
       fc.asyncProperty(sizes, async (lengths) => {
@@ -146,8 +146,8 @@ test("a message whose JSON is too long for any request goes alone, and is refuse
   expect([refused, numbers()]).toEqual([[[0, "body-too-large"]], [[0], [1]]]);
 });
 
-describe("a request that does not get through", () => {
-  test("is repeated in order, ever later", async () => {
+describe("a failed request", () => {
+  test("is retried in order, with backoff", async () => {
     answer = () => err(no("unreachable"));
     outbox.push(leave(0));
     outbox.push(leave(1));
@@ -161,7 +161,7 @@ describe("a request that does not get through", () => {
     expect(refused).toEqual([]);
   });
 
-  test("waits as long as the server asks", async () => {
+  test("is retried after the delay that the server requests", async () => {
     answer = () => err(no("rate-limited", 5_000));
     outbox.push(leave(0));
     await settled();
@@ -171,7 +171,7 @@ describe("a request that does not get through", () => {
     expect(requests).toHaveLength(2);
   });
 
-  test("gives dial messages up when their dial has been given up, and says so", async () => {
+  test("drops and reports the dial messages whose dial has timed out", async () => {
     answer = () => err(no("unreachable"));
     outbox.push(dialMessage(0));
     outbox.push(leave(1));
@@ -182,7 +182,7 @@ describe("a request that does not get through", () => {
     expect(numbers().at(-1)).toEqual([1]);
   });
 
-  test("does not let the letters of a dial that is over go before those of the next one", async () => {
+  test("is retried with the messages of a new dial, and without those of an expired dial", async () => {
     answer = () => err(no("rate-limited", ANSWER_MS));
     for (let n = 0; n < BATCH_MAX; n++) outbox.push(dialMessage(n));
     await settled();
@@ -198,7 +198,7 @@ describe("a request that does not get through", () => {
 describe("a message that is refused", () => {
   const refusing = (index: number, problem: Problem) => () => ok({ refused: [{ index, problem }], unknown: [] });
 
-  test("is reported, its neighbours are delivered", async () => {
+  test("is reported, and the rest of its batch is delivered", async () => {
     outbox.pause();
     for (let n = 0; n < 3; n++) outbox.push(leave(n));
     answer = refusing(1, no("unknown-recipient"));
@@ -208,7 +208,7 @@ describe("a message that is refused", () => {
     expect(requests).toHaveLength(1);
   });
 
-  test("for coming too fast is sent again, before what came later", async () => {
+  test("by the rate limit is resent before later messages", async () => {
     outbox.pause();
     for (let n = 0; n < 3; n++) outbox.push(leave(n));
     answer = refusing(1, no("rate-limited", 700));
@@ -222,7 +222,7 @@ describe("a message that is refused", () => {
     expect(numbers().at(-1)).toEqual([1, 3]);
   });
 
-  test("because the server does not know us waits until we have joined", async () => {
+  test("with unknown-session is resent after the client has rejoined", async () => {
     answer = refusing(0, no("unknown-session"));
     outbox.push(leave(0));
     await settled();
@@ -235,7 +235,7 @@ describe("a message that is refused", () => {
     expect(numbers().at(-1)).toEqual([0, 1]);
   });
 
-  test("with its whole request is reported with it", async () => {
+  test("because its whole request is refused is reported with the request's error", async () => {
     answer = () => err(no("malformed"));
     outbox.push(leave(0));
     await settled();
@@ -243,14 +243,14 @@ describe("a message that is refused", () => {
   });
 });
 
-describe("bounds", () => {
-  test("too much to say costs the oldest, which is reported", () => {
+describe("outbox limits", () => {
+  test("a full outbox drops and reports its oldest message", () => {
     outbox.pause();
     for (let n = 0; n <= OUTBOX_MAX; n++) outbox.push(leave(n));
     expect(refused).toEqual([[0, "unreachable"]]);
   });
 
-  test("a presence replaces the one that still waits", async () => {
+  test("a new presence replaces a queued presence", async () => {
     outbox.pause();
     for (const message of [presence(0), leave(5), presence(1)]) outbox.push(message);
     outbox.resume();
@@ -258,7 +258,7 @@ describe("bounds", () => {
     expect(requests).toEqual([[leave(5), presence(1)]]);
   });
 
-  test("cleared while a request is under way, it sends nothing more", async () => {
+  test("an outbox that is cleared during a request sends nothing more", async () => {
     let go = (): void => {};
     answer = () =>
       new Promise((resolve) => {

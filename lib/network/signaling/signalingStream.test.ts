@@ -74,7 +74,7 @@ const open = (given: StreamPlatform): StreamPort => createOpenStream(given)(abou
 const enter = (name: string | null): ToStream => ({ type: "enter", ...about, lock: name });
 
 describe("the shared worker", () => {
-  test("is entered first, then told what was said meanwhile", async () => {
+  test("gets the enter message first, then the messages queued meanwhile", async () => {
     const opened = open(platform({ locks }));
     opened.post({ type: "sealed", record: "00" });
     expect(shared).toEqual([]);
@@ -87,7 +87,7 @@ describe("the shared worker", () => {
     expect(shared[0]?.said.at(-1)).toEqual({ type: "sealed", record: "01" });
   });
 
-  test("is told every minute that the tab lives where there are no locks", () => {
+  test("gets a heartbeat from the tab every minute if Web Locks are unavailable", () => {
     const opened = open(platform());
     shared[0]?.answer(stream);
     expect(shared[0]?.said).toEqual([enter(null)]);
@@ -98,7 +98,7 @@ describe("the shared worker", () => {
     expect(beats).toEqual([]);
   });
 
-  test("is entered without a lock where none may be held", async () => {
+  test("gets an enter message without a lock if the lock request is refused", async () => {
     open(platform({ locks }));
     lock?.refuse();
     await new Promise((resolve) => setImmediate(resolve));
@@ -106,17 +106,17 @@ describe("the shared worker", () => {
   });
 });
 
-describe("a worker of this tab's own takes over", () => {
+describe("the tab falls back to a dedicated worker", () => {
   test.each<[string, () => StreamPlatform]>([
     [
-      "where workers can't be shared",
+      "if SharedWorker is unavailable",
       () => {
         const { shared: _shared, ...rest } = platform();
         return rest;
       },
     ],
     [
-      "where they may not be",
+      "if SharedWorker throws a SecurityError",
       () =>
         platform({
           shared() {
@@ -130,9 +130,9 @@ describe("a worker of this tab's own takes over", () => {
   });
 
   test.each<[string, () => void]>([
-    ["when the shared one fails to load", () => fail()],
-    ["when it does not answer in 3 s", () => waits.find(({ delayMs }) => delayMs === 3_000)?.callback()],
-  ])("%s, with all that was said", (_what, happens) => {
+    ["if the shared worker fails to load", () => fail()],
+    ["if the shared worker is silent for 3 s", () => waits.find(({ delayMs }) => delayMs === 3_000)?.callback()],
+  ])("%s, and resends its messages", (_what, happens) => {
     const opened = open(platform());
     opened.post({ type: "sealed", record: "00" });
     happens();
@@ -143,7 +143,7 @@ describe("a worker of this tab's own takes over", () => {
     expect(heard).toEqual([stream]);
   });
 
-  test("not once the shared one has answered", () => {
+  test("only if the shared worker has not responded yet", () => {
     open(platform());
     shared[0]?.answer(stream);
     fail();
@@ -166,7 +166,7 @@ describe("a worker that dies", () => {
     opened.post({ type: "sealed", record: "01" });
   });
 
-  test("is noticed by its lock; another is told what lasts, after a pause", async () => {
+  test("is detected by its lock, and after a delay a new worker gets the latest presence and genesis", async () => {
     expect([lock?.name, heard]).toEqual([WORKERS.lock, [stream]]);
     await lock?.grant();
     expect(heard.at(-1)).toEqual({ type: "offline" });
@@ -178,7 +178,7 @@ describe("a worker that dies", () => {
     expect(heard).toHaveLength(3);
   });
 
-  test("right after it answered is followed by a shared one all the same", async () => {
+  test("right after its first response is still replaced by a shared worker", async () => {
     await lock?.grant();
     waits.find(({ delayMs }) => delayMs === 3_000)?.callback();
     expect(own).toEqual([]);
@@ -186,14 +186,14 @@ describe("a worker that dies", () => {
     expect(shared).toHaveLength(2);
   });
 
-  test("is followed by one of this tab's own if no shared one answers", async () => {
+  test("is replaced by a dedicated worker if no shared worker responds", async () => {
     await lock?.grant();
     again();
     waits.findLast(({ delayMs }) => delayMs === 3_000)?.callback();
     expect(own[0]?.said).toHaveLength(3);
   });
 
-  test("again and again is followed ever more slowly, until the server was heard", async () => {
+  test("repeatedly is restarted with backoff, which a server event resets", async () => {
     const pauses: number[] = [];
     for (let died = 0; died < 6; died++) {
       await lock?.grant();
@@ -206,10 +206,10 @@ describe("a worker that dies", () => {
   });
 });
 
-describe("a worker that dies where there are no locks", () => {
+describe("without Web Locks, a worker", () => {
   const beat = () => beats[0]?.callback();
 
-  test("is noticed when it does not answer for a minute; another is told what lasts", () => {
+  test("that does not respond for a minute is replaced, and the new worker gets the signed genesis", () => {
     open(platform()).post({ type: "sealed", record: "00" });
     shared[0]?.answer(stream);
     for (let minute = 0; minute < 3; minute++) {
@@ -228,7 +228,7 @@ describe("a worker that dies where there are no locks", () => {
     expect(own).toEqual([]);
   });
 
-  test("is not taken for dead before it lives, nor while it tells of the room", () => {
+  test("is not considered dead before its first response, or while it delivers events", () => {
     open(platform());
     beat();
     beat();
@@ -240,7 +240,7 @@ describe("a worker that dies where there are no locks", () => {
   });
 });
 
-test("a worker's lock is not waited for by a stream that is closed", async () => {
+test("closing a stream aborts its wait for the worker's lock", async () => {
   const opened = open(platform({ locks }));
   void lock?.grant();
   shared[0]?.answer({ type: "lock", lock: "roundtable/stream/1" });
@@ -252,7 +252,7 @@ test("a worker's lock is not waited for by a stream that is closed", async () =>
 });
 
 describe("closing", () => {
-  test("says farewell, frees the lock and hears nothing more", async () => {
+  test("sends leave, releases the lock and delivers no further message", async () => {
     const opened = open(platform({ locks }));
     const held = lock?.grant();
     opened.close();

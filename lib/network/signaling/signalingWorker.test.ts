@@ -35,8 +35,8 @@ const dialMessageTo = (to: string): DialMessage => ({
 });
 const presence = (who: number): ToStream => ({ type: "presence", presence: presenceOf(who) });
 
-describe("one connection", () => {
-  test("serves all tabs, and ends with the last", () => {
+describe("the worker's single server connection", () => {
+  test("serves all tabs, and closes when the last tab leaves", () => {
     const [ada, ben] = [realm.enter("ada"), realm.enter("ben")];
     expect(realm.sources).toHaveLength(1);
     expect(realm.source().url).toMatch(/^\/api\/events\?stream=[0-9a-f]{32}$/);
@@ -51,14 +51,14 @@ describe("one connection", () => {
     expect(realm.source().closed).toBe(true);
   });
 
-  test("serves the sessions of one tab just the same, where workers can't be shared", () => {
+  test("also works in a dedicated worker", () => {
     const tab = realm.tab("message");
     tab.say({ type: "enter", session: "ada" as SessionId, room: "ROOM0001", lock: null });
     expect(tab.heard).toHaveLength(1);
     expect(realm.sources).toHaveLength(1);
   });
 
-  test("brings each event to the tabs it concerns", () => {
+  test("routes each event to the tabs of its room, or to its recipient", () => {
     const [ada, ben, cai] = [realm.enter("ada"), realm.enter("ben"), realm.enter("cai", "ROOM0002")];
     realm.receive({ type: "hello", sessions: [] });
     realm.receive({ type: "presence", room: "ROOM0001" });
@@ -69,13 +69,13 @@ describe("one connection", () => {
     expect(types(cai)).toEqual(["server hello", "server snapshot"]);
   });
 
-  test("tells a tab that comes later that it is up", () => {
+  test("repeats the server's hello for a tab that enters later", () => {
     realm.enter("ada");
     realm.receive({ type: "hello", sessions: ["ada"] });
     expect(types(realm.enter("ben"))).toEqual(["server hello"]);
   });
 
-  test("that is silent for three pings is dead, whatever TCP thinks: it is made again", async () => {
+  test("is reopened after three missed pings", async () => {
     const ada = realm.enter("ada");
     realm.receive({ type: "hello", sessions: [] });
     for (let s = 0; s < 60; s += 15) {
@@ -90,7 +90,7 @@ describe("one connection", () => {
     expect(ada.heard.at(-1)).toEqual({ type: "offline" });
   });
 
-  test("of a machine that slept is given its time anew", async () => {
+  test("gets a fresh timeout after the machine has slept", async () => {
     realm.enter("ada");
     realm.receive({ type: "hello", sessions: [] });
     realm.sleep(600_000);
@@ -100,7 +100,7 @@ describe("one connection", () => {
     expect(realm.sources).toHaveLength(1);
   });
 
-  test("that breaks is made again from the last event on, ever later", async () => {
+  test("is reopened with backoff after an error, and resumes from the last event", async () => {
     const ada = realm.enter("ada");
     realm.receive({ type: "hello", sessions: [] }, "00000001:4");
     realm.source().onerror();
@@ -130,7 +130,7 @@ describe("one connection", () => {
 });
 
 describe("sessions", () => {
-  test("of a tab that died are noticed by its lock, and the server is told", async () => {
+  test("of a crashed tab are detected by its released lock, and reported to the server", async () => {
     const [, ben] = [realm.enter("ada"), realm.enter("ben")];
     realm.locks.get("lock/ada")?.();
     await realm.pass(0);
@@ -138,7 +138,7 @@ describe("sessions", () => {
     expect(realm.posts.map(({ body }) => body.messages)).toEqual([[{ type: "leave", session: "ada" }]]);
   });
 
-  test("that left by themselves are not mourned when their lock comes free", async () => {
+  test("that left explicitly are not reported to the server as crashed", async () => {
     const ada = realm.enter("ada");
     realm.enter("ben");
     ada.say({ type: "leave" });
@@ -149,7 +149,7 @@ describe("sessions", () => {
     expect(again.heard.at(-1)).toMatchObject({ event: { type: "left", session: "ben" } });
   });
 
-  test("of a tab without a lock are gone after three minutes of silence", async () => {
+  test("of a tab without a lock expire after three minutes without a heartbeat", async () => {
     const [ada, ben] = [realm.enter("ada", "ROOM0001", null), realm.enter("ben")];
     expect(realm.locks.has("lock/ada")).toBe(false);
     await realm.pass(120_000);
@@ -162,13 +162,13 @@ describe("sessions", () => {
 });
 
 describe("a tab without a lock", () => {
-  test("is answered when it says that it lives, so that it knows the same of the worker", () => {
+  test("gets a response to its heartbeat, which shows that the worker is alive", () => {
     const ada = realm.enter("ada", "ROOM0001", null);
     ada.say({ type: "alive" });
     expect(ada.heard.at(-1)).toEqual({ type: "alive" });
   });
 
-  test("that slept with the whole machine is not mourned before it can speak", async () => {
+  test("does not expire because the machine has slept", async () => {
     const [ada, ben] = [realm.enter("ada", "ROOM0001", null), realm.enter("ben")];
     await realm.pass(50_000);
     realm.sleep(600_000);
@@ -179,7 +179,7 @@ describe("a tab without a lock", () => {
     expect(realm.posts.flatMap(({ body }) => body.messages)).not.toContainEqual({ type: "leave", session: "ada" });
   });
 
-  test("that was mourned and speaks is taken in again, and told that the server does not know it", async () => {
+  test("that has expired is readmitted on its next heartbeat, and told that its session is unknown", async () => {
     const [ada, ben] = [realm.enter("ada", "ROOM0001", null), realm.enter("ben")];
     ada.say(presence(1));
     await realm.pass(210_000);
@@ -193,7 +193,7 @@ describe("a tab without a lock", () => {
     expect(realm.posts.at(-1)?.body).toMatchObject({ rooms: [{ sessions: ["ben", "ada"] }] });
   });
 
-  test("that was the only one and speaks has a connection again", async () => {
+  test("that has expired as the only tab reopens the connection with its next heartbeat", async () => {
     const ada = realm.enter("ada", "ROOM0001", null);
     await realm.pass(210_000);
     expect(realm.source().closed).toBe(true);
@@ -204,7 +204,7 @@ describe("a tab without a lock", () => {
   test.each<[string, (ada: RealmTab) => void]>([
     ["has left", (ada) => ada.say({ type: "leave" })],
     ["has another port now", () => void realm.enter("ada", "ROOM0001", null)],
-  ])("is not taken in again when it %s", async (_what, happens) => {
+  ])("is not readmitted if it %s", async (_what, happens) => {
     const ada = realm.enter("ada", "ROOM0001", null);
     await realm.pass(210_000);
     happens(ada);
@@ -218,7 +218,7 @@ describe("the worker's own lock", () => {
   const own = () => [...realm.locks].find(([name]) => name.startsWith("roundtable/stream/"));
   const locks = ({ heard }: RealmTab) => heard.flatMap((message) => (message.type === "lock" ? [message.lock] : []));
 
-  test("is for the tabs to queue for, but only once the worker holds it", () => {
+  test("is announced to the tabs only once the worker holds it", () => {
     const ada = realm.enter("ada");
     expect(locks(ada)).toEqual([]);
     const [name, grant] = own() ?? [];
@@ -229,7 +229,7 @@ describe("the worker's own lock", () => {
 });
 
 describe("tabs of one browser", () => {
-  test("hear of each other, whoever came first", () => {
+  test("discover each other, in either order of arrival", () => {
     const ada = realm.enter("ada");
     ada.say(presence(1));
     const [ben, cai] = [realm.enter("ben"), realm.enter("cai", "ROOM0002")];
@@ -252,7 +252,7 @@ describe("tabs of one browser", () => {
     expect(realm.posts).toEqual([]);
   });
 
-  test("hand the signed genesis to those who come later", () => {
+  test("pass the signed genesis to tabs that enter later", () => {
     const ada = realm.enter("ada");
     const ben = realm.enter("ben");
     ada.say({ type: "sealed", record: "00ff" });
@@ -267,7 +267,7 @@ describe("tabs of one browser", () => {
   });
 });
 
-describe("a stream that is held back", () => {
+describe("an event stream that a proxy buffers", () => {
   const HELLO = { type: "hello", boot: "0badcafe", sessions: [] };
   const query = () => realm.source().url.replace(/^.*stream=[0-9a-f]+/, "");
   const isOffline = ({ heard }: RealmTab) => heard.some(({ type }) => type === "offline");

@@ -23,7 +23,7 @@ test("sessions are kept alive every 15 s, with one request for all", async () =>
   expect(realm.posts).toEqual([{ url: "/api/alive", body: { stream: realm.sources[0]?.url.slice(-32), rooms } }]);
 });
 
-test("sessions are kept alive room by room at a server that takes nothing else", async () => {
+test("sessions are kept alive with one request per room if the server lacks /api/alive", async () => {
   const tabs = enterThree();
   realm.server.answer = async (url) =>
     url === "/api/alive" ? new Response("{}", { status: 404 }) : Response.json({ refused: [], unknown: ["ben"] });
@@ -36,17 +36,17 @@ test("sessions are kept alive room by room at a server that takes nothing else",
 });
 
 test.each([
-  ["does not know one", () => Response.json({ refused: [], unknown: ["ben"] }), [false, true]],
+  ["does not know one session", () => Response.json({ refused: [], unknown: ["ben"] }), [false, true]],
   ["does not know their room", () => Response.json({ code: "unknown-room" }, { status: 404 }), [true, true]],
-  ["knows them", () => Response.json({ refused: [], unknown: [] }), [false, false]],
-])("tabs are told when the server %s", async (_what, answer, told) => {
+  ["knows all sessions", () => Response.json({ refused: [], unknown: [] }), [false, false]],
+])("only tabs with an unknown session are notified: the server %s", async (_what, answer, told) => {
   const tabs = [realm.enter("ada"), realm.enter("ben")];
   realm.server.answer = async () => answer();
   await realm.pass(15_000);
   expect(tabs.map(({ heard }) => heard.some(({ type }) => type === "unknown"))).toEqual(told);
 });
 
-test("sessions whose keep-alive does not get through have a dead connection: it is made again", async () => {
+test("if a keep-alive request fails, the worker reopens its connection", async () => {
   const ada = realm.enter("ada");
   realm.receive({ type: "hello", sessions: ["ada"] });
   realm.server.answer = () => Promise.reject(new TypeError("Failed to fetch"));

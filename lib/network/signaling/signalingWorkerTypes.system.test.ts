@@ -10,7 +10,7 @@ import { expect, test } from "vitest";
 const ROOT = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
 const FILE = join(ROOT, "public/stream.js");
 
-test("its types agree with what the tabs say (signalingPort.ts)", () => {
+test("public/stream.js type-checks against the tabs' message types (signalingPort.ts)", () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-stream-"));
   const options = {
     allowJs: true,

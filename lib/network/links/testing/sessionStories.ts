@@ -32,7 +32,7 @@ export interface Story {
 
 export const SESSION_STORIES: readonly Story[] = [
   {
-    name: "two sessions connect, and each proves who it is",
+    name: "two sessions connect and authenticate each other",
     async play(stage) {
       const { ada, ben } = await meet(stage);
       await happens(stage, () => ada.peerLink.isLive && ben.peerLink.isLive, "both are live");
@@ -40,7 +40,7 @@ export const SESSION_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "what is said in the moment of going live arrives",
+    name: "a message sent as soon as the link is up arrives",
     async play(stage) {
       const greet = (actor: Actor): void =>
         void actor.peerLink.send("votes", new Uint8Array([actor.key.publicKey[0] ?? 0]));
@@ -61,7 +61,7 @@ export const SESSION_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "the end of one is noticed by the other",
+    name: "a peer notices when the remote peer closes the link",
     async play(stage) {
       const { ada, ben } = await meet(stage);
       await happens(stage, () => ada.peerLink.isLive && ben.peerLink.isLive, "both are live");
@@ -71,7 +71,7 @@ export const SESSION_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "a signaling server that puts itself in the middle is refused by both",
+    name: "both peers refuse a man-in-the-middle signaling server",
     async play(stage) {
       const { ada, ben } = await meet(stage, { middle: true });
       await happens(stage, () => ada.ended !== null && ben.ended !== null, "both end");
@@ -81,7 +81,7 @@ export const SESSION_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "bytes that are no frame end it, and are named",
+    name: "an invalid frame closes the link, with the reason",
     async play(stage) {
       const { ada, ben } = await meet(stage);
       await happens(stage, () => ada.peerLink.isLive && ben.peerLink.isLive, "both are live");

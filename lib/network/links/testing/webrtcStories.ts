@@ -25,7 +25,7 @@ const TIMEOUT_MS = 20_000;
 
 const WEBRTC_STORIES: readonly Story[] = [
   {
-    name: "a second data channel ends it, and is named",
+    name: "a second data channel closes the link, with the reason",
     async play(stage) {
       const connections: RTCPeerConnection[] = [];
       const { ada, ben } = await meet({ ...stage, host: () => recording(connections, []) });
@@ -37,7 +37,7 @@ const WEBRTC_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "closing ends the connection before it returns",
+    name: "close() closes the connection synchronously",
     async play(stage) {
       const connections: RTCPeerConnection[] = [];
       const { ada } = await meet({ ...stage, host: () => recording(connections, []) });
@@ -47,7 +47,7 @@ const WEBRTC_STORIES: readonly Story[] = [
     },
   },
   {
-    name: "no server is contacted that was not named",
+    name: "no ICE server is used unless configured",
     async play(stage) {
       const configurations: RTCConfiguration[] = [];
       await meet({ ...stage, host: () => recording([], configurations) });

@@ -47,21 +47,21 @@ test.each([
   ["/api/moments/abc", "moment abc", "moments/[code]"],
   ["/api/remotes/abc", "remote abc", "remotes/[code]"],
   ["/api/else", "nowhere ", "[...path]"],
-])("%s leads to %s, as the folder of app/api does", async (path, route, folder) => {
+])("%s is routed to %s, and has a matching folder in app/api", async (path, route, folder) => {
   const response = await fetch(url(path));
   expect([await response.text(), ...asked]).toEqual(["{}", `GET ${route}`]);
   expect(response.headers.get("content-security-policy")).toContain("sandbox");
   expect(existsSync(`app/api/${folder}/route.ts`)).toBe(true);
 });
 
-test("HEAD is GET without a body, and a method that no endpoint takes is refused", async () => {
+test("HEAD is GET without a body, and an unsupported method gets 405", async () => {
   expect(await (await fetch(url("/api/health"), { method: "HEAD" })).text()).toBe("");
   const refused = await fetch(url("/api/health"), { method: "PROPFIND" });
   expect([refused.status, refused.headers.get("allow")]).toEqual([405, "GET, HEAD, OPTIONS"]);
   expect(asked).toEqual(["HEAD health "]);
 });
 
-test("a stream stops where its reader stops, and hears when that goes away", async () => {
+test("a response stream obeys backpressure, and is cancelled when the client disconnects", async () => {
   let made = 0;
   let end = (): void => {};
   const ended = new Promise<void>((resolve) => {

@@ -43,8 +43,8 @@ const agents = (count: number): readonly Agent[] =>
 const ask = (path: string, init: RequestInit = {}): Promise<Response> =>
   fetch(`${origin}/_next/static/${path}`, { ...init, headers: { "accept-encoding": "identity", ...init.headers } });
 
-describe("the files of the build", () => {
-  test("come as they are, for good, and with the policy of files", async () => {
+describe("the build's static files", () => {
+  test("are served unchanged, with immutable caching and the CSP for files", async () => {
     const response = await ask("chunks/r/a~b-1.js?dpl=1");
     expect(await response.text()).toBe(SCRIPT);
     expect(Object.fromEntries(response.headers)).toMatchObject({
@@ -57,7 +57,7 @@ describe("the files of the build", () => {
     expect(Buffer.from(await (await ask("font.woff2")).arrayBuffer())).toEqual(FONT);
   });
 
-  test("come compressed to who can read that, if it makes them smaller", async () => {
+  test("are gzipped if the client accepts gzip and the result is smaller", async () => {
     const headers = { "accept-encoding": "gzip, deflate, br" };
     const script = await ask("chunks/r/a~b-1.js", { headers });
     expect(script.headers.get("content-encoding")).toBe("gzip");
@@ -66,7 +66,7 @@ describe("the files of the build", () => {
     expect((await ask("font.woff2", { headers })).headers.get("content-encoding")).toBeNull();
   });
 
-  test("have a head that says how long they are", async () => {
+  test("have a Content-Length in the response to HEAD", async () => {
     const head = await ask("font.woff2", { method: "HEAD" });
     expect([head.status, head.headers.get("content-length"), await head.text()]).toEqual([200, "5", ""]);
   });
@@ -91,11 +91,11 @@ describe("the files of the build", () => {
     expect(response.statusCode).toBe(status);
   });
 
-  test("are only read", async () => {
+  test("reject POST with 405", async () => {
     expect((await ask("font.woff2", { method: "POST", body: "x" })).status).toBe(405);
   });
 
-  test("come to a whole lecture hall behind one address that opens a link together", { tags: "long" }, async () => {
+  test("are served to 100 browsers behind one address that load a page at once", { tags: "long" }, async () => {
     const load = async (agent: Agent): Promise<number | undefined> => {
       const asked = get(`${origin}/_next/static/font.woff2`, { agent });
       const [response] = (await once(asked, "response")) as [IncomingMessage];

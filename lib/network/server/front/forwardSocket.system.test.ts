@@ -11,7 +11,7 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test("a handshake keeps its key and origin, and loses a forged address and a Trailer header, on which Node throws", async () => {
+test("a forwarded upgrade keeps Authorization and Origin, and drops a forged client address and Trailer", async () => {
   const gateway = createServer();
   const place = { host: "127.0.0.1", port: await portOf(gateway), pass: "pass" };
   const front = createServer().on("upgrade", (request, socket, head) =>

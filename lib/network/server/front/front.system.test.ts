@@ -173,15 +173,15 @@ test.each(["h2c", "websocket", "TLS/1.3"])(
   },
 );
 
-describe("the front refuses", () => {
-  test.each(RAW_REQUESTS)("$what with $code, and goes on", async ({ bytes, code }) => {
+describe("the front server", () => {
+  test.each(RAW_REQUESTS)("refuses $what with $code, and keeps serving", async ({ bytes, code }) => {
     const answered = await front.say(bytes);
     if (code === null) expect(answered).not.toMatch(/^HTTP\/1\.1 [25]/);
     else expect(codeIn(answered)).toBe(code);
     expect(await front.say(HEALTH)).toMatch(/^HTTP\/1\.1 200 /);
   });
 
-  test("an address that a person has opened, with a page that quotes nothing as markup", async () => {
+  test("responds to a browser's malformed URL with an HTML page that reflects no markup", async () => {
     const said = await front.say(
       "GET /r/%E0%A4%A?<b> HTTP/1.1\r\nhost: table.example\r\naccept: text/html,*/*;q=0.8\r\n\r\n",
     );
@@ -190,19 +190,19 @@ describe("the front refuses", () => {
     expect(said).not.toContain("<b>");
   });
 
-  test("all that does not have to be understood before anything behind it hears of it", async () => {
+  test("refuses malformed and oversized requests before they reach a route", async () => {
     const early = RAW_REQUESTS.filter(({ code }) => code === "malformed" || code === "body-too-large" || code === null);
     for (const { bytes } of early.filter((raw) => !/events|seats=/.test(raw.bytes))) await front.say(bytes);
     expect(front.passed).toEqual([]);
   });
 
-  test("the icons that browsers request unprompted, without a page", async () => {
+  test("returns 404 for the icons that browsers request unprompted, without rendering a page", async () => {
     for (const path of ["/favicon.ico?v=2", "/apple-touch-icon.png", "/apple-touch-icon-120x120-precomposed.png"])
       expect(await front.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\n\r\n`)).toMatch(/^HTTP\/1\.1 404 /);
     expect(front.passed).toEqual([]);
   });
 
-  test("headers and bodies that do not come to an end, in time", async () => {
+  test("times out incomplete headers and bodies", async () => {
     const slow = await startFront({ headersTimeout: 200, requestTimeout: 400, connectionsCheckingInterval: 50 });
     const half = "POST /api/rooms HTTP/1.1\r\nhost: table.example\r\n";
     expect(codeIn(await slow.say(half))).toBe("too-slow");
@@ -211,7 +211,7 @@ describe("the front refuses", () => {
     await slow.stop();
   });
 
-  test("nobody for resting between two requests longer than one may take", async () => {
+  test("keeps a connection that idles between requests for longer than the request timeout", async () => {
     const brief = await startFront({ connectionsCheckingInterval: 20 });
     const resting = await brief.open();
     let answered = "";
@@ -231,7 +231,7 @@ describe("the front refuses", () => {
     await brief.stop();
   });
 
-  test("to go on with a response that nobody takes", async () => {
+  test("aborts a response that the client does not read", async () => {
     const strict = await startFront({}, { stuckMs: 200 });
     // The connection's timeout starts with the request, because on a busy machine the request can take longer than that.
     strict.server.once("connection", (accepted) => {
@@ -247,7 +247,7 @@ describe("the front refuses", () => {
     await strict.stop();
   });
 
-  test("more requests of one address than its bucket pays for, late, and a second one meanwhile not at all", async () => {
+  test("rate-limits an address, and closes a connection that pipelines requests over the limit", async () => {
     const socket = await front.open();
     let answered = "";
     socket.on("data", (chunk: Buffer) => {
@@ -260,7 +260,7 @@ describe("the front refuses", () => {
     expect(answered.match(/HTTP\/1\.1 \d+ /g)).toEqual(Array(API_BUCKET.burst).fill("HTTP/1.1 200 "));
   });
 
-  test("what is no HTTP, after so much of it late and not before others", async () => {
+  test("delays its errors after repeated non-HTTP input, and serves valid requests meanwhile", async () => {
     const noise = RAW_REQUESTS[0]?.bytes ?? "";
     for (let i = 0; i < FAULT_BUCKET.burst; i++) expect(codeIn(await front.say(noise))).toBe("malformed");
     const order: string[] = [];
@@ -276,13 +276,13 @@ describe("the front refuses", () => {
     expect(order).toEqual(["served", "malformed"]);
   });
 
-  test("pages for an address that has sent too many malformed requests", async () => {
+  test("refuses pages to an address that has sent too many malformed requests", async () => {
     for (let i = 0; i <= FAULT_BUCKET.burst; i++) await front.say(RAW_REQUESTS[0]?.bytes ?? "");
     expect(await front.say(HEALTH.replace("/api/health", "/"))).toMatch(/^HTTP\/1\.1 429 /);
     expect(front.passed).toEqual([]);
   });
 
-  test("no page because a lecture hall's connections were reset or stayed unused", async () => {
+  test("still serves pages to an address with many reset or unused connections", async () => {
     const hall = await startFront({ headersTimeout: 500, connectionsCheckingInterval: 50 });
     onTestFinished(hall.stop);
     const faults: unknown[] = [];
@@ -299,7 +299,7 @@ describe("the front refuses", () => {
     expect(hall.passed).toEqual(["GET /"]);
   });
 
-  test("more connections of one address than it may have", async () => {
+  test("refuses connections over the per-address limit", async () => {
     const narrow = await startFront({}, { socketsPerAddressMax: 3 });
     const sockets = await Promise.all(Array.from({ length: 3 }, narrow.open));
     expect(await narrow.say(HEALTH)).toBe("");
@@ -310,8 +310,8 @@ describe("the front refuses", () => {
   });
 });
 
-describe("the front lets through", () => {
-  test("a body as it came, in one piece or in chunks", async () => {
+describe("when forwarding requests, the front server", () => {
+  test("passes a body on, whether it has a Content-Length or is chunked", async () => {
     const head = "POST /api/rooms HTTP/1.1\r\nhost: table.example\r\ncontent-type: application/json\r\n";
     const body = '{"seats":3}';
     for (const sent of [
@@ -321,7 +321,7 @@ describe("the front lets through", () => {
       expect(await front.say(sent)).toMatch(/^HTTP\/1\.1 201 /);
   });
 
-  test("one page at a time, and API requests and files meanwhile", async () => {
+  test("passes one page request at a time, and API and file requests meanwhile", async () => {
     const behind = await startFront({}, { trustsProxy: true });
     const ask = (path: string, address: string) =>
       behind.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\nx-forwarded-for: ${address}\r\n\r\n`);
@@ -343,7 +343,7 @@ describe("the front lets through", () => {
     await Promise.all(pages);
   });
 
-  test("what the proxy in front of it says, and not what others told the proxy", async () => {
+  test("trusts only the X-Forwarded values that the nearest proxy added", async () => {
     const behind = await startFront({}, { trustsProxy: true });
     const ask = (...headers: readonly string[]) =>
       behind.say(
@@ -361,7 +361,7 @@ describe("the front lets through", () => {
     await behind.stop();
   });
 
-  test("the operator's word on https to whoever came by it, also where it refuses", async () => {
+  test("adds the configured HSTS header only for HTTPS, also on error responses", async () => {
     const behind = await startFront({}, { trustsProxy: true, hsts: "max-age=300" });
     const ask = (proto: string, path: string) =>
       behind.say(`GET ${path} HTTP/1.1\r\nhost: table.example\r\nx-forwarded-proto: ${proto}\r\n\r\n`);
@@ -372,7 +372,7 @@ describe("the front lets through", () => {
     await behind.stop();
   });
 
-  test("nobody who says that another one asks", async () => {
+  test("ignores X-Forwarded-For if no proxy is trusted", async () => {
     const socket = await front.open();
     await spend(front, socket, "x-forwarded-for: 203.0.113.9\r\n");
     expect(codeIn(await front.say(HEALTH))).toBe("rate-limited");

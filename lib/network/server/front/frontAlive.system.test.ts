@@ -44,7 +44,7 @@ afterEach(async () => {
 const say = (body: BodyInit, headers: Record<string, string> = {}) =>
   fetch(`${origin}/api/alive`, { method: "POST", body, headers });
 
-test("a keep-alive passes requests that wait for their turn", async () => {
+test("a keep-alive request bypasses the request queue", async () => {
   const others = Array.from({ length: WAITING }, (_, at) => fetch(`${origin}/api/health?${at}`).catch(() => undefined));
   await expect.poll(() => passed.length).toBeGreaterThan(0);
   expect(await (await say(ALIVE)).json()).toEqual({ unknown: [SESSION] });
@@ -54,16 +54,16 @@ test("a keep-alive passes requests that wait for their turn", async () => {
 });
 
 test.each([
-  ["who is there", ALIVE, {}],
+  ["a valid request", ALIVE, {}],
   ["a page of this server", ALIVE, { origin: "http://table.example", "x-forwarded-host": "table.example" }],
   ["a page of another site", ALIVE, { origin: "http://evil.example" }],
-  ["another page, by the browser's word", ALIVE, { "sec-fetch-site": "cross-site" }],
-  ["what is no JSON", "{", {}],
-  ["nothing", "", {}],
-  ["half a character", new Uint8Array([0x22, 0xe2, 0x82]), {}],
-  ["a room of no such code", ALIVE.replace("ZZZZZZZZ", "Z"), {}],
+  ["Sec-Fetch-Site: cross-site", ALIVE, { "sec-fetch-site": "cross-site" }],
+  ["invalid JSON", "{", {}],
+  ["an empty body", "", {}],
+  ["truncated UTF-8", new Uint8Array([0x22, 0xe2, 0x82]), {}],
+  ["an invalid room code", ALIVE.replace("ZZZZZZZZ", "Z"), {}],
   ["no rooms", JSON.stringify({ stream: streamId(1), rooms: [] }), {}],
-])("the front answers %s as the route does behind it", async (_what, body, headers) => {
+])("the front server and the keep-alive route respond identically to %s", async (_what, body, headers) => {
   const routes = createRoutes(() => table.hub);
   const direct = createServer((request, response) => {
     request.once("readable", () => void answerApi(routes, request, response));
@@ -84,7 +84,7 @@ test.each([
   direct.close();
 });
 
-test("an address pays for each room", async () => {
+test("a keep-alive request costs rate-limit tokens for each room that it lists", async () => {
   const rooms = Array.from({ length: 64 }, () => ROOM);
   const body = JSON.stringify({ stream: streamId(1), rooms });
   const asked = Math.ceil(API_BUCKET.burst / rooms.length);

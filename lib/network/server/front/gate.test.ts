@@ -18,7 +18,7 @@ const outcome = (url: string): number | string => {
   return asked.ok ? asked.value : asked.error.code;
 };
 
-describe("an address is read as Next reads it:", () => {
+describe("a URL is interpreted as Next interprets it:", () => {
   test.each([
     "/_next/../api/rooms",
     "/_next/static/../../api/rooms",
@@ -90,30 +90,30 @@ describe("an address is read as Next reads it:", () => {
     ["/api/health", ENDPOINT_COST.health],
     ["/api//rooms", ENDPOINT_COST.nowhere],
     ["/api/rooms;x", ENDPOINT_COST.nowhere],
-  ])("%j pays %i tokens for the API", (url, tokens) => {
+  ])("%j costs %i API rate-limit tokens", (url, tokens) => {
     expect(outcome(url)).toBe(tokens);
   });
 });
 
 test.each([
-  ["none", undefined, 0],
-  ["as many bytes as a body may have", String(BODY_BYTES_MAX), 0],
-  ["one more", String(BODY_BYTES_MAX + 1), "body-too-large"],
+  ["absent", undefined, 0],
+  ["at the limit", String(BODY_BYTES_MAX), 0],
+  ["one byte over the limit", String(BODY_BYTES_MAX + 1), "body-too-large"],
   ["no number", "many", "body-too-large"],
   ["two numbers", "1, 2", "body-too-large"],
-])("a length that is %s: %j → %s", (_what, contentLength, expected) => {
+])("a Content-Length that is %s: %j → %s", (_what, contentLength, expected) => {
   const asked = gate({ url: "/", address: "203.0.113.7", contentLength });
   expect(asked.ok ? asked.value : asked.error.code).toBe(expected);
 });
 
-test("a missing file costs a page, because Next renders a page for it", () => {
+test("a missing file counts against the page rate limit, because Next renders a page for it", () => {
   for (let asked = 0; asked < PAGE_BUCKET.burst; asked++) expect(outcome("/")).toBe(0);
   for (const path of ["/x.y", "/_next/x", "/_next/image?url=%2Fa"]) expect(outcome(path), path).toBe("rate-limited");
   for (const path of ["/stream.js?v=1", "/icon.svg", "/favicon.ico", "/_next/static/x.js"])
     expect(outcome(path), path).toBe(0);
 });
 
-test("pages and the API have buckets of their own, and a detour leads into neither", () => {
+test("pages and the API have separate rate limits, which a path with dot segments cannot bypass", () => {
   for (let asked = 0; asked < PAGE_BUCKET.burst; asked++) expect(outcome("/")).toBe(0);
   expect(outcome("/sandbox")).toBe("rate-limited");
   for (let asked = 0; asked < API_BUCKET.burst / ENDPOINT_COST.rooms; asked++) expect(outcome("/api/rooms")).toBe(10);

@@ -27,7 +27,7 @@ function watched(atOnce: number, perLaneMax = 100, waitingMax = 1_000, perLaneAt
   };
 }
 
-test("so many jobs begin at once; the others as places come free", () => {
+test("jobs start up to the concurrency limit, and the rest start as running jobs finish", () => {
   const { begun, enter, end } = watched(2);
   for (const name of ["a1", "a2", "a3"]) enter("a", name);
   expect(begun).toEqual(["a1", "a2"]);
@@ -35,7 +35,7 @@ test("so many jobs begin at once; the others as places come free", () => {
   expect(begun).toEqual(["a1", "a2", "a3"]);
 });
 
-test("lanes take turns, whatever waits in them", () => {
+test("lanes are served round-robin, regardless of their queue lengths", () => {
   const { begun, enter, end } = watched(1);
   for (const name of ["a1", "a2", "a3", "a4"]) enter("a", name);
   for (const name of ["b1", "b2"]) enter("b", name);
@@ -43,7 +43,7 @@ test("lanes take turns, whatever waits in them", () => {
   expect(begun).toEqual(["a1", "b1", "a2", "b2", "a3", "a4"]);
 });
 
-test("a lane has no more places than it may, and leaves the others to others", () => {
+test("a lane at its concurrency limit leaves the free slots to other lanes", () => {
   const { begun, enter, end } = watched(2, 100, 1_000, 1);
   for (const name of ["a1", "a2", "a3"]) enter("a", name);
   expect(begun).toEqual(["a1"]);
@@ -55,7 +55,7 @@ test("a lane has no more places than it may, and leaves the others to others", (
   expect(begun).toEqual(["a1", "b1", "b2", "a2"]);
 });
 
-test("a job that is done twice frees one place", () => {
+test("a job that reports completion twice frees only one slot", () => {
   const { begun, enter, end } = watched(1);
   for (const name of ["a1", "a2", "a3"]) enter("a", name);
   end("a1");
@@ -63,20 +63,20 @@ test("a job that is done twice frees one place", () => {
   expect(begun).toEqual(["a1", "a2"]);
 });
 
-describe("what is too much is not taken", () => {
-  test("in one lane", () => {
+describe("a job is rejected at the queue limit", () => {
+  test("of its lane", () => {
     const { enter } = watched(1, 2);
     expect(["a1", "a2", "a3", "a4"].map((name) => enter("a", name))).toEqual([true, true, true, false]);
     expect(enter("b", "b1")).toBe(true);
   });
 
-  test("in all of them", () => {
+  test("of all lanes together", () => {
     const { enter } = watched(1, 2, 3);
     expect(["a", "a", "a", "b", "c"].map((lane, i) => enter(lane, `${i}`))).toEqual([true, true, true, true, false]);
   });
 });
 
-test("law: every job taken begins once, no more than so many at a time in all and in a lane, in order within it, and none waits beside a free place", () => {
+test("law: each accepted job starts once, in lane order, within the limits, and as soon as a slot is free", () => {
   const step = fc.oneof(
     fc.record({ type: fc.constant("enter" as const), lane: fc.constantFrom("a", "b", "c") }),
     fc.record({ type: fc.constant("end" as const), pick: fc.nat(10) }),

@@ -17,7 +17,7 @@ afterEach(() => {
 
 const hold = (address: string, name: string): void => responseDelay.hold(address, () => answered.push(name));
 
-test("a response comes a while later, and not before", () => {
+test("a response is held for exactly the minimum delay", () => {
   hold("a", "a1");
   vi.advanceTimersByTime(PACE.leastMs - 1);
   expect(answered).toEqual([]);
@@ -25,7 +25,7 @@ test("a response comes a while later, and not before", () => {
   expect(answered).toEqual(["a1"]);
 });
 
-test("an address is answered so often, in the order it asked, whatever it asked at once", () => {
+test("delayed responses to one address are sent in order, at a fixed interval", () => {
   for (let i = 0; i < 200; i++) hold("a", `${i}`);
   vi.advanceTimersByTime(PACE.leastMs + 99 * PACE.apartMs);
   expect(answered).toEqual(Array.from({ length: 100 }, (_, i) => `${i}`));
@@ -33,7 +33,7 @@ test("an address is answered so often, in the order it asked, whatever it asked 
   expect(answered).toHaveLength(200);
 });
 
-test("another address does not wait for it, nor does the same one when all are answered", () => {
+test("an address's backlog delays neither another address nor its own requests after it has drained", () => {
   for (let i = 0; i < 400; i++) hold("a", `a${i}`);
   hold("b", "b1");
   vi.advanceTimersByTime(PACE.leastMs);

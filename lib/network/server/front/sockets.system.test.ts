@@ -44,7 +44,7 @@ async function ask(localAddress: string): Promise<void> {
   socket.write(GET);
 }
 
-test("of one address so many are read at once, and a neighbour's before the others", async () => {
+test("concurrent new connections are limited per address, and another address does not wait", async () => {
   await close();
   // Nobody gets old, however long the connections take.
   await open(600_000);
@@ -56,13 +56,13 @@ test("of one address so many are read at once, and a neighbour's before the othe
   expect(heard).toHaveLength(NEW_AT_ONCE + 1);
 });
 
-test("the others of that address are read after them", async () => {
+test("an address's connections over the limit are read later", async () => {
   const many = 2 * NEW_AT_ONCE;
   await Promise.all(Array.from({ length: many }, () => ask(HOST)));
   await expect.poll(() => heard.length).toBe(many);
 });
 
-test("waiting connections are read one by one, not in a wave", async () => {
+test("waiting connections are read one by one, not in a burst", async () => {
   await close();
   const apartMs = 10_000;
   await open(NEW_AT_ONCE * apartMs);
@@ -83,7 +83,7 @@ test("waiting connections are read one by one, not in a wave", async () => {
   expect(await heardOfHost()).toBe(NEW_AT_ONCE + 3);
 });
 
-test("those that went away while they waited take no place", async () => {
+test("connections that were reset while waiting do not block a later connection", async () => {
   await Promise.all(Array.from({ length: NEW_AT_ONCE }, () => ask(HOST)));
   await Promise.all(Array.from({ length: 3 * NEW_AT_ONCE }, () => ask(HOST)));
   for (const socket of sockets.slice(NEW_AT_ONCE)) socket.resetAndDestroy();

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { createTransfers } from "./transfers";
 
-test("an address is sent 32 moments at once, and its next request waits while another address is served", async () => {
+test("an address downloads at most 32 shared moments at once, and another address does not wait", async () => {
   const transfers = createTransfers();
   const sending: ServerResponse[] = [];
   let arrived = 0;

@@ -81,7 +81,7 @@ describe.each([false, true])("with trustsProxy %s", (trustsProxy) => {
   );
 });
 
-test("behind a proxy, a page on the visitor's localhost stays foreign, also if it has the server's port", async () => {
+test("behind a proxy, a localhost origin is refused, even if it has the server's port", async () => {
   const { local, tunnel } = await serve(true, {});
   const origin = `http://localhost:${new URL(local).port}`;
   expect(await post(`${tunnel}/api/rooms`, { ...PUBLIC, origin })).toMatchObject({
@@ -90,7 +90,7 @@ test("behind a proxy, a page on the visitor's localhost stays foreign, also if i
   });
 });
 
-test("a poll passes a tunnel that holds responses back", async () => {
+test("polling works through a tunnel that buffers responses", async () => {
   const { tunnel } = await serve(false, { holdsBack: true });
   const response = await fetch(`${tunnel}/api/events?stream=${streamId(1)}&poll=first`);
   expect(await response.text()).toContain('"type":"hello"');

@@ -21,7 +21,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const server = () => startServer({ moments: join(folder, "kept") });
 const codeOf = async (response: Response) => [response.status, (await response.json()).code];
 
-test("a moment comes back byte by byte, from a server that started later too, until its time is over", async () => {
+test("a shared moment is returned unchanged, also after a restart, until it expires", async () => {
   const response = await server().ask("moments", BYTES);
   expect(response.status).toBe(201);
   const shared = parse(sharedMomentSchema, await response.json());
@@ -43,31 +43,31 @@ test("a moment comes back byte by byte, from a server that started later too, un
 test.each([
   ["nothing", new Uint8Array(0), [400, "malformed"]],
   ["one byte too many", new Uint8Array(MOMENT_BYTES_MAX + 1), [413, "body-too-large"]],
-])("%s is no moment", async (_what, bytes, refusal) => {
+])("an upload of %s is refused", async (_what, bytes, refusal) => {
   expect(await codeOf(await server().ask("moments", bytes))).toEqual(refusal);
 });
 
-test("a page of another site cannot store one", async () => {
+test("a cross-site page cannot store a moment", async () => {
   const headers = { origin: "http://other.example", "sec-fetch-site": "cross-site" };
   expect(await codeOf(await server().ask("moments", BYTES, { headers }))).toEqual([403, "foreign-origin"]);
 });
 
 test.each(["", "x", "../../lobbies", "..%2f..%2flobbies", "0123456789abcdef0", "0123456789abcde/"])(
-  "%j leads to no file",
+  "the moment ID %j gets 404",
   async (id) => {
     writeFileSync(join(folder, "x"), "secret");
     expect(await codeOf(await server().ask("moment", undefined, { code: id }))).toEqual([404, "unknown-moment"]);
   },
 );
 
-test("a server that keeps none says so", async () => {
+test("a server that cannot store moments responds with 503", async () => {
   expect(await codeOf(await startServer().ask("moments", BYTES))).toEqual([503, "not-stored"]);
   chmodSync(folder, 0o700);
   writeFileSync(join(folder, "kept"), "a file where the folder should be");
   expect(await codeOf(await server().ask("moments", BYTES))).toEqual([503, "not-stored"]);
 });
 
-test("one address cannot store without end, and others still can", async () => {
+test("uploads of moments are rate-limited per address", async () => {
   const it = server();
   const put = async (from: string) =>
     (await it.ask("moments", new Uint8Array(MOMENT_BYTES_MAX), { headers: { "x-forwarded-for": from } })).status;
@@ -81,7 +81,7 @@ test("one address cannot store without end, and others still can", async () => {
   expect(await put("203.0.113.8")).toBe(201);
 });
 
-test("without space the oldest goes, but none within a day", async () => {
+test("when storage is full, the oldest moment is evicted, unless it is less than a day old", async () => {
   let nowMs = START_MS;
   const clock = { now: () => 0, dateMs: () => nowMs, random: (n: number) => crypto.getRandomValues(new Uint8Array(n)) };
   const moments = createMoments(momentFiles(folder), clock, 250 * KIB);

@@ -165,7 +165,7 @@ test("a session's socket ends when a newer one opens, when the session leaves, a
   expect(await ben.closed).toEqual(CLOSINGS.stopping);
 });
 
-test("with RELAY=0, a socket opens only to be told why it closes", async () => {
+test("with RELAY=0, the server accepts a socket and closes it with the reason", async () => {
   const relay = await startRelay({}, false);
   expect(await (await relay.member(await relay.room())).closed).toEqual(CLOSINGS.off);
   expect(["0", "1", "", undefined].map(readRelay)).toEqual([false, true, true, true].map(ok));
@@ -186,7 +186,7 @@ test("if a proxy drops Upgrade, the log and the metrics say so, and visitors who
   expect(await (await fetch(`http://${relay.host}/`)).text()).toBe("page");
 });
 
-test("of two servers with sockets of one room, the one with the older sockets closes them, and warns the second time", async () => {
+test("if a room's sockets are split over two servers, the older sockets close, and a repeat is logged", async () => {
   const warn = spyOnWarnings();
   const news = new EventEmitter();
   const relay = await startRelay({}, true, {
@@ -255,7 +255,7 @@ test("a sender waits for a slow receiver and loses nothing, while other senders'
   expect(relay.counts.dropped).toBe(0);
 });
 
-test("a receiver that never reads blocks its sender only briefly, and costs only their link", async () => {
+test("a receiver that never reads blocks its sender only briefly, and only their link is lost", async () => {
   const relay = await startRelay(NO_RATES);
   const code = await relay.room();
   const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
@@ -274,7 +274,7 @@ test("a receiver that never reads blocks its sender only briefly, and costs only
   expect(relay.counts.queuedBytes).toBeLessThan(RELAY_LIMITS.queueBytesMax + 32 * 1024);
 });
 
-test.each(["receiverBytesMax", "totalBytesMax"])("%s bounds the queues, and the longest goes first", async (limit) => {
+test.each(["receiverBytesMax", "totalBytesMax"])("at %s, the longest queue is dropped first", async (limit) => {
   const bytesMax = 256 * 1024;
   const relay = await startRelay({ ...IMPATIENT, queueBytesMax: Number.POSITIVE_INFINITY, [limit]: bytesMax });
   const code = await relay.room();
@@ -322,7 +322,7 @@ test("pings keep an idle socket, and end a socket that is silent or reads nothin
 /** Lets ten of the largest packets pass at once, and ten more each second. */
 const TEN = { burst: 10 * 17 * 1024, perSecond: 10 * 17 * 1024 };
 
-test.each(["room", "server"])("the %s's bucket slows a flood, and other senders get the next turn", async (bucket) => {
+test.each(["room", "server"])("the %s's rate limit slows a flood, and other senders go next", async (bucket) => {
   const relay = await startRelay({ ...NO_RATES, [bucket]: TEN });
   const [code, other] = [await relay.room(), await relay.room()];
   const [ada, eve, cy] = [await relay.member(code), await relay.member(code), await relay.member(other)];

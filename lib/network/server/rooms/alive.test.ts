@@ -27,7 +27,7 @@ const say = (rooms: Readonly<Record<string, Person>>) =>
   });
 const membersOf = (code: string) => [...(server.hub.rooms.get(code)?.room.members.keys() ?? [])];
 
-test("which keeps its seats at all of them, and nobody else's", async () => {
+test("one keep-alive request renews a browser's sessions in all rooms, and no other browser's", async () => {
   const [one, two] = await tables();
   const again = await createPerson("Ada, again");
   await server.join(one, ADAS, await ada.presence(one));
@@ -41,7 +41,7 @@ test("which keeps its seats at all of them, and nobody else's", async () => {
   expect([membersOf(one), membersOf(two)]).toEqual([[], []]);
 });
 
-test("and hears which of them the server does not know, or not as its own", async () => {
+test("the keep-alive response lists the sessions that are unknown or belong to another stream", async () => {
   const [one, two] = await tables();
   await server.join(one, BENS, await ben.presence(one));
   expect(await say({ [one]: ben, [two]: ada })).toEqual({ unknown: [ben.session, ada.session] });

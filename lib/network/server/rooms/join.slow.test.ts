@@ -26,7 +26,7 @@ beforeEach(() => {
 const codeOf = async (response: Response): Promise<string> => (response.ok ? "ok" : (await response.json()).code);
 
 describe("joining", () => {
-  test("answers with the room, the seat and the ICE servers", async () => {
+  test("returns the room, the seat and the ICE servers", async () => {
     const { code } = await server.room();
     const joined = await (await server.join(code, ADAS, await ada.presence(code))).json();
     expect(joined).toMatchObject({ seat: 0, iceServers: [{ urls: "stun:stun.example" }], room: { phase: "open" } });
@@ -34,7 +34,7 @@ describe("joining", () => {
     expect(second).toMatchObject({ seat: null, room: { seats: [ada.seatKey], members: [{}, {}] } });
   });
 
-  test("names this server's own STUN port under the host that was asked for", async () => {
+  test("returns the server's own STUN URL, with the request's host name", async () => {
     const address = { "x-forwarded-for": "198.51.100.7" };
     for (const [headers, urls] of [
       [{ host: "table.example", ...address }, ["stun:table.example:3478"]],
@@ -67,14 +67,14 @@ describe("joining", () => {
     expect(await codeOf(await server.join(code, ADAS, await ada.presence(code, about)))).toBe(problem);
   });
 
-  test("is refused when all seats are taken; watching is not", async () => {
+  test("is refused when all seats are taken, except as an observer", async () => {
     const { code } = await server.room({ seats: 1 });
     await server.join(code, ADAS, await ada.presence(code));
     expect(await codeOf(await server.join(code, BENS, await ben.presence(code)))).toBe("room-full");
     expect(await codeOf(await server.join(code, BENS, await ben.presence(code, observer)))).toBe("ok");
   });
 
-  test("is slowed down per session, whatever the address", async () => {
+  test("is rate-limited per session, across all addresses", async () => {
     const { code } = await server.room();
     const forged = { ...(await ada.presence(code)), name: "Mallory" };
     const responses: string[] = [];
@@ -88,7 +88,7 @@ describe("joining", () => {
 });
 
 describe("a session is bound to the stream that joined with it", () => {
-  test("its presence, which everybody has seen, moves it nowhere", async () => {
+  test("replaying the session's public presence from another stream is refused", async () => {
     const { code } = await server.room();
     const presence = await ada.presence(code);
     await server.join(code, ADAS, presence);
@@ -96,7 +96,7 @@ describe("a session is bound to the stream that joined with it", () => {
     expect(await codeOf(await server.join(code, ADAS, presence))).toBe("ok");
   });
 
-  test("a newer presence, which only the session can sign, moves it", async () => {
+  test("a newer presence signed by the session moves the session to another stream", async () => {
     const { code } = await server.room();
     await server.join(code, ADAS, await ada.presence(code));
     expect(await codeOf(await server.join(code, BENS, await ada.presence(code, { seq: 1 })))).toBe("ok");
@@ -107,7 +107,7 @@ describe("a session is bound to the stream that joined with it", () => {
     expect((await stream.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
-  test("a refused newcomer leaves nothing behind", async () => {
+  test("a refused join leaves no stream binding", async () => {
     const { code } = await server.room({ seats: 1 });
     await server.join(code, ADAS, await ada.presence(code));
     await server.join(code, EVES, await eve.presence(code));
@@ -131,7 +131,7 @@ describe("P25: after a restart of the server", () => {
     expect(await codeOf(await server.join(CODE, ADAS, await ada.presence(CODE, { networkId })))).toBe("ok");
   });
 
-  test("an observer that holds the record may open it too; strangers then find it", async () => {
+  test("an observer with the signed genesis can reopen the room, and other observers can then join", async () => {
     await server.join(CODE, ADAS, await ada.presence(CODE, observer), record);
     expect(await codeOf(await server.join(CODE, EVES, await eve.presence(CODE)))).toBe("room-sealed");
     expect(await codeOf(await server.join(CODE, EVES, await eve.presence(CODE, observer)))).toBe("ok");
@@ -140,14 +140,14 @@ describe("P25: after a restart of the server", () => {
   test.each<[string, () => SignedGenesis, string]>([
     ["with a forged signature", () => ({ ...record, attempt: 1 }), "bad-record"],
     ["of another room", () => record, "bad-record"],
-  ])("a record %s opens nothing", async (what, change, problem) => {
+  ])("a signed genesis %s opens no room", async (what, change, problem) => {
     const code = what === "of another room" ? "ZZZZZZZZ" : CODE;
     const response = await server.join(code, ADAS, await ada.presence(code), change());
     expect(await codeOf(response)).toBe(problem);
     expect(server.hub.rooms.size).toBe(0);
   });
 
-  test("a false genesis brought first does not lead the members astray: both are listed", async () => {
+  test("if a forged genesis arrives first, members still join with the real genesis, and both are listed", async () => {
     const forged = await foundTable(CODE, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
     await server.join(CODE, EVES, await eve.presence(CODE), forged.record);
     expect(await codeOf(await server.join(CODE, ADAS, await ada.presence(CODE, { networkId })))).toBe("wrong-network");
@@ -155,7 +155,7 @@ describe("P25: after a restart of the server", () => {
     expect(joined).toMatchObject({ seat: 0, room: { records: [expect.any(String), expect.any(String)] } });
   });
 
-  test("a false genesis is refused in a room this server made", async () => {
+  test("a forged genesis is refused in a room that this server created", async () => {
     const { code } = await server.room();
     const forged = await foundTable(code, { params: PRESETS.fast, genesisTimeMs: 8 }, [eve]);
     const response = await server.join(code, EVES, await eve.presence(code), forged.record);

@@ -43,7 +43,7 @@ async function startedTable() {
   return { server, restarted, ada, networkId, offer: await enter(ada, "seat"), enter, send, listed };
 }
 
-test("an offer outlasts its validator's visit and a restart, and stays out of the snapshot", async () => {
+test("an offer of a new table survives its validator's exit and a restart, and is not in the snapshot", async () => {
   const { server, restarted, ada, offer, send, listed } = await startedTable();
   expect(await send(offer)).toEqual({ offers: [offer] });
   await server.signal(code, streamId(1), { type: "leave", session: ada.session });
@@ -52,7 +52,7 @@ test("an offer outlasts its validator's visit and a restart, and stays out of th
   expect(inputFromJson(inputToJson({ type: "offer", offer }))).toEqual({ type: "offer", offer });
 });
 
-test("a changed offer, an observer's and a stranger's are refused", async () => {
+test("an offer is refused if it is modified, or comes from an observer or an unknown session", async () => {
   const { offer, enter, send, listed } = await startedTable();
   const stranger = await createPerson("Sam");
   expect(await send({ ...offer, next: "0THER000" })).toMatchObject({ code: "bad-signature" });
@@ -70,7 +70,7 @@ test("a later offer replaces the earlier one, which cannot be sent again", async
   expect(await listed()).toEqual([later]);
 });
 
-test("visitors with new keys cannot push a founder's offer out", async () => {
+test("visitors with new keys cannot evict a founder's offer", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
   for (let at = 0; at < OFFERS_MAX; at++) {
@@ -83,7 +83,7 @@ test("visitors with new keys cannot push a founder's offer out", async () => {
   expect(await listed()).toContainEqual(offer);
 });
 
-test("when a full table of later validators starts over, each gets the first offer, which all pages follow", async () => {
+test("if a full table of non-founders each offer a new table, every response lists all offers in order", async () => {
   const { server, enter, send } = await startedTable();
   const offers: Offer[] = [];
   for (let at = 0; at < ROOM_SEATS_MAX; at++) {
@@ -96,7 +96,7 @@ test("when a full table of later validators starts over, each gets the first off
   }
 });
 
-test("a shared database gets the state with an offer, because a server of release 1.2.0 cannot replay the offer", async () => {
+test("an offer saves the room state to a shared database, because release 1.2.0 cannot replay offers", async () => {
   const { server, offer } = await startedTable();
   const entry = present(await server.hub.rooms.find(code), "the room");
   const held = present(heldRoomOf(stateRowOf({ entry, seq: 1, atMs: 0 }), 0), "the held room");

@@ -52,7 +52,7 @@ async function pinned() {
   return { server, pin, entry: () => present(server.hub.rooms.get(CODE), "the room") };
 }
 
-test("P36: an address pays for each derivation of a room code", async () => {
+test("P36: each derivation of a room code is charged to the address's rate limit", async () => {
   const { server, pin } = await pinned();
   const owe = vi.spyOn(server.hub.addresses, "owe");
   await pin(2);
@@ -109,7 +109,7 @@ test("P36: a room code is derived from the whole genesis", async () => {
   expect(named.roomCode).toMatchInlineSnapshot(`"2SMSY4XK"`);
 });
 
-test.each(["pinned", "sealed"])("P36: founders take their room from a %s table, and keep it", async (phase) => {
+test.each(["pinned", "sealed"])("P36: founders reclaim their room code from a %s table for good", async (phase) => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;
@@ -140,7 +140,7 @@ test.each(["pinned", "sealed"])("P36: founders take their room from a %s table, 
   expect(inputFromJson(JSON.parse(JSON.stringify(inputToJson(input))))).toEqual(input);
 });
 
-test("P36: a new room whose genesis owns the code gives way to no record", async () => {
+test("P36: a room whose code is derived from its genesis refuses another signed genesis", async () => {
   const { hub } = startServer();
   const own = await withOwnCode(genesis);
   await pinRoom(hub, presenceOf(1, { ...keysOf(1), room: own.roomCode }), { genesis: own, api: false }, ADDRESS);

@@ -42,14 +42,14 @@ async function openLobby(server: Server): Promise<{ room: Created; people: reado
 const acknowledgementsOf = (people: readonly Person[], draft: Draft) =>
   Promise.all(people.map((person) => person.acknowledge(draft)));
 
-test("a room keeps the rules of its Ethereum chain", async () => {
+test("a room keeps its EVM parameters across a restart", async () => {
   const params = { evm: defaultEvm(), maxTxBytes: EVM_MAX_TX_BYTES };
   const room = await start().room({ seats: 1, preset: "fast", params });
   expect(await look(start(), room.code)).toMatchObject({ params });
   expect(complaints).toEqual([]);
 });
 
-test("members, seats and the draft under way are there again, and the table starts with it", async () => {
+test("members, seats and the genesis draft survive a restart, and the table starts with that draft", async () => {
   const { room, people, draft } = await openLobby(start());
   const server = start();
   const before = await look(server, room.code);
@@ -66,14 +66,14 @@ test("members, seats and the draft under way are there again, and the table star
   expect(complaints).toEqual([]);
 });
 
-test("the rooms of a server follow it to another port, and those of its neighbour stay", async () => {
+test("moving a server's room files to another port leaves another server's files in place", async () => {
   const [{ room }, neighbour] = [await openLobby(start()), await start(30001).room({ seats: 2 })];
   moveRoomFiles(folder, 3000, 8080);
   expect(names().toSorted()).toEqual([`30001-${neighbour.code}.json`, `8080-${room.code}.json`]);
   expect(await look(start(8080), room.code)).toMatchObject({ name: "Tea", phase: "sealing" });
 });
 
-test("a seat is its owner's until the usual time after the restart, however long that took", async () => {
+test("after a restart, seats stay reserved for the usual timeout", async () => {
   const { room, people } = await openLobby(start());
   const server = start();
   server.pass(14_999);
@@ -82,7 +82,7 @@ test("a seat is its owner's until the usual time after the restart, however long
   expect(await look(server, room.code)).toMatchObject({ members: [], seats: [], phase: "open" });
 });
 
-test("a table that has started is there again, whether or not a member comes", async () => {
+test("a started table is restored after a restart, even without members", async () => {
   const server = start();
   const { room, people, draft } = await openLobby(server);
   for (const acknowledgement of await acknowledgementsOf(people, draft))
@@ -93,10 +93,10 @@ test("a table that has started is there again, whether or not a member comes", a
   expect(again.records).toEqual((await look(server, room.code)).records);
 });
 
-describe("servers that know lobbies only", () => {
+describe("for older servers that store only lobbies", () => {
   const FIELDS = ["version", "code", "asked", "starter", "attempt", "drafted"];
 
-  test("find theirs in the first fields, and what they wrote is read", async () => {
+  test("a room file starts with their fields, and a file in their format still opens", async () => {
     const { room, people, draft } = await openLobby(start());
     const path = join(folder, `3000-${room.code}.json`);
     const stored = JSON.parse(readFileSync(path, "utf8"));
@@ -113,7 +113,7 @@ describe("servers that know lobbies only", () => {
     expect((await events.nextOf("draft")).draft.attempt).toBe(draft.attempt + 1);
   });
 
-  test("keep the file of a table that has started until a member holds the record", async () => {
+  test("a started table's lobby file is kept until a member has the signed genesis", async () => {
     const server = start();
     const { room, people, draft } = await openLobby(server);
     const signatures = await acknowledgementsOf(people, draft);
@@ -135,7 +135,7 @@ test("a server on another port has tables of its own", async () => {
   expect((await look(start(), code)).code).toBe(code);
 });
 
-test("a lobby that nobody was in for a day is not kept, whichever server it was of", async () => {
+test("a lobby file that is unused for a day is deleted, even if it is another server's", async () => {
   const { code } = await start().room();
   const aDayAgo = Date.now() / 1_000 - 24 * 3_600;
   utimesSync(join(folder, `3000-${code}.json`), aDayAgo, aDayAgo);
@@ -143,7 +143,7 @@ test("a lobby that nobody was in for a day is not kept, whichever server it was 
   expect(names()).toEqual([]);
 });
 
-test("a file that says something else is named and left alone, and the others open", async () => {
+test("an invalid room file is logged and kept, and the other files open", async () => {
   const { code } = await start().room();
   writeFileSync(join(folder, "3000-AAAAAAAA.json"), '{"version":2}');
   writeFileSync(join(folder, "3000-BBBBBBBB.json"), "");
@@ -155,7 +155,7 @@ test("a file that says something else is named and left alone, and the others op
   expect(names()).toHaveLength(3);
 });
 
-test("where nothing can be written that is said once, and tables are made all the same", async () => {
+test("if the folder is not writable, the server warns once and still creates tables", async () => {
   writeFileSync(join(folder, "file"), "");
   folder = join(folder, "file");
   const server = start();

@@ -46,7 +46,7 @@ const dialMessage = async (from: Person, to: Person, about = {}): Promise<Signal
 
 describe("a dial message", () => {
   test.each<[string, () => Promise<SignalMessage>, string]>([
-    ["of somebody else's session", () => dialMessage(ben, ada), "foreign-session"],
+    ["of another stream's session", () => dialMessage(ben, ada), "foreign-session"],
     ["of a session that has not joined", () => dialMessage(eve, ada), "unknown-session"],
     ["to a session that is not here", () => dialMessage(ada, eve), "unknown-recipient"],
     ["of another room", () => dialMessage(ada, ben, { room: "ZZZZZZZZ" }), "malformed"],
@@ -57,7 +57,7 @@ describe("a dial message", () => {
     expect(await say(ADAS, await message())).toEqual([code]);
   });
 
-  test("that its sender did not sign ends the batch, which would only cost more", async () => {
+  test("with a bad signature is refused together with the rest of its batch", async () => {
     const good = await dialMessage(ada, ben);
     if (good.type !== "envelope") return expect.fail("a dial message");
     const forged: SignalMessage = { type: "envelope", envelope: { ...good.envelope, body: "v=1" } };
@@ -68,7 +68,7 @@ describe("a dial message", () => {
     expect((await bens.next()).type).toBe("left");
   });
 
-  test("comes in the order it was sent in, refused neighbours or not", async () => {
+  test("is delivered in order, even if another message of its batch is refused", async () => {
     const numbered = await Promise.all([0, 1, 2].map((seq) => dialMessage(ada, ben, { seq })));
     const [first, second, third] = numbered as [SignalMessage, SignalMessage, SignalMessage];
     expect(await say(ADAS, first, await dialMessage(ada, eve), second, third)).toEqual([
@@ -82,7 +82,7 @@ describe("a dial message", () => {
     expect(seqs.map((event) => event.envelope.seq)).toEqual([0, 1, 2]);
   });
 
-  test("is slowed down per session after a burst", async () => {
+  test("is rate-limited per session after a burst", async () => {
     const message = await dialMessage(ada, ben);
     const batch = Array.from({ length: 30 }, () => message);
     const codes: (string | null)[] = [];
@@ -94,7 +94,7 @@ describe("a dial message", () => {
   });
 });
 
-describe("its address pays", () => {
+describe("the rate limit of a sender's address", () => {
   /** What is left in its bucket. */
   const tokens = (): number => {
     for (let left = API_BUCKET.burst; ; left--)
@@ -107,24 +107,24 @@ describe("its address pays", () => {
     [8, 1],
     [9, 2],
     [32, 4],
-  ])("for %i dial messages %i tokens", async (count, cost) => {
+  ])("charges a batch of %i dial messages %i tokens", async (count, cost) => {
     const message = await dialMessage(ada, ben);
     await say(ADAS, ...Array.from({ length: count }, () => message));
     expect(tokens()).toBe(atFirst() - cost);
   });
 
-  test("for each message of another kind one", async () => {
+  test("charges one token for a keep-alive", async () => {
     await say(ADAS, { type: "alive", sessions: [ada.session] });
     expect(tokens()).toBe(atFirst() - 1);
   });
 
-  test("for three of another kind and a dial message four", async () => {
+  test("charges four tokens for three keep-alives and a dial message", async () => {
     const alive: SignalMessage = { type: "alive", sessions: [ada.session] };
     await say(ADAS, alive, alive, alive, await dialMessage(ada, ben));
     expect(tokens()).toBe(atFirst() - 4);
   });
 
-  test("for a signature that does not verify later if it can't now", async () => {
+  test("records the penalty for a bad signature as debt if the bucket is empty", async () => {
     const good = await dialMessage(ada, ben);
     if (good.type !== "envelope") return expect.fail("a dial message");
     const forged: SignalMessage = { type: "envelope", envelope: { ...good.envelope, body: "v=1" } };
@@ -137,7 +137,7 @@ describe("its address pays", () => {
     expect(await say(ADAS, good)).toEqual([null]);
   });
 
-  test("for all that it sent in one request, which is not refused half way", async () => {
+  test("accepts a whole batch that exceeds the remaining tokens, and refuses the next request", async () => {
     server.hub.addresses.take("", atFirst() - 1, server.hub.now());
     const message = await dialMessage(ada, ben);
     expect(await say(ADAS, ...Array.from({ length: 32 }, () => message))).toEqual(Array(32).fill(null));
@@ -146,14 +146,14 @@ describe("its address pays", () => {
 });
 
 describe("a session", () => {
-  test("leaves for itself alone", async () => {
+  test("can be removed only by its own stream", async () => {
     expect(await say(ADAS, { type: "leave", session: ben.session })).toEqual(["foreign-session"]);
     expect(await say(BENS, { type: "leave", session: ben.session })).toEqual([null]);
     expect(server.hub.rooms.get(room.code)?.room.seats).toEqual([ada.seatKey]);
     expect(server.hub.streams.sessionsOf(keyOf(BENS)).size).toBe(0);
   });
 
-  test("is kept alive by its own stream alone; the others are named", async () => {
+  test("is kept alive only by its own stream, and is reported as unknown to other streams", async () => {
     const response = await server.signal(room.code, EVES, { type: "alive", sessions: [ada.session, eve.session] });
     expect(await response.json()).toEqual({ refused: [], unknown: [ada.session, eve.session] });
     server.pass(44_000);
@@ -162,7 +162,7 @@ describe("a session", () => {
     expect(server.hub.rooms.get(room.code)?.room.seats).toEqual([ada.seatKey]);
   });
 
-  test("says something new about itself", async () => {
+  test("can update its presence, but not from another stream or with a stale presence", async () => {
     const presence = await ada.presence(room.code, { seq: 1, name: "Ada L." });
     expect(await say(ADAS, { type: "presence", presence }, { type: "presence", presence })).toEqual([null, null]);
     expect(await say(BENS, { type: "presence", presence })).toEqual(["foreign-session"]);
@@ -177,7 +177,7 @@ describe("P25: a table starts over the API", () => {
     acknowledgement: await person.acknowledge(draft),
   });
 
-  test("the last seat brings the draft, all acknowledgements the record, which proves itself", async () => {
+  test("the last join creates the genesis draft, and n acknowledgements make a valid signed genesis", async () => {
     const adas = await server.listen(ADAS);
     await server.join(room.code, EVES, await eve.presence(room.code));
     const draft = await draftFrom(adas);
@@ -189,14 +189,14 @@ describe("P25: a table starts over the API", () => {
     expect(await server.hub.checks.record(record)).toMatchObject({ ok: true });
   });
 
-  test("only the starter starts early", async () => {
+  test("an early start is refused with a wrong starter secret, and accepted with the right secret", async () => {
     const adas = await server.listen(ADAS);
     expect(await say(ADAS, { type: "start", starter: "00".repeat(16) })).toEqual(["not-starter"]);
     expect(await say(ADAS, { type: "start", starter: room.starter })).toEqual([null]);
     expect((await draftFrom(adas)).genesis.validators).toHaveLength(2);
   });
 
-  test("or who has sat there longest: when that tab is gone, the next one", async () => {
+  test("without the starter secret, only the longest-seated validator still present can start early", async () => {
     await server.join(room.code, EVES, await eve.presence(room.code, { role: "observer" }));
     expect(await say(BENS, { type: "start" })).toEqual(["not-starter"]);
     await say(ADAS, { type: "leave", session: ada.session });
@@ -206,7 +206,7 @@ describe("P25: a table starts over the API", () => {
     expect((await draftFrom(bens)).genesis.validators).toMatchObject([{ signingKey: ben.seatKey }]);
   });
 
-  test("a draft runs out after 15 s: the silent seat is freed, and the next attempt begins", async () => {
+  test("a draft expires after 15 s: the unresponsive seat is freed, and the next attempt begins", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const first = await draftFrom(adas);
@@ -218,7 +218,7 @@ describe("P25: a table starts over the API", () => {
     expect(await say(ADAS, await acknowledge(ada, first))).toEqual(["wrong-attempt"]);
   });
 
-  test("an acknowledgement needs its seat's signature, and somebody of the room to bring it", async () => {
+  test("an acknowledgement needs its validator's signature, and must be sent by a member of the room", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const draft = await draftFrom(adas);
@@ -229,7 +229,7 @@ describe("P25: a table starts over the API", () => {
     expect(await say(ADAS, { type: "acknowledge", acknowledgement: bens })).toEqual([null]);
   });
 
-  test("a seat that has started answers a later draft with its record", async () => {
+  test("the server accepts the signed genesis of an earlier attempt while a later draft is open", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const draft = await draftFrom(adas);
@@ -245,7 +245,7 @@ describe("P25: a table starts over the API", () => {
     expect(await say(ADAS, { type: "start", starter: room.starter })).toEqual(["room-sealed"]);
   });
 
-  test("a record that does not prove itself is refused", async () => {
+  test("a signed genesis is refused with invalid signatures, or from an unknown session", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const { genesis, attempt } = await draftFrom(adas);
@@ -255,11 +255,11 @@ describe("P25: a table starts over the API", () => {
   });
 });
 
-describe("links", () => {
+describe("link reports", () => {
   const about = { headers: { [REPORTS_LINKS_HEADER]: "1" } };
   const linkageIn = async (response: Response): Promise<unknown> => ((await response.json()) as SignalResponse).linkage;
 
-  test("are answered with who lacks one; the table waits for a quorum of them", async () => {
+  test("return the unlinked pairs of seats, and the table starts only when a quorum is linked", async () => {
     const { code } = await server.room({ seats: 2 });
     for (const [person, stream] of [[ada, ADAS] as const, [ben, BENS] as const])
       await server.tell("join", { stream, presence: await person.presence(code) }, { code, ...about });
@@ -276,7 +276,7 @@ describe("links", () => {
     expect(server.hub.rooms.get(code)?.room.phase.type).toBe("sealing");
   });
 
-  test("of somebody else are refused, and who reports none is told of none", async () => {
+  test("for another session are refused, and a request without a report gets no link status", async () => {
     expect(await say(ADAS, { type: "links", session: ben.session, seats: [] })).toEqual(["foreign-session"]);
     const alive = await server.signal(room.code, ADAS, { type: "alive", sessions: [ada.session] });
     expect(await alive.json()).toEqual({ refused: [], unknown: [] });

@@ -16,21 +16,21 @@ function held(...inputs: Parameters<typeof played>[1]): HeldRoom {
   return known;
 }
 
-test("who was not heard for 45 s is removed, whatever the room says of the others", () => {
+test("only a session without a keep-alive for 45 s expires", () => {
   const table = held(come(1), come(2));
   table.heardMs.set(sessionOf(1), START_MS + 20_000);
   expect(dueIn(table, START_MS + 44_000, START_MS)).toBe(START_MS + PRESENCE_MS);
   expect(dueIn(table, START_MS + PRESENCE_MS, START_MS)).toEqual({ type: "expire", sessions: [sessionOf(2)] });
 });
 
-test("nobody is removed by a server that has not listened for 45 s", () => {
+test("a server expires no session until it has received keep-alives for 45 s", () => {
   const table = held(come(1), come(2));
   const lateMs = START_MS + 10 * PRESENCE_MS;
   expect(dueIn(table, lateMs, undefined)).toBe(lateMs + PRESENCE_MS);
   expect(dueIn(table, lateMs, lateMs - 1_000)).toBe(lateMs - 1_000 + PRESENCE_MS);
 });
 
-test("a draft passes its deadline and an empty room closes, with everybody heard", () => {
+test("a draft and an empty room expire on time, even if no session has expired", () => {
   const founding = held(come(1), come(2), come(3));
   const { deadlineMs } = draftOf(founding.entry.room);
   expect(dueIn(founding, deadlineMs - 1, START_MS)).toBe(deadlineMs);
@@ -38,7 +38,7 @@ test("a draft passes its deadline and an empty room closes, with everybody heard
   expect(dueIn(held(come(1), leave(1)), START_MS + ROOM_IDLE_MS, START_MS)).toEqual({ type: "expire", sessions: [] });
 });
 
-test("a room whose members are only there is written once an hour, so that it is not taken for abandoned", () => {
+test("a room with only keep-alives is written once an hour, so that it does not count as abandoned", () => {
   const table = held(come(1), come(2));
   const nowMs = START_MS + HOUR_MS;
   table.heardMs.set(sessionOf(1), nowMs - 10_000).set(sessionOf(2), nowMs - 2_000);

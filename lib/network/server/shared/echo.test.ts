@@ -10,7 +10,7 @@ test.each([
   ["sssss", "no-notifications", true, 1],
   ["ssssshhhhssssshhh", "no-notifications", true, 2],
   ["ssssshshsh", "ok", false, 1],
-])("after the sends and arrivals %s the state is %s", (steps, state, polls, reconnects) => {
+])("after the notifications %s (s: sent, h: received) the state is %s", (steps, state, polls, reconnects) => {
   const health = createDatabaseHealth(() => undefined, 0);
   let count = 0;
   const echo = createEcho(health, () => count++);

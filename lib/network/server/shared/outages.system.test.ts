@@ -69,7 +69,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
       "goes back by an hour",
       "delete from room_inputs where seq > 1; update room_clock set beat_ms = beat_ms - 3600000",
     ],
-  ])("if it %s, they write their tables back unasked, and the clock goes on", async (_, damage) => {
+  ])("if the database %s, the servers restore their rooms, and the room clock continues", async (_, damage) => {
     const url = await emptyUrl();
     const [one, two] = await Promise.all([start(url), start(url)]);
     const { code } = await one.room({ seats: 8 });
@@ -91,7 +91,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect([...one.log, ...two.log].join()).toContain("has lost data");
   });
 
-  test("an input is not written after one that the database has lost", async () => {
+  test("if the database has lost a room input, the server restores it along with the next input", async () => {
     const url = await emptyUrl();
     const one = await start(url, UNAWARE);
     const { code } = await one.room({ seats: 8 });
@@ -101,7 +101,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect(await membersAt(await start(url), code)).toEqual(["Ada", "Ben", "Cy"]);
   });
 
-  test("if another server has given the number of a lost input to a new one, all servers take the new one", async () => {
+  test("if another server has reused a lost input's sequence number, all servers adopt the new input", async () => {
     const url = await emptyUrl();
     const one = await start(url, UNAWARE);
     // A server checks its rooms once when it begins to listen, and would then restore the lost input.
@@ -122,7 +122,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect((await events.nextOf("snapshot")).snapshot.members.map(({ name }) => name)).toEqual(["Ada", "Cy"]);
   });
 
-  test("without notifications a server says so and polls, until they arrive again", async () => {
+  test("without Postgres notifications, a server reports degraded health and polls until they resume", async () => {
     const name = await newDatabase(postgres);
     const relay = await startRelay(postgres.port);
     onTestFinished(relay.close);
@@ -154,7 +154,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     await expect.poll(() => deaf.tell("health", undefined), SOON).toMatchObject({ status: "ok", database: "ok" });
   });
 
-  test("while the database is silent, requests get a problem that may be retried", async () => {
+  test("while the database hangs, requests get 503 with Retry-After", async () => {
     const relay = await startRelay(postgres.port);
     onTestFinished(relay.close);
     const one = await start(`${urlAt(relay.port, await newDatabase(postgres))}?sslmode=disable`, QUICK);

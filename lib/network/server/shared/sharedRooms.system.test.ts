@@ -99,7 +99,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect(move.mock.calls).toEqual([["SP11T000"]]);
   });
 
-  test("a room is made, joined, heard and left by whichever server answers", async () => {
+  test("clients can create, join, signal in and leave a room through either server", async () => {
     const [ada, ben] = people;
     const { code } = await one.room({ seats: 3 });
     // Ada's stream is at one, and her requests reach the other.
@@ -139,7 +139,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     for (const server of [one, two, late]) expect((await look(server, code)).seats).toEqual([seatKey]);
   });
 
-  test("a table starts by acknowledgements to both", async () => {
+  test("a table starts when its acknowledgements go to different servers", async () => {
     const { code } = await one.room({ seats: 2 });
     const [ada, ben] = people;
     await Promise.all([
@@ -160,7 +160,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect((await look(one, code)).records).toEqual((await look(two, code)).records);
   });
 
-  test("of forty who want four seats at once, four get one, and both servers say the same", async () => {
+  test("of forty concurrent joins for four seats, four succeed, and both servers agree on the seats", async () => {
     const { code } = await one.room({ seats: 4 });
     const many = await Promise.all(Array.from({ length: 40 }, (_, at) => createPerson(`Person ${at}`)));
     const responses = await Promise.all(
@@ -172,7 +172,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect((await look(one, code)).seats).toEqual((await look(two, code)).seats);
   });
 
-  test("a table that two bring back at once is there once", async () => {
+  test("a table that both servers restore concurrently is added once", async () => {
     const { code } = await one.room({ seats: 3 });
     const entry = one.hub.rooms.get(code) ?? (await one.hub.rooms.find(code));
     if (entry === undefined) return expect.fail("the table");
@@ -181,7 +181,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect(added.filter((response) => response.ok && response.value)).toHaveLength(1);
   });
 
-  test("a browser whose server has gone hears at another one what it missed", async () => {
+  test("a browser whose server has stopped gets its missed events from the other server", async () => {
     const [ada, ben] = people;
     const { code } = await one.room({ seats: 3 });
     const adas = await one.listen(ADAS);
@@ -198,7 +198,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect((await again.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
-  test("an input of a later release is passed over, and the state that its writer left is taken", async () => {
+  test("a server skips an input of a later release, and loads the state that the input's writer saved", async () => {
     const [ada, ben] = people;
     const { code } = await one.room({ seats: 3 });
     await one.join(code, ADAS, await ada.presence(code, dated));
@@ -227,7 +227,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect((await look(one, code)).members.map(({ name }) => name)).toEqual(["Ben"]);
   });
 
-  test("time in which no server reached the database counts against nobody", async () => {
+  test("time in which no server reached the database does not count towards session timeouts", async () => {
     const [ada] = people;
     const { code } = await one.room({ seats: 3 });
     await one.join(code, ADAS, await ada.presence(code, dated));
@@ -242,7 +242,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     await client.end();
   });
 
-  test("a member stays while its browser says to either server that it is there, and no longer", {
+  test("a member stays only as long as its browser sends keep-alives to either server", {
     tags: "long",
   }, async () => {
     const [ada, ben] = people;
@@ -269,7 +269,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     await client.end();
   });
 
-  test("a moment and the words of a presenter's phone reach every server", async () => {
+  test("a shared moment and a presenter's remote-control messages reach every server", async () => {
     const remote = { code: "ab".repeat(16) };
     const hear = (server: ApiClient, side: string, after: number) =>
       server.tell("remote", undefined, { ...remote, query: `?side=${side}&after=${after}` });

@@ -32,7 +32,7 @@ beforeEach(() => {
   servers = [server("one"), server("two")];
 });
 
-test("what a browser says to one server all of them hear, once", async () => {
+test("a keep-alive sent to one server reaches every server once", async () => {
   const [one] = servers as readonly [Signs];
   one.say(key(7), [session(1)]);
   one.say(key(7), [session(3)]);
@@ -41,7 +41,7 @@ test("what a browser says to one server all of them hear, once", async () => {
   expect(heard).toEqual(["one hears 1 and 3 of 7", "two hears 1 and 3 of 7"]);
 });
 
-test("what the database did not take is told again", async () => {
+test("keep-alives are published again after a database failure", async () => {
   const [one] = servers as readonly [Signs];
   isAway = true;
   one.say(key(7), [session(1)]);
@@ -52,7 +52,7 @@ test("what the database did not take is told again", async () => {
   expect(heard).toContain("two hears 1 and 2 of 7");
 });
 
-test("thousands of browsers fit into notifications of 8,000 bytes", async () => {
+test("the keep-alives of 2,000 browsers are batched into notifications under 8,000 bytes", async () => {
   const [one] = servers as readonly [Signs];
   for (let n = 0; n < 2_000; n++) one.say(key(n), [session(1), session(2)]);
   await one.tell();
@@ -61,7 +61,7 @@ test("thousands of browsers fit into notifications of 8,000 bytes", async () => 
   expect(payloads.length).toBeLessThan(20);
 });
 
-test("a server that was cut off counts from when it hears again", async () => {
+test("after missed notifications, a server's listening period restarts at the next notification", async () => {
   const [one, two] = servers as readonly [Signs, Signs];
   expect(one.sinceMs()).toBeUndefined();
   await two.tell();

@@ -37,8 +37,8 @@ async function speak(seq: number): Promise<void> {
   expect(await response.json()).toEqual({ refused: [], unknown: [] });
 }
 
-describe("a stream", () => {
-  test("says hello first, then what happens in its rooms", async () => {
+describe("an event stream", () => {
+  test("sends hello first, then the events of its rooms", async () => {
     const stream = await server.listen(ADAS);
     expect(await stream.next()).toEqual({ type: "hello", boot: server.hub.boot, sessions: [] });
     await enter(ada, ADAS);
@@ -48,7 +48,7 @@ describe("a stream", () => {
     expect(stream.lastId).toBe(`${server.hub.boot}:2`);
   });
 
-  test("has headers that keep proxies from holding events back", async () => {
+  test("has headers that disable proxy buffering", async () => {
     const response = await server.ask("events", undefined, { query: `?stream=${ADAS}` });
     expect(Object.fromEntries(response.headers)).toMatchObject({
       "content-type": "text/event-stream; charset=utf-8",
@@ -64,7 +64,7 @@ describe("a stream", () => {
     expect(await stream.next()).toMatchObject({ type: "presence", presence: { name: "Ada" } });
   });
 
-  test("hears nothing of rooms it is not in", async () => {
+  test("gets no events of rooms that it has not joined", async () => {
     const other = await server.room();
     await enter(ada, ADAS);
     const stream = await server.listen(ADAS);
@@ -97,8 +97,8 @@ async function readBoth(): Promise<Listener> {
   return reader;
 }
 
-describe("a reader that comes back", () => {
-  test("goes on after the last event it saw", async () => {
+describe("a client that reconnects to its event stream", () => {
+  test("resumes after the last event that it received", async () => {
     const first = await readBoth();
     await speak(1);
     await speak(2);
@@ -109,7 +109,7 @@ describe("a reader that comes back", () => {
     expect(await second.next()).toMatchObject({ presence: { name: "Ben 2" } });
   });
 
-  test("may say so in the query, where headers can't be set", async () => {
+  test("can pass the last event ID in the query instead of a header", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const query = `?stream=${ADAS}&after=${server.hub.boot}:1`;
@@ -117,7 +117,7 @@ describe("a reader that comes back", () => {
     expect((await stream.nextOf("presence")).presence.name).toBe("Ben");
   });
 
-  test("gets one snapshot instead of the events that fell out of the ring", async () => {
+  test("gets one snapshot instead of the events evicted from the ring buffer", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const first = await server.listen(ADAS);
@@ -132,7 +132,7 @@ describe("a reader that comes back", () => {
     expect(await second.next()).toMatchObject({ presence: { name: `Ben ${RING_EVENTS_MAX + 1}` } });
   });
 
-  test("after an event that was never sent starts from the beginning", async () => {
+  test("with an event ID that was never sent starts from the beginning", async () => {
     await enter(ada, ADAS);
     const stream = await server.listen(ADAS, `${server.hub.boot}:7`);
     await stream.next();
@@ -140,7 +140,7 @@ describe("a reader that comes back", () => {
   });
 
   test.each(["ffffffff:7", "nonsense", "", "00000000:99999999999999999999"])(
-    "from another life of the server (%j) starts from the beginning",
+    "with an invalid event ID or one from before a restart (%j) starts from the beginning",
     async (after) => {
       await enter(ada, ADAS);
       const stream = await server.listen(ADAS, after);
@@ -149,7 +149,7 @@ describe("a reader that comes back", () => {
     },
   );
 
-  test("of a stream that was forgotten and made again gets all that came since, with ids that are new", async () => {
+  test("after the stream expired and was recreated gets all events since then, with new IDs", async () => {
     const first = await readBoth();
     server.pass(STREAM_IDLE_MS);
     // The tab has joined again before its reader comes back.
@@ -165,7 +165,7 @@ describe("a reader that comes back", () => {
     expect([first.lastId, second.lastId]).toEqual([`${server.hub.boot}:2`, `${server.hub.boot}:7`]);
   });
 
-  test("of such a stream gets a snapshot if what came since has fallen out of the ring", async () => {
+  test("after the stream was recreated gets a snapshot if the ring buffer has overflowed", async () => {
     await enter(ada, ADAS);
     const first = await server.listen(ADAS);
     await first.nextOf("presence");
@@ -179,7 +179,7 @@ describe("a reader that comes back", () => {
     expect(snapshot.members.map(({ name }) => name)).toEqual(["Ada", `Ben ${RING_EVENTS_MAX}`]);
   });
 
-  test("takes over from its former connection, which ends", async () => {
+  test("replaces its previous connection, which is closed", async () => {
     const first = await server.listen(ADAS);
     await first.next();
     const second = await server.listen(ADAS);
@@ -189,8 +189,8 @@ describe("a reader that comes back", () => {
   });
 });
 
-describe("bounds", () => {
-  test("a slow reader costs one ring, then gets a snapshot and goes on", async () => {
+describe("event stream limits", () => {
+  test("a slow client uses at most one ring buffer, and then gets a snapshot", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const slow = await server.listen(ADAS);
@@ -202,7 +202,7 @@ describe("bounds", () => {
     expect(snapshot.members.at(-1)?.name).toBe(`Ben ${last}`);
   });
 
-  test("a stream that stays open keeps no events that nobody waits for any more", async () => {
+  test("an open stream drops its events after the retention time", async () => {
     await enter(ada, ADAS);
     const stream = await server.listen(ADAS);
     await stream.nextOf("presence");
@@ -224,7 +224,7 @@ describe("bounds", () => {
     expect(await stream.nextBlock()).toBe("event: ping\ndata:");
   });
 
-  test("a stream nobody reads is forgotten, its sessions are unknown", async () => {
+  test("a stream without a client expires, and its sessions become unknown", async () => {
     await enter(ada, ADAS);
     server.pass(STREAM_IDLE_MS);
     expect(server.hub.streams.byId.size).toBe(0);
@@ -232,7 +232,7 @@ describe("bounds", () => {
     expect(await response.json()).toEqual({ refused: [], unknown: [ada.session] });
   });
 
-  test("a reader that takes nothing for a minute is cut off, and what waited for it is dropped", async () => {
+  test("a client that reads nothing for a minute is disconnected, and its queued events are dropped", async () => {
     const stream = await server.listen(ADAS);
     await enter(ada, ADAS);
     await enter(ben, BENS);
@@ -290,7 +290,7 @@ describe("a poll", () => {
     expect((await whole(idle)).types).toEqual(["ping"]);
   });
 
-  test("has all events since the last poll, and has them again if its response was lost", async () => {
+  test("returns all events since the last poll, and repeats them if its response was lost", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const { lastId } = await whole(await poll("first"));

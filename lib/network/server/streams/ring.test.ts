@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createRing, RING_CHARS_MAX, RING_EVENTS_MAX } from "./ring";
 
-test("law: it holds the longest end of what was pushed that fits", () => {
+test("law: the ring buffer holds the longest suffix of the pushed events that fits its limits", () => {
   const text = fc.nat(Math.floor(RING_CHARS_MAX / 20)).map((length) => "x".repeat(length));
   fc.assert(
     fc.property(fc.array(text, { maxLength: 400 }), fc.integer({ min: 1, max: 1_000 }), (texts, began) => {
@@ -19,7 +19,7 @@ test("law: it holds the longest end of what was pushed that fits", () => {
   );
 });
 
-test("it forgets what was there when it aged last, and gives its space back", () => {
+test("age() drops the events from before the previous age(), and frees their space", () => {
   const pool = { chars: 0 };
   const ring = createRing(7, pool);
   for (const text of ["a", "bb"]) ring.push(text);
@@ -32,7 +32,7 @@ test("it forgets what was there when it aged last, and gives its space back", ()
   expect([ring.firstSeq, ring.nextSeq, pool.chars]).toEqual([10, 10, 0]);
 });
 
-test("what has fallen out can't be asked for", () => {
+test("reading an event that is not in the ring buffer throws", () => {
   expect(() => createRing(1).at(1)).toThrow("assertion failed");
 });
 

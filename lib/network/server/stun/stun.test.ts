@@ -15,7 +15,7 @@ const answerTo = (request: string, asker = ADA): string | undefined => {
   return response && toHex(response as ReturnType<typeof fromHex>);
 };
 
-describe("a Binding request is told where it came from", () => {
+describe("the response to a STUN Binding request has the client's address", () => {
   // The mapped addresses are those of RFC 5769 §2.2 and §2.3.
   test.each([
     ["192.0.2.1", `0101000c${COOKIE}${TRANSACTION}002000080001a147e112a643`],
@@ -30,20 +30,20 @@ describe("a Binding request is told where it came from", () => {
     ["::1", "00000000000000000000000000000001"],
     ["fe80::7:1%eth0", "fe800000000000000000000000070001"],
     ["2001:db8::", "20010db8000000000000000000000000"],
-  ])("%s, in short", (address, bytes) => {
+  ])("for the abbreviated IPv6 address %s", (address, bytes) => {
     const mask = fromHex(`${COOKIE}${TRANSACTION}`);
     const hidden = fromHex((answerTo(requestOf(), { ...ADA, address }) ?? "").slice(-32));
     expect(toHex(hidden.map((byte, at) => byte ^ (mask[at] ?? 0)) as typeof hidden)).toBe(bytes);
   });
 
-  test("whatever it may leave unread, or says of credentials", () => {
+  test("even if the request has optional attributes or credentials", () => {
     const software = "80220003616263ff";
     const username = "000600046c6f6c61";
     expect(answerTo(requestOf(software + username))).toBe(answerTo(requestOf()));
   });
 });
 
-test("an attribute that must be understood and is not is named (RFC 8489 §6.3.1)", () => {
+test("an unknown comprehension-required attribute is listed in the error (RFC 8489 §6.3.1)", () => {
   const changeRequest = "0003000400000006";
   expect(answerTo(requestOf(changeRequest))).toBe(`01110010${COOKIE}${TRANSACTION}0009000400000414000a000200030000`);
 });
@@ -66,4 +66,4 @@ test.each<[string, string]>([
   ["an attribute longer than the message", requestOf("80220040")],
   ["a datagram of more than 548 bytes", requestOf("80220000".repeat(133))],
   ["a query for the DNS", "abcd01000001000000000000076578616d706c6503636f6d0000010001"],
-])("%s is answered by silence", (_what, request) => expect(answerTo(request)).toBeUndefined());
+])("%s gets no response", (_what, request) => expect(answerTo(request)).toBeUndefined());

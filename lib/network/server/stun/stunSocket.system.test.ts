@@ -58,7 +58,7 @@ describe.runIf(hasManyLoopbacks)("a response comes from the address that was ask
     expect(await listenStun(port, "127.0.0.2", false)).toMatchObject({ ok: true });
   });
 
-  test("a port that is taken on one address is held on none", async () => {
+  test("if the port is in use on one address, the server binds it on no address", async () => {
     // No other test uses 127.0.0.4, so the port is free there.
     const { port } = await placeOf("127.0.0.1");
     expect(await listenStun(port, "0.0.0.0", false, machineWith(["127.0.0.4", "127.0.0.1"]))).toMatchObject({
@@ -68,7 +68,7 @@ describe.runIf(hasManyLoopbacks)("a response comes from the address that was ask
   });
 });
 
-test.each(["127.0.0.1", "0.0.0.0"])("on %s a port that is taken is reported, with a way out", async (hostname) => {
+test.each(["127.0.0.1", "0.0.0.0"])("on %s, the error for a port in use suggests another port", async (hostname) => {
   const { port } = await placeOf("127.0.0.1");
   expect(await listenStun(port, hostname, false, machineWith(["127.0.0.1"]))).toEqual({
     ok: false,
@@ -76,7 +76,7 @@ test.each(["127.0.0.1", "0.0.0.0"])("on %s a port that is taken is reported, wit
   });
 });
 
-test("behind a proxy of this machine the port is open to all, as a proxy carries no UDP", async () => {
+test("behind a local proxy, STUN listens on all interfaces, because the proxy forwards no UDP", async () => {
   expect(await placeOf("127.0.0.1", ["127.0.0.1"], true)).toMatchObject({ address: "0.0.0.0" });
 });
 
@@ -90,7 +90,7 @@ test.each([
   expect(readStunPort(iceServers, port)).toEqual({ ok: true, value: meant }),
 );
 
-test.each(["70000", "stun", "-1", "3478 "])("STUN_PORT=%j is refused by name", (port) =>
+test.each(["70000", "stun", "-1", "3478 "])("STUN_PORT=%j is refused with an error that names the variable", (port) =>
   expect(readStunPort(undefined, port)).toEqual({
     ok: false,
     error: `STUN_PORT: got ${JSON.stringify(port)}, want an integer from 0 to 65535`,

@@ -15,9 +15,9 @@ const INTERFACES = {
 const EVERYWHERE = { address: "0.0.0.0", port: 3478 };
 
 test.each([
-  ["a name of the DNS, from elsewhere", "table.example", "198.51.100.7", ["stun:table.example:3478"]],
+  ["a DNS name, from another network", "table.example", "198.51.100.7", ["stun:table.example:3478"]],
   [
-    "a name, from this machine's network, where it may be one that only a hosts file knows",
+    "a name that may be only in a hosts file, from the server's LAN",
     "table.example",
     "192.168.1.77",
     ["stun:table.example:3478", "stun:192.168.1.5:3478"],
@@ -26,24 +26,24 @@ test.each([
   // The first half of an IPv6 address is what the door knows of a caller.
   ["IPv6", "[2001:db8:1:2::5]:3000", "2001:db8:1:2", ["stun:[2001:db8:1:2::5]:3478"]],
   [
-    "localhost, where the others come over the network",
+    "localhost, with peers on the LAN",
     "localhost:3000",
     "127.0.0.1",
     ["stun:192.168.1.5:3478", "stun:172.17.0.1:3478"],
   ],
-  ["a host that no browser takes in a STUN URL", "a{b}", "192.168.1.77", ["stun:192.168.1.5:3478"]],
+  ["a host that is invalid in a STUN URL", "a{b}", "192.168.1.77", ["stun:192.168.1.5:3478"]],
   ["no host at all", null, "198.51.100.7", ["stun:127.0.0.1:3478"]],
-] as const)("a page opened by %s", (_what, host, from, urls) =>
+] as const)("the STUN URLs for a page opened by %s", (_what, host, from, urls) =>
   expect(stunUrls({ host, from }, EVERYWHERE, INTERFACES)).toEqual(urls),
 );
 
-test("a server that listens on loopback alone is asked there", () => {
+test("a server that listens only on loopback advertises a loopback STUN URL", () => {
   const place = { address: "127.0.0.1", port: 4000 };
   for (const host of ["localhost:3000", "127.0.0.1:3000", "[::1]:3000"])
     expect(stunUrls({ host, from: "127.0.0.1" }, place, INTERFACES)).toEqual(["stun:127.0.0.1:4000"]);
 });
 
-test("a machine without a network serves its own tabs", () =>
+test("a machine without a network advertises a loopback STUN URL", () =>
   expect(stunUrls({ host: "localhost", from: "127.0.0.1" }, EVERYWHERE, { lo: INTERFACES.lo })).toEqual([
     "stun:127.0.0.1:3478",
   ]));
