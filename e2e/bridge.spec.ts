@@ -46,36 +46,37 @@ async function openOn(
   return actors;
 }
 
-test("a visitor runs the four bridge demos with practice validators", { tag: "@long" }, async ({
-  page,
-  network,
-}, info) => {
-  test.setTimeout(2 * STORY_MS);
-  await startTable(page, network, /practice validators/);
-  const story = (title: string) => page.getByRole("button", { name: `Play: ${title}` });
-  async function play(title: string): Promise<void> {
-    await story(title).click();
-    const panel = card(page, title);
-    await expect(panel).not.toHaveAttribute("data-state", "running", { timeout: STORY_MS });
-    await page.screenshot({ path: info.outputPath(`${title}.png`) });
-    await expect(panel).toContainText("PASS");
-    await expectAccessible(page, `the story "${title}"`);
-    await panel.getByRole("button", { name: "All stories" }).click();
-  }
-  const portal = card(page, "Portal on the L1");
-  await expect(story("Withdraw")).toContainText("deposit first");
+test(
+  "a visitor runs the four bridge demos with practice validators",
+  { tag: "@long" },
+  async ({ page, network }, info) => {
+    test.setTimeout(2 * STORY_MS);
+    await startTable(page, network, /practice validators/);
+    const story = (title: string) => page.getByRole("button", { name: `Play: ${title}` });
+    async function play(title: string): Promise<void> {
+      await story(title).click();
+      const panel = card(page, title);
+      await expect(panel).not.toHaveAttribute("data-state", "running", { timeout: STORY_MS });
+      await page.screenshot({ path: info.outputPath(`${title}.png`) });
+      await expect(panel).toContainText("PASS");
+      await expectAccessible(page, `the story "${title}"`);
+      await panel.getByRole("button", { name: "All stories" }).click();
+    }
+    const portal = card(page, "Portal on the L1");
+    await expect(story("Withdraw")).toContainText("deposit first");
 
-  await play("Deposit");
-  await expect(portal).toContainText(/2 ETH from you.*settled.*[34] of 4 have reported #1.*3 of 4 have signed/);
-  await play("Withdraw");
-  await expect(portal).toContainText("1.5 ETHLocked");
-  await play("Censor and force");
-  await expect(portal).toContainText("Forced call from you");
-  await play("Kill and escape");
-  // Bob's payment and the L2's fees remain.
-  await expect(portal).toContainText(/0\.250?\d* ETHLocked.*frozen for good.*1 ETH from you.*refunded/);
-  await expect(story("Deposit")).toContainText("The portal is frozen.");
-});
+    await play("Deposit");
+    await expect(portal).toContainText(/2 ETH from you.*settled.*[34] of 4 have reported #1.*3 of 4 have signed/);
+    await play("Withdraw");
+    await expect(portal).toContainText("1.5 ETHLocked");
+    await play("Censor and force");
+    await expect(portal).toContainText("Forced call from you");
+    await play("Kill and escape");
+    // Bob's payment and the L2's fees remain.
+    await expect(portal).toContainText(/0\.250?\d* ETHLocked.*frozen for good.*1 ETH from you.*refunded/);
+    await expect(story("Deposit")).toContainText("The portal is frozen.");
+  },
+);
 
 test("a visitor bridges ether with the forms, while a second tab also relays, and across a reload", {
   tag: "@long",

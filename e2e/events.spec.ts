@@ -28,9 +28,7 @@ async function longTrace(): Promise<{ readonly text: string; readonly story: rea
   return { text: lines.map((line) => `${line}\n`).join(""), story };
 }
 
-test("the Events view searches older events on request, with the current query", async ({
-  page,
-}, info) => {
+test("the Events view searches older events on request, with the current query", async ({ page }, info) => {
   const { text, story } = await longTrace();
   const path = info.outputPath("long.ndjson");
   await writeFile(path, text);

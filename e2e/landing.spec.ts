@@ -36,9 +36,7 @@ test("the landing page links to the sandbox and the replay page", async ({ page 
   await expect(page.getByRole("heading", { name: "Replay a trace" })).toBeVisible();
 });
 
-test("an unknown URL shows the app's own 404 page, which links to the start page", async ({
-  page,
-}) => {
+test("an unknown URL shows the app's own 404 page, which links to the start page", async ({ page }) => {
   const complaints: string[] = [];
   page.on("console", (message) => complaints.push(message.text()));
   for (const address of ["/nothing-here", "/r/hello", "/r/7QK4MZ2X9", "/r/%20"]) {
@@ -51,9 +49,7 @@ test("an unknown URL shows the app's own 404 page, which links to the start page
   await expect(page).toHaveURL("/");
 });
 
-test("a loosely typed room code redirects to the canonical URL, and keeps the query", async ({
-  request,
-}) => {
+test("a loosely typed room code redirects to the canonical URL, and keeps the query", async ({ request }) => {
   for (const [heard, address] of [
     ["/r/7qk4-mz2x", "/r/7QK4MZ2X"],
     ["/r/7qk4mz2x?watch", "/r/7QK4MZ2X?watch="],

@@ -108,9 +108,7 @@ test("the lobby shows a user's new name, and a URL with the wrong network ID joi
   await elsewhere.close();
 });
 
-test("the lobby offers at most 7 practice validators per page", { tag: "@long" }, async ({
-  network,
-}) => {
+test("the lobby offers at most 7 practice validators per page", { tag: "@long" }, async ({ network }) => {
   const ada = await network.tab(await network.room({ seats: 16 }), "?new");
   await expectRole(ada, "waiting");
   await expect(ada.page.getByRole("button", { name: "Seat 7 practice validators" })).toBeEnabled();

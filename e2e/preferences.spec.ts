@@ -10,9 +10,7 @@ declare global {
   }
 }
 
-test("settings for shortcuts, columns and notifications persist across a reload", async ({
-  network,
-}) => {
+test("settings for shortcuts, columns and notifications persist across a reload", async ({ network }) => {
   // A browser without a screen shows none, so what the page asks it for is noted.
   await network.context.addInitScript(() => {
     window.notified = [];

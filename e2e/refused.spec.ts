@@ -12,10 +12,7 @@ import { type Actor, expectBlocks, expectFinal, expectGuest, expectRole, expectT
 
 const STREAM = "ab".repeat(16);
 
-test("invalid signaling requests get a 4xx with a code and a reason", async ({
-  network,
-  baseURL,
-}) => {
+test("invalid signaling requests get a 4xx with a code and a reason", async ({ network, baseURL }) => {
   const room = await network.room();
   const [eve, other] = [await createPerson("Eve"), await createPerson("Other")];
   const now = { issuedAtMs: Date.now() };

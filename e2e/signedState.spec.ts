@@ -129,9 +129,7 @@ test("E20: tabs switch to evm.rules 2 without a reload, prune, and let a late ta
   await expectHeadCertified(ben);
 });
 
-test("a diverged observer loads the certified state, and a diverged validator is reported", async ({
-  network,
-}) => {
+test("a diverged observer loads the certified state, and a diverged validator is reported", async ({ network }) => {
   const [ada, ben] = (await network.open(2, { params: SIGNED })) as [Actor, Actor];
   const cai = await network.tab((await ada.status()).room, WATCH);
   const payments = await paymentsOn(ada, SIGNED);

@@ -26,10 +26,7 @@ declare global {
   }
 }
 
-test("pages load cross-origin isolated, with a fresh nonce and no CSP violation", async ({
-  page,
-  request,
-}) => {
+test("pages load cross-origin isolated, with a fresh nonce and no CSP violation", async ({ page, request }) => {
   const complaints = await watch(page);
   const { code } = await (await request.post("/api/rooms", { data: { seats: 1, preset: "fast" } })).json();
   const nonces = new Set<string>();

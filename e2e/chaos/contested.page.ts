@@ -1,5 +1,6 @@
 /** Runs in a page: one of two signers with the same key, which fills vote slots as fast as the store lets it (P16). */
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
+import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 import {
   attestation,
   finalityVote,
@@ -7,7 +8,6 @@ import {
   sampleIdentity,
   samplePublicKey,
 } from "@/lib/validator/storage/testing/samples";
-import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 
 export interface Signer {
   /** Makes the seat that both sign for. */

@@ -39,9 +39,7 @@ const LIES: readonly { readonly what: string; readonly deeds: readonly (readonly
 const BEHIND_MAX = 100;
 
 for (const { what, deeds } of LIES)
-  test(`a validator that ${what} misleads no peer, and is blamed where the lie is provable`, async ({
-    table,
-  }) => {
+  test(`a validator that ${what} misleads no peer, and is blamed where the lie is provable`, async ({ table }) => {
     const { honest, mallory, liar } = table;
     const accepted = [...(await submitted(honest, "before"))];
     for (const [i, [deed, code]] of deeds.entries()) {

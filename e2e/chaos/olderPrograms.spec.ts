@@ -23,9 +23,7 @@ async function openTable(site: TestSite, about: { readonly version?: number }) {
 }
 
 for (const { version, runOlder } of RELEASES)
-  test(`the SDK and verify of ${version} work with a table that is created without a version`, async ({
-    site,
-  }) => {
+  test(`the SDK and verify of ${version} work with a table that is created without a version`, async ({ site }) => {
     const { client, receipt, atGateway } = await openTable(site, {});
     expect((await client.getHead()).header).not.toHaveProperty("version");
     expect(await runOlder("submit", [...atGateway, "--wait"], "from before\n")).toMatchObject({ code: 0 });

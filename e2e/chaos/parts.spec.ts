@@ -29,10 +29,7 @@ async function first(network: Network) {
   return { ada, page: ada.page, begin };
 }
 
-test("a view whose script fails to load shows an error, and loads on Retry", async ({
-  context,
-  baseURL,
-}) => {
+test("a view whose script fails to load shows an error, and loads on Retry", async ({ context, baseURL }) => {
   // Whose consoles say what did not come.
   const { ada, page, begin } = await first(createNetwork(context, baseURL ?? ""));
   await page.route(SCRIPTS, (route) => route.abort());

@@ -26,10 +26,7 @@ test("if a page's lazily loaded scripts fail, the page shows an error instead of
   }
 });
 
-test("if a page's first or last script fails to load, the page shows an error", async ({
-  page,
-  network,
-}) => {
+test("if a page's first or last script fails to load, the page shows an error", async ({ page, network }) => {
   const code = await network.room({ seats: 1 });
   for (const address of [`/r/${code}`, "/"]) {
     const named = (await (await page.request.get(address)).text()).matchAll(TAG);

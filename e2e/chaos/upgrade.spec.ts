@@ -60,9 +60,7 @@ const test = base.extend<{ openTable: (checkout?: string) => Promise<Table> }>({
 // A busy machine takes a minute for each tab that reloads.
 test.setTimeout(1_200_000);
 
-test("a table of an older release keeps running through a server upgrade and a rollback", async ({
-  openTable,
-}) => {
+test("a table of an older release keeps running through a server upgrade and a rollback", async ({ openTable }) => {
   const table = await openTable(older);
   const { actors, network } = table;
   const [ada] = actors as [Actor];

@@ -36,9 +36,15 @@ interface Modules {
     diffieHellman(keys: { privateKey: object; publicKey: object }): Uint8Array;
   };
   readonly "node:buffer": {
-    readonly Buffer: { from(bytes: Uint8Array): NodeBuffer; from(text: string, encoding: "base64" | "base64url"): Uint8Array };
+    readonly Buffer: {
+      from(bytes: Uint8Array): NodeBuffer;
+      from(text: string, encoding: "base64" | "base64url"): Uint8Array;
+    };
   };
-  readonly "node:zlib": { crc32?: (bytes: Uint8Array, before: number) => number; gunzipSync(bytes: Uint8Array): Uint8Array<ArrayBuffer> };
+  readonly "node:zlib": {
+    crc32?: (bytes: Uint8Array, before: number) => number;
+    gunzipSync(bytes: Uint8Array): Uint8Array<ArrayBuffer>;
+  };
 }
 
 interface Realm {

@@ -105,11 +105,7 @@ test.each([
   ["a seat without a validator", { n: 7, f: 2, q: 5 }, "got 7 seats and 4 validators, want as many of both"],
   ["no seats", { n: 0, f: 0, q: 1, validators: [] }, "got 0 seats and 0 validators, want as many of both"],
   ["a wrong quorum size", { q: 2 }, "got f 1 and q 2, want 1 and 3 of 4"],
-  [
-    "a roundMs of 0",
-    { params: { ...PRESETS.fast, roundMs: 0 } },
-    "got roundMs 0, want an integer from 250 to 600000",
-  ],
+  ["a roundMs of 0", { params: { ...PRESETS.fast, roundMs: 0 } }, "got roundMs 0, want an integer from 250 to 600000"],
 ])("a table with %s is refused", (_, part, why) => {
   const event = eventOf({ ...BEGAN, table: { ...tableOf(), ...part } }, 1);
   expect(readEvent(event, 1)).toEqual({ ok: false, error: `began.table: ${why}` });

@@ -198,8 +198,7 @@ describe("the rate-limit cost that the front server has charged", () => {
   };
 
   test("is not charged again", async () => expect(await rooms(headers(ENDPOINT_COST.rooms))).toBe(130));
-  test("is topped up by the route if it was too low", async () =>
-    expect(await rooms(headers(0))).toBe(120));
+  test("is topped up by the route if it was too low", async () => expect(await rooms(headers(0))).toBe(120));
   test("is ignored if the header lacks the front server's secret", async () =>
     expect(await rooms(headers(ENDPOINT_COST.rooms, "0".repeat(32)))).toBe(120));
 });

@@ -24,14 +24,11 @@ describe("P1: parameter validation", () => {
     [1_000, 400, 351, false],
     [1_001, 0, 750, true],
     [1_001, 0, 751, false],
-  ])(
-    "roundMs %i with clearingMs %i and idleMs %i is valid: %s",
-    (roundMs, clearingMs, idleMs, fits) => {
-      const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
-      if (fits) expect(fault).toBeUndefined();
-      else expect(fault).toContain("3/4 of roundMs");
-    },
-  );
+  ])("roundMs %i with clearingMs %i and idleMs %i is valid: %s", (roundMs, clearingMs, idleMs, fits) => {
+    const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
+    if (fits) expect(fault).toBeUndefined();
+    else expect(fault).toContain("3/4 of roundMs");
+  });
 
   test("maxTxBytes above maxBlockBytes is rejected", () => {
     expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2047 }, 4)).toContain("maxTxBytes");

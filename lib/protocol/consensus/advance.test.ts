@@ -32,17 +32,14 @@ const forwarded = (effects: readonly Effect[]) =>
   broadcasts(effects).flatMap((message) => (message.type === "certificate" ? [message.certificate] : []));
 
 describe("P11: a nullification certificate", () => {
-  test.each([0, 1, 5, 100])(
-    "of round %i starts the next round, P13: and is broadcast once",
-    (round) => {
-      const seat = createTestSeat({ seat: 1 });
-      const certificate = nullified(QUORUM, { round });
-      const effects = seat.hear(2, certificate);
-      expect(entered(effects)).toEqual([`1/${round + 1} nullified`]);
-      expect(forwarded(effects)).toEqual([certificate]);
-      expect(forwarded(seat.hear(3, certificate))).toEqual([]);
-    },
-  );
+  test.each([0, 1, 5, 100])("of round %i starts the next round, P13: and is broadcast once", (round) => {
+    const seat = createTestSeat({ seat: 1 });
+    const certificate = nullified(QUORUM, { round });
+    const effects = seat.hear(2, certificate);
+    expect(entered(effects)).toEqual([`1/${round + 1} nullified`]);
+    expect(forwarded(effects)).toEqual([certificate]);
+    expect(forwarded(seat.hear(3, certificate))).toEqual([]);
+  });
 
   test("is built from q individual votes, and keeps their reasons", () => {
     const seat = createTestSeat({ seat: 1 });

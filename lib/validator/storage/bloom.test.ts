@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { addTo, emptyFilter, mayHold } from "./bloom";
-import { bytesOf, sampleTx, sampleTxId } from "./testing/samples";
 import { FANOUT, filterBits, idsOf, type Key, keyMaker, SHAPE } from "./runs";
+import { bytesOf, sampleTx, sampleTxId } from "./testing/samples";
 
 const keyOf = keyMaker(bytesOf("index"));
 const keys = (prefix: string, count: number): Key[] =>

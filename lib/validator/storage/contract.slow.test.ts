@@ -1,10 +1,10 @@
 /** P12, P16–P22, P25: one contract for every kind of store; lib/validator/headless tries it on SQLite. */
 import "fake-indexeddb/auto";
 import { describe, test } from "vitest";
+import { SHAPE } from "./runs";
 import { CONTRACT } from "./testing/contract";
 import { skippedChecks } from "./testing/skipped";
 import { indexedDbSubject, journaledSubject, memorySubject } from "./testing/subjects";
-import { SHAPE } from "./runs";
 
 /** Runs of four ids: a log of a few dozen has runs of every level. */
 const SHORT = { runIds: 4, bucketIds: 2, levels: 3 };

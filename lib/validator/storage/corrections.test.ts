@@ -17,9 +17,9 @@ import { signedBytes } from "@/lib/protocol/chain/votes";
 import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import { guard } from "./checksum";
-import { sampleBlock, sampleIdentity, samplePublicKey } from "./testing/samples";
 import { numberKey, setKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
+import { sampleBlock, sampleIdentity, samplePublicKey } from "./testing/samples";
 
 const signer = await generateSigningKey(crypto.subtle);
 const ada = {

@@ -5,6 +5,9 @@ import { beforeEach, describe, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Candidate } from "@/lib/validator/records/blocks";
+import type { DurableStore } from "./durable";
+import { runKey } from "./runs";
+import { createSeat, openSeat, seatName } from "./seats";
 import {
   finalOf,
   sampleBlock,
@@ -15,9 +18,6 @@ import {
   sampleTxId,
 } from "./testing/samples";
 import { flipBits } from "./testing/subjects";
-import type { DurableStore } from "./durable";
-import { runKey } from "./runs";
-import { createSeat, openSeat, seatName } from "./seats";
 
 const SHAPE = { runIds: 8, bucketIds: 4, levels: 3 };
 

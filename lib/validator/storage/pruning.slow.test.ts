@@ -11,13 +11,13 @@ import { leafHashOf } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE, rootOf } from "@/lib/protocol/merkle/range";
 import { appendToTiles } from "@/lib/protocol/merkle/tiles";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { genesisWithWindow, pruned, setAfter, unboundedBlock } from "./testing/prunedSamples";
-import { lastOf, sampleIdentity, samplePoolEntry, samplePublicKey } from "./testing/samples";
-import { flipBits } from "./testing/subjects";
 import type { DurableStore } from "./durable";
 import { TABLES } from "./engine";
 import { numberKey, tileRecordKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
+import { genesisWithWindow, pruned, setAfter, unboundedBlock } from "./testing/prunedSamples";
+import { lastOf, sampleIdentity, samplePoolEntry, samplePublicKey } from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 
 const options = { shape: { runIds: 8, bucketIds: 4, levels: 5 } };
 

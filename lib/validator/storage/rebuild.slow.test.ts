@@ -8,6 +8,9 @@ import { txIdOf, txIdsOf } from "@/lib/protocol/chain/transaction";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { EMPTY_RANGE } from "@/lib/protocol/merkle/range";
 import { appendToTiles, dirtyTiles, tileKey } from "@/lib/protocol/merkle/tiles";
+import type { TableName } from "./engine";
+import { numberOf } from "./keys";
+import { createSeat, openSeat, seatName } from "./seats";
 import {
   attestation,
   attestationCertificate,
@@ -21,9 +24,6 @@ import {
   signedGenesisOf,
 } from "./testing/samples";
 import { flipBits } from "./testing/subjects";
-import type { TableName } from "./engine";
-import { numberOf } from "./keys";
-import { createSeat, openSeat, seatName } from "./seats";
 
 const SIGNED_GENESIS = signedGenesisOf("a table", 0);
 const { networkId, validators } = configOf(SIGNED_GENESIS.genesis);

@@ -1,11 +1,11 @@
 /** P22: ids of blocks that were skipped lie together in records, and one of these is damaged. */
 import "fake-indexeddb/auto";
 import { beforeEach, describe, expect, test } from "vitest";
-import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./testing/samples";
-import { flipBits } from "./testing/subjects";
 import type { DurableStore } from "./durable";
 import { numberKey } from "./keys";
 import { createSeat, openSeat, seatName } from "./seats";
+import { finalOf, sampleChain, sampleIdentity, samplePublicKey } from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 
 const CHAIN = sampleChain(40, (i) => Array.from({ length: 8 }, (_, at) => `${i}/${at}`));
 const FINAL = CHAIN.map(finalOf);

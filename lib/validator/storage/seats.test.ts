@@ -4,6 +4,9 @@ import { forceCloseDatabase } from "fake-indexeddb";
 import { deleteDB, openDB } from "idb";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { generateSigningKey, openSigningKey } from "@/lib/protocol/crypto/signer";
+import { blockKey } from "./keys";
+import { createSeat, deleteSeat, listSeats, openSeat, seatName } from "./seats";
+import type { Identity, StorageError } from "./store";
 import {
   attestation,
   attestationCertificate,
@@ -14,9 +17,6 @@ import {
   samplePublicKey,
 } from "./testing/samples";
 import { flipBits } from "./testing/subjects";
-import { blockKey } from "./keys";
-import { createSeat, deleteSeat, listSeats, openSeat, seatName } from "./seats";
-import type { Identity, StorageError } from "./store";
 
 const identity = sampleIdentity("ada");
 const publicKey = samplePublicKey("ada");

@@ -6,12 +6,12 @@ import { present } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { requestNotesRecord } from "@/lib/validator/records/requests";
 import type { WriteBatch } from "@/lib/validator/records/writes";
-import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./testing/requests";
-import { sampleIdentity, samplePublicKey } from "./testing/samples";
-import { flipBits } from "./testing/subjects";
 import { createSeat, openSeat, seatName } from "./seats";
 import CORRECTIONS from "./storedCorrections.json";
 import MARKS from "./storedRequests.json";
+import { SAMPLE_PARAMS, SAMPLE_PROMISE, SAMPLE_REQUESTS } from "./testing/requests";
+import { sampleIdentity, samplePublicKey } from "./testing/samples";
+import { flipBits } from "./testing/subjects";
 
 const bootWithMarks = (name: string, damaged?: string, ...writes: readonly WriteBatch[]) =>
   bootWith(MARKS, name, damaged, ...writes);

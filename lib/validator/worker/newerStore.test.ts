@@ -1,10 +1,10 @@
 /** A store whose content needs a later release is refused whole, and its operator is told to keep it. */
 import "fake-indexeddb/auto";
 import { expect, test } from "vitest";
-import { sampleIdentity, samplePublicKey } from "@/lib/validator/storage/testing/samples";
 import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
 import { connect } from "@/lib/validator/storage/seatDatabase";
 import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
+import { sampleIdentity, samplePublicKey } from "@/lib/validator/storage/testing/samples";
 import { createSearch } from "./search";
 import type { Seats } from "./seats";
 

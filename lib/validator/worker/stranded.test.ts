@@ -1,10 +1,10 @@
 /** P19: taking over another observer's pending transactions on a table with a deduplication window. */
 import { expect, test } from "vitest";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
-import { genesisWithWindow, unboundedBlock } from "@/lib/validator/storage/testing/prunedSamples";
-import { samplePoolEntry } from "@/lib/validator/storage/testing/samples";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { bootImageOf, emptyTables, type MemoryTables, writeTo } from "@/lib/validator/storage/tables";
+import { genesisWithWindow, unboundedBlock } from "@/lib/validator/storage/testing/prunedSamples";
+import { samplePoolEntry } from "@/lib/validator/storage/testing/samples";
 import type { Search } from "./search";
 import { takeStranded } from "./stranded";
 

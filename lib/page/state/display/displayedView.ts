@@ -104,9 +104,7 @@ export function createDisplayedView(
   function linger(view: View): boolean {
     cancelLinger?.();
     const leftMs = lingerMs(view, clock.dateMs());
-    const pace = clock.pace?.() ?? 1;
-    cancelLinger =
-      leftMs > 0 && pace > 0 ? clock.after(Math.max(UPDATE_INTERVAL_MS, leftMs / pace), schedule) : undefined;
+    cancelLinger = afterDisplayedMs(clock, leftMs, schedule);
     return leftMs > 0;
   }
 
@@ -169,6 +167,12 @@ export function createDisplayedView(
       cancel?.();
     },
   };
+}
+
+/** Sets no timer if the time is over, or if the clock stands still. */
+function afterDisplayedMs(clock: DisplayClock, leftMs: number, run: () => void): (() => void) | undefined {
+  const pace = clock.pace?.() ?? 1;
+  return leftMs > 0 && pace > 0 ? clock.after(Math.max(UPDATE_INTERVAL_MS, leftMs / pace), run) : undefined;
 }
 
 const liveState = (view: View, lingers = false): DisplayedState => ({ view, held: false, behind: 0, lingers });

@@ -1,10 +1,10 @@
 /** When Replay has a tick to show, and when it says something else. */
 import { expect, test } from "vitest";
-import { manyEvents } from "@/lib/trace/testing/testFacts";
-import { proofOf, underRules } from "./prove";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { RULES_FIRST, RULES_VERSION } from "@/lib/trace/rules";
+import { manyEvents } from "@/lib/trace/testing/testFacts";
 import type { TraceFile } from "@/lib/trace/traceFile";
+import { proofOf, underRules } from "./prove";
 
 const EVENTS = manyEvents(30);
 const FILE: TraceFile = {

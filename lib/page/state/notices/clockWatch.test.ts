@@ -19,19 +19,16 @@ function device() {
   return { world, told, look };
 }
 
-test.each([3_600_000, -3_600_000])(
-  "a clock jump of %i ms is reported once, and so is its correction",
-  async (byMs) => {
-    const { world, told, look } = device();
-    world.setByMs = byMs;
-    await look();
-    await look();
-    world.setByMs = 0;
-    await look();
-    // The 200 ms round trip may account for part of the measured offset.
-    expect(told).toEqual([byMs > 0 ? byMs - 100 : byMs + 100, 0]);
-  },
-);
+test.each([3_600_000, -3_600_000])("a clock jump of %i ms is reported once, and so is its correction", async (byMs) => {
+  const { world, told, look } = device();
+  world.setByMs = byMs;
+  await look();
+  await look();
+  world.setByMs = 0;
+  await look();
+  // The 200 ms round trip may account for part of the measured offset.
+  expect(told).toEqual([byMs > 0 ? byMs - 100 : byMs + 100, 0]);
+});
 
 test("a clock that does not jump causes no server requests", async () => {
   const { world, told, look } = device();

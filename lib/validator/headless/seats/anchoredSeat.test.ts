@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
-import { samplePoolEntry } from "@/lib/validator/storage/testing/samples";
 import { TABLES, type TableName } from "@/lib/validator/storage/engine";
+import { samplePoolEntry } from "@/lib/validator/storage/testing/samples";
 import { openSqliteEngine } from "./sqliteEngine";
 import { openSqliteSeat } from "./sqliteSeat";
 

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { sqliteSubject } from "@/lib/validator/headless/testing/sqliteSubject";
+import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
+import { StorageError } from "@/lib/validator/storage/store";
 import { CONTRACT } from "@/lib/validator/storage/testing/contract";
 import { follow } from "@/lib/validator/storage/testing/histories";
 import { randomHistory } from "@/lib/validator/storage/testing/randomHistory";
@@ -17,8 +19,6 @@ import {
   samplePoolEntry,
   sampleTx,
 } from "@/lib/validator/storage/testing/samples";
-import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
-import { StorageError } from "@/lib/validator/storage/store";
 import { openSqliteEngine } from "./sqliteEngine";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "./sqliteSeat";
 

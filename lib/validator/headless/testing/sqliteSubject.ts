@@ -2,10 +2,10 @@
 import * as fs from "node:fs/promises";
 import Sqlite from "libsql";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
-import type { Subject } from "@/lib/validator/storage/testing/check";
-import { sampleIdentity } from "@/lib/validator/storage/testing/samples";
 import type { DurableOptions } from "@/lib/validator/storage/durable";
 import { slotKey } from "@/lib/validator/storage/keys";
+import type { Subject } from "@/lib/validator/storage/testing/check";
+import { sampleIdentity } from "@/lib/validator/storage/testing/samples";
 
 /** @param pathFor one that does not exist, in a folder that does */
 export const sqliteSubject = (pathFor: () => string, options: DurableOptions): Subject => ({

@@ -1,9 +1,9 @@
 /** P17: on a disk that keeps what was flushed, crashes lose no acknowledged write and never mark a seat as forgetful. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import type { Reader, TableName } from "@/lib/validator/storage/engine";
 import { numberKey } from "@/lib/validator/storage/keys";
 import { readForgot } from "@/lib/validator/storage/readSet";
+import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import type { JournalFile } from "./journal";
 import { type Closable, openJournaled } from "./journaled";
 import { createPatch, type Patch } from "./patch";

@@ -1,8 +1,8 @@
 /** P17: what a journal keeps over crashes, and what it notices. */
 import { describe, expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
-import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import type { Change } from "@/lib/validator/storage/engine";
+import { createMemoryFile, type MemoryFile } from "@/lib/validator/storage/testing/files";
 import { continueJournal, type JournalFile, readJournal } from "./journal";
 
 const SECRET = 7;

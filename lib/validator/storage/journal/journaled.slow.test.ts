@@ -3,6 +3,9 @@ import "fake-indexeddb/auto";
 import { deleteDB, openDB } from "idb";
 import { afterEach, beforeEach, describe, expect, type MockInstance, test, vi } from "vitest";
 import { slotOf } from "@/lib/protocol/chain/votes";
+import type { DurableStore } from "@/lib/validator/storage/durable";
+import { slotKey } from "@/lib/validator/storage/keys";
+import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 import { createMemoryFiles } from "@/lib/validator/storage/testing/files";
 import {
   attestation,
@@ -13,9 +16,6 @@ import {
   samplePublicKey,
 } from "@/lib/validator/storage/testing/samples";
 import { flipBits } from "@/lib/validator/storage/testing/subjects";
-import type { DurableStore } from "@/lib/validator/storage/durable";
-import { slotKey } from "@/lib/validator/storage/keys";
-import { createSeat, openSeat, seatName } from "@/lib/validator/storage/seats";
 import type { JournalFiles } from "./journal";
 
 const identity = sampleIdentity("ada");
