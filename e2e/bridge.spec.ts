@@ -78,7 +78,7 @@ test(
   },
 );
 
-test("a visitor bridges ether with the forms, while a second tab also relays, and across a reload", {
+test("a visitor deposits ether and claims a withdrawal after a reload, while a second tab also acts as a relayer", {
   tag: "@long",
 }, async ({ page, network }) => {
   await startTable(page, network, "Start now with 1 seat");

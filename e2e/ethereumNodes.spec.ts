@@ -115,9 +115,9 @@ test("tabs and a gateway agree through reloads, a late join and a killed gateway
   expect(await startsOf(eve)).toEqual([0]);
 });
 
-test("a tab recovers from a crash and from a damaged store, and deletes a forgotten store", { tag: "@long" }, async ({
-  network,
-}) => {
+test("a tab recovers from an EVM worker crash and a damaged EVM store, and the Forget button deletes that store", {
+  tag: "@long",
+}, async ({ network }) => {
   await network.context.addInitScript(recordStarts);
   const [ada] = (await network.open(1, { params: EVM })) as [Actor];
   const { page } = ada;

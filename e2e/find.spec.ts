@@ -58,7 +58,7 @@ test("a user finds a transaction by its text, and a second user opens its URL as
   await elsewhere.close();
 });
 
-test("a block URL joins as an observer, an ID prefix resolves, and a tab follows another tab and gets its view", {
+test("a block URL opens an observer tab, a transaction ID prefix resolves, and a tab mirrors a peer's screen", {
   tag: "@long",
 }, async ({ network }) => {
   const room = await network.room({ seats: 2 });

@@ -46,7 +46,7 @@ test("toAgree passes for a single validator once it has a final block", async ({
 });
 
 for (const when of ["before", "after"])
-  test(`tabs keep real time if the app's clock is paused ${when} they open`, async ({ roundtable, page }) => {
+  test(`validator tabs keep real time if the app's clock is paused ${when} they open`, async ({ roundtable, page }) => {
     const pausedMs = Date.UTC(2100, 0);
     if (when === "before") await page.clock.pauseAt(pausedMs);
     const [ada, ben] = await roundtable.open(2);

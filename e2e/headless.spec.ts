@@ -83,7 +83,7 @@ test("a headless validator reports a locked folder or unknown room, and survives
   await expect.poll(() => ada.of("block").length, { timeout: READY_MS }).toBeGreaterThan(blocks + 1);
 });
 
-test("tabs and headless validators warn before they abandon pending transactions, and as the log fills", async ({
+test("tabs and headless validators warn on exit with pending transactions, and when the transaction log is nearly full", async ({
   network,
   start,
 }) => {

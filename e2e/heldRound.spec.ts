@@ -6,7 +6,7 @@ import { button, EDGE_CASES, lastFailure, notices, press, readHeldRound } from "
 
 const PHONE = { viewport: { width: 390, height: 664 }, hasTouch: true, reducedMotion: "reduce" } as const;
 
-test("a slow phone asks a peer to pause and resume, and shows the failed round with the validator ring", async ({
+test("a user on a slow phone makes a round fail by asking another validator to pause, and sees why it failed", async ({
   network,
   browser,
 }) => {

@@ -9,7 +9,7 @@ for (const [isGranted, notice] of [
   [true, "The screen stays on"],
   [false, "Keep your screen on"],
 ] as const)
-  test(`a wake lock that needs a gesture is requested at a tap: "${notice}"`, async ({ network, page }) => {
+  test(`if a screen wake lock needs a gesture, a tap requests it and shows "${notice}"`, async ({ network, page }) => {
     await page.addInitScript((isGranted) => {
       const request = async () => {
         if (!isGranted || window.event?.type !== "click") throw new DOMException("", "NotAllowedError");

@@ -6,10 +6,9 @@ import { runInPage } from "./pageProgram";
 /** More than a newcomer may ask for at once (P22). */
 const BLOCKS = 2_500;
 
-test("an observer syncing a long chain first gets the newest blocks and its lag", { tag: "@long" }, async ({
-  network,
-  baseURL,
-}) => {
+test("an observer that syncs a long chain reports how far behind it is, and gets the newest blocks first", {
+  tag: "@long",
+}, async ({ network, baseURL }) => {
   const page = await network.context.newPage();
   await page.goto(`${baseURL}/no-table-here`);
   await runInPage(page, "tools/bench/long/store.page.ts");

@@ -8,7 +8,9 @@ test("every link, anchor and image of the manual resolves", async ({ baseURL, re
   expect((await request.get("/docs/..%2Fpackage.json")).status()).toBe(404);
 });
 
-test("a rule's URL scrolls to the rule, and the dark theme prints dark text", async ({ page }) => {
+test("a protocol rule's URL scrolls to the rule, and a printout has dark text even in the dark theme", async ({
+  page,
+}) => {
   await page.emulateMedia({ colorScheme: "dark" });
   await page.goto("/docs/rules/P8");
   const heading = page.getByRole("heading", { name: "P8 Attest" });

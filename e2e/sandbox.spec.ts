@@ -110,7 +110,7 @@ for (const [signal, hidden] of [
   ["visibility", "opacity: 0"],
   ["intersection", "position: fixed; left: 200vw"],
 ])
-  test(`a scenario in a frame waits until its slide shows, in a browser that reports ${signal}`, async ({
+  test(`a scenario in a hidden iframe starts only when the iframe is shown (detected by ${signal})`, async ({
     page,
     baseURL,
   }) => {
@@ -148,7 +148,7 @@ test("an iframe whose sandbox attribute blocks scripts shows what to allow", asy
   }
 });
 
-test("another site can embed the sandbox, which hides its links to other pages, but not the replay page", async ({
+test("another site cannot embed the replay page, but can embed the sandbox, which then hides links to other pages", async ({
   page,
   baseURL,
 }) => {

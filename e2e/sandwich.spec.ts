@@ -66,9 +66,9 @@ async function expectStory(page: Page): Promise<void> {
   await expect(sealed.getByRole("definition")).toHaveText(["909 tokens", "909 tokens", "0 tokens", "0 coins"]);
 }
 
-test("the Lab's sandwich scenario shows a loss only without sealing, in two runs", { tag: "@long" }, async ({
-  network,
-}) => {
+test("in the Lab's sandwich attack scenario only the unsealed swap loses money, also on a second run", {
+  tag: "@long",
+}, async ({ network }) => {
   const ada = await network.tab(await network.room({ seats: 4, params: { sealedMax: 8 } }), "?new");
   await ada.page.getByRole("button", { name: /practice/i }).click();
   await expect
@@ -87,7 +87,7 @@ test("the sandwich scenario also passes in the sandbox", { tag: "@long" }, async
   await expectStory(page);
 });
 
-test("replaying a skipped sealed swap fails on the Ethereum chain, and only that scenario loads the EVM", {
+test("a proposer cannot replay a sealed swap that was skipped for a low fee; the sandbox loads the EVM only on demand", {
   tag: "@long",
 }, async ({ page, context }) => {
   const scripts: Promise<string>[] = [];

@@ -56,7 +56,7 @@ test("practice validators sign states, also while the tab's own validator is pau
   await expect(signers(ada).filter({ hasText: /signed$/ })).toHaveCount(4, PATIENT);
 });
 
-test("a late tab loads a snapshot, and the history on demand; a tab short of storage refuses to load", async ({
+test("a late tab syncs from a state snapshot and loads history on demand; a tab short of storage shows an error", async ({
   network,
 }) => {
   const [ada] = (await network.open(1, { params: SIGNED })) as [Actor];

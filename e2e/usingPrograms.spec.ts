@@ -17,7 +17,7 @@ const PROGRAMS = readFileSync(resolve(ROOT, "docs/reference/window-roundtable.md
     })),
   );
 
-test("the programs of docs/reference/window-roundtable.md do what the page says", async ({ network }) => {
+test("the code examples in docs/reference/window-roundtable.md work as documented", async ({ network }) => {
   const room = await network.room({ seats: 1 });
   const ada = await network.tab(room, "?new");
   await expect.poll(async () => (await ada.status()).role).toBe("validating");

@@ -9,7 +9,7 @@ import { expectToWork } from "@/e2e/package/works";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 
-test("npm i git+file:///path/of/the/checkout && npx roundtable start", async ({ context }) => {
+test("the package installs from a git URL, and npx roundtable start serves a working app", async ({ context }) => {
   const home = mkdtempSync(join(tmpdir(), "roundtable-git-"));
   const checkout = openShell(join(home, "checkout"));
   // The build is committed with the sources: making it once more would take a minute and show nothing.

@@ -23,7 +23,9 @@ async function openTable(site: TestSite, about: { readonly version?: number }) {
 }
 
 for (const { version, runOlder } of RELEASES)
-  test(`the SDK and verify of ${version} work with a table that is created without a version`, async ({ site }) => {
+  test(`the SDK and verify command of ${version} work with a table that has the default genesis version`, async ({
+    site,
+  }) => {
     const { client, receipt, atGateway } = await openTable(site, {});
     expect((await client.getHead()).header).not.toHaveProperty("version");
     expect(await runOlder("submit", [...atGateway, "--wait"], "from before\n")).toMatchObject({ code: 0 });
@@ -33,7 +35,9 @@ for (const { version, runOlder } of RELEASES)
   });
 
 for (const { version, runOlder } of releasesFrom("1.1.0"))
-  test(`the SDK, verify and validator of ${version} work with a table of version 3`, async ({ site }) => {
+  test(`the SDK, verify command and validator of ${version} work with a table of genesis version 3`, async ({
+    site,
+  }) => {
     const { room, receipt, atGateway } = await openTable(site, { version: 3 });
     expect(await runOlder("submit", [...atGateway, "--wait"], "from before\n")).toMatchObject({ code: 0 });
     const followed = await runOlder("follow", [...atGateway, "--once"]);
@@ -45,7 +49,9 @@ for (const { version, runOlder } of releasesFrom("1.1.0"))
   });
 
 for (const { version, runOlder } of releasesOf("1.0.0"))
-  test(`the SDK, verify and validator of ${version} stop at a table of version 3, and say why`, async ({ site }) => {
+  test(`the SDK, verify command and validator of ${version} refuse genesis version 3, and say why`, async ({
+    site,
+  }) => {
     const { room, receipt, atGateway } = await openTable(site, { version: 3 });
     const refused = { code: 1, said: expect.stringMatching(/version 3/) };
     expect.soft(await runOlder("submit", atGateway, "from 1.0.0\n")).toEqual(refused);

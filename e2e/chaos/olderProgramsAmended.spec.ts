@@ -45,7 +45,7 @@ async function openTable(site: TestSite, room: string, seats: readonly Headless[
 }
 
 for (const { version, runOlder } of releasesFrom("1.1.0"))
-  test(`the SDK and verify of ${version} keep working with an amended table`, async ({ site }) => {
+  test(`the SDK and verify command of ${version} keep working with an amended table`, async ({ site }) => {
     const room = await site.room({ version: 3, seats: 4, params: { sealedMax: 0 } });
     const { client, atGateway, final, amend } = await openTable(site, room, await startSeats(site, room, 4));
     const before = await final("before");
@@ -77,7 +77,9 @@ for (const { version, runOlder } of releasesFrom("1.1.0"))
   });
 
 for (const { version, runOlder } of RELEASES)
-  test(`the SDK and verify of ${version} follow a table of version 2 that removes a seat`, async ({ site }) => {
+  test(`the SDK and verify command of ${version} work after a version 2 table removes a validator`, async ({
+    site,
+  }) => {
     const room = await site.room({ seats: 5 });
     const seats = await startSeats(site, room, 5);
     const { atGateway, final } = await openTable(site, room, seats);

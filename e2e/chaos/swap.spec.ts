@@ -23,7 +23,7 @@ const SWAPS: readonly (readonly [string, Swap])[] = [
 ];
 
 for (const [where, swap] of SWAPS)
-  test(`a fingerprint replaced ${where} is reported, and peers connect only once the tampering ends`, async ({
+  test(`a WebRTC fingerprint replaced ${where} is reported, and peers connect only once the tampering ends`, async ({
     swapping,
     context,
     browser,

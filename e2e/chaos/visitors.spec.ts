@@ -49,7 +49,10 @@ test("with seven tabs, one click triggers each kind of failed round", async ({ n
   await expect(button(ada.page, /^Resume/), "an edge case resumes the paused tab").toHaveCount(0);
 });
 
-test("a class of 12 starts over on a new table after 5 leave, and 2 more join late", async ({ network, browser }) => {
+test("after 5 of 12 validators leave, the remaining 7 start a new table, and 2 late joiners get seats", async ({
+  network,
+  browser,
+}) => {
   const code = await network.room({ seats: 12, version: 3, preset: "lecture" });
   async function arrive(): Promise<Actor> {
     const context = await browser.newContext({ reducedMotion: "reduce" });

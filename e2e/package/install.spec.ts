@@ -75,11 +75,11 @@ test("the installed package serves the whole manual, and its README has no dead 
   await server.stop();
 });
 
-test("npx ./roundtable-X.tgz start", async ({ context }) => {
+test("npx starts a working app directly from the package's tarball", async ({ context }) => {
   await expectToWork(openShell(packageHome()), `npx --yes ./roundtable-${VERSION}.tgz`, context, 2);
 });
 
-test("npm i -g from a checkout's server works on the newest Node, as do the start page's commands", {
+test("on the newest Node, a globally installed package works, as do the commands shown on the start page", {
   tag: "@long",
 }, async ({ context, baseURL }) => {
   const prefix = join(packageHome(), "global");

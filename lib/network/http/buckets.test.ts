@@ -29,7 +29,7 @@ test("law: within any time t a key is given at most burst + rate × t", () => {
   );
 });
 
-test("a key's debt is repaid before its next request, and is capped at one burst", () => {
+test("an overdrawn token bucket refuses requests until it refills, and its debt is capped at one burst", () => {
   const buckets = createBuckets({ burst: 10, perSecond: 2, keysMax: 10 });
   buckets.owe("a", 14, 0);
   expect(buckets.take("a", 1, 0)).toBe(2_500);
@@ -40,7 +40,7 @@ test("a key's debt is repaid before its next request, and is capped at one burst
   expect(buckets.take("b", 10, 2_500)).toBe(0);
 });
 
-test("law: with debts, a key uses at most burst + rate × t, plus the debt of its last request", () => {
+test("law: a token bucket that may be overdrawn grants at most burst + rate × t, plus the last request's overdraft", () => {
   const asks = fc.array(fc.record({ waitMs: fc.nat(2_000), more: fc.nat(8) }), { maxLength: 60 });
   fc.assert(
     fc.property(asks, fc.integer({ min: 8, max: 20 }), fc.integer({ min: 1, max: 10 }), (list, burst, perSecond) => {

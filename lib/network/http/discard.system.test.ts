@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { discardBody } from "./body";
 
-test("draining a refused body ends after a pause of the client, but not after a stall of the server", async () => {
+test("discarding a refused request's body times out if the client pauses, but not if the server itself stalls", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const request = new IncomingMessage(new Socket());

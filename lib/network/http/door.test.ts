@@ -10,7 +10,7 @@ const FORWARDED = { "x-forwarded-host": "table.example", "x-forwarded-proto": "h
 
 /** What the server gets of a WebSocket handshake, which has no Sec-Fetch-Site, from a page at `https://table.example`. */
 const PROXIES = [
-  ["ends TLS and says nothing", { origin: "https://table.example", host: "table.example" }],
+  ["terminates TLS and adds no headers", { origin: "https://table.example", host: "table.example" }],
   ["rewrites Host", { ...HIDDEN, ...FORWARDED }],
   ["rewrites Host and Origin", { origin: "http://localhost:3000", host: "localhost:3000", ...FORWARDED }],
 ] as const;
@@ -25,7 +25,7 @@ test.each(PROXIES)("behind a proxy that %s, our page is accepted and other sites
     expect(faultOf({ ...headers, "sec-fetch-site": site })).toContain(`another site (${site})`);
 });
 
-test("if a proxy hides Host, Sec-Fetch-Site decides; without it, the error names the headers to set", () => {
+test("if a proxy hides Host, the origin check uses Sec-Fetch-Site, or else fails and names the headers to set", () => {
   expect(faultOf({ ...HIDDEN, "sec-fetch-site": "same-origin" })).toBeUndefined();
   expect(faultOf(HIDDEN)).toMatch(/keep the Host header or set X-Forwarded-Host/);
 });

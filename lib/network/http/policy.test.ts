@@ -80,7 +80,7 @@ describe("the trusted-types policy", () => {
     ["data:text/javascript,1", false],
     ["javascript:1", false],
     ["blob:null/1", false],
-  ])("a script from %s is allowed: %s", (address, allowed) => {
+  ])("allows only same-origin script URLs: %s (allowed: %s)", (address, allowed) => {
     const { name, rules } = created("http://table.example/r/ABCD2345");
     expect(name).toBe("default");
     expect(rules.createScriptURL(address)).toBe(allowed ? address : null);
@@ -97,7 +97,7 @@ describe("the trusted-types policy", () => {
     expect(created("http://table.example/").rules.createHTML(text)).toBe(allowed ? text : null);
   });
 
-  test("turns no string into code", () => {
+  test("has no createScript rule, so strings cannot be evaluated as code", () => {
     expect(created("http://table.example/").rules).not.toHaveProperty("createScript");
   });
 

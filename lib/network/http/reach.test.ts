@@ -22,7 +22,7 @@ test.each([
   ["", "0.0.0.0"],
   ["box", "0.0.0.0"],
   ["127.0.0.1", "127.0.0.1"],
-])("HOSTNAME=%s on the machine box listens on %s", (text, address) => {
+])("with HOSTNAME=%s on a machine named 'box', the server listens on %s", (text, address) => {
   expect(listenAddress(text, "box")).toBe(address);
 });
 
@@ -30,9 +30,9 @@ test("LAN addresses are listed before container addresses", () => {
   expect(lanAddresses(INTERFACES)).toEqual(["192.168.1.5", "172.17.0.1"]);
 });
 
-describe("the origins to share with other devices, for a page opened at", () => {
+describe("the origins that a page offers for inviting other devices", () => {
   test.each(["localhost:3000", "127.0.0.1:3000", "[::1]:3000", "table.localhost:3000"])(
-    "%s, are the machine's LAN addresses",
+    "are the machine's LAN addresses if the page is opened at %s",
     (host) => {
       expect(originsForOthers({ host, from: "127.0.0.1" }, "0.0.0.0", INTERFACES)).toEqual([
         "http://192.168.1.5:3000",
@@ -42,29 +42,29 @@ describe("the origins to share with other devices, for a page opened at", () => 
   );
 
   test.each(["192.168.1.5:3000", "roundtable.example", "127.0.0.1.example:3000", "no host at all", null])(
-    "%s, are null, so the page keeps its own origin",
+    "are null if the Host header is %s, so the page offers its own origin",
     (host) => expect(originsForOthers({ host, from: "127.0.0.1" }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 
   test.each(["192.168.1.9", "203.0.113.7", "localhost.example", "", null])(
-    "localhost, are not disclosed to a remote client at %s",
+    "are not disclosed to a remote client at %s that sends Host: localhost",
     (from) => expect(originsForOthers({ host: "localhost:3000", from }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 
   test.each(["::", "::0", "0:0:0:0:0:0:0:0"])(
-    "localhost, are the same as for 0.0.0.0 if the server listens on %s",
+    "are the same whether the server listens on 0.0.0.0 or on %s",
     (every) => {
       const asked = { host: "localhost:3000", from: "::1" };
       expect(originsForOthers(asked, every, INTERFACES)).toEqual(originsForOthers(asked, "0.0.0.0", INTERFACES));
     },
   );
 
-  test("localhost, are empty if the server is reachable only on loopback", () => {
+  test("are empty if the server is reachable only on loopback", () => {
     expect(originsForOthers({ host: "localhost:3000", from: "::1" }, "127.0.0.1", INTERFACES)).toEqual([]);
     expect(originsForOthers({ host: "localhost:3000", from: "::1" }, "0.0.0.0", { lo: INTERFACES.lo })).toEqual([]);
   });
 
-  test("localhost, have only the address that the server listens on", () => {
+  test("include only the address that the server listens on", () => {
     const from = "::ffff:127.0.0.1";
     expect(originsForOthers({ host: "localhost", from }, "192.168.1.5", INTERFACES)).toEqual(["http://192.168.1.5"]);
     const asked = { host: "localhost:3000", from };

@@ -78,15 +78,18 @@ describe("a request gets its response", () => {
     expect(await status).toBe("101");
   });
 
-  test.each([0, 1024 * 1024])("if a server in patient mode reads its %i bytes only after a timeout", async (bytes) => {
-    const late: RequestListener = (request, response) => {
-      request.socket.setTimeout(200);
-      setTimeout(respond, CHECKED_MS, request, response);
-    };
-    const { client, status } = await open({}, late, STUCK_MS, true);
-    client.write(headOf(bytes) + "x".repeat(bytes));
-    expect(await status).toBe("200");
-  });
+  test.each([0, 1024 * 1024])(
+    "if a server without a response deadline reads the %i-byte body only after the socket timeout",
+    async (bytes) => {
+      const late: RequestListener = (request, response) => {
+        request.socket.setTimeout(200);
+        setTimeout(respond, CHECKED_MS, request, response);
+      };
+      const { client, status } = await open({}, late, STUCK_MS, true);
+      client.write(headOf(bytes) + "x".repeat(bytes));
+      expect(await status).toBe("200");
+    },
+  );
 
   test("if the server has stalled for longer than the socket timeout", async () => {
     const { client, accepted, status } = await open({});
@@ -115,7 +118,7 @@ test("a connection that stays silent is closed without a response", async () => 
   expect(await status).toBeUndefined();
 });
 
-test("a repeated check sees the data that has arrived during a stall", async () => {
+test("after an event loop stall, repeatAfterReading runs its check only once pending socket data is read", async () => {
   const { client, accepted } = await open({});
   const seen = await new Promise((resolve) => {
     void stall(100, () => {

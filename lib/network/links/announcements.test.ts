@@ -41,7 +41,7 @@ test.each<readonly Side[]>([["offerer", "answerer"], ["offerer"], ["answerer"]])
   },
 );
 
-test("an announcement that was lost on one link is repeated on the next", async () => {
+test("if a peer's address announcement is lost, the peer sends it again after reconnecting", async () => {
   const { table, offerer, answerer } = await link((from, links) =>
     from === "offerer" && links < 2 ? LOST : undefined,
   );
@@ -52,7 +52,7 @@ test("an announcement that was lost on one link is repeated on the next", async 
 });
 
 test.each(["nobody", "ada", "ben"])(
-  "two processes link by TCP although signals are slow (%s observes)",
+  "two Node processes connect by TCP, not WebRTC, although signaling is slow (observer: %s)",
   async (observer) => {
     const table = createMemoryTable(SEED, { delayOf: () => 1_500 });
     const tabs = ["ada", "ben"].map((name) => table.open(name, name === observer ? null : name, true, true));
@@ -62,7 +62,7 @@ test.each(["nobody", "ada", "ben"])(
   },
 );
 
-test("a late answer to an announcement does not replace the link", async () => {
+test("a late reply to an address announcement is recorded, and the existing link stays up", async () => {
   const { table, offerer } = await link((from, links) => {
     if (links === 0) return LOST;
     return from === "answerer" ? 4_000 : undefined;
@@ -71,7 +71,7 @@ test("a late answer to an announcement does not replace the link", async () => {
   expect([offerer.book, story(offerer)]).toEqual([["answerer"], ["up"]]);
 });
 
-test("a peer that repeats its announcement gets no further answer", async () => {
+test("a peer that repeats its address announcement gets no further reply", async () => {
   const { table, offerer, answerer } = await link(() => undefined);
   const [announcement, before] = [offerer.sent.findLast(({ kind }) => kind === "poke"), pokesOf(answerer)];
   for (let seq = 1_000; seq < 1_100; seq++) answerer.mesh.onDialMessage({ ...(announcement as MeshDialMessage), seq });
@@ -79,7 +79,7 @@ test("a peer that repeats its announcement gets no further answer", async () => 
   expect(pokesOf(answerer)).toBe(before);
 });
 
-test("a peer that keeps reconnecting gets one announcement for each link, and only as many links as its budget allows", async () => {
+test("a peer that keeps reconnecting is rate-limited, and gets one address announcement per new link", async () => {
   const { table, offerer, answerer } = await link(() => undefined);
   const before = pokesOf(offerer);
   for (let seq = 1_000; seq < 1_600; seq++) {

@@ -21,9 +21,9 @@ describe("a dial message", () => {
     ({ from: tab.session, kind: "offer", connectionId: `${seq}`.padStart(32, "0"), seq, body }) as const;
 
   test.each([
-    [4_000, "is handled when the presence arrives", 1],
+    [4_000, "is handled once the sender is known", 1],
     [6_000, "is dropped as expired", 0],
-  ])("that is %i ms ahead of its sender's presence %s", async (aheadMs, _, heard) => {
+  ])("that arrives %i ms before its sender is known %s", async (aheadMs, _, heard) => {
     const table = createMemoryTable(15);
     const ada = table.open("ada", "ada");
     const early = { ...offer(ada, 1), from: "00".repeat(32) as Tab["session"] };
@@ -55,7 +55,7 @@ describe("a dial message", () => {
     );
   });
 
-  test("is refused if an offer or a dial request comes from the wrong side", async () => {
+  test("is refused if it is an offer from the answering peer, or a dial request from the offering peer", async () => {
     const { low, high } = await call();
     expect(low.mesh.onDialMessage(offer(high, 500))).toBe("wrong-side");
     expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "poke" })).toBe("wrong-side");

@@ -32,7 +32,7 @@ const length = fc.oneof(
   fc.integer({ min: 1, max: LANES.mesh.messageBytesMax }),
 );
 
-describe("messages through lanes", () => {
+describe("messages sent in chunks over a link's priority lanes", () => {
   test("arrive whole at any read rate, and in order on lanes that send one message at a time", () => {
     const given = fc.array(fc.record({ lane: fc.constantFrom(...LANE_NAMES), length }), { maxLength: 60 });
     const pace = fc.infiniteStream(fc.nat(3));
@@ -119,7 +119,7 @@ describe("messages through lanes", () => {
   });
 });
 
-describe("the order of frames", () => {
+describe("the scheduler of outgoing frames", () => {
   test("lets a vote overtake a sync message that is half sent", () => {
     const outbox = createOutbox();
     push(outbox, "sync", content(10 * FRAME_BYTES_MAX, 1), NOW);
@@ -136,7 +136,7 @@ describe("the order of frames", () => {
     expect(lanes).toEqual(["mesh", "control", "votes", "blocks", "sync"]);
   });
 
-  test("gives blocks three chunks for each one of sync, and starves neither", () => {
+  test("sends three chunks of block messages for each chunk of sync messages", () => {
     const outbox = createOutbox();
     for (const lane of ["sync", "blocks"] as const) push(outbox, lane, new Uint8Array(8 * NEXT_CHUNK_BYTES), NOW);
     const ids = framesOf(outbox).map(({ id }) => id);

@@ -93,7 +93,7 @@ describe("messages", () => {
   test.each([
     [true, 1],
     [false, 2],
-  ])("of one tick are bundled only if the peer supports bundles: %s", async (readsBundles, sends) => {
+  ])("sent in one tick are bundled only if the peer supports it (supported: %s)", async (readsBundles, sends) => {
     const { ada, ben } = pair();
     for (const { path, channel } of [ada, ben]) {
       path.open(readsBundles);

@@ -4,8 +4,8 @@ import type { Standing } from "./topology";
 
 const MINUTE_MS = 60_000;
 
-describe("dial budgets (P23)", () => {
-  test("are separate: 126 dials and then one a second for validators, 40 and then four a minute for observers", () => {
+describe("rate limits for dialing peers (P23)", () => {
+  test("allow a burst of 126 dials and then one a second for validators, and 40 and then four a minute for observers", () => {
     const dials = createDials();
     const made = (standing: Standing, nowMs: number): number =>
       Array.from({ length: 200 }, (_, at) => spend(dials, `${standing}${at}`, standing, nowMs)).filter(Boolean).length;

@@ -60,7 +60,7 @@ describe("signaling while the server is up", () => {
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
   });
 
-  test("the mesh gets a snapshot's validators first, because observers dial the first known peers", async () => {
+  test("a room snapshot's validators are registered before its observers, because observers dial the first known peers", async () => {
     const world = createWorld(10);
     const [ada, ben, cai] = [await open(world, "ada"), await open(world, "ben"), await open(world, "cai")];
     const learned = vi.spyOn(ada.mesh, "onPresence");

@@ -30,7 +30,7 @@ function come(table: MemoryTable, name: string, key: string | null): Tab {
 const reaches = (tab: Tab, seats: readonly Tab[]): boolean =>
   seats.every(({ session }) => [...tab.links.values()].includes(session));
 
-test("a full room of observers leaves links for a newcomer, a validator that returns, and the last observer", async () => {
+test("in a room full of observers, a newcomer, a returning validator and one last observer can still connect", async () => {
   const { table, seats } = await startedTable(31);
   const [leaver, ...staying] = seats as [Tab, ...Tab[]];
   leaver.hide();
@@ -66,15 +66,18 @@ test("other newcomers do not keep out a newcomer that a validator has vouched fo
   expect(await table.whenReady(() => reaches(eve, seats), 60_000)).toBe(true);
 });
 
-test.each([700, 3_000])("a newcomer without WebRTC that learns the seats after %i ms reaches them all", async (ms) => {
-  for (const seed of [1, 2]) {
-    const table = createMemoryTable(seed);
-    const seats = ["ada", "ben", "cai", "dee"].map((name) => table.open(name, name, false, true));
-    expect(await table.whenReady(() => isFullMesh(seats), 5_000)).toBe(true);
-    for (const seat of seats) seat.mesh.setSeats(KEYS);
-    const eve = table.open("eve", "eve", false, true);
-    await elapse(table, ms);
-    eve.mesh.setSeats(KEYS);
-    expect(await table.whenReady(() => reaches(eve, seats), 20_000), `seed ${seed}`).toBe(true);
-  }
-});
+test.each([700, 3_000])(
+  "a newcomer without WebRTC that learns the validator set after %i ms connects to every validator",
+  async (ms) => {
+    for (const seed of [1, 2]) {
+      const table = createMemoryTable(seed);
+      const seats = ["ada", "ben", "cai", "dee"].map((name) => table.open(name, name, false, true));
+      expect(await table.whenReady(() => isFullMesh(seats), 5_000)).toBe(true);
+      for (const seat of seats) seat.mesh.setSeats(KEYS);
+      const eve = table.open("eve", "eve", false, true);
+      await elapse(table, ms);
+      eve.mesh.setSeats(KEYS);
+      expect(await table.whenReady(() => reaches(eve, seats), 20_000), `seed ${seed}`).toBe(true);
+    }
+  },
+);

@@ -142,7 +142,7 @@ test("a message is not delivered if the link closes while returning credit for i
   expect([ben.ended, ben.got]).toEqual([{ code: "closed", detail: "it was gone" }, []]);
 });
 
-test("if the browser fails a connection to a silent peer, the close reason is silent", async () => {
+test("if WebRTC reports a failed connection to an unresponsive peer, the link closes with the code 'silent'", async () => {
   const stage = stageOf(8);
   let isStopped = false;
   let giveUp = (): void => undefined;

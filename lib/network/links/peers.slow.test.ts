@@ -149,7 +149,7 @@ describe("a validator", () => {
     expect(story(ben)).toEqual(["up", "shutdown"]);
   });
 
-  test("whose link fell silent gets a new one before the old one is given up", async () => {
+  test("replaces an unresponsive link with a new link before the old link times out", async () => {
     const { table, tabs } = await seated(8, 2);
     table.network.sever("ada", "ben");
     await elapse(table, 5_000);
@@ -223,7 +223,7 @@ describe("a provable fault", () => {
 });
 
 describe("observers", () => {
-  test("link with at most three validators, each serving at most eight, and reach one in two hops", async () => {
+  test("each link with at most three validators and reach a validator in two hops; a validator serves at most eight", async () => {
     const table = createMemoryTable(12);
     const seats = openSeats(table, 4);
     await elapse(table, 2_000);

@@ -4,7 +4,7 @@ import { createMemoryTable, isFullMesh } from "./testing/memoryTable";
 
 const NAMES = Array.from({ length: 10 }, (_, seat) => `seat-${seat}`);
 
-test("the processes of a large table make no WebRTC attempt, although their addresses arrive three seconds late", async () => {
+test("Node validators of a large table never try WebRTC, even if their TCP addresses arrive three seconds late", async () => {
   const table = createMemoryTable(1, { delayOf: ({ kind }) => (kind === "poke" ? 3_000 : undefined) });
   const processes = NAMES.map((name) => table.open(name, name, true, true));
   expect(await table.whenReady(() => isFullMesh(processes), 5_000)).toBe(true);

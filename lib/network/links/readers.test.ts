@@ -64,7 +64,7 @@ test("a peer that is turned away dials each validator at most every ten seconds,
   expect(await table.whenReady(() => isFullMesh([...seats, eve]), TURNED_AWAY_MS + 2_000)).toBe(true);
 });
 
-test("unlisted peers that ignore refusals, as release 1.1.0 does, get brief links, one at a time", async () => {
+test("peers that are not on the reader list and ignore refusals (as 1.1.0 does) are connected only briefly, one at a time", async () => {
   const { table, seats } = await startedTable(47);
   const older = ["eve", "fay", "gus"].map((name) => come(table, name, "observer"));
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body === "not-reader" ? 1e9 : 1) });
@@ -108,7 +108,7 @@ test("enabling the reader list disconnects unlisted peers, and revoking a key di
   expect([isFullMesh(seats), isTold(gateway)]).toEqual([true, true]);
 });
 
-test("a former validator that is unaware of its removal has links, but gets no relayed page messages", async () => {
+test("a removed validator that is unaware of its removal stays connected, but is not used to relay messages", async () => {
   const { table, seats } = await startedTable(45, { former: ["eve"] });
   const eve = come(table, "eve", "tab");
   await elapse(table, 30_000);
@@ -124,7 +124,7 @@ test("a former validator that is unaware of its removal has links, but gets no r
   expect(Math.max(...bytesIn())).toBeLessThan(30_000);
 });
 
-test("a validator with an outdated validator set dials the current validators, whose dials it refuses", async () => {
+test("with reading restricted, a validator with an outdated validator set still connects to the current validators", async () => {
   const table = createMemoryTable(46);
   const names = ["ada", "eve", "fay", "gus"];
   const [ada, ...present] = names.map((name) => table.open(name, name)) as [Tab, ...Tab[]];
@@ -136,7 +136,7 @@ test("a validator with an outdated validator set dials the current validators, w
   expect(story(ada)).toEqual(["up", "up", "up"]);
 });
 
-test("a validator that may be behind still closes an inbound link from an unlisted peer", async () => {
+test("a validator with no link to other validators still disconnects a peer that is not on the reader list", async () => {
   const table = createMemoryTable(48);
   const ada = come(table, "ada", "tab");
   come(table, "stranger", "observer");

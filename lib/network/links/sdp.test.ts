@@ -33,7 +33,7 @@ describe("an SDP description", () => {
   });
 
   test.each<[string, string, RegExp]>([
-    ["nothing", "", /does not begin like SDP/],
+    ["an empty string", "", /does not begin like SDP/],
     ["JSON", '{"sdp":"v=0"}', /does not begin like SDP/],
     ["too long", sdp([...LINES, ...Array<string>(200).fill(`a=x:${"y".repeat(100)}`)]), /want at most 16384/],
     ["with a zero byte", sdp([...LINES, "a=x:\0"]), /outside printable ASCII/],

@@ -133,7 +133,7 @@ describe("peers without a direct path", () => {
   });
 
   test.each([0, 1])(
-    "are linked again if only the socket of side %i dies, and its peer does not notice",
+    "reconnect if the relay socket of peer %i dies, and the other peer does not notice",
     async (side) => {
       const { table, tabs } = await isolated(12, 2);
       await elapse(table, 20_000);
@@ -149,7 +149,7 @@ describe("peers without a direct path", () => {
     [0, false],
     [1, false],
   ])(
-    "are linked if the socket of side %i has died before it carried a packet (WebRTC: %s)",
+    "connect even if the relay socket of peer %i dies before its first packet (both have WebRTC: %s)",
     async (side, hasWebRtc) => {
       const table = createMemoryTable(18, { delayMs: [200, 200] });
       isolate(table, SEAT_NAMES);
@@ -231,7 +231,7 @@ describe("the server relays no traffic", () => {
     expect(table.relay.opened).toBe(0);
   });
 
-  test("for a second tab of a machine whose first tab has only a relayed link", async () => {
+  test("between two tabs of one machine, even if they reach a remote peer only through the server", async () => {
     for (let seed = 1; seed <= 4; seed++) {
       const { table, tabs } = await isolated(seed, 2);
       const [ada] = tabs;
@@ -268,7 +268,7 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
 });
 
 test.each([false, true])(
-  "a peer that corrupts the packets that it relays is avoided (processes: %s)",
+  "two peers switch to the server's relay if a relaying peer corrupts their packets (Node processes: %s)",
   async (hasWires) => {
     const table = createMemoryTable(17);
     isolate(table, ["ada", "ben"]);

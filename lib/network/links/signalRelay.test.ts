@@ -59,18 +59,21 @@ describe("a relayed signal", () => {
     expect(carry(links, ADA, CAI)).toEqual({ readers: [CAI], carried: 2 });
   });
 
-  test.each([EVE, null])("to %s is forwarded once, also if a copy without hops left arrives first", (to) => {
-    const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
-    const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
-    const ben = createSignalRelay(BEN);
-    const handled = [
-      receive(ben, CAI, detour.bytes, [EVE], 0),
-      receive(ben, ADA, direct.bytes, [EVE], 0),
-      receive(ben, ADA, direct.bytes, [EVE], 0),
-    ];
-    expect(handled.map(({ forward }) => forward.map((each) => each.to))).toEqual([[], [EVE], []]);
-    expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
-  });
+  test.each([EVE, null])(
+    "is forwarded once, even if a copy at its hop limit arrives first (recipient, or null for all: %s)",
+    (to) => {
+      const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
+      const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
+      const ben = createSignalRelay(BEN);
+      const handled = [
+        receive(ben, CAI, detour.bytes, [EVE], 0),
+        receive(ben, ADA, direct.bytes, [EVE], 0),
+        receive(ben, ADA, direct.bytes, [EVE], 0),
+      ];
+      expect(handled.map(({ forward }) => forward.map((each) => each.to))).toEqual([[], [EVE], []]);
+      expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
+    },
+  );
 
   test("is sent directly if the recipient is a linked peer", () => {
     expect(
@@ -99,7 +102,7 @@ describe("a relayed signal", () => {
     expect(carried).toBe(6);
   });
 
-  test("ends after two hops", () => {
+  test("travels at most two hops", () => {
     const line = [
       [ADA, BEN],
       [BEN, CAI],

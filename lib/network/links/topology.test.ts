@@ -153,7 +153,7 @@ describe("an observer", () => {
   });
 });
 
-describe("an observer with linksWithAll", () => {
+describe("an observer that is configured to link with all validators", () => {
   const members = current(roster(7, 5));
   const self = { ...observer(8), linksWithAll: true };
 
@@ -163,7 +163,7 @@ describe("an observer with linksWithAll", () => {
     expect(sessions(targets).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));
   });
 
-  test("reaches another observer if all validators are full, even while its dials to them overlap", () => {
+  test("falls back to another observer if no validator answers, even while dials to validators are pending", () => {
     const crowd = current(roster(64, 5));
     const isUp = (session: SessionId): boolean => session > id(64) && dials.includes(session);
     const failed: SessionId[] = [];

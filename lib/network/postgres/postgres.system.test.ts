@@ -122,7 +122,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
       expect(await outcome(query), query).toContain(expected);
   });
 
-  test("that is empty gets its schema from processes that start together, and again after it was emptied", async () => {
+  test("that is empty gets its schema when four clients start at once, and again after the schema is dropped", async () => {
     const url = urlAt(server.port, await newDatabase(server));
     const all = await Promise.all(Array.from({ length: 4 }, () => open(url)));
     await runSql(url, "drop table notes");
@@ -168,7 +168,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     expect(await writes(postgres)).toBe("written");
   });
 
-  test("that is read-only answers reads, and takes writes as soon as new sessions may write", async () => {
+  test("that is read-only serves reads, and writes succeed again once it is writable", async () => {
     const name = await newDatabase(server);
     const url = urlAt(server.port, name);
     const [postgres, strict] = [await open(url), await open(`${url}?target_session_attrs=read-write`)];

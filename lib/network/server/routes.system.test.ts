@@ -94,7 +94,7 @@ const nested = (depth: number, open: string, close: string) => open.repeat(depth
 
 /** Bodies that nobody means well with. */
 const CORPUS: readonly (readonly [string, string | Uint8Array])[] = [
-  ["nothing", ""],
+  ["an empty body", ""],
   ["no JSON", "{"],
   ["null", "null"],
   ["a number", "1"],
@@ -102,19 +102,19 @@ const CORPUS: readonly (readonly [string, string | Uint8Array])[] = [
   ["a list", "[]"],
   ["deep lists", nested(30_000, "[", "]")],
   ["deep objects", nested(10_000, '{"a":', "}").replace(":}", ":1}")],
-  ["deep messages", `{"stream":"${streamId(1)}","messages":${nested(20_000, "[", "]")}}`],
+  ["deeply nested messages", `{"stream":"${streamId(1)}","messages":${nested(20_000, "[", "]")}}`],
   ["a huge number", '{"seats":1e999,"stream":1e999,"presence":1e999,"messages":1e999}'],
   ["a long number", `{"seats":${"9".repeat(5_000)}}`],
-  ["a prototype", '{"__proto__":{"seats":1},"stream":1}'],
-  ["a constructor", '{"constructor":{"prototype":{"x":1}}}'],
+  ["a __proto__ key", '{"__proto__":{"seats":1},"stream":1}'],
+  ["a constructor key", '{"constructor":{"prototype":{"x":1}}}'],
   ["wrong types", '{"seats":"4","name":[],"stream":{},"presence":[],"messages":{"length":1}}'],
   ["a lone surrogate", '{"name":"\\ud800"}'],
   ["invalid UTF-8", new Uint8Array([0x7b, 0x22, 0xff, 0xfe, 0x22, 0x3a, 0x31, 0x7d])],
   ["an overlong UTF-8 spelling", new Uint8Array([0x22, 0xc0, 0xaf, 0x22])],
   ["a byte-order mark alone", new Uint8Array([0xef, 0xbb, 0xbf])],
-  ["zero bytes", new Uint8Array(100)],
+  ["a body of NUL bytes", new Uint8Array(100)],
   ["many fields", JSON.stringify(Object.fromEntries(Array.from({ length: 4_000 }, (_, i) => [`f${i}`, i])))],
-  ["a message of no kind", `{"stream":"${streamId(1)}","messages":[{"type":"toString"}]}`],
+  ["a message of an unknown type", `{"stream":"${streamId(1)}","messages":[{"type":"toString"}]}`],
 ];
 
 describe.each<Endpoint>(["rooms", "join", "signal"])("POST %s", (endpoint) => {

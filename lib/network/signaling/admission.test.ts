@@ -23,7 +23,7 @@ describe("a table by invitation", () => {
     ]);
   });
 
-  test("seats an admitted key when it arrives or returns, but not a joiner that only renews its presence", () => {
+  test("gives an admitted validator its seat when it returns, and no seat to a joiner that was not admitted", () => {
     const inputs = [admit(1), come(1), leave(1), come(2), come(2, { seq: 1 }), come(1, { seq: 1 })];
     expect(played(invited, inputs).room.seats).toEqual([seatKeyOf(1)]);
   });

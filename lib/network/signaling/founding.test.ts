@@ -9,9 +9,12 @@ test.each([
   [3, undefined],
   [4, 256],
   [6, 256],
-])("a lobby of seven that starts with %i seats drafts a valid genesis with sealedMax %s", (seats, sealedMax) => {
-  const arrivals = Array.from({ length: seats }, (_, at) => come(at + 1));
-  const { genesis } = draftOf(played(room({ params, seatsMax: 7 }), [...arrivals, begin]).room);
-  expect(genesis.params.sealedMax).toBe(sealedMax);
-  expect(paramsFault(genesis.params, seats)).toBeUndefined();
-});
+])(
+  "a table for seven that starts with %i validators gets a valid genesis whose sealed-transaction limit is %s",
+  (seats, sealedMax) => {
+    const arrivals = Array.from({ length: seats }, (_, at) => come(at + 1));
+    const { genesis } = draftOf(played(room({ params, seatsMax: 7 }), [...arrivals, begin]).room);
+    expect(genesis.params.sealedMax).toBe(sealedMax);
+    expect(paramsFault(genesis.params, seats)).toBeUndefined();
+  },
+);

@@ -23,25 +23,25 @@ const seatsOf = (words: Readonly<Record<string, string | null>>): readonly SeatL
     links: links === null ? null : (links.split("") as PublicKey[]),
   }));
 
-describe("P25: whether a quorum of validators is linked", () => {
+describe("P25: the check that a quorum of validators is connected", () => {
   test.each<[boolean, string, Record<string, string | null>]>([
     [true, "a single validator", { a: "" }],
-    [false, "two without a link", { a: "", b: "" }],
-    [true, "two with a link", { a: "b", b: "a" }],
-    [false, "two with a link that only one reports", { a: "b", b: "" }],
-    [true, "three of four", { a: "bc", b: "ac", c: "ab", d: "" }],
-    [true, "four of whom two cannot reach each other", { a: "bcd", b: "acd", c: "ab", d: "ab" }],
-    [false, "four in two pairs", { a: "b", b: "a", c: "d", d: "c" }],
-    [false, "four in a star", { a: "bcd", b: "a", c: "a", d: "a" }],
+    [false, "two validators without a link", { a: "", b: "" }],
+    [true, "two linked validators", { a: "b", b: "a" }],
+    [false, "two validators whose link only one of them reports", { a: "b", b: "" }],
+    [true, "three linked validators of four", { a: "bc", b: "ac", c: "ab", d: "" }],
+    [true, "four validators with one missing link", { a: "bcd", b: "acd", c: "ab", d: "ab" }],
+    [false, "four validators in two pairs", { a: "b", b: "a", c: "d", d: "c" }],
+    [false, "four validators in a star", { a: "bcd", b: "a", c: "a", d: "a" }],
     [
       false,
-      "seven, partitioned into four and three",
+      "seven validators, partitioned into four and three",
       { a: "bcd", b: "acd", c: "abd", d: "abc", e: "fg", f: "eg", g: "ef" },
     ],
-    [true, "four that never report", { a: null, b: null, c: null, d: null }],
-    [true, "three that never report beside one without a link", { a: null, b: null, c: null, d: "" }],
-    [false, "one that never reports beside three without a link", { a: null, b: "", c: "", d: "" }],
-  ])("%s: %s", (isLinked, _what, words) => expect(isQuorumLinked(seatsOf(words))).toBe(isLinked));
+    [true, "four validators that never report links", { a: null, b: null, c: null, d: null }],
+    [true, "three non-reporting validators and one without links", { a: null, b: null, c: null, d: "" }],
+    [false, "one non-reporting validator and three without links", { a: null, b: "", c: "", d: "" }],
+  ])("returns %s for %s", (isLinked, _what, words) => expect(isQuorumLinked(seatsOf(words))).toBe(isLinked));
 
   test("missing links are listed as pairs of seats", () =>
     expect(unlinkedPairs(seatsOf({ a: "bc", b: "a", c: "a", d: null }))).toEqual([

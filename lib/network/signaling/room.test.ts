@@ -98,7 +98,7 @@ describe("before the table starts", () => {
     expect(events).toMatchObject([{ type: "left", session: sessionOf(2), reason: "expired" }]);
   });
 
-  test("a presence that names a network is refused", () => {
+  test("a joiner that claims a network ID is refused with wrong-network", () => {
     expect(refusal(room(), come(1, { networkId: draftOf(founding).networkId }))).toBe("wrong-network");
   });
 
@@ -113,7 +113,7 @@ describe("before the table starts", () => {
   });
 });
 
-describe("P25: founding", () => {
+describe("P25: drafting and signing the genesis", () => {
   test("the draft is made at once when all seats are taken, with the keys in seat order", () => {
     const { draft } = snapshotOf(founding, START_MS) ?? {};
     expect(draft).toMatchObject({ attempt: 0, deadlineMs: START_MS + FOUNDING_MS });
@@ -172,13 +172,13 @@ describe("P25: founding", () => {
     expect(played(freed, [come(2, { seq: 1 })]).room.seats).toEqual(keys(2));
   });
 
-  test("a presence lost while founding frees the seat at once", () => {
+  test("a validator that leaves before signing loses its seat at once", () => {
     const { room: next, events } = played(founding, [agree(1, draftOf(founding)), leave(2)]);
     expect(types(events)).toEqual(["acknowledged", "left", "freed"]);
     expect(next).toMatchObject({ phase: { type: "open" }, attempt: 1, seats: keys(1, 3) });
   });
 
-  test("a seat that reloads while founding keeps its seat, and its acknowledgement", () => {
+  test("a validator that reloads keeps its seat, and its signature still counts", () => {
     const reloaded = come(2, { session: sessionOf(2, 1), issuedAtMs: START_MS + 1 });
     const next = played(founding, [agree(2, draftOf(founding)), reloaded]).room;
     expect(next.phase).toMatchObject({ type: "sealing", draft: { attempt: 0 } });
@@ -210,11 +210,14 @@ describe("P25: founding", () => {
     [1, "fair", null],
     [1, "whitepaper", "too-few-seats"],
     [2, "whitepaper", null],
-  ] as const)("with %i seats taken and %s delegation a start gives %s", (seats, delegation, code) => {
-    const people = Array.from({ length: seats }, (_, who) => come(who));
-    const lobby = played(room({ params: { ...PRESETS.live, delegation } }), people).room;
-    expect(refusal(lobby, begin)).toBe(code);
-  });
+  ] as const)(
+    "starting early needs enough validators (%i present, delegation '%s', error: %s)",
+    (seats, delegation, code) => {
+      const people = Array.from({ length: seats }, (_, who) => come(who));
+      const lobby = played(room({ params: { ...PRESETS.live, delegation } }), people).room;
+      expect(refusal(lobby, begin)).toBe(code);
+    },
+  );
 
   test("the room accepts the signed genesis of one of its earlier drafts", () => {
     const first = draftOf(founding);
@@ -274,7 +277,7 @@ describe("after the table has started", () => {
     expect(times).toEqual([START_MS, 1, 2, 3, 4, 5, 6, 99]);
   });
 
-  test("a start is refused", () => {
+  test("another request to start is refused", () => {
     expect(refusal(started, begin)).toBe("room-sealed");
   });
 

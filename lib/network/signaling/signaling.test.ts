@@ -37,7 +37,7 @@ beforeEach(() => {
 const { types, problems, messages, hello } = talkWith(() => here);
 const seats = [...emptyRoom().seats];
 
-describe("joining", () => {
+describe("a client's request to join a room", () => {
   test("returns the room, without the members whose presence fails verification", async () => {
     room = emptyRoom([adas, bens, { ...bens, name: "Mallory" }]);
     const joined = await here.client.join(adas);
@@ -47,7 +47,7 @@ describe("joining", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("P25: emits the open draft and each valid signed genesis as events", async () => {
+  test("P25: emits the room's genesis draft and each valid signed genesis as events", async () => {
     const { record, networkId } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 1, genesis: record.genesis, deadlineMs: 15_000 };
     room = { ...emptyRoom(), draft, records: [record, { ...record, attempt: 1 }] };
@@ -90,7 +90,7 @@ describe("joining", () => {
     expect(here.joins).toHaveLength(slow + 1);
   });
 
-  test("is tried at once when the stream comes up", async () => {
+  test("is retried at once when the event stream connects", async () => {
     here.responses.join = unreachable;
     await here.client.join(adas);
     await here.pass(20_000);
@@ -120,13 +120,13 @@ describe("joining", () => {
   });
 });
 
-describe("server events", () => {
+describe("events from the server", () => {
   beforeEach(async () => {
     await here.client.join(adas);
     here.told.length = 0;
   });
 
-  test("are applied in order, starting after the revision of the join response", async () => {
+  test("the client applies events in order, and skips those that the join response already covers", async () => {
     const late = await ben.presence(ROOM, { seq: 1 });
     await here.event({ type: "presence", room: ROOM, revision: 3, presence: bens, seats });
     expect(types()).toEqual([]);
@@ -136,14 +136,14 @@ describe("server events", () => {
     expect(here.told[0]).toEqual({ type: "presence", presence: late, path: "server" });
   });
 
-  test("are emitted for a peer that joins, leaves and rejoins", async () => {
+  test("the client notifies its listeners when a peer joins, leaves and rejoins", async () => {
     await here.event({ type: "presence", room: ROOM, revision: 4, presence: bens, seats });
     await here.event({ type: "left", room: ROOM, revision: 5, session: ben.session, reason: "expired", seats });
     await here.event({ type: "presence", room: ROOM, revision: 6, presence: bens, seats });
     expect(types()).toEqual(["presence", "seats", "left", "seats", "presence", "seats"]);
   });
 
-  test("that fail verification are dropped, and reported as problems of the server", async () => {
+  test("the client drops a forged or malformed event, and reports the server as its source", async () => {
     const dialMessage = await ben.dialMessage(ada.session, ROOM);
     await here.event({ type: "envelope", room: ROOM, envelope: { ...dialMessage, body: "v=1" } });
     await here.event({ type: "presence", room: ROOM, revision: 4, presence: { ...bens, name: "Mallory" }, seats });
@@ -155,7 +155,7 @@ describe("server events", () => {
     ]);
   });
 
-  test("deliver only the dial messages for this session and room", async () => {
+  test("the client delivers only the dial messages for its own session and room", async () => {
     const mine = await ben.dialMessage(ada.session, ROOM);
     for (const dialMessage of [
       mine,
@@ -166,7 +166,7 @@ describe("server events", () => {
     expect(here.told).toEqual([{ type: "envelope", envelope: mine, path: "server" }]);
   });
 
-  test("P25: with a signed genesis are emitted only if the genesis verifies and is for this room", async () => {
+  test("P25: the client accepts a signed genesis only if its signatures verify and it is for this room", async () => {
     const params = { params: PRESETS.live, genesisTimeMs: 7 };
     const { record, networkId } = await foundTable(ROOM, params, [ada, ben]);
     const other = await foundTable("ZZZZ9999", params, [ada, ben]);
@@ -180,7 +180,7 @@ describe("server events", () => {
     expect(here.told.at(-1)).toEqual({ type: "sealed", network: { record, networkId }, path: "server" });
   });
 
-  test("P25: for a draft, an acknowledgement and a freed seat are emitted unchanged", async () => {
+  test("P25: the client passes on a genesis draft, a validator's signature and a freed seat unchanged", async () => {
     const { record } = await foundTable(ROOM, { params: PRESETS.live, genesisTimeMs: 7 }, [ada, ben]);
     const draft = { attempt: 0, genesis: record.genesis, deadlineMs: 15_000 };
     const { signature } = await ada.acknowledge(draft);
@@ -195,13 +195,13 @@ describe("server events", () => {
     ]);
   });
 
-  test("that were missed are replaced by a snapshot", async () => {
+  test("the client applies a room snapshot, and skips the events that the snapshot covers", async () => {
     await here.event({ type: "snapshot", snapshot: emptyRoom([adas, bens], 9) });
     await here.event({ type: "presence", room: ROOM, revision: 9, presence: bens, seats });
     expect(here.told).toMatchObject([{ type: "snapshot", room: { members: [adas, bens] } }]);
   });
 
-  test("still reach the other listeners if one listener throws, and the error is rethrown", async () => {
+  test("if one listener throws, the other listeners still get the event, and the error is rethrown", async () => {
     const said: unknown[] = [];
     vi.stubGlobal("queueMicrotask", (run: () => void) => {
       try {
@@ -223,7 +223,7 @@ describe("server events", () => {
     expect(said).toEqual(after.map(() => mistake));
   });
 
-  test("of another room are ignored", async () => {
+  test("the client ignores the events of another room", async () => {
     await here.event({ type: "presence", room: "ZZZZ9999", revision: 4, presence: bens, seats });
     await here.event({ type: "snapshot", snapshot: { ...emptyRoom([], 9), code: "ZZZZ9999" } });
     expect(here.told).toEqual([]);
@@ -255,7 +255,7 @@ describe("if the join response races with the event stream", () => {
   });
 });
 
-describe("leaving", () => {
+describe("leaving a room", () => {
   test("sends a leave message to the server and the worker, and emits no further event", async () => {
     await here.client.join(adas);
     const told = here.told.length;
@@ -283,10 +283,10 @@ describe("leaving", () => {
   });
 });
 
-describe("starting", () => {
+describe("a client's request to start the table", () => {
   const starter = "ab".repeat(16);
 
-  test("returns the server's result", async () => {
+  test("returns success, the server's refusal, or the error 'unreachable'", async () => {
     await here.client.join(adas);
     expect(await here.client.start(starter)).toEqual({ ok: true, value: undefined });
     expect(messages()).toEqual([{ type: "start", starter }]);

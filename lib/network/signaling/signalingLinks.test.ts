@@ -36,10 +36,10 @@ const reports = (): readonly (readonly PublicKey[])[] =>
 const told = (): readonly number[] =>
   here.told.flatMap((event) => (event.type === "linkage" ? [event.linkage.unlinked.length] : []));
 
-describe("a client that reports its links", () => {
+describe("a client that reports its peer links to the server", () => {
   beforeEach(() => here.client.reportLinks([]));
 
-  test("sets a header on joining, and reports at once when its links let the table start", async () => {
+  test("says so in a header when it joins, and reports at once a link that lets the table start", async () => {
     room = { ...room, seatsMax: 2 };
     await enter();
     expect(here.headers.map((headers) => headers.get(REPORTS_LINKS_HEADER))).toEqual(["1", null]);
@@ -59,7 +59,7 @@ describe("a client that reports its links", () => {
     expect(reports()).toEqual([[], [ben.seatKey, eve]]);
   });
 
-  test("learns of missing links within 15 s, and at once when no link is missing", async () => {
+  test("polls the server while validators lack links to each other, and stops once all are linked", async () => {
     room = { ...room, seatsMax: 2 };
     await enter();
     expect(told()).toEqual([0]);

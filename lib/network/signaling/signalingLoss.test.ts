@@ -239,7 +239,7 @@ describe("tabs of one browser", () => {
     expect(types().filter((type) => type !== "problem")).toEqual([]);
   });
 
-  test("count as left when the shared worker reports it, not when the server does", async () => {
+  test("treat a sibling tab as gone when the shared worker says so, not when the server does", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
@@ -252,7 +252,7 @@ describe("tabs of one browser", () => {
     expect(messages().at(-1)?.type).toBe("envelope");
   });
 
-  test("count as left when the shared worker reports it, even after a server snapshot without them", async () => {
+  test("treat a sibling tab as gone when the shared worker says so, even after a server snapshot without that tab", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });
@@ -261,7 +261,7 @@ describe("tabs of one browser", () => {
     expect(here.told.at(-1)).toEqual({ type: "left", session: ben.session, reason: "left", path: "local" });
   });
 
-  test("whose worker restarted count as left when the server reports it, unless they announce again", async () => {
+  test("trust the server that a sibling tab is gone, unless that tab has announced itself since the worker restarted", async () => {
     here.responses.join = () => joinedResponse(emptyRoom());
     await hello();
     await local({ type: "presence", room: ROOM, presence: bens });

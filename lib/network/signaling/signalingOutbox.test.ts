@@ -235,7 +235,7 @@ describe("a message that is refused", () => {
     expect(numbers().at(-1)).toEqual([0, 1]);
   });
 
-  test("because its whole request is refused is reported with the request's error", async () => {
+  test("as part of a refused request is reported with that request's error", async () => {
     answer = () => err(no("malformed"));
     outbox.push(leave(0));
     await settled();

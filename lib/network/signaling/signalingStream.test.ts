@@ -74,7 +74,7 @@ const open = (given: StreamPlatform): StreamPort => createOpenStream(given)(abou
 const enter = (name: string | null): ToStream => ({ type: "enter", ...about, lock: name });
 
 describe("the shared worker", () => {
-  test("gets the enter message first, then the messages queued meanwhile", async () => {
+  test("gets a tab's 'enter' message first, then the messages that the tab queued while waiting for its Web Lock", async () => {
     const opened = open(platform({ locks }));
     opened.post({ type: "sealed", record: "00" });
     expect(shared).toEqual([]);
@@ -98,7 +98,7 @@ describe("the shared worker", () => {
     expect(beats).toEqual([]);
   });
 
-  test("gets an enter message without a lock if the lock request is refused", async () => {
+  test("still gets a tab's 'enter' message if the browser refuses the tab a Web Lock", async () => {
     open(platform({ locks }));
     lock?.refuse();
     await new Promise((resolve) => setImmediate(resolve));
@@ -178,7 +178,7 @@ describe("a worker that dies", () => {
     expect(heard).toHaveLength(3);
   });
 
-  test("right after its first response is still replaced by a shared worker", async () => {
+  test("is replaced by a shared worker, not a dedicated one, even if it died right after its first response", async () => {
     await lock?.grant();
     waits.find(({ delayMs }) => delayMs === 3_000)?.callback();
     expect(own).toEqual([]);
@@ -193,7 +193,7 @@ describe("a worker that dies", () => {
     expect(own[0]?.said).toHaveLength(3);
   });
 
-  test("repeatedly is restarted with backoff, which a server event resets", async () => {
+  test("is restarted after a delay that doubles each time, until an event from the server resets the delay", async () => {
     const pauses: number[] = [];
     for (let died = 0; died < 6; died++) {
       await lock?.grant();
@@ -251,7 +251,7 @@ test("closing a stream aborts its wait for the worker's lock", async () => {
   expect([heard, shared.length]).toEqual([[], 1]);
 });
 
-describe("closing", () => {
+describe("closing a tab's signaling stream", () => {
   test("sends leave, releases the lock and delivers no further message", async () => {
     const opened = open(platform({ locks }));
     const held = lock?.grant();
@@ -263,13 +263,13 @@ describe("closing", () => {
     await held;
   });
 
-  test("before the lock was granted opens nothing", async () => {
+  test("starts no worker if the pending Web Lock is granted afterwards", async () => {
     open(platform({ locks })).close();
     await lock?.grant();
     expect([shared, own]).toEqual([[], []]);
   });
 
-  test("before the lock was refused opens nothing, and starts no timer", async () => {
+  test("starts no worker and no timer if the pending Web Lock is refused afterwards", async () => {
     open(platform({ locks })).close();
     lock?.refuse();
     await new Promise((resolve) => setImmediate(resolve));

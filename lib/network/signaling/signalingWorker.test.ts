@@ -129,8 +129,8 @@ describe("the worker's single server connection", () => {
   });
 });
 
-describe("sessions", () => {
-  test("of a crashed tab are detected by its released lock, and reported to the server", async () => {
+describe("the shared worker", () => {
+  test("detects a crashed tab by its released Web Lock, and tells the server and the other tabs", async () => {
     const [, ben] = [realm.enter("ada"), realm.enter("ben")];
     realm.locks.get("lock/ada")?.();
     await realm.pass(0);
@@ -138,7 +138,7 @@ describe("sessions", () => {
     expect(realm.posts.map(({ body }) => body.messages)).toEqual([[{ type: "leave", session: "ada" }]]);
   });
 
-  test("that left explicitly are not reported to the server as crashed", async () => {
+  test("does not report a tab that left explicitly to the server as crashed", async () => {
     const ada = realm.enter("ada");
     realm.enter("ben");
     ada.say({ type: "leave" });
@@ -149,7 +149,7 @@ describe("sessions", () => {
     expect(again.heard.at(-1)).toMatchObject({ event: { type: "left", session: "ben" } });
   });
 
-  test("of a tab without a lock expire after three minutes without a heartbeat", async () => {
+  test("drops a tab without a Web Lock after three minutes without a heartbeat", async () => {
     const [ada, ben] = [realm.enter("ada", "ROOM0001", null), realm.enter("ben")];
     expect(realm.locks.has("lock/ada")).toBe(false);
     await realm.pass(120_000);
@@ -161,7 +161,7 @@ describe("sessions", () => {
   });
 });
 
-describe("a tab without a lock", () => {
+describe("a tab without a Web Lock", () => {
   test("gets a response to its heartbeat, which shows that the worker is alive", () => {
     const ada = realm.enter("ada", "ROOM0001", null);
     ada.say({ type: "alive" });
@@ -193,7 +193,7 @@ describe("a tab without a lock", () => {
     expect(realm.posts.at(-1)?.body).toMatchObject({ rooms: [{ sessions: ["ben", "ada"] }] });
   });
 
-  test("that has expired as the only tab reopens the connection with its next heartbeat", async () => {
+  test("that timed out as the worker's only tab reopens the server connection with its next heartbeat", async () => {
     const ada = realm.enter("ada", "ROOM0001", null);
     await realm.pass(210_000);
     expect(realm.source().closed).toBe(true);
@@ -203,8 +203,8 @@ describe("a tab without a lock", () => {
 
   test.each<[string, (ada: RealmTab) => void]>([
     ["has left", (ada) => ada.say({ type: "leave" })],
-    ["has another port now", () => void realm.enter("ada", "ROOM0001", null)],
-  ])("is not readmitted if it %s", async (_what, happens) => {
+    ["has since reconnected on another MessagePort", () => void realm.enter("ada", "ROOM0001", null)],
+  ])("that has timed out is not readmitted by a heartbeat if it %s", async (_what, happens) => {
     const ada = realm.enter("ada", "ROOM0001", null);
     await realm.pass(210_000);
     happens(ada);
@@ -214,7 +214,7 @@ describe("a tab without a lock", () => {
   });
 });
 
-describe("the worker's own lock", () => {
+describe("the worker's own Web Lock", () => {
   const own = () => [...realm.locks].find(([name]) => name.startsWith("roundtable/stream/"));
   const locks = ({ heard }: RealmTab) => heard.flatMap((message) => (message.type === "lock" ? [message.lock] : []));
 
@@ -300,7 +300,7 @@ describe("an event stream that a proxy buffers", () => {
     ]);
   });
 
-  test("gets one more try after a quiet poll, in case the server was only slow", async () => {
+  test("is retried once after a poll without events, in case the server was only slow", async () => {
     const ada = await polling();
     const endQuietly = async () => {
       await realm.pass(15_000);
@@ -316,7 +316,7 @@ describe("an event stream that a proxy buffers", () => {
     expect([await endQuietly(), isOffline(ada)]).toEqual(["&after=b1&poll=next", false]);
   });
 
-  test("is polled more slowly while each poll reaches another server", async () => {
+  test("is polled after a delay if the last poll reached a different server", async () => {
     await polling();
     realm.receive(HELLO, "c1");
     realm.source().onerror();

@@ -4,7 +4,7 @@ import { shareUntilFailure } from "./sharedServer";
 const calls: string[] = [];
 afterAll(() => expect(calls.at(-1)).toBe("stop"));
 
-describe("a shared server", () => {
+describe("a server that several tests share", () => {
   shareUntilFailure(
     async () => calls.push("start"),
     () => calls.push("stop"),
@@ -12,11 +12,11 @@ describe("a shared server", () => {
 
   test("starts before the first test", () => expect(calls).toEqual(["start"]));
 
-  test.fails("stays while tests pass, and is replaced for a retry", { retry: 1 }, () => {
+  test.fails("is kept after a passing test, and restarted before a failed test is retried", { retry: 1 }, () => {
     calls.push("attempt");
     expect.unreachable();
   });
 
-  test("is replaced after the last attempt too", () =>
+  test("is also restarted after a test's last failed attempt", () =>
     expect(calls).toEqual(["start", "attempt", "stop", "start", "attempt", "stop", "start"]));
 });

@@ -101,7 +101,7 @@ test.each([
   ["one byte over the limit", String(BODY_BYTES_MAX + 1), "body-too-large"],
   ["no number", "many", "body-too-large"],
   ["two numbers", "1, 2", "body-too-large"],
-])("a Content-Length that is %s: %j → %s", (_what, contentLength, expected) => {
+])("the body size check of a Content-Length that is %s (%j) returns %s", (_what, contentLength, expected) => {
   const asked = gate({ url: "/", address: "203.0.113.7", contentLength });
   expect(asked.ok ? asked.value : asked.error.code).toBe(expected);
 });

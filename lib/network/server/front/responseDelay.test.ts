@@ -33,7 +33,7 @@ test("delayed responses to one address are sent in order, at a fixed interval", 
   expect(answered).toHaveLength(200);
 });
 
-test("an address's backlog delays neither another address nor its own requests after it has drained", () => {
+test("one address's backlog of responses delays no other address, and adds no delay once it has drained", () => {
   for (let i = 0; i < 400; i++) hold("a", `a${i}`);
   hold("b", "b1");
   vi.advanceTimersByTime(PACE.leastMs);

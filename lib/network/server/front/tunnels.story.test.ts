@@ -53,7 +53,7 @@ const REWRITES: readonly NonNullable<TunnelOptions["rewrites"]>[] = [[], ["host"
 
 describe.each([false, true])("with trustsProxy %s", (trustsProxy) => {
   test.each(REWRITES.map((rewrites) => ({ rewrites })))(
-    "behind a tunnel that rewrites $rewrites, links are public, other sites are refused, and the LAN stays hidden",
+    "behind a tunnel that rewrites $rewrites, URLs use the public host, other sites are refused, and no LAN address leaks",
     async ({ rewrites }) => {
       const { local, tunnel, code } = await serve(trustsProxy, { rewrites });
       expect(await post(`${tunnel}/api/rooms`, OWN_PAGE)).toMatchObject({

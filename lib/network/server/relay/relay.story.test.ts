@@ -141,15 +141,18 @@ test.each([
     "too-many-frames",
     (socket: WebSocket) => Array.from({ length: 40 }, () => socket.send(Buffer.of(), { fin: false })),
   ],
-] as const)("closes only the sender's socket, and says why: %s", async (closing, misbehave) => {
-  const relay = await startRelay();
-  const code = await relay.room();
-  const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
-  misbehave(eve.socket);
-  expect(await eve.closed).toEqual(CLOSINGS[closing]);
-  ada.send(ben, "hello");
-  await until(() => expect(ben.got).toHaveLength(1));
-});
+] as const)(
+  "the relay closes only the socket of a misbehaving sender, with the reason '%s'",
+  async (closing, misbehave) => {
+    const relay = await startRelay();
+    const code = await relay.room();
+    const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
+    misbehave(eve.socket);
+    expect(await eve.closed).toEqual(CLOSINGS[closing]);
+    ada.send(ben, "hello");
+    await until(() => expect(ben.got).toHaveLength(1));
+  },
+);
 
 test("a session's socket ends when a newer one opens, when the session leaves, and when the server stops", async () => {
   const relay = await startRelay();
@@ -274,24 +277,27 @@ test("a receiver that never reads blocks its sender only briefly, and only their
   expect(relay.counts.queuedBytes).toBeLessThan(RELAY_LIMITS.queueBytesMax + 32 * 1024);
 });
 
-test.each(["receiverBytesMax", "totalBytesMax"])("at %s, the longest queue is dropped first", async (limit) => {
-  const bytesMax = 256 * 1024;
-  const relay = await startRelay({ ...IMPATIENT, queueBytesMax: Number.POSITIVE_INFINITY, [limit]: bytesMax });
-  const code = await relay.room();
-  const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
-  ben.socket.pause();
-  for (const round of [1, 2]) {
-    flood(eve, ben);
-    ada.send(ben, "vote");
-    await until(() => expect(relay.counts.packets).toBe(round * (FLOOD + 1)));
-    expect(relay.counts.queuedBytes).toBeLessThanOrEqual(bytesMax);
-  }
-  ben.socket.resume();
-  await until(() => expect(ben.got.filter(({ length }) => length === 17)).toHaveLength(2));
-  await until(() => expect(relay.counts.queuedBytes).toBe(0));
-  expect(eve.got).toContainEqual(packetOf(ROUTE.none, ben));
-  expect(ada.got).toEqual([]);
-});
+test.each(["receiverBytesMax", "totalBytesMax"])(
+  "when queued bytes reach the limit %s, the relay drops the longest queue first",
+  async (limit) => {
+    const bytesMax = 256 * 1024;
+    const relay = await startRelay({ ...IMPATIENT, queueBytesMax: Number.POSITIVE_INFINITY, [limit]: bytesMax });
+    const code = await relay.room();
+    const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
+    ben.socket.pause();
+    for (const round of [1, 2]) {
+      flood(eve, ben);
+      ada.send(ben, "vote");
+      await until(() => expect(relay.counts.packets).toBe(round * (FLOOD + 1)));
+      expect(relay.counts.queuedBytes).toBeLessThanOrEqual(bytesMax);
+    }
+    ben.socket.resume();
+    await until(() => expect(ben.got.filter(({ length }) => length === 17)).toHaveLength(2));
+    await until(() => expect(relay.counts.queuedBytes).toBe(0));
+    expect(eve.got).toContainEqual(packetOf(ROUTE.none, ben));
+    expect(ada.got).toEqual([]);
+  },
+);
 
 test("pings keep an idle socket, and end a socket that is silent or reads nothing", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
@@ -322,26 +328,29 @@ test("pings keep an idle socket, and end a socket that is silent or reads nothin
 /** Lets ten of the largest packets pass at once, and ten more each second. */
 const TEN = { burst: 10 * 17 * 1024, perSecond: 10 * 17 * 1024 };
 
-test.each(["room", "server"])("the %s's rate limit slows a flood, and other senders go next", async (bucket) => {
-  const relay = await startRelay({ ...NO_RATES, [bucket]: TEN });
-  const [code, other] = [await relay.room(), await relay.room()];
-  const [ada, eve, cy] = [await relay.member(code), await relay.member(code), await relay.member(other)];
-  flood(eve, eve, 25);
-  await until(() => expect(relay.counts).toMatchObject({ packets: 10, slowed: 1 }));
-  ada.send(ada, "vote");
-  cy.send(cy, "vote");
-  const isAlone = bucket === "room";
-  await until(() => expect(relay.counts).toMatchObject(isAlone ? { packets: 11, slowed: 2 } : { slowed: 3 }));
-  relay.api.pass(300);
-  await until(() => expect([ada.got.length, cy.got.length]).toEqual([1, 1]));
-  expect(eve.got.length).toBeLessThanOrEqual(13);
-  await until(() => {
-    relay.api.pass(100);
-    expect(eve.got).toHaveLength(25);
-  });
-});
+test.each(["room", "server"])(
+  "the per-%s rate limit slows a flooding sender without starving other senders",
+  async (bucket) => {
+    const relay = await startRelay({ ...NO_RATES, [bucket]: TEN });
+    const [code, other] = [await relay.room(), await relay.room()];
+    const [ada, eve, cy] = [await relay.member(code), await relay.member(code), await relay.member(other)];
+    flood(eve, eve, 25);
+    await until(() => expect(relay.counts).toMatchObject({ packets: 10, slowed: 1 }));
+    ada.send(ada, "vote");
+    cy.send(cy, "vote");
+    const isAlone = bucket === "room";
+    await until(() => expect(relay.counts).toMatchObject(isAlone ? { packets: 11, slowed: 2 } : { slowed: 3 }));
+    relay.api.pass(300);
+    await until(() => expect([ada.got.length, cy.got.length]).toEqual([1, 1]));
+    expect(eve.got.length).toBeLessThanOrEqual(13);
+    await until(() => {
+      relay.api.pass(100);
+      expect(eve.got).toHaveLength(25);
+    });
+  },
+);
 
-test("an address is slowed near the end of its budget, then closed, and admitted again later", async () => {
+test("the relay throttles an IP address near its byte limit, then disconnects it, and accepts it again later", async () => {
   const address = { burst: 8 * 16 * 1024, perSecond: 100, keysMax: 10 };
   const relay = await startRelay({ address });
   const code = await relay.room();

@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), "roundtable-invitation-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
 
-test("only the starter's secret admits a key, and a restarted server remembers the admission", async () => {
+test("admitting a validator's key needs the table creator's secret, and the admission survives a server restart", async () => {
   const server = restarted();
   const { code, starter } = await server.room({ byInvitation: true });
   const response = await server.signal(
@@ -34,7 +34,7 @@ test("only the starter's secret admits a key, and a restarted server remembers t
   expect(snapshot).toMatchObject({ byInvitation: true, seats: [seatKeyOf(2)], params: { dedupWindow: 2 ** 22 } });
 });
 
-test("servers that share a database can replay an admission", () => {
+test("an admission survives the JSON round trip that servers use to share it through a database", () => {
   const input = { type: "admit", seatKey: seatKeyOf(1) } as const;
   expect(inputFromJson(inputToJson(input))).toEqual(input);
 });
@@ -55,12 +55,15 @@ test("a list of readers selects genesis version 3, as a list of submitters does"
 test.each([
   [{ [HOSTED_HEADER]: "1" }, true],
   [{}, false],
-])("a restarted server knows whether a table has a host: %j", async (headers, isHosted) => {
-  const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
-  expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
-});
+])(
+  "a restarted server remembers whether a table has a host (created with the headers %j)",
+  async (headers, isHosted) => {
+    const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
+    expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
+  },
+);
 
-test("only the starter's secret names a session of the host, and a restarted server remembers the session", async () => {
+test("registering a session as the host needs the table creator's secret, and survives a server restart", async () => {
   const server = restarted();
   const { code, starter } = await (await server.ask("rooms", {}, { headers: { [HOSTED_HEADER]: "1" } })).json();
   const response = await server.signal(

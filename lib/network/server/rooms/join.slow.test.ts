@@ -48,10 +48,10 @@ describe("joining", () => {
   });
 
   test.each<[string, (presence: Presence) => Presence, string]>([
-    ["mis-signed", (presence) => ({ ...presence, name: "Mallory" }), "bad-signature"],
-    ["of a small-order key", (presence) => ({ ...presence, session: "00".repeat(32) as SessionId }), "bad-key"],
-    ["malformed", (presence) => ({ ...presence, session: "zz" as SessionId }), "malformed"],
-  ])("is refused with a presence %s", async (_what, change, problem) => {
+    ["has a bad signature", (presence) => ({ ...presence, name: "Mallory" }), "bad-signature"],
+    ["has a small-order key", (presence) => ({ ...presence, session: "00".repeat(32) as SessionId }), "bad-key"],
+    ["is malformed", (presence) => ({ ...presence, session: "zz" as SessionId }), "malformed"],
+  ])("is refused if the presence message %s", async (_what, change, problem) => {
     const { code } = await server.room();
     expect(await codeOf(await server.join(code, ADAS, change(await ada.presence(code))))).toBe(problem);
     expect(server.hub.rooms.get(code)?.room.members.size).toBe(0);
@@ -62,7 +62,7 @@ describe("joining", () => {
     ["a clock far ahead", { issuedAtMs: START_MS + CLOCK_AHEAD_MAX_MS + 1 }, "clock-off"],
     ["another network", { networkId: "00".repeat(32) as NetworkId }, "wrong-network"],
     ["another room", { room: "ZZZZZZZZ" }, "malformed"],
-  ])("is refused with %s, and the cause", async (_what, about, problem) => {
+  ])("is refused with a specific error code if the presence message has %s", async (_what, about, problem) => {
     const { code } = await server.room();
     expect(await codeOf(await server.join(code, ADAS, await ada.presence(code, about)))).toBe(problem);
   });

@@ -43,7 +43,7 @@ async function startedTable() {
   return { server, restarted, ada, networkId, offer: await enter(ada, "seat"), enter, send, listed };
 }
 
-test("an offer of a new table survives its validator's exit and a restart, and is not in the snapshot", async () => {
+test("a validator's offer to move to a new table outlasts its exit and a server restart, and is not in the room snapshot", async () => {
   const { server, restarted, ada, offer, send, listed } = await startedTable();
   expect(await send(offer)).toEqual({ offers: [offer] });
   await server.signal(code, streamId(1), { type: "leave", session: ada.session });
@@ -52,7 +52,7 @@ test("an offer of a new table survives its validator's exit and a restart, and i
   expect(inputFromJson(inputToJson({ type: "offer", offer }))).toEqual({ type: "offer", offer });
 });
 
-test("an offer is refused if it is modified, or comes from an observer or an unknown session", async () => {
+test("an offer of a new table is refused if it is modified, or comes from an observer or an unknown session", async () => {
   const { offer, enter, send, listed } = await startedTable();
   const stranger = await createPerson("Sam");
   expect(await send({ ...offer, next: "0THER000" })).toMatchObject({ code: "bad-signature" });
@@ -63,14 +63,14 @@ test("an offer is refused if it is modified, or comes from an observer or an unk
   expect(await listed()).toEqual([]);
 });
 
-test("a later offer replaces the earlier one, which cannot be sent again", async () => {
+test("a validator's later offer of a new table replaces its earlier offer, even if that is sent again", async () => {
   const { ada, networkId, offer, send, listed } = await startedTable();
   const later = await ada.offer("0THER000", await ada.presence(code, { networkId, seq: 1, issuedAtMs: START_MS + 1 }));
   for (const each of [offer, later, offer]) await send(each);
   expect(await listed()).toEqual([later]);
 });
 
-test("visitors with new keys cannot evict a founder's offer", async () => {
+test("a flood of offers from new keys cannot evict a genesis validator's offer of a new table", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
   for (let at = 0; at < OFFERS_MAX; at++) {
@@ -83,7 +83,7 @@ test("visitors with new keys cannot evict a founder's offer", async () => {
   expect(await listed()).toContainEqual(offer);
 });
 
-test("if a full table of non-founders each offer a new table, every response lists all offers in order", async () => {
+test("if as many newcomers as a table can seat each offer a new table, every response lists all offers in order", async () => {
   const { server, enter, send } = await startedTable();
   const offers: Offer[] = [];
   for (let at = 0; at < ROOM_SEATS_MAX; at++) {
@@ -96,7 +96,7 @@ test("if a full table of non-founders each offer a new table, every response lis
   }
 });
 
-test("an offer saves the room state to a shared database, because release 1.2.0 cannot replay offers", async () => {
+test("after an offer of a new table the server saves the whole room state, because release 1.2.0 cannot replay offers", async () => {
   const { server, offer } = await startedTable();
   const entry = present(await server.hub.rooms.find(code), "the room");
   const held = present(heldRoomOf(stateRowOf({ entry, seq: 1, atMs: 0 }), 0), "the held room");
@@ -107,7 +107,7 @@ test("an offer saves the room state to a shared database, because release 1.2.0 
   expect(log.save.mock.lastCall?.[0]).toMatchObject({ seq: 2, state: { revision: entry.room.revision + 1 } });
 });
 
-test("a stored table file with an offer opens, and its offer is still signed", async () => {
+test("a stored room file with an offer of a new table loads, and the offer's signature still verifies", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, `3000-${code}.sealed.json`), JSON.stringify(roomWithOffer));

@@ -61,7 +61,7 @@ test("P36: each derivation of a room code is charged to the address's rate limit
   expect(owe.mock.calls).toEqual([[ADDRESS, 30, expect.any(Number)]]);
 });
 
-test("P36: only a founder creates the room, and no other genesis takes it over", async () => {
+test("P36: only a validator listed in a genesis file can create its room, which then refuses a different file", async () => {
   const { pin, entry } = await pinned();
   expect([await pin(2), await pin(3)]).toEqual([undefined, undefined]);
   expect(await pin(2, { ...FILE, genesis: { ...genesis, name: "another" } })).toMatchObject({ code: "wrong-network" });
@@ -70,7 +70,7 @@ test("P36: only a founder creates the room, and no other genesis takes it over",
   expect(entryFromJson(JSON.parse(JSON.stringify(entryToJson(entry()))))).toEqual(entry());
 });
 
-test("P36: the server seats only founders, and drafts the pinned genesis when all are present", async () => {
+test("P36: the server seats only the validators of a genesis file, and asks them to sign once all are present", async () => {
   const { entry } = await pinned();
   const { room } = played(entry().room, [come(2, keysOf(2)), come(4, { ...keysOf(4), role: "standin" })]);
   const refusals = [come(3, keysOf(3)), begin].map((input) => roomStep(room, input, START_MS, START_MS).refused?.code);
@@ -79,7 +79,7 @@ test("P36: the server seats only founders, and drafts the pinned genesis when al
   expect([draft.genesis, timeOfAttempt(FILE, draft.attempt)]).toEqual([genesis, START_MS + 6_000]);
 });
 
-test("P36: a member that has the signed genesis supplies it to a room that was pinned again", async () => {
+test("P36: a room recreated from a genesis file counts as started once a member supplies the signed genesis", async () => {
   const { entry } = await pinned();
   expect(played(entry().room, [recordOf({ genesis, attempt: 7 })]).room.phase.type).toBe("sealed");
 });
@@ -91,7 +91,7 @@ test("P36: a founder reopens a room that was empty for a day", async () => {
   expect([await pin(2), entry().room.phase.type]).toEqual([undefined, "open"]);
 });
 
-test("P36: a genesis that is pinned under the code of a running table does not keep that table out", async () => {
+test("P36: a running table's signed genesis replaces an unsigned genesis file that took its room code", async () => {
   const { server, entry } = await pinned();
   const running = { ...genesis, name: "the running table" };
   expect(await server.hub.rooms.apply(CODE, recordOf({ genesis: running, attempt: 0 }))).toMatchObject({ ok: true });
@@ -109,36 +109,39 @@ test("P36: a room code is derived from the whole genesis", async () => {
   expect(named.roomCode).toMatchInlineSnapshot(`"2SMSY4XK"`);
 });
 
-test.each(["pinned", "sealed"])("P36: founders reclaim their room code from a %s table for good", async (phase) => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;
-  const own = { genesis: await withOwnCode(genesis), api: true };
-  const { roomCode: room } = own.genesis;
-  const other = { genesis: { ...own.genesis, name: "another" }, api: false };
-  const otherRecord = recordOf({ genesis: other.genesis, attempt: 0 });
-  let hub = restarted();
-  const pin = (who: number, file: PinnedGenesis) =>
-    pinRoom(hub, presenceOf(who, { ...keysOf(who), room }), file, ADDRESS);
-  await pin(2, other);
-  const stream = keyOfStream("00".repeat(16) as StreamId);
-  await hub.rooms.apply(room, { type: "presence", presence: presenceOf(2, { ...keysOf(2), room }), stream });
-  if (phase === "sealed") await hub.rooms.apply(room, otherRecord);
-  expect(hub.rooms.get(room)?.room.members.size).toBe(1);
+test.each(["pinned", "sealed"])(
+  "P36: a genesis permanently reclaims its derived room code from another table (phase: %s)",
+  async (phase) => {
+    const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;
+    const own = { genesis: await withOwnCode(genesis), api: true };
+    const { roomCode: room } = own.genesis;
+    const other = { genesis: { ...own.genesis, name: "another" }, api: false };
+    const otherRecord = recordOf({ genesis: other.genesis, attempt: 0 });
+    let hub = restarted();
+    const pin = (who: number, file: PinnedGenesis) =>
+      pinRoom(hub, presenceOf(who, { ...keysOf(who), room }), file, ADDRESS);
+    await pin(2, other);
+    const stream = keyOfStream("00".repeat(16) as StreamId);
+    await hub.rooms.apply(room, { type: "presence", presence: presenceOf(2, { ...keysOf(2), room }), stream });
+    if (phase === "sealed") await hub.rooms.apply(room, otherRecord);
+    expect(hub.rooms.get(room)?.room.members.size).toBe(1);
 
-  expect(await pin(3, own)).toMatchObject({ code: "wrong-network" });
-  expect(await Promise.all([pin(1, own), pin(2, own)])).toEqual([undefined, undefined]);
-  hub = restarted();
-  expect(await pin(2, other)).toMatchObject({ code: "wrong-network" });
-  expect(await hub.rooms.apply(room, otherRecord)).toMatchObject({ error: { code: "wrong-network" } });
-  const entry = present(hub.rooms.get(room), "the room");
-  expect([entry.room.members.size, entry.streams.size, listTables(entry)[0]?.access]).toEqual([0, 0, "open"]);
-  const founders = [1, 2].map((who) => come(who, { ...keysOf(who), room }));
-  expect(draftOf(played(entry.room, founders).room).genesis).toEqual(own.genesis);
-  // Servers that share a database replay this input.
-  const input = { type: "claim", pinned: own } as const;
-  expect(inputFromJson(JSON.parse(JSON.stringify(inputToJson(input))))).toEqual(input);
-});
+    expect(await pin(3, own)).toMatchObject({ code: "wrong-network" });
+    expect(await Promise.all([pin(1, own), pin(2, own)])).toEqual([undefined, undefined]);
+    hub = restarted();
+    expect(await pin(2, other)).toMatchObject({ code: "wrong-network" });
+    expect(await hub.rooms.apply(room, otherRecord)).toMatchObject({ error: { code: "wrong-network" } });
+    const entry = present(hub.rooms.get(room), "the room");
+    expect([entry.room.members.size, entry.streams.size, listTables(entry)[0]?.access]).toEqual([0, 0, "open"]);
+    const founders = [1, 2].map((who) => come(who, { ...keysOf(who), room }));
+    expect(draftOf(played(entry.room, founders).room).genesis).toEqual(own.genesis);
+    // Servers that share a database replay this input.
+    const input = { type: "claim", pinned: own } as const;
+    expect(inputFromJson(JSON.parse(JSON.stringify(inputToJson(input))))).toEqual(input);
+  },
+);
 
 test("P36: a room whose code is derived from its genesis refuses another signed genesis", async () => {
   const { hub } = startServer();

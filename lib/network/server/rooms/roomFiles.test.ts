@@ -96,7 +96,7 @@ test("a started table is restored after a restart, even without members", async 
 describe("for older servers that store only lobbies", () => {
   const FIELDS = ["version", "code", "asked", "starter", "attempt", "drafted"];
 
-  test("a room file starts with their fields, and a file in their format still opens", async () => {
+  test("a room file starts with the old format's fields, and a file in the old format still loads", async () => {
     const { room, people, draft } = await openLobby(start());
     const path = join(folder, `3000-${room.code}.json`);
     const stored = JSON.parse(readFileSync(path, "utf8"));

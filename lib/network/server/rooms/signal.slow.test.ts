@@ -124,7 +124,7 @@ describe("the rate limit of a sender's address", () => {
     expect(tokens()).toBe(atFirst() - 4);
   });
 
-  test("records the penalty for a bad signature as debt if the bucket is empty", async () => {
+  test("charges the penalty for a bad signature even if no tokens are left, which delays the next request", async () => {
     const good = await dialMessage(ada, ben);
     if (good.type !== "envelope") return expect.fail("a dial message");
     const forged: SignalMessage = { type: "envelope", envelope: { ...good.envelope, body: "v=1" } };

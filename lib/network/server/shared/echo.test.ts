@@ -10,10 +10,13 @@ test.each([
   ["sssss", "no-notifications", true, 1],
   ["ssssshhhhssssshhh", "no-notifications", true, 2],
   ["ssssshshsh", "ok", false, 1],
-])("after the notifications %s (s: sent, h: received) the state is %s", (steps, state, polls, reconnects) => {
-  const health = createDatabaseHealth(() => undefined, 0);
-  let count = 0;
-  const echo = createEcho(health, () => count++);
-  for (const step of steps) (step === "s" ? echo.sent : echo.heard)();
-  expect([health.state, echo.isMissing(), count]).toEqual([state, polls, reconnects]);
-});
+])(
+  "after Postgres notifications in the order %s (s: sent, h: received), the database health is %s",
+  (steps, state, polls, reconnects) => {
+    const health = createDatabaseHealth(() => undefined, 0);
+    let count = 0;
+    const echo = createEcho(health, () => count++);
+    for (const step of steps) (step === "s" ? echo.sent : echo.heard)();
+    expect([health.state, echo.isMissing(), count]).toEqual([state, polls, reconnects]);
+  },
+);

@@ -91,7 +91,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect([...one.log, ...two.log].join()).toContain("has lost data");
   });
 
-  test("if the database has lost a room input, the server restores it along with the next input", async () => {
+  test("if the database has lost a member's join, the server writes it again with the next join", async () => {
     const url = await emptyUrl();
     const one = await start(url, UNAWARE);
     const { code } = await one.room({ seats: 8 });
@@ -101,7 +101,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
     expect(await membersAt(await start(url), code)).toEqual(["Ada", "Ben", "Cy"]);
   });
 
-  test("if another server has reused a lost input's sequence number, all servers adopt the new input", async () => {
+  test("if the database loses a join and another server reuses its sequence number, all servers adopt the new join", async () => {
     const url = await emptyUrl();
     const one = await start(url, UNAWARE);
     // A server checks its rooms once when it begins to listen, and would then restore the lost input.

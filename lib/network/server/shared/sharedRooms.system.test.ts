@@ -85,7 +85,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
       (it: { problem: { code: string } }) => it.problem.code,
     );
 
-  test("a relay gives up a room only if another server has no route in that room", async () => {
+  test("a server gives up relaying a room only if the other server reports a missing recipient in that room", async () => {
     const move = vi.fn();
     const deps = { move, onLastingSplit() {} };
     watchSplits(two.hub, { ...deps, newestAgeMs: (room) => (room === "SP11T000" ? 60_000 : null) });
@@ -198,7 +198,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect((await again.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
-  test("a server skips an input of a later release, and loads the state that the input's writer saved", async () => {
+  test("a server skips a room update of a type from a newer release, and loads the room state saved with that update", async () => {
     const [ada, ben] = people;
     const { code } = await one.room({ seats: 3 });
     await one.join(code, ADAS, await ada.presence(code, dated));

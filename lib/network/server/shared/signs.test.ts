@@ -61,7 +61,7 @@ test("the keep-alives of 2,000 browsers are batched into notifications under 8,0
   expect(payloads.length).toBeLessThan(20);
 });
 
-test("after missed notifications, a server's listening period restarts at the next notification", async () => {
+test("after missing database notifications, a server trusts its record of keep-alives only from the next notification on", async () => {
   const [one, two] = servers as readonly [Signs, Signs];
   expect(one.sinceMs()).toBeUndefined();
   await two.tell();

@@ -264,7 +264,7 @@ describe("event stream limits", () => {
   );
 });
 
-describe("a poll", () => {
+describe("a long poll for events", () => {
   const poll = (kind: Poll, after = "") =>
     server.ask("events", undefined, { query: `?stream=${ADAS}&after=${after}&poll=${kind}` });
   /** Resolves when the response has ended. */
@@ -277,7 +277,7 @@ describe("a poll", () => {
     return { types, lastId: Array.from(text.matchAll(/^id: (.+)$/gm)).at(-1)?.[1] };
   }
 
-  test("ends at once if it is the first, and otherwise after its first event or a ping", async () => {
+  test("returns at once on a client's first request, and otherwise waits for an event or a ping", async () => {
     await enter(ada, ADAS);
     const first = await whole(await poll("first"));
     expect(first.types).toEqual(["hello", "presence"]);
@@ -299,7 +299,7 @@ describe("a poll", () => {
       expect((await whole(await poll("next", lastId))).types).toEqual(Array(20).fill("presence"));
   });
 
-  test("says hello at once after a restart of the server", async () => {
+  test("returns a hello event at once after a server restart", async () => {
     expect((await whole(await poll("next", "0badcafe:7"))).types).toEqual(["hello"]);
   });
 });

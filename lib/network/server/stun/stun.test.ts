@@ -24,7 +24,7 @@ describe("the response to a STUN Binding request has the client's address", () =
       "2001:db8:1234:5678:11:2233:4455:6677",
       `01010018${COOKIE}${TRANSACTION}002000140002a1470113a9faa5d3f179bc25f4b5bed2b9d9`,
     ],
-  ])("%s", (address, response) => expect(answerTo(requestOf(), { ...ADA, address })).toBe(response));
+  ])("for the address %s", (address, response) => expect(answerTo(requestOf(), { ...ADA, address })).toBe(response));
 
   test.each([
     ["::1", "00000000000000000000000000000001"],
@@ -56,7 +56,7 @@ test("no response has more than a few dozen bytes", () => {
 });
 
 test.each<[string, string]>([
-  ["nothing", ""],
+  ["an empty datagram", ""],
   ["half a header", requestOf().slice(0, 20)],
   ["a response", requestOf("", "0101")],
   ["an indication", requestOf("", "0011")],

@@ -33,7 +33,7 @@ test.each([
   ],
   ["a host that is invalid in a STUN URL", "a{b}", "192.168.1.77", ["stun:192.168.1.5:3478"]],
   ["no host at all", null, "198.51.100.7", ["stun:127.0.0.1:3478"]],
-] as const)("the STUN URLs for a page opened by %s", (_what, host, from, urls) =>
+] as const)("the server advertises the expected STUN URLs to a page opened by %s", (_what, host, from, urls) =>
   expect(stunUrls({ host, from }, EVERYWHERE, INTERFACES)).toEqual(urls),
 );
 
