@@ -36,7 +36,7 @@ describe("the history of a tab", () => {
     );
   });
 
-  test("reuses an offered view only if the view is at the history's latest event", () => {
+  test("reuses a state that the caller has already computed only if that state is at the history's latest event", () => {
     const history = createHistory(null);
     const marked = (seq: number) => ({ ...folded(seq), storageFull: true });
     history.take(EVENTS.slice(0, SEGMENT_EVENTS_MAX - 10));
@@ -49,7 +49,7 @@ describe("the history of a tab", () => {
     expect(history.stateAt(2 * SEGMENT_EVENTS_MAX + 1)?.storageFull).toBe(true);
   });
 
-  test("discards an offered view when a new session begins", () => {
+  test("discards a state computed by the caller when a new session begins", () => {
     const history = createHistory(null);
     history.take(EVENTS.slice(0, 500));
     history.offer({ ...folded(500), storageFull: true });

@@ -61,11 +61,14 @@ describe("a trace file", () => {
     ],
     [304, "", "got , want an event, a step or the end"],
     [305, '{"type":"end","events":299,"recorded":2}', "got 300 events and 2 steps, want 299 and 2"],
-  ])("with a corrupt line %i is rejected with the line number: %s", async (line, text = "", detail) => {
-    const file = await readTraceFile(replaced(line, text));
-    expect(file).toMatchObject({ ok: false, error: { line } });
-    if (!file.ok) expect(file.error.detail).toMatch(detail);
-  });
+  ])(
+    "with a corrupt line %i is rejected with the line number and the reason (case %#)",
+    async (line, text = "", detail) => {
+      const file = await readTraceFile(replaced(line, text));
+      expect(file).toMatchObject({ ok: false, error: { line } });
+      if (!file.ok) expect(file.error.detail).toMatch(detail);
+    },
+  );
 
   test.each([
     ["", "got an empty file, want a trace"],
@@ -124,7 +127,7 @@ describe("a trace file", () => {
     expect(await readTraceFile("")).toMatchObject({ ok: false, error: { line: 1 } });
   });
 
-  test("of a simulated run has a perspective for each of its hosts", async () => {
+  test("of a simulation is parsed into one event list per simulated node, and is rejected if a line is malformed", async () => {
     const lines = [
       { type: "run", version: 2, seed: 7, digest: "d", dials: {}, spared: [] },
       ...EVENTS.slice(0, 3).map((event) => ({ type: "host", atMs: 1, host: 1, event })),

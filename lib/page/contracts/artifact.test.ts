@@ -44,7 +44,7 @@ test.each([
     "not linked: Maths.",
   ],
   ["damaged code", { abi, bytecode: "0x608" }, "not hexadecimal"],
-])("%s can be attached, but not deployed", async (_, json, reason) => {
+])("an artifact with %s is accepted, with a reason why it cannot be deployed", async (_, json, reason) => {
   expect(await read(json)).toMatchObject({ value: { code: { error: expect.stringContaining(reason) } } });
 });
 
@@ -69,7 +69,7 @@ test.each([
   [new File([TEXT.slice(0, 99)], "a.json"), "a.json is not valid JSON"],
   [new File(["contract A {}"], "A.sol"), "A.sol is source code"],
   [new File([new Uint8Array(FILE_MIB_MAX * 2 ** 20 + 1)], "a.json"), "a.json is larger than 16 MiB"],
-])("refuses other files (%#)", async (file, reason) => {
+])("an empty, oversized or non-JSON file is refused with the reason $1", async (file, reason) => {
   expect(await readArtifact(file)).toEqual({ ok: false, error: expect.stringContaining(reason) });
 });
 

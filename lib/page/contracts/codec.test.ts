@@ -32,7 +32,7 @@ test("an event's arguments keep their order, and an indexed string is only a has
   expect(decodeEvent(abi, { topics: [selector, tag, word(1)], data: word(256) })).toBeNull();
 });
 
-test("an anonymous event is decoded only if no other one fits", () => {
+test("a log is decoded as an anonymous event only if exactly one event of the ABI matches", () => {
   const abi = abiOf("event A(uint8 n)", "event B(bool b)");
   const anonymous = { ...abi, events: abi.events.map((event) => ({ ...event, isAnonymous: true })) };
   expect(decodeEvent(anonymous, { topics: [], data: word(2) })?.name).toBe("A");

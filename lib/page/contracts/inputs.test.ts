@@ -45,7 +45,7 @@ test.each<readonly [string, string, unknown]>([
   ["(address who, int256[] n)", `{"n": [-1], who: ${BOB}}`, { who: BOB, n: [-1n] }],
   ["(address who, bool is)[1]", `[["${BOB}", false]]`, [{ who: BOB, is: false }]],
   ["(string, (bytes, uint8))", '["a", [0x01, 2]]', ["a", ["0x01", 2]]],
-])("reads the %s %s", (type, text, value) => {
+])("an argument of type %s typed as “%s” is ABI-encoded as viem encodes its value", (type, text, value) => {
   const args = encodeAbiParameters(parseAbiParameters<string>(`${type} a`), [value]);
   expect(read(type, text)).toEqual({ ok: true, value: { args, value: 0n } });
   const shown = present(decodeValues(taking(type).inputs, args)?.[0], "a decoded value").text;
@@ -75,11 +75,11 @@ test.each([
   ["(uint8 x, uint8 y)", "{x: 1}", "The field “y” is missing."],
   ["(uint8 x, uint8 y)", "{x: 1, y: 2, z: 3}", "There is no field “z”."],
   ["(uint8 x, bool y)[]", "[{x: 1, y: 2}]", "At [0].y: Enter true or false."],
-])("refuses the %s “%s”", (type, text, fault) => {
+])("an argument of type %s typed as “%s” is refused with a reason", (type, text, fault) => {
   expect(read(type, text)).toMatchObject({ error: { args: [expect.stringContaining(fault)] } });
 });
 
-test("a payable function takes no ether, or at most the balance", () => {
+test("the ether sent to a payable function may be blank or zero, and is refused above the balance", () => {
   const values = ["", "0.0", "0,0", "0,5"].map((ether) => read("bool", "true", ether));
   expect(values).toMatchObject([0n, 0n, 0n, 5n * 10n ** 17n].map((value) => ({ value: { value } })));
   expect(read("bool", "true", "2")).toEqual({ ok: false, error: { args: [undefined], ether: "You have only 1 ETH." } });

@@ -53,7 +53,7 @@ test.each([
   ["execution reverted", encodeErrorResult({ abi, errorName: "Error", args: ["no"] }), "execution reverted: no"],
   ["execution reverted", encodeErrorResult({ abi, errorName: "Late", args: [3n] }), "execution reverted: Late(by: 3)"],
   ["out of gas", undefined, "out of gas"],
-])("takes the reason from the trace (%#)", async (error, output, words) => {
+])("a failed call's reason is read from its call trace as $2", async (error, output, words) => {
   const cause = await causeAt(tracing(frame("CALL", { error, ...(output && { output }) })));
   expect(cause.type === "traced" && causeWords(cause, abiOf("error Late(uint256 by)").errors)).toBe(words);
 });

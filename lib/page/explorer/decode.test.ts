@@ -68,6 +68,6 @@ test("decoding arbitrary return data as a string gives a short line or null", ()
   expect(decodeString("0x", 12)).toBeNull();
 });
 
-test("only the designator of EIP-7702 is a delegation", () => {
+test("account code is shown as a delegation only if it is an EIP-7702 delegation designator", () => {
   expect([`0xef0100${"aa".repeat(20)}` as const, "0x" as const, A].map(delegateIn)).toEqual([A, null, null]);
 });

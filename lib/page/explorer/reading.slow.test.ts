@@ -155,13 +155,13 @@ test("a row of the table's chain has a transaction's amount, its recipient and i
     expect(await read(hexToBytes(bytes))).toBeNull();
 });
 
-test("a withdrawal pays its target, not the message passer", () => {
+test("a withdrawal is shown as a payment to its target address, not to the bridge contract that it calls", () => {
   const { to, data = "0x" } = withdrawal({ to: BOB.address });
   const payment = paymentOf({ to, value: "0x5", input: data }, null);
   expect(payment).toMatchObject({ to: BOB.address.toLowerCase(), amount: 5n, isWithdrawal: true });
 });
 
-test("after a success, only the called contract's log makes a call a token transfer or a withdrawal", () => {
+test("a successful call is shown as a token transfer or withdrawal only if the called contract emitted the matching log", () => {
   const [bob, token] = [BOB.address.toLowerCase() as Hex, pad("0x77", { size: 20 })];
   const paid = (to: Hex, input: Hex, ...logs: readonly object[]) =>
     paymentOf({ to, value: "0x0", input }, { status: "0x1", logs } as unknown as Receipt);

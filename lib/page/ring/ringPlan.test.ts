@@ -44,5 +44,7 @@ describe("the layout of the validator ring", () => {
     [0, 0.25, /^M500 400A100 100 0 0 1 600 500$/],
     [0, 0.75, /^M500 400A100 100 0 1 1 400 500$/],
     [0, 1, /^M500 400A100 100 0 1 1 499\.94 400$/],
-  ])("an arc from %f to %f of a turn", (from, to, path) => expect(arcPath(100, from, to)).toMatch(path));
+  ])("computes the SVG path of an arc from %f to %f of a full circle", (from, to, path) =>
+    expect(arcPath(100, from, to)).toMatch(path),
+  );
 });

@@ -10,7 +10,7 @@ test.each([
   [10n ** 12n - 1n, 6, "< 0.000001 ETH"],
   [10n ** 18n - 1n, 6, "≈ 0.999999 ETH"],
   [10n ** 18n + 1n, 6, "≈ 1 ETH"],
-])("%s wei with %s digits is %s", (wei, digitsMax, words) => {
+])("%s wei is displayed as $2", (wei, digitsMax, words) => {
   expect(etherWords(wei, digitsMax)).toBe(words);
 });
 

@@ -86,7 +86,7 @@ describe("an event query", () => {
     ["From: “quick  otter”, V0", "from:2,0"],
     ["to:‘Quick Otter’", "to:2"],
     ['"said “no” – twice" it’s', '"said “no” – twice" "it’s"'],
-  ])("%s means %s", (typed, plain) => {
+  ])("typed as %s is normalized to %s", (typed, plain) => {
     const parsed = parseQuery(typed, SEATS);
     expect(parsed.ok && formatQuery(parsed.value)).toBe(plain);
   });
@@ -106,7 +106,7 @@ describe("an event query", () => {
     ["from:ada", [0]],
     ['from:"quick otter",v0', [2, 0]],
     ["from:Ben", [1, 3]],
-  ])("%s names seats %j", (text, numbers) => {
+  ])("with the term %s selects seats %j", (text, numbers) => {
     expect(parseQuery(text, SEATS)).toEqual({ ok: true, value: [{ key: "from", not: false, compare: "=", numbers }] });
   });
 });

@@ -77,7 +77,10 @@ describe("event descriptions", () => {
       "vote attest from Ben, 180 B",
       "#1 round 0",
     ],
-  ])("text and round of event %#", (fact, text, place) => expect(lineOf(fact)).toMatchObject({ text, place }));
+  ])(
+    "event %#, of type $type, is shown with its text, and with its height and round if it has any",
+    (fact, text, place) => expect(lineOf(fact)).toMatchObject({ text, place }),
+  );
 
   test("individual votes do not count as main events", () => {
     const telling = (fact: TraceFact) => isMainEvent({ ...fact, seq: 1, at: 0, causeSeq: null });

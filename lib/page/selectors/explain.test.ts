@@ -139,7 +139,7 @@ describe("the status sentence", () => {
       [peerUp(2), entered(), drawn(2), counted("nullify", 0, { reason: 2 })],
       7_000,
     ],
-  ])("%s", (sentence, steps, ms) => expect(said(steps, ms)).toBe(sentence));
+  ])("reads: %s", (sentence, steps, ms) => expect(said(steps, ms)).toBe(sentence));
 
   test("is announced to screen readers only when a round ends", () => {
     const first = viewOf([entered(0), counted("nullify", 1, { reason: 1 })]);

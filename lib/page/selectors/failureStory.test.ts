@@ -55,7 +55,7 @@ test("without a quorum, a round that has timed out is reported as failed and stu
   });
 });
 
-test("after a reload, a block of a later round shows that a round has failed", () => {
+test("a synced block that was finalized after round 0 is reported as a failed round that this tab has no recording of", () => {
   const words = (finalRound: number) =>
     unseenFailureWords(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
   expect([0, 1].map(words)).toEqual([null, "A round of #1 failed, but this tab has no recording of it."]);
@@ -80,7 +80,7 @@ test("a message that fails verification is called refused only if the round's le
   expect(causeAfter(drawn(2), bad("proposal", 1), ...skipped(2))).toMatch(/no block arrived\.$/);
 });
 
-test("at three seats, one false attestation does not accuse the proposer", () => {
+test("with three validators, an attestation of a second block is blamed on the proposer only given evidence against it", () => {
   const facts = [entered(), drawn(2), proposed(2), counted("attest", 0), counted("attest", 2), forB(1)];
   const seatAfter = (...more: TraceFact[]) => {
     const view = viewOf([...facts, counted("nullify", 0, { reason: 5 }), ...more], { n: 3 });
@@ -89,7 +89,7 @@ test("at three seats, one false attestation does not accuse the proposer", () =>
   expect([seatAfter(), seatAfter({ ...accused, seat: 1 }), seatAfter(accused)]).toEqual([null, null, 2]);
 });
 
-test("P5: a commitment that may have been made early for another block is not called invalid", () => {
+test("P5: an unverifiable commitment is called refused, not invalid, if the previous height took more than one round", () => {
   const wordsAfter = (finalRound: number) => {
     const atTwo = [{ ...heard(1, false), kind: "commitment" }, counted("nullify", 0)].map((it) => ({
       ...it,

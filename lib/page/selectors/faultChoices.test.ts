@@ -24,7 +24,7 @@ test("if this page runs one whole side of a partition, only that side has to cut
   expect(splitOf([0, 1, 2], 4, [3]).cuts).toEqual([{ seat: 3, seats: [0, 1, 2] }]);
 });
 
-test("a partition cuts every link between its sides, except the reported leaks (property)", () => {
+test("a partition cuts every link between its sides, and reports the links that this page cannot cut (property)", () => {
   const tables = fc.integer({ min: 2, max: 9 }).chain((n) => {
     const seats = Array.from({ length: n }, (_, seat) => seat);
     return fc.record({

@@ -34,7 +34,9 @@ describe("a block's finality", () => {
       block(3, { finalRound: 1, txCount: 1, signers: [0] }),
       "Block 3, 1 transaction, proposed by Ada, final with 1 signature, after 1 failed round",
     ],
-  ])("is described with its evidence", (of, words) => expect(blockWords(of, "Ada")).toBe(words));
+  ])("is described together with how this tab knows of it (case %#)", (of, words) =>
+    expect(blockWords(of, "Ada")).toBe(words),
+  );
 
   test("is not shown before the certificate arrives, even if all finality votes are counted", () => {
     const votes = [0, 1, 2, 3].map((seat) => counted("finality", seat));

@@ -31,7 +31,9 @@ describe("instant search results", () => {
     ["pay ada", [MINE]],
     ["nobody", []],
     ["", []],
-  ])("for the query %j", (text, keys) => expect(found(text)).toEqual(keys));
+  ])("list exactly the blocks, validators and transactions that match the query %j", (text, keys) =>
+    expect(found(text)).toEqual(keys),
+  );
 
   test("are merged without duplicates, keeping the entry from the first list", () => {
     const short = { type: "transaction", id: MINE, height: 2, line: null } as const;

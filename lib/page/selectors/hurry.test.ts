@@ -7,12 +7,12 @@ const blocksAt = (...times: readonly number[]) => ({
 });
 
 test.each<readonly [string, boolean, readonly number[]]>([
-  ["no block", false, []],
-  ["two blocks at once", false, [0, 0]],
-  ["a block every half a second", false, [0, 500, 1_000]],
-  ["a block every third of a second", true, [0, 5_000, 5_333, 5_666]],
-  ["a pause after quick blocks", false, [0, 100, 200, 3_000]],
-])("%s: skipping animations is %s", (_, hurried, times) => {
+  ["keeps its animations before the first block", false, []],
+  ["keeps its animations after two blocks at once", false, [0, 0]],
+  ["keeps its animations with a block every half a second", false, [0, 500, 1_000]],
+  ["skips its animations with a block every third of a second", true, [0, 5_000, 5_333, 5_666]],
+  ["keeps its animations after a pause after quick blocks", false, [0, 100, 200, 3_000]],
+])("the page %s", (_, hurried, times) => {
   expect(isHurried(blocksAt(...times))).toBe(hurried);
 });
 
@@ -23,15 +23,18 @@ test("an overloaded page skips animations for blocks 0.8 s apart, but not for bl
 
 test.each([
   { name: "quick blocks", everyMs: 100, isBusy: false, sinceMs: 0, expected: 1_000 },
-  { name: "a stream on a busy page", everyMs: 500, isBusy: true, sinceMs: 0, expected: 2_000 },
-  { name: "a failing round after a stream", everyMs: 100, isBusy: true, sinceMs: 1_000, expected: undefined },
+  { name: "many full blocks on a busy page", everyMs: 500, isBusy: true, sinceMs: 0, expected: 2_000 },
+  { name: "a failing round after quick blocks", everyMs: 100, isBusy: true, sinceMs: 1_000, expected: undefined },
   { name: "full blocks at the steady pace", everyMs: 1_500, isBusy: true, sinceMs: 0, expected: undefined },
   { name: "a backlog", everyMs: 1_500, isBusy: true, sinceMs: 1_000, waiting: 200, expected: 2_000 },
   { name: "a stalled backlog", everyMs: 100, isBusy: true, sinceMs: 5_000, waiting: 200, expected: undefined },
   { name: "a second after a sync", everyMs: 0, isBusy: true, sinceMs: 1_000, expected: undefined },
-])("$name: the throttled interval is $expected", ({ everyMs, isBusy, sinceMs, waiting = 0, expected }) => {
-  const blocks = Array.from({ length: 11 }, (_, i) => ({ finalAtMs: i * everyMs, txCount: 200 }) as BlockSummary);
-  expect(racingIntervalMs({ blocks, pool: { waiting, own: 0, shown: [] } }, 10 * everyMs + sinceMs, isBusy)).toBe(
-    expected,
-  );
-});
+])(
+  "the page decides from the block rate and the load whether to throttle rendering, given $name",
+  ({ everyMs, isBusy, sinceMs, waiting = 0, expected }) => {
+    const blocks = Array.from({ length: 11 }, (_, i) => ({ finalAtMs: i * everyMs, txCount: 200 }) as BlockSummary);
+    expect(racingIntervalMs({ blocks, pool: { waiting, own: 0, shown: [] } }, 10 * everyMs + sinceMs, isBusy)).toBe(
+      expected,
+    );
+  },
+);

@@ -28,7 +28,7 @@ test("an observer does not count a validator that missed its turn until the vali
   expect(said(watching(...missed, ...decides(2, 0, [0, 1, 2])))[0]).toBe("4 of 4 voting, 3 needed");
 });
 
-test("a paused tab claims a quorum only of validators that its browser runs", () => {
+test("a paused tab shows the quorum as unknown, unless it knows the state of the validators in its own browser", () => {
   const view = viewOf([...LINKED, { type: "mode", mode: { type: "paused" } }]);
   const pausing = (count: number) => [0, 1, 2, 3].map((seat) => ({ seat, isPaused: seat < count }));
   expect(said(view)).toEqual(["at most 3 of 4 voting, 3 needed", "unknown"]);

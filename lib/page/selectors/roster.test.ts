@@ -71,7 +71,7 @@ describe("the remaining fault tolerance", () => {
       "2 of 4 seats are in this browser: the table stops if this browser closes",
     ],
     [[], null, "2 more are needed: rounds will fail", null],
-  ] as const)("with links to seats %j, of which %j run in this browser", (seats, local, spare, browser) => {
+  ] as const)("is shown as $2 with links to seats %j (seats in this browser: %j)", (seats, local, spare, browser) => {
     const health = healthWith(seats, local);
     expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
   });

@@ -14,16 +14,19 @@ import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { roundSteps } from "./roundSteps";
 
-test.each([true, false])("a round ends with a block that the tab has fetched (failed: %s)", (hasFailed) => {
-  const open = { ...viewOf([]), height: 1, rounds: [{ ...emptyRound(0, 0), enteredAt: 1 }] };
-  const synced = { ...open, tip: { ...open.tip, height: 1 } };
-  const [before, after] = [open, synced].map(
-    (view) => roundSteps({ first: view, events: [], view, hasFailed }, view).steps,
-  );
-  expect(after?.slice(before?.length).map(({ text }) => text)).toEqual([
-    "Then the table finalized block #1. This tab did not see the votes arrive.",
-  ]);
-});
+test.each([true, false])(
+  "a round's explanation ends by saying that this tab missed the votes if the block came by sync (hasFailed: %s)",
+  (hasFailed) => {
+    const open = { ...viewOf([]), height: 1, rounds: [{ ...emptyRound(0, 0), enteredAt: 1 }] };
+    const synced = { ...open, tip: { ...open.tip, height: 1 } };
+    const [before, after] = [open, synced].map(
+      (view) => roundSteps({ first: view, events: [], view, hasFailed }, view).steps,
+    );
+    expect(after?.slice(before?.length).map(({ text }) => text)).toEqual([
+      "Then the table finalized block #1. This tab did not see the votes arrive.",
+    ]);
+  },
+);
 
 const ATTESTED = [entered(), drawn(2), proposed(2), attestedByQuorum];
 const FINAL = [
@@ -39,7 +42,7 @@ test("P28: a round whose block changes the validator set is described with the o
   expect(told(viewOf([...ATTESTED, ...FINAL, seated])).steps.at(-1)?.text).toBe(FINAL_WORDS);
 });
 
-test("a round that decides its height after this tab has left it has not failed", () => {
+test("a round is not reported as failed if it finalizes its block after this tab has entered the next round", () => {
   const { failure, steps } = told(viewOf(ATTESTED), viewOf([...ATTESTED, entered(1), ...FINAL]));
   expect([failure, steps.at(-1)?.text]).toEqual([null, FINAL_WORDS]);
 });

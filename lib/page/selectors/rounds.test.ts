@@ -139,7 +139,7 @@ describe("round descriptions", () => {
     [4_000, 4_000],
     [7_999, 1],
     [8_000, null],
-  ])("%i ms into a round the phase may change in %j ms", (ms, next) => {
+  ])("%i ms into a round, the time in ms until the displayed phase can next change is %j", (ms, next) => {
     const view = viewOf([entered()]);
     expect(nextChangeMs(view, STARTED_MS + 1 + ms)).toBe(next);
   });
@@ -149,5 +149,5 @@ describe("round descriptions", () => {
     [["Ada"], "Ada"],
     [["Ada", "Ben"], "Ada and Ben"],
     [["Ada", "Ben", "Cai"], "Ada, Ben and Cai"],
-  ])("%j reads %j", (words, sentence) => expect(listWords(words)).toBe(sentence));
+  ])("the names %j are joined as %j", (words, sentence) => expect(listWords(words)).toBe(sentence));
 });

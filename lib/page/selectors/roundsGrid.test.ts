@@ -42,13 +42,16 @@ test.each([
   { reason: 1, facts: [], cells: ["noCommit", "skip", "", ""] },
   { reason: 2, facts: [drawn(2)], cells: ["commit", "skip", "noProposal", ""] },
   { reason: 5, facts: [], cells: ["", "skip", "", ""] },
-] as const)("a turn is missed only if the votes to skip say so: reason $reason", ({ reason, facts, cells }) => {
-  const view = viewOf([entered(), ...facts, counted("nullify", 1, { reason }), entered(1, "nullified")]);
-  expect(heads(view, 9)).toEqual(["1/0 failed", "1/1 open"]);
-  expect(firstCells(view)).toEqual(cells);
-});
+] as const)(
+  "a leader is marked as missing its turn only if the nullify votes blame that leader (nullify reason $reason)",
+  ({ reason, facts, cells }) => {
+    const view = viewOf([entered(), ...facts, counted("nullify", 1, { reason }), entered(1, "nullified")]);
+    expect(heads(view, 9)).toEqual(["1/0 failed", "1/1 open"]);
+    expect(firstCells(view)).toEqual(cells);
+  },
+);
 
-test("a round that decides after this tab left it has not failed", () => {
+test("a round is shown as final, not failed, if it finalizes its block after this tab has entered the next round", () => {
   expect(heads(viewOf([...HEALTHY, entered(1, "nullified"), final(1)]), 9)).toEqual(["1/0 final"]);
 });
 
@@ -71,7 +74,7 @@ test("a past round shows a paused validator as paused only after the validator's
   expect(pausedAt(viewOf([...HEALTHY, ...decided(1)]), live, [2, 3])).toEqual([3]);
 });
 
-test("marks and buttons follow a validator to its new seat", () => {
+test("after a validator set change, the grid shows a validator's votes and buttons in the row of its new seat", () => {
   const validators = [...tableOf().validators.slice(1), { name: "Eve", signingKey: keyOf(9) }];
   const before = [...HEALTHY, ...decided(1)];
   const view = viewOf([...before, { type: "seated", from: 2, seat: null, validators, peers: [] }]);
@@ -143,7 +146,7 @@ test("frozen grid columns keep their positions and votes while the chain advance
   );
 });
 
-test("the attestations of two blocks get letters, and each mark says what was signed", () => {
+test("attestations of two different blocks are labelled A and B, and each cell's details say what was signed", () => {
   const other = { ...counted("attest", 1), blockId: hexId(0xb0) } as TraceFact;
   const view = viewOf([entered(), drawn(2), proposed(2), counted("attest", 0), other]);
   expect(firstCells(view)).toEqual(["commit attest A", "attest B", "propose", ""]);

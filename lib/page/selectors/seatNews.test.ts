@@ -85,11 +85,14 @@ describe("P31: the notice about validator set changes", () => {
     [[word(2)], 2, "In 8 min Eve takes over, if 1 more person vouches."],
     [[word(2), word(3)], 5.5, "In 5 min Eve takes over."],
     [[word(2), word(3)], 11, "Eve takes over."],
-  ])("says when an offline validator is replaced: approvals %j after %d min", (approvals, afterMin, words) => {
-    expect(told([standIns(approvals, true)], { afterMs: afterMin * MINUTE_MS })).toEqual([
-      [`Ben is offline. ${words}`, 1],
-    ]);
-  });
+  ])(
+    "says when a newcomer replaces a validator that has been offline for $1 min, and how many vouches are missing (case %#)",
+    (approvals, afterMin, words) => {
+      expect(told([standIns(approvals, true)], { afterMs: afterMin * MINUTE_MS })).toEqual([
+        [`Ben is offline. ${words}`, 1],
+      ]);
+    },
+  );
 
   test("asks for a quorum of approvals if the table has no timeout for offline validators", () => {
     expect(told([standIns([], true)], { awayMs: 0 })).toEqual([

@@ -92,7 +92,7 @@ describe("a validator's displayed status", () => {
     ["the server lists the validator", "reported", { members: [memberOf(1)], online: true }],
     ["the server does not list the validator", "away", { members: [memberOf(3)], online: true }],
     ["the server is unreachable", "unknown", { members: [memberOf(1)], online: false }],
-  ])("without a link, and %s: %s", (_what, link, serverPresence) => {
+  ])("without a link to the validator, if %s, is “%s”", (_what, link, serverPresence) => {
     expect(linkOf(viewOf([entered()]), 1, serverPresence)).toBe(link);
   });
 
@@ -122,7 +122,9 @@ describe("a validator's displayed status", () => {
     [true, ["self", "linked", "reported", "reported"]],
     [false, ["self", "linked", "linking", "away"]],
     [true, ["self", "linking", "away", "away"]],
-  ])("a quorum of 3 is missing: %s for %j", (short, links) => expect(isShort(links, 3)).toBe(short));
+  ])("decides whether a quorum of 3 is missing (missing: %s, statuses: %j)", (short, links) =>
+    expect(isShort(links, 3)).toBe(short),
+  );
 
   test.each([
     ["validating", { type: "validating" }, 3],

@@ -35,7 +35,7 @@ test("failed and skipped rounds are counted separately", () => {
   expect(failedWords(silencesOf(viewOf(skipped)))).toBe("1 of the last 2 rounds failed, and 1 was skipped");
 });
 
-test("the scrubber stops at the failure, and not at the skipped round", () => {
+test("the history slider marks a round that timed out as a failure, but not a round skipped for a silent leader", () => {
   const events = skipped.map((fact, seq) => ({ ...fact, seq, at: seq, causeSeq: null }));
   expect(events.reduce(pushMark, []).map(({ afterFailure }) => afterFailure)).toEqual([false, true, false]);
 });

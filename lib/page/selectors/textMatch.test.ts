@@ -24,7 +24,9 @@ describe("a text within a payload", () => {
     ["payada", "pay ada"],
   ])("%j is not found in %j", (text, content) => expect(finds(text, content)).toBe(false));
 
-  test.each(["", " ", "a", "\u200b\u200ba"])("%j is too short", (text) => expect(matcherOf(text)).toBeNull());
+  test.each(["", " ", "a", "\u200b\u200ba"])("is not searched for if the query is too short: %j", (text) =>
+    expect(matcherOf(text)).toBeNull(),
+  );
 
   test("a query of 200,000 quotation marks does not hang the matcher", () => {
     expect(finds(`${'"'.repeat(200_000)}x`, "y")).toBe(false);

@@ -34,7 +34,7 @@ describe("why a round failed", () => {
     ["only 2 of 3 signatures", null, [...begun, ...attested(2, 3), ...givenUp(5)], /None arrived from Ada and Ben/],
     ["the signatures came too late", null, [...begun, ...givenUp(5), ...attested(1, 2, 3)], /came too late/],
     ["the others had skipped it", null, [entered(0), ...givenUp(6)], /only seen that the other validators/],
-  ] as const)("%s", (words, seat, facts, cause) => {
+  ] as const)("is explained as “%s”", (words, seat, facts, cause) => {
     const found = why(...facts);
     expect(found).toMatchObject({ words, seat });
     expect(found?.steps.slice(-2).map(({ text }) => text)).toEqual([
@@ -43,7 +43,7 @@ describe("why a round failed", () => {
     ]);
   });
 
-  test("a directly observed reason takes priority over nullify votes that only follow other votes", () => {
+  test("is taken from a nullify vote that names a cause, not from votes that only joined other validators in nullifying", () => {
     const followers = [0, 3].map((seat) => counted("nullify", seat, { reason: 6 }));
     const found = why(
       entered(0),

@@ -117,7 +117,7 @@ describe("P26: the signer bitmap", () => {
     [4, 0b1_0000],
     [4, 0b1000_0000],
     [7, 0b1000_0000],
-  ])("of %i seats is rejected if an unused bit is set (%i)", (n, byte) => {
+  ])("of %i seats is rejected if an unused bit is set, as in the byte %i", (n, byte) => {
     expect(codec("map", certificateParts(n).seats).decode(Uint8Array.of(byte))).toMatchObject({ ok: false });
   });
 

@@ -116,7 +116,7 @@ describe("a field codec", () => {
   test.each<readonly [string, number, string]>([
     ["0", 0, "0000000000000000"],
     ["2^53 - 1", Number.MAX_SAFE_INTEGER, "001fffffffffffff"],
-  ])("u64 holds %s", (_, value, hex) => {
+  ])("for u64 encodes and decodes %s", (_, value, hex) => {
     expect(toHex(codec("u64", u64).encode(value))).toBe(hex);
     expect(codec("u64", u64).decode(codec("u64", u64).encode(value))).toEqual({ ok: true, value });
   });
@@ -180,7 +180,7 @@ describe("a union", () => {
   const dot = struct<Extract<Shape, { type: "dot" }>>({ type: literal("dot") });
   const line = struct<Extract<Shape, { type: "line" }>>({ type: literal("line"), length: u8 });
 
-  test("is a tag and the member's fields", () => {
+  test("is encoded as a tag followed by the member's fields, and an unknown tag is rejected", () => {
     const shape = codec("shape", union<Shape>({ dot: [1, dot], line: [4, line] }));
     expect(shape.encode({ type: "line", length: 9 })).toEqual(Uint8Array.of(4, 9));
     expect(shape.decode(Uint8Array.of(1))).toEqual({ ok: true, value: { type: "dot" } });

@@ -53,7 +53,7 @@ test.each<[Partial<EvmParams>, RegExp]>([
   [{ accounts: [account("AB")] }, /malformed/],
   [{ accounts: [account("ab", "01")] }, /balance/],
   [{ accounts: [account("ab", String(2n ** 128n))] }, /balance/],
-])("refuses %j", (change, fault) => {
+])("parameter validation refuses the EVM settings %j", (change, fault) => {
   expect(paramsFault({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(fault);
 });
 
@@ -97,7 +97,7 @@ test.each<[Partial<EvmParams>, RegExp]>([
   [{ rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /from deposits/],
   [{ accounts: evm.accounts }, /from deposits/],
   [{ faucet: true }, /from deposits/],
-])("with a Layer 1, refuses %j", (change, fault) => {
+])("on a table with a Layer 1, parameter validation refuses the EVM settings %j", (change, fault) => {
   expect(paramsFault({ ...settling, evm: { ...settling.evm, ...change } }, 4)).toMatch(fault);
 });
 

@@ -16,8 +16,11 @@ test.each<readonly [string, number, boolean, Partial<Params>]>([
   ["roundMs", 6_001, false, settled],
   ["maxBlockTxs", 99, false, settled],
   ["evm.workPerSecond", 16_999_999, false, settled],
-])("P40: amending %s to %i is valid in a block (operators may request it: %s)", (name, value, isTaken, given) => {
-  const before = unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, ...given });
-  const amendment = { values: [{ name, value }], keys: [] };
-  expect([appliedParams(before, 4, amendment).ok, amendedParams(before, 4, amendment).ok]).toEqual([true, isTaken]);
-});
+])(
+  "P40: amending %s to %i is valid in a block, but operators may request it only if it is harmless (harmless: %s)",
+  (name, value, isTaken, given) => {
+    const before = unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, ...given });
+    const amendment = { values: [{ name, value }], keys: [] };
+    expect([appliedParams(before, 4, amendment).ok, amendedParams(before, 4, amendment).ok]).toEqual([true, isTaken]);
+  },
+);

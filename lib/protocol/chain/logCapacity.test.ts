@@ -24,6 +24,6 @@ test.each([
   [933, "full"],
   [968, "closed"],
   [1_000, "closed"],
-])("a log with %i of 1,000 transactions is at level %s", (size, level) => {
+])("a log that holds %i of at most 1,000 transactions reports the fill level “%s”", (size, level) => {
   expect(logLevel(tableOf(1_000), size)).toBe(level);
 });

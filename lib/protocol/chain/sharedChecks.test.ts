@@ -42,9 +42,12 @@ test("a cached VRF output is returned only for the same proof, and callers canno
   expect(signatures([signed("k", "a", "p")], () => false)).toBe(false);
 });
 
-test.each([true, false])("only valid signatures evict a cached check (the new ones are valid: %s)", (areValid) => {
-  const { signatures } = createSharedChecks();
-  signatures([VOTE], () => true);
-  for (let at = 0; at < SUCCESSES_MAX; at++) signatures([signed("key", "signature", `${at}`)], () => areValid);
-  expect(signatures([VOTE], () => false)).toBe(!areValid);
-});
+test.each([true, false])(
+  "a flood of signature checks evicts a cached result only if those signatures are valid (valid: %s)",
+  (areValid) => {
+    const { signatures } = createSharedChecks();
+    signatures([VOTE], () => true);
+    for (let at = 0; at < SUCCESSES_MAX; at++) signatures([signed("key", "signature", `${at}`)], () => areValid);
+    expect(signatures([VOTE], () => false)).toBe(!areValid);
+  },
+);

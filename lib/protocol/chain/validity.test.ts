@@ -50,18 +50,18 @@ describe("P20: a header checked against its parent", () => {
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
-    ["the parent's own height", { height: 6 }, "wrong-parent"],
-    ["a height further on", { height: 8 }, "wrong-parent"],
-    ["another parent", { parentId: hashOf<BlockId>("other") }, "wrong-parent"],
-    ["the parent's time", { timestampMs: parent.timestampMs }, "bad-timestamp"],
-    ["an earlier time", { timestampMs: 0 }, "bad-timestamp"],
-    ["a proposer outside the validator set", { proposer: 4 }, "wrong-proposer"],
-    ["more transactions than allowed", { txCount: 4, logSize: 6 }, "block-too-large"],
-    ["a log that grows by less than it says", { logSize: 3 }, "bad-log"],
-    ["a log that grows by more", { logSize: 5 }, "bad-log"],
-    ["a log that is full", { txCount: 3, logSize: 5 }, ""],
-    ["a log over its bound", { txCount: 3, logSize: 6 }, "log-full"],
-  ])("gets the expected result with %s", (_, change, code) => {
+    ["rejected with the parent's own height", { height: 6 }, "wrong-parent"],
+    ["rejected if it skips a height", { height: 8 }, "wrong-parent"],
+    ["rejected with another parent", { parentId: hashOf<BlockId>("other") }, "wrong-parent"],
+    ["rejected with the parent's time", { timestampMs: parent.timestampMs }, "bad-timestamp"],
+    ["rejected with an earlier time", { timestampMs: 0 }, "bad-timestamp"],
+    ["rejected with a proposer outside the validator set", { proposer: 4 }, "wrong-proposer"],
+    ["rejected with more transactions than allowed", { txCount: 4, logSize: 6 }, "block-too-large"],
+    ["rejected if the log grows by less than txCount", { logSize: 3 }, "bad-log"],
+    ["rejected if the log grows by more than txCount", { logSize: 5 }, "bad-log"],
+    ["valid if the log reaches its size limit exactly", { txCount: 3, logSize: 5 }, ""],
+    ["rejected if the log exceeds its size limit", { txCount: 3, logSize: 6 }, "log-full"],
+  ])("is %s", (_, change, code) => {
     const at = code === "log-full" ? { ...parent, logSize: 3 } : parent;
     const fault = headerFault({ ...HEADER, ...change }, at, table);
     if (code === "") expect(fault).toBeUndefined();
@@ -149,11 +149,11 @@ describe("P19: a transaction", () => {
   });
 
   test.each<readonly [string, Transaction, string | undefined]>([
-    ["one byte", { ...txOf("x") }, undefined],
-    ["zero bytes", txOf(""), "malformed"],
-    ["exactly the bound", { ...txOf("x"), payload: new Uint8Array(1011) }, undefined],
-    ["one byte over the bound", { ...txOf("x"), payload: new Uint8Array(1012) }, "oversize"],
-  ])("with a size of %s gets the expected validation result: %s", (_, tx, code) => {
+    ["valid with a payload of one byte", { ...txOf("x") }, undefined],
+    ["rejected as malformed with an empty payload", txOf(""), "malformed"],
+    ["valid at exactly the size limit", { ...txOf("x"), payload: new Uint8Array(1011) }, undefined],
+    ["rejected at one byte over the size limit", { ...txOf("x"), payload: new Uint8Array(1012) }, "oversize"],
+  ])("is %s", (_, tx, code) => {
     expect(transactionFault(tx, table.params)?.code).toBe(code);
   });
 

@@ -31,7 +31,7 @@ const becomesFinal = (seat: TestSeat, block: BuiltBlock): readonly Effect[] =>
   });
 
 describe("P5: the first committer of the next height", () => {
-  test("P28: drops its commitment if another block of the same round has given it another seat", () => {
+  test("P28: discards its early commitment if the finalized block moves it to another seat", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
     seat.dispatch({ type: "proved", commitment: next });
@@ -93,9 +93,12 @@ describe("P5: the first committer of the next height", () => {
     expect(proofs(effects)).toEqual([proofFor(other)]);
   });
 
-  test.each([0, 2, 3])("is not seat %i at height 2", (seat) => {
-    expect(proofs(votedFinal(createTestSeat({ seat })))).not.toContainEqual(proofFor(made));
-  });
+  test.each([0, 2, 3])(
+    "is the only validator that commits early: seat %i computes no VRF proof for height 2",
+    (seat) => {
+      expect(proofs(votedFinal(createTestSeat({ seat })))).not.toContainEqual(proofFor(made));
+    },
+  );
 
   test("P28: does not commit early if the block changes the validator set", () => {
     const changing = { ...made, header: { ...made.header, seatsAfter: hashOf<SetHash>("other validators") } };

@@ -156,13 +156,22 @@ describe("P7: a validator refuses a proposal that", () => {
   });
 
   test.each<readonly [string, Parameters<typeof proposal>]>([
-    ["is signed by another seat than P6 draws", [table, 2, block(table, 2, { round: 1 }), { round: 1 }, { drawn: 3 }]],
-    ["shows an old block as fresh", [table, 3, fresh(0), { round: 1 }]],
-    ["shows an old block as fresh, with the new round's draw", [table, 3, withDraw(fresh(0), 1), { round: 1 }]],
-    ["shows another seat's block as fresh", [table, 3, block(table, 2, { round: 1 }), { round: 1 }]],
-    ["is carried from its own round", [table, 3, fresh(1), { round: 1 }, { carriedFrom: 1 }]],
-    ["is carried from a later round", [table, 3, fresh(0), { round: 1 }, { carriedFrom: 2 }]],
-    ["carries a block newer than its certificate", [table, 3, fresh(1), { round: 1 }, carried(0, fresh(1))]],
+    [
+      "is not signed by the elected proposer (P6)",
+      [table, 2, block(table, 2, { round: 1 }), { round: 1 }, { drawn: 3 }],
+    ],
+    ["presents an earlier round's block as newly built", [table, 3, fresh(0), { round: 1 }]],
+    [
+      "presents an earlier round's block as newly built, with this round's VRF output",
+      [table, 3, withDraw(fresh(0), 1), { round: 1 }],
+    ],
+    ["presents another validator's block as its own", [table, 3, block(table, 2, { round: 1 }), { round: 1 }]],
+    ["claims to re-propose a block from the same round", [table, 3, fresh(1), { round: 1 }, { carriedFrom: 1 }]],
+    ["claims to re-propose a block from a later round", [table, 3, fresh(0), { round: 1 }, { carriedFrom: 2 }]],
+    [
+      "re-proposes a block that is newer than the cited certificate",
+      [table, 3, fresh(1), { round: 1 }, carried(0, fresh(1))],
+    ],
   ])("%s", (_, given) => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, nullified([0, 2, 3], { round: 0 }));

@@ -121,7 +121,7 @@ describe("P23: a certificate is held", () => {
   const held = (seat: TestSeat, certificate: Parameters<typeof heldCertificate>[1]) =>
     heldCertificate(seat.state, certificate);
 
-  test("until its height ends, or for the tip's finality certificate, until the next block is final", () => {
+  test("until its height ends, except that the tip's finality certificate is held until the next block is final", () => {
     const seat = watcher();
     const [attest, nullify] = [attested(A.blockId, QUORUM, { round: 0 }), nullified(QUORUM, { round: 1 })];
     const finality = finalized(A.blockId, QUORUM, { round: 0 });

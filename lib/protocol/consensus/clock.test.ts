@@ -121,7 +121,7 @@ describe("P14: after a slow block", () => {
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
     ["once if one validator has proposed a slow block and committed for the next", [2, 2, 0], [2, 2, 2]],
     ["again when the slow rounds have no leader in common", [2, 3, 0, 2], [2, 4, 8, 16]],
-  ])("deadlines double %s", (_when, proposers, want) => {
+  ])("the round timeout doubles %s", (_when, proposers, want) => {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });
     const got = proposers.map((proposer) => {
       const at = { round: 0, height: seat.state.current.height };
@@ -183,15 +183,18 @@ describe("P14: a timer", () => {
     [1_000, true],
     [1_001, false],
     [600_000, false],
-  ])("for the deadline that fires %i ms late causes an immediate nullify vote: %s", (lateMs, judges) => {
-    const seat = createTestSeat({ seat: 1 });
-    const effects = seat.fire("deadline", lateMs);
-    expect(broadcasts(effects)).toMatchObject([{ type: "status" }]); // P13
-    expect(votesAsked(effects)).toEqual(judges ? ["nullify"] : []);
-    if (judges) return;
-    expect(seat.pending("deadline")?.delayMs).toBe(Math.ceil(roundMs / 4));
-    expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
-  });
+  ])(
+    "for the deadline causes a nullify vote at once, or after a grace period if it fires over 1 s late (%i ms late)",
+    (lateMs, judges) => {
+      const seat = createTestSeat({ seat: 1 });
+      const effects = seat.fire("deadline", lateMs);
+      expect(broadcasts(effects)).toMatchObject([{ type: "status" }]); // P13
+      expect(votesAsked(effects)).toEqual(judges ? ["nullify"] : []);
+      if (judges) return;
+      expect(seat.pending("deadline")?.delayMs).toBe(Math.ceil(roundMs / 4));
+      expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
+    },
+  );
 
   test("that fires late twice causes a nullify vote, so a throttled tab cannot stall the round", () => {
     const seat = createTestSeat({ seat: 1 });

@@ -43,7 +43,7 @@ describe("P14: idle mode", () => {
     ["fast", 250, 240],
     ["idleMs 0", 0, 600],
     ["lecture", 4_000, 15],
-  ])("%s: begins after as many empty blocks as take a minute", (_, waitMs, heights) => {
+  ])("begins after one minute's worth of empty blocks, with the timing “%s”", (_, waitMs, heights) => {
     const seat = createTestSeat({ seat: 1, params: { idleMs: waitMs, roundMs: 8_000 } });
     expect(entries(decide(seat, heights - 1))).toMatchObject([{ idleMs: waitMs }]);
     expect(entries(decide(seat, heights))).toMatchObject([{ idleMs: IDLE_MODE_MS }]);
@@ -139,7 +139,7 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, 499))).toMatchObject([{ idleMs }]);
   });
 
-  test("is postponed to the highest reported height, which a later, capped report does not lower", () => {
+  test("stays postponed to the height that one peer reported when a lagging peer then reports an implausible height", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = block(table, 3, { height: 499, round: 0 });
     const tipCertificate = finalized(far.blockId, [0, 2, 3], { height: 499, round: 0 });
@@ -157,7 +157,7 @@ describe("P14: idle mode", () => {
     ]);
   });
 
-  test("repeats Status when an empty block is due, since messages may have been lost long before", () => {
+  test("makes a validator broadcast its Status again when the empty block is due, to recover lost messages", () => {
     expect(broadcasts(idleSeat().fire("idle"))).toMatchObject([{ type: "status" }]);
     expect(broadcasts(createTestSeat({ seat: 1 }).fire("idle"))).toEqual([]);
   });

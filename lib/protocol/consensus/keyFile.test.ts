@@ -27,17 +27,20 @@ function changeSet(seat: ReturnType<typeof createTestSeat>, mayHaveVoted = false
 test.each([
   [true, "amnesiac"],
   [false, "active"],
-])("P36: a new validator with mayHaveVoted %s starts in mode %s", (mayHaveVoted, mode) => {
-  const seat = createTestSeat({ seat: null });
-  changeSet(seat, mayHaveVoted);
-  expect(seat.state.mode.type).toBe(mode);
-});
+])(
+  "P36: a validator that joins the set starts in lost-vote recovery only if its key may have voted before (mayHaveVoted: %s)",
+  (mayHaveVoted, mode) => {
+    const seat = createTestSeat({ seat: null });
+    changeSet(seat, mayHaveVoted);
+    expect(seat.state.mode.type).toBe(mode);
+  },
+);
 
 test.each([
-  ["another validator with its former seat", 1, [0, 2, 3], false],
-  ["the validator that has replaced it", null, [0, 2, 3], false],
-  ["its own new seat", 1, [0, 1, 3], true],
-])("P17: a validator looks for its lost votes in an anchor signed by %s", (_, seatAtTip, signers, hasForgotten) => {
+  ["does not mistake a signature from its former seat for its own lost vote", 1, [0, 2, 3], false],
+  ["does not mistake its replacement's signature for its own lost vote", null, [0, 2, 3], false],
+  ["detects that it has lost votes if the block is signed by its new seat", 1, [0, 1, 3], true],
+])("P17: a validator that syncs to a recent block %s", (_, seatAtTip, signers, hasForgotten) => {
   const seat = createTestSeat({ seat: 2 });
   const tip = { ...seat.state.tip, height: 27 };
   const certificate = finalized(tip.id, signers, { height: tip.height, round: 0 });
@@ -54,7 +57,7 @@ function raisingFloor() {
   return seat;
 }
 
-test("P17: a vote floor learned from one validator set does not count in the next set", () => {
+test("P17: a validator that has just recovered from lost votes starts recovery again if the validator set changes", () => {
   const seat = raisingFloor();
   seat.dispatch({ type: "floorRaised", voteFloor: 4 });
   expect(seat.state.mode.type).toBe("active");
@@ -62,7 +65,7 @@ test("P17: a vote floor learned from one validator set does not count in the nex
   expect(seat.state.mode.type).toBe("amnesiac");
 });
 
-test("P17: recovery continues if the validator set changes while the vote floor is being written", () => {
+test("P17: a validator stays in lost-vote recovery if the validator set changes just as it stores the height to resume voting at", () => {
   const seat = raisingFloor();
   changeSet(seat);
   seat.dispatch({ type: "floorRaised", voteFloor: 4 });
@@ -70,17 +73,20 @@ test("P17: recovery continues if the validator set changes while the vote floor 
 });
 
 test.each([
-  ["one of three validators", 3, 1, [null, "active"]],
-  ["a validator whose store predates its seat", 4, null, [1, "amnesiac"]],
-])("P17: %s does not vote after a change of the set that shows a forgotten vote", (_, n, before, want) => {
-  const seat = createTestSeat({ n, seat: before });
-  const tip = { ...seat.state.tip, height: 27 };
-  const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
-  seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
-  expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
-});
+  ["a validator in a set of three becomes an observer", 3, 1, [null, "active"]],
+  ["a newly seated validator starts recovery", 4, null, [1, "amnesiac"]],
+])(
+  "P17: if the certificate of a validator set change has a validator's own vote that its store lacks, %s",
+  (_, n, before, want) => {
+    const seat = createTestSeat({ n, seat: before });
+    const tip = { ...seat.state.tip, height: 27 };
+    const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
+    seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
+    expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
+  },
+);
 
-test("P32: a validator reports the loss of its seat, also if the same block shows a forgotten vote", () => {
+test("P32: a replaced validator reports that it was replaced, even if the block's certificate has its own vote that its store lacks", () => {
   const seat = createTestSeat({ seat: 1 });
   const tip = { ...seat.state.tip, height: 27 };
   const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });

@@ -33,9 +33,12 @@ describe("P5: the committing validator", () => {
     });
   });
 
-  test.each([1, 2, 3])("P4: is not seat %i in round 0 of height 1", (other) => {
-    expect(types(nudge(createTestSeat({ seat: other })))).not.toContain("prove");
-  });
+  test.each([1, 2, 3])(
+    "P4: is the only validator that commits: seat %i computes no VRF proof in round 0 of height 1",
+    (other) => {
+      expect(types(nudge(createTestSeat({ seat: other })))).not.toContain("prove");
+    },
+  );
 
   test("P4: is the next seat in the next round", () => {
     const seat = createTestSeat({ seat: 1 });

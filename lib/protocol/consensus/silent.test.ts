@@ -44,21 +44,21 @@ const reasons = (effects: readonly Effect[]): number[] =>
     effect.type === "persist" && effect.vote.type === "nullify" ? [effect.vote.reason] : [],
   );
 
-describe("P44: a validator marks as silent", () => {
-  test("the committer whose commitment did not come", () => {
+describe("P44: after a failed round", () => {
+  test("a validator marks the committer as silent if no commitment arrived", () => {
     const seat = afterFailure();
     expect(committerOf(seat.table, 1, 0)).toBe(SILENT);
     expect(marked(seat)).toEqual([SILENT]);
   });
 
-  test("the proposer whose proposal did not come, and not its committer", () => {
+  test("a validator marks the proposer as silent, and not the committer, if only the proposal is missing", () => {
     const seat = createTestSeat({ seat: 1, n: N });
     seat.hear(0, commitment(seat.table, 3, { round: 0 }));
     seat.hear(2, nullified([0, 2, 4, 5, 6], { round: 0 }));
     expect(marked(seat)).toEqual([3]);
   });
 
-  test("no leader that has proposed or has voted to nullify the round", () => {
+  test("a leader is not marked as silent if it has proposed or has voted to nullify the round", () => {
     const voted = createTestSeat({ seat: 1, n: N });
     voted.hear(2, nullified([0, 2, 3, 4, 5], { round: 0 }));
     const proposed = createTestSeat({ seat: 1, n: N });
@@ -67,31 +67,31 @@ describe("P44: a validator marks as silent", () => {
     expect([marked(voted), marked(proposed)]).toEqual([[], []]);
   });
 
-  test("only other validators, never itself", () => {
+  test("a validator never marks itself as silent", () => {
     expect(marked(afterFailure({ seat: SILENT, voteFloor: 2 }))).toEqual([]);
   });
 
-  test("as an observer, no committer whose commitment the voters have seen", () => {
+  test("an observer that missed the commitment does not mark the committer as silent if the nullify votes blame the proposer", () => {
     const observer = createTestSeat({ seat: null, n: N });
     observer.hear(2, { ...nullified(OTHERS, { round: 0 }), reasons: OTHERS.map(() => 2) });
     expect(marked(observer)).toEqual([]);
   });
 });
 
-describe("P44: a validator's mark as silent", () => {
+describe("P44: a validator that is marked as silent", () => {
   test.each<[string, (seat: TestSeat) => Parameters<TestSeat["hear"]>[1]]>([
     ["a vote", (seat) => attestation(SILENT, block(seat.table, 2, { round: 1 }).blockId, { round: 1 })],
     ["a late vote", () => nullifyVote(SILENT, { round: 0 })],
     ["a vote inside a certificate", () => nullified([SILENT, 2, 3, 4, 5], { round: 1 })],
     ["a commitment", (seat) => commitment(seat.table, 2, { round: 7 })],
-  ])("is cleared by %s from that validator", (_, message) => {
+  ])("is no longer marked once %s arrives from it", (_, message) => {
     const seat = afterFailure();
     seat.hear(SILENT, message(seat));
     expect(marked(seat)).toEqual([]);
   });
 });
 
-describe("P44: a Status", () => {
+describe("P44: a Status message", () => {
   /** Seat 0 commits in round 0 of this height too. */
   const HEIGHT = 1 + 100 * N;
 
@@ -116,7 +116,7 @@ describe("P44: a Status", () => {
     expect(marked(seat)).toEqual(expected);
   });
 
-  test("replaces live traffic to a validator silent for five heights, once per half roundMs", () => {
+  test("is all that is sent to a validator that has been silent for five heights, once per half roundMs", () => {
     const seat = withMark();
     const isBySync = [4, 5].map((heights) => {
       reach(seat, HEIGHT + heights);
@@ -137,7 +137,7 @@ describe("P44: a Status", () => {
     expect([marked(seat), followsBySync(seat.table, seat.state, SILENT)]).toEqual([[SILENT], false]);
   });
 
-  test("leaves the mark of a validator that has found a second signer, and only observes (P16)", () => {
+  test("keeps its sender marked as silent if the sender has stopped voting because another process signs with its key (P16)", () => {
     const [seat, observing] = [afterFailure(), createTestSeat({ seat: SILENT, n: N })];
     observing.fire("deadline");
     observing.storeInstead(finalityVote(SILENT, block(seat.table, 2, { round: 0 }).blockId, { round: 0 }));

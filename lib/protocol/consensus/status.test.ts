@@ -254,7 +254,7 @@ describe("P13: across heights", () => {
     expect(sentTo(seat.hear(2, level), 2)).toContainEqual(expect.objectContaining({ type: "certificate" }));
   });
 
-  test("P34: a node below its checkpoint answers a Status, but takes no certificate from it", () => {
+  test("P34: a node that has not synced to its trusted checkpoint responds to a Status, but ignores the Status's certificate", () => {
     const asked = { type: "untrustedStatus", from: peerOf(2) } as const;
     const answered = decided(createTestSeat({ seat: 1 })).dispatch({ ...asked, status: status({ height: 1 }) });
     expect(answered).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);

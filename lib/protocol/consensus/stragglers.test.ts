@@ -51,7 +51,7 @@ describe("P13: the Status that announces a final block", () => {
     expect(told.slice(signers.length).filter((times) => times < 3 || times > 4)).toEqual([]);
   });
 
-  test("reaches an observer from only one validator at a height where it reported links to all", () => {
+  test("is sent to an observer by only one validator if the observer has reported, at that height, links to all validators", () => {
     const told = [0, 1, 2, 3].map((seat) => {
       const teller = createTestSeat({ seat, links: [0, 1, 2, 3].filter((other) => other !== seat) });
       teller.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });

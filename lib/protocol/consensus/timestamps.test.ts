@@ -23,7 +23,7 @@ describe("P15: a new block's timestamp", () => {
     [inTimeMs, ["attest"]],
     [inTimeMs + 1, []],
     [inTimeMs + 1_000_000, []],
-  ])("%i ms after the parent's results in the votes %j", (aheadMs, votes) => {
+  ])("is attested only if it is not too far in the future (%i ms after the parent's, votes: %j)", (aheadMs, votes) => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(aheadMs));
     expect(votesAsked(seat.check(ahead(aheadMs)))).toEqual(votes);

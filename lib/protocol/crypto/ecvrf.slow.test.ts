@@ -90,7 +90,7 @@ test.each<[string, Bytes]>([
   ["c = s = 0", concatBytes(gammaOf(PROOF), new Uint8Array(48))],
   ["Γ the identity", concatBytes(littleEndian(1n, 32), withoutGamma(PROOF))],
   ["all of it zero but Γ the identity", concatBytes(littleEndian(1n, 32), new Uint8Array(48))],
-])("a proof with %s is wrong", (_, proof) => {
+])("a VRF proof with %s fails verification", (_, proof) => {
   expect(vrfVerify(KEY.publicKey, ALPHA, proof)).toEqual(err("vrf-proof-wrong"));
 });
 

@@ -11,8 +11,8 @@ const bytes = (length: number, first: number) => Uint8Array.from({ length }, (_,
 describe.each([
   ["JavaScript", plainHmac],
   ["WebAssembly", present(await loadWasmCurve(), "WebAssembly").hmac],
-])("in %s", (_, hmac) => {
-  test("gives noble's results for every input length around the blocks and the scratch buffer", () => {
+])("HKDF in %s", (_, hmac) => {
+  test("matches the noble library for every input length from 0 to 600 bytes", () => {
     for (let length = 0; length <= 600; length++) {
       const [salt, prk, input] = [bytes(length % 65, 1), bytes(32, length), bytes(length, 3)];
       const parts = [input.slice(0, length % 7), input.slice(length % 7)];
@@ -21,7 +21,7 @@ describe.each([
     }
   });
 
-  test("refuses the lengths that it does not implement", () => {
+  test("throws for an output over 32 bytes or a salt over 64 bytes", () => {
     expect(() => expand(bytes(32, 0), [], 33, hmac)).toThrow("one block");
     expect(() => extract(bytes(65, 0), [], hmac)).toThrow("fits into a block");
   });

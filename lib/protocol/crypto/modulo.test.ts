@@ -4,7 +4,7 @@ import { AssertionError } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import { MODULUS_MAX, modBytes } from "./modulo";
 
-test("agrees with BigInt for every output and modulus (P6)", () => {
+test("modBytes gives the same remainder as BigInt for random VRF outputs and moduli (P6)", () => {
   fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 64, maxLength: 64 }),

@@ -37,7 +37,7 @@ test.each([
   for (const xs of subsets(n, f)) expect(combined(xs, f)).not.toBe(toHex(secret));
 });
 
-test("works for the last 22 of 64 seats, and for every x", () => {
+test("the secret is recovered from the last 22 of 64 shares, and from shares at every x up to 255", () => {
   expect(
     combined(
       Array.from({ length: 22 }, (_, i) => 64 - i),

@@ -37,7 +37,7 @@ const engines: readonly [string, Verify][] = [
 ];
 
 describe.each(engines)("with %s", (_, verify) => {
-  test.skipIf(absent)("the 151 cases of Wycheproof come out right", async () => {
+  test.skipIf(absent)("Ed25519 verification gives the expected result for all 151 Wycheproof cases", async () => {
     const cases = wycheproofCases(read<WycheproofFile>("wycheproof-ed25519_test.json"));
     expect(cases).toHaveLength(151);
     expect(wrongVerdicts(await ed25519Verdicts(cases, verify))).toEqual([]);

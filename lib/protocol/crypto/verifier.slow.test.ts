@@ -93,7 +93,7 @@ test("a key is imported once while it is in use, and the cache has a bound (P23)
   expect(await importsBy(...others.slice(0, 1))).toBe(1);
 });
 
-test("a WebCrypto that lacks Ed25519 is asked once", async () => {
+test("if WebCrypto lacks Ed25519, the verifier tries it only once, and then uses the fallback", async () => {
   let asked = 0;
   const importKey = () => {
     asked++;
@@ -106,7 +106,7 @@ test("a WebCrypto that lacks Ed25519 is asked once", async () => {
   expect(asked).toBe(1);
 });
 
-test("both engines agree on garbage", async () => {
+test("the WebCrypto verifier and the ZIP-215 verifier agree on random signatures and keys", async () => {
   const { verify } = createVerifier(subtle);
   const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length });
   await fc.assert(

@@ -28,14 +28,17 @@ const outcomeOf = (tx: Transaction, seats: readonly number[] = [0, 1, 2, 3], at 
 };
 
 describe("P37: sealing", () => {
-  test.each([4, 5, 6, 7, 16, 64])("at %i seats, the last f + 1 open an envelope and the last f do not", (n) => {
-    const table = sealedTable(p, n);
-    const tx = seal(p, table.table, PLAIN, SECRET);
-    const last = Array.from({ length: Math.floor((n - 1) / 3) + 1 }, (_, i) => n - 1 - i);
-    expect(tx.payload).toHaveLength(envelopeOverheadBytes(n) + 256);
-    expect(outcomeOf(tx, last, table)).toEqual(PLAIN.payload);
-    expect(outcomeOf(tx, last.slice(1), table)).toBeUndefined();
-  });
+  test.each([4, 5, 6, 7, 16, 64])(
+    "with %i validators, f + 1 key shares decrypt a sealed transaction, and f shares do not",
+    (n) => {
+      const table = sealedTable(p, n);
+      const tx = seal(p, table.table, PLAIN, SECRET);
+      const last = Array.from({ length: Math.floor((n - 1) / 3) + 1 }, (_, i) => n - 1 - i);
+      expect(tx.payload).toHaveLength(envelopeOverheadBytes(n) + 256);
+      expect(outcomeOf(tx, last, table)).toEqual(PLAIN.payload);
+      expect(outcomeOf(tx, last.slice(1), table)).toBeUndefined();
+    },
+  );
 
   test.each([1, 2, 5])("f = %i seats that combine their shares themselves do not get the payload", (f) => {
     const table = sealedTable(p, 3 * f + 1);
@@ -88,7 +91,7 @@ describe("P37: sealing", () => {
     expect(() => seal(p, { ...t.table, setHash: null }, PLAIN, SECRET)).toThrow("version 1");
   });
 
-  test("a reused secret gives unrelated seeds, keys and slots if the context or the payload differs", () => {
+  test("a reused secret gives different keys and key shares if the network, validator set, namespace, salt or payload differs", () => {
     const senders = [
       sender,
       senderOf(sealedTable(p, 4, { network: "another" }), PLAIN, SECRET),
@@ -222,7 +225,7 @@ describe("P39: a signed but incorrectly sealed envelope is void, whichever valid
     expect(outcomeOf(signed({ slots }))).toBe("too-few-shares");
   });
 
-  test("too few or too many slots, or a ciphertext that is not a padding step", () => {
+  test("too few or too many encrypted key shares, or a ciphertext whose length is not an allowed padded size", () => {
     expect(outcomeOf(signed({ slots: envelope.slots.slice(1) }))).toBe("malformed");
     expect(outcomeOf(signed({ slots: [...envelope.slots, ...envelope.slots] }))).toBe("malformed");
     const { payload } = sender.tx;

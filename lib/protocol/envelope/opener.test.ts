@@ -49,7 +49,7 @@ function reader() {
   };
 }
 
-describe("P39: the opener", () => {
+describe("P39: the opener, which decrypts sealed transactions,", () => {
   test("releases blocks in order, so a later block waits for an earlier envelope", () => {
     const { opener, block, answers, take } = reader();
     block(4, plainTx("first"));
@@ -70,7 +70,7 @@ describe("P39: the opener", () => {
     expect([opener.wanted(), opener.progress(t.idOf(A))]).toEqual([null, null]);
   });
 
-  test("names the answers whose shares opened an envelope", () => {
+  test("reports which validators' answers supplied the key shares that decrypted an envelope", () => {
     const { opener, block, answers } = reader();
     const body = [
       t.answerOf(1, 2, [{ txId: t.idOf(A), share: null }]),
@@ -88,15 +88,18 @@ describe("P39: the opener", () => {
   test.each([
     [ANSWER_HEIGHTS_MAX, "a"],
     [ANSWER_HEIGHTS_MAX + 1, "unanswered"],
-  ])("with the last share %i heights after the block, the result is %s", (delay, result) => {
-    const { opener, block, answers, take } = reader();
-    block(10, A);
-    answers(11, answer(10, 0, A));
-    for (let height = 12; height < 10 + delay; height++) answers(height);
-    expect(opener.wanted()).toBe(delay > ANSWER_HEIGHTS_MAX ? null : 10 + delay);
-    answers(10 + delay, answer(10, 1, A));
-    expect(take()).toEqual([[10, result]]);
-  });
+  ])(
+    "decrypts an envelope only if its last key share is final within ANSWER_HEIGHTS_MAX heights (after %i heights)",
+    (delay, result) => {
+      const { opener, block, answers, take } = reader();
+      block(10, A);
+      answers(11, answer(10, 0, A));
+      for (let height = 12; height < 10 + delay; height++) answers(height);
+      expect(opener.wanted()).toBe(delay > ANSWER_HEIGHTS_MAX ? null : 10 + delay);
+      answers(10 + delay, answer(10, 1, A));
+      expect(take()).toEqual([[10, result]]);
+    },
+  );
 
   test("counts shares separately for each block that includes the same envelope", () => {
     const { block, answers, take } = reader();
@@ -156,7 +159,7 @@ describe("P39: the opener", () => {
     expect(opener.progress(t.idOf(A))).toEqual({ shares: 1, needed: 2, answered: 1 });
   });
 
-  test("throws at a caller's mistake that would make it disagree with other readers", () => {
+  test("throws if the caller passes the wrong validator set, skips a height, or adds blocks out of order", () => {
     const { opener, block, answers } = reader();
     expect(() => opener.addBlock(t.blockOf(1, [A]), null)).toThrow("the set that decided");
     expect(() => opener.addBlock(t.blockOf(1, [A]), sealedTable(p, 4, { from: 9 }).table)).toThrow(

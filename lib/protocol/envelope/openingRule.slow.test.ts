@@ -33,7 +33,10 @@ test("P39: four seats, any one faulty: only well-formed envelopes open", { tags:
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: four seats, one lie: the opening rule holds in every order", { tags: ["long"], timeout: 600_000 }, () => {
+test("P39: four seats, one false answer: only well-formed envelopes open, in every order of the validators' answers", {
+  tags: ["long"],
+  timeout: 600_000,
+}, () => {
   const world = worldOf(4);
   const results = mixes(4).flatMap((kinds) => seats(4).map((seat) => explore(world.caseOf(kinds, [seat]), byLog)));
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);

@@ -94,10 +94,13 @@ describe("P20: a block verified by the light client", () => {
 });
 
 describe("P21: a self-contained inclusion proof", () => {
-  test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))("of entry %i holds", async (_i, bundle) => {
-    const [holds, steps] = await stepsOf((tell) => verifyBundle(bundle, verifier, clock, tell));
-    expect([holds, steps.filter(({ ok }) => !ok)]).toEqual([true, []]);
-  });
+  test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))(
+    "of log entry %i passes every verification step",
+    async (_i, bundle) => {
+      const [holds, steps] = await stepsOf((tell) => verifyBundle(bundle, verifier, clock, tell));
+      expect([holds, steps.filter(({ ok }) => !ok)]).toEqual([true, []]);
+    },
+  );
 
   test("round-trips through its file format", () => {
     expect(bundleFromText(bundleToText(third))).toEqual({ ok: true, value: third });
@@ -151,7 +154,7 @@ describe("P21: a self-contained inclusion proof", () => {
     ['{"format":"roundtable-proof/1","seats":1e9,"bytes":"00"}', /got 1000000000 seats, want 1 to 64/],
     ['{"format":"roundtable-proof/1","seats":4,"bytes":"00"}', /proof/],
     ["x".repeat(2_000_000), /got 2000000 characters/],
-  ])("in a malformed file is refused with the reason: %.40s", (text, why) => {
+  ])("in a malformed file is refused with the reason (case %#)", (text, why) => {
     const read = bundleFromText(text);
     expect(read.ok ? "accepted" : read.error).toMatch(why);
   });

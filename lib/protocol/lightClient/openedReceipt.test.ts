@@ -19,7 +19,7 @@ async function faultOf(json: object): Promise<string | null> {
 }
 
 test.each([saved, amended])(
-  "saved receipt %# proves its opened payload, and is written again as it was read",
+  "the saved receipt of a sealed transaction proves the decrypted payload, and re-serializes unchanged (file %#)",
   async (file) => {
     expect(await faultOf(file)).toBeNull();
     const read = proofFromText(JSON.stringify(file));

@@ -45,13 +45,16 @@ describe("a receipt", () => {
     [3, 0, 0],
     [3, 2, 1],
     [4, 0, 0],
-  ])("of height %i, position %i, certified %i blocks later, holds", async (height, position, descent) => {
-    const found = `transaction ${position} of ${chain.blocks[height - 1]?.header.txCount} in block ${height}`;
-    expect(await check(receiptOf(chain, height, position, descent))).toEqual([
-      true,
-      expect.objectContaining({ name: "place", found }),
-    ]);
-  });
+  ])(
+    "for block %i, position %i, with a certificate from %i blocks later, verifies",
+    async (height, position, descent) => {
+      const found = `transaction ${position} of ${chain.blocks[height - 1]?.header.txCount} in block ${height}`;
+      expect(await check(receiptOf(chain, height, position, descent))).toEqual([
+        true,
+        expect.objectContaining({ name: "place", found }),
+      ]);
+    },
+  );
 
   const other = receiptOf(chain, 1, 0);
   const CHANGES: readonly (readonly [string, Partial<Receipt>, CheckStep["name"], string])[] = [

@@ -24,7 +24,7 @@ test.each([
   expect(JSON.parse(bundleToText(entry))).toEqual(proof);
 });
 
-test("a receipt is written again as it was read", () => {
+test("a saved receipt is unchanged after parsing and serializing", () => {
   const read = receiptFromJson(receipt);
   expect(read.ok && JSON.parse(receiptToText(read.value))).toEqual(receipt);
 });

@@ -18,13 +18,16 @@ function forwardedBacklog(tx: Transaction) {
   return pool;
 }
 
-test.each([32, 480_000])("P19: forwarded transactions of %i bytes leave room for a validator's own", (bytes) => {
-  const pool = forwardedBacklog(txOf(bytes));
-  expect(roomIn(pool, "seat 1")).toBe(LANE_LIMITS.other.txs);
-  expect(addToPool(pool, "seat 1", "own" as TxId, txOf(bytes))).toBe("added");
-});
+test.each([32, 480_000])(
+  "P19: %i-byte transactions that a validator forwards for an observer do not use up the validator's own mempool quota",
+  (bytes) => {
+    const pool = forwardedBacklog(txOf(bytes));
+    expect(roomIn(pool, "seat 1")).toBe(LANE_LIMITS.other.txs);
+    expect(addToPool(pool, "seat 1", "own" as TxId, txOf(bytes))).toBe("added");
+  },
+);
 
-test("P23: a lane holds a limited number of copies", () => {
+test("P23: a peer's mempool lane accepts only a limited number of transactions that other lanes already hold", () => {
   const [tx, id] = [txOf(32), "another" as TxId];
   const pool = forwardedBacklog(tx);
   addToPool(pool, "guest 1", id, tx);

@@ -142,7 +142,7 @@ test("S16: a relay that also submits keeps each origin's order, whichever messag
   );
 });
 
-test("P19: if two lanes order transactions differently, their successor is relayed and overtakes none", () => {
+test("P19: if two peers send the same transactions in different orders, a later one is still relayed and finalized after its predecessors", () => {
   const ids = [..."abcdef"];
   const first = fc.shuffledSubarray(ids, { minLength: ids.length });
   const some = fc.shuffledSubarray(ids);
@@ -168,17 +168,20 @@ test("P19: if two lanes order transactions differently, their successor is relay
   );
 });
 
-test.each(["c", "d"])("S16: the successor of two unrelated transactions is forwarded once %s is final", (final) => {
-  const { pool, receive } = createProposer();
-  receive("guest 0", "c", null);
-  receive("guest 1", "d", null);
-  receive("guest 1", "c", "d");
-  receive("guest 1", "y", "c");
-  // Neither names the other, so with either name y would overtake the other one if that is lost.
-  expect([..."cdy"].map((id) => predecessorToSend(pool, id as TxId))).toEqual([null, null, undefined]);
-  removeFromPool(pool, [final as TxId]);
-  expect(predecessorToSend(pool, "y" as TxId)).toBe(final === "c" ? "d" : "c");
-});
+test.each(["c", "d"])(
+  "S16: a transaction with two independent predecessors, c and d, is forwarded only once one of them (%s) is final",
+  (final) => {
+    const { pool, receive } = createProposer();
+    receive("guest 0", "c", null);
+    receive("guest 1", "d", null);
+    receive("guest 1", "c", "d");
+    receive("guest 1", "y", "c");
+    // Neither names the other, so with either name y would overtake the other one if that is lost.
+    expect([..."cdy"].map((id) => predecessorToSend(pool, id as TxId))).toEqual([null, null, undefined]);
+    removeFromPool(pool, [final as TxId]);
+    expect(predecessorToSend(pool, "y" as TxId)).toBe(final === "c" ? "d" : "c");
+  },
+);
 
 test("S16: a relay keeps an origin's order if a shared transaction becomes final between two of its messages", () => {
   const [relay, proposer] = [createProposer(), createProposer()];
@@ -217,7 +220,7 @@ test("P19: a relay forwards an origin's transactions at once, whichever of its l
   );
 });
 
-test("a transaction that another lane has behind a backlog does not delay its successor", () => {
+test("a transaction is not delayed because its predecessor also waits behind a backlog in another peer's lane", () => {
   const { receive, decide, log } = createProposer();
   for (const id of "123456d") receive("seat 1", id, null);
   receive("seat 2", "d", null);
@@ -226,7 +229,7 @@ test("a transaction that another lane has behind a backlog does not delay its su
   expect(log.join("")).toBe("1d2y");
 });
 
-test("the backlog that a validator forwards for an observer delays only what follows it", () => {
+test("a validator's own transaction does not wait behind the backlog that the validator forwards for an observer", () => {
   const { receive, decide, log } = createProposer();
   for (const lane of ["guest 0", "seat 1"] as const)
     for (let at = 1; at <= 6; at++) receive(lane, `${at}`, at === 1 ? null : `${at - 1}`);
@@ -257,7 +260,7 @@ test("P23: a missing predecessor is requested once, with a limited number of ear
   expect([asked(), asked()]).toEqual(["bcd", ""]);
 });
 
-test("P23: an orphan is requested again once for each time that it arrives", () => {
+test("P23: a buffered transaction whose predecessor was finalized from another peer's lane is requested again, once per arrival", () => {
   const { receive, decide, early } = createProposer();
   receive("seat 1", "d", null);
   receive("seat 2", "y", "d");
@@ -270,9 +273,9 @@ test("P23: an orphan is requested again once for each time that it arrives", () 
 });
 
 test.each([
-  ["is", false, "d"],
-  ["is not", true, "x"],
-])("S16: a peer's transaction, resubmitted locally, %s a predecessor (relayed: %s)", (_, isRelayed, expected) => {
+  ["becomes the next submission's predecessor if it was not yet relayed", false, "d"],
+  ["is not the next submission's predecessor if it was already relayed", true, "x"],
+])("S16: a peer's transaction that is also submitted locally %s", (_, isRelayed, expected) => {
   const { pool, receive } = createProposer();
   receive("guest 0", "d", null);
   if (isRelayed) predecessorToSend(pool, "d" as TxId);
@@ -281,7 +284,7 @@ test.each([
   expect(predecessorToSend(pool, "y" as TxId)).toBe(expected);
 });
 
-test("a peer that invents a predecessor delays only its own copy", () => {
+test("a transaction that one peer sends with an invented predecessor is still finalized if another peer sends it correctly", () => {
   const { receive, decide, log, early } = createProposer();
   expect(receive("seat 1", "a0", "invented")).toBe("held");
   expect(receive("seat 2", "a0", null)).toBe("added");
@@ -307,7 +310,7 @@ test("a small transaction does not overtake a large one that a full lane has no 
   expect(log).toEqual(["a0", "a1", "a2"]);
 });
 
-test("S16: a transaction that waits for room does not overtake in the lane of its sender's new seat", () => {
+test("S16: if an observer becomes a validator, its buffered transaction still waits for its predecessor, which is requested again", () => {
   const { pool, early, receive } = createProposer();
   const large = txOf(LANE_LIMITS.other.bytes / 2);
   receive("guest 0", "a0", null, large);
@@ -349,7 +352,7 @@ test("a local submission whose retried write completes out of order does not blo
   expect(log.toSorted()).toEqual([other, twice]);
 });
 
-test("a predecessor that could not be stored here and arrives again behind its successor does not block the lane", () => {
+test("if a transaction's local write fails and a peer then delivers it after its successor, both are still finalized", () => {
   const { pool, receive, decide, log } = createProposer();
   submitToPool(pool, "a0" as TxId, txOf());
   receive("seat 1", "a1", "a0");
@@ -359,7 +362,7 @@ test("a predecessor that could not be stored here and arrives again behind its s
   expect(log.toSorted()).toEqual(["a0", "a1"]);
 });
 
-test("a peer's transaction still follows a predecessor that was submitted here afterwards", () => {
+test("a peer's two transactions are finalized in order even if the first is then also submitted locally", () => {
   const { pool, receive, decide, log } = createProposer();
   receive("seat 1", "a0", null);
   receive("seat 1", "a1", "a0");

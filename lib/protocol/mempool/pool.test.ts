@@ -246,7 +246,7 @@ describe("P19: a submission that is being written", () => {
     expect(seen(pool)).toEqual(["ab", 2, 2]);
   });
 
-  test("leaves no trace when it can't be written", () => {
+  test("is removed from the mempool if the write fails", () => {
     const pool = createPool();
     submitToPool(pool, A, SMALL);
     withdraw(pool, A);

@@ -8,7 +8,7 @@ const vectors = process.env.ROUNDTABLE_VECTORS ?? "";
 const folder = join(vectors, "ct-merkle", "inclusion");
 const absent = vectors === "" || !existsSync(folder);
 
-test.skipIf(absent)("the 98 inclusion vectors come out right (P21)", () => {
+test.skipIf(absent)("verification gives the expected result for all 98 inclusion proof test vectors (P21)", () => {
   const names = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".json"));
   expect(names).toHaveLength(98);
   const verdicts = names.map((name) => inclusionVerdict(name, readFileSync(join(folder, name), "utf8")));

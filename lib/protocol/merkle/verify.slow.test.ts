@@ -15,7 +15,7 @@ const ROOTS = [EMPTY_ROOT, ...LEAVES.map((_, i) => rootOf(append(EMPTY_RANGE, LE
 const leaf = (index: number): Bytes => LEAVES[index] ?? EMPTY_ROOT;
 const root = (size: number): Bytes => ROOTS[size] ?? EMPTY_ROOT;
 
-test("every leaf of every log up to 130 is proven (P21)", () => {
+test("the inclusion proof of every leaf verifies, in every log of up to 130 entries (P21)", () => {
   for (let size = 1; size <= 130; size++) {
     for (let index = 0; index < size; index++) {
       const proof = LOG.inclusion(index, size);
@@ -51,7 +51,7 @@ function flipBit(hash: Bytes, bit: number): Bytes {
 const bits = fc.nat({ max: 255 });
 const sizes = fc.integer({ min: 1, max: LEAVES.length });
 
-test("no mutant of an inclusion proof, leaf, index or root is accepted", () => {
+test("an inclusion proof is rejected if the proof, leaf, index or root is altered", () => {
   fc.assert(
     fc.property(sizes, fc.nat(), fc.nat(), bits, (size, at, other, bit) => {
       const index = at % size;
@@ -66,7 +66,7 @@ test("no mutant of an inclusion proof, leaf, index or root is accepted", () => {
   );
 });
 
-test("no mutant of a consistency proof or of either root is accepted", () => {
+test("a consistency proof is rejected if the proof or either root is altered", () => {
   fc.assert(
     fc.property(sizes, fc.nat(), bits, (second, at, bit) => {
       const first = (at % second) + 1;
@@ -149,7 +149,7 @@ test.each<[string, Parameters<typeof verifyConsistency>, string]>([
   expect(verifyConsistency(...args)).toMatchObject({ ok: false, error: { code } });
 });
 
-test("the steps lead from the leaf to the root, each with its sibling's side", () => {
+test("inclusionSteps lists each hash from the leaf to the root, with its sibling and whether the sibling is left or right", () => {
   const [a, b, c, d, e] = LEAVES.slice(0, 5) as [Bytes, Bytes, Bytes, Bytes, Bytes];
   const [ab, cd] = [nodeHash(a, b), nodeHash(c, d)];
   const abcd = nodeHash(ab, cd);

@@ -7,7 +7,7 @@ import { createAncestry, nextSource } from "./ancestry";
 
 const HONEST = "honest" as PeerId;
 
-test("P34: peers that reconnect do not overtake a peer that waits for its turn", () => {
+test("P34: an honest peer is asked for a checkpoint's ancestors at least every 2 s, even if unresponsive peers keep reconnecting", () => {
   const ancestry = createAncestry({ height: 100_000, blockId: hashOf<BlockId>("the checkpoint") });
   const askedAtMs: number[] = [];
   for (let step = 0; step < 25; step++) {

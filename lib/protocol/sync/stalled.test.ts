@@ -92,8 +92,8 @@ describe("P22: the block range right after the tip", () => {
   });
 });
 
-describe("P33: an unproven height", () => {
-  test("does not delay requests to a peer with a proven height, even after many timeouts", () => {
+describe("P33: a peer's claimed height", () => {
+  test("without a proof does not delay requests to a peer with a proven height, even after many timeouts", () => {
     const sync = createSync();
     for (let nowMs = 0; nowMs <= 200_000; nowMs += 1_000) {
       noteClaim(sync, peer("liar"), 1_000);
@@ -105,7 +105,7 @@ describe("P33: an unproven height", () => {
     expect(due(sync, 0, askedAtMs + 2_500)).toEqual(["honest 1+100"]);
   });
 
-  test("is no longer the sync goal, even if once proven, when too few of its signers may remain", () => {
+  test("stops being the sync target after too many validator set changes, until a peer proves a height again", () => {
     const sync = createSync();
     noteHead(sync, peer("former validators"), 1e9);
     expect([ageGoal(sync, 2, 10), sync.goal]).toEqual([false, 1e9]);

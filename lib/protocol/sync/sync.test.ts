@@ -26,7 +26,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(syncWith({ a: 10, b: 9 }), 10)).toEqual([]);
   });
 
-  test("asks at most six ranges ahead, arrived or under way", () => {
+  test("has at most six block ranges buffered or in flight", () => {
     const sync = syncWith(Object.fromEntries([..."abcdefghij"].map((name) => [name, 10_000])));
     expect(due(sync, 0)).toHaveLength(6);
     arrive(sync, peer("b"), rangeOf(257, 256), 0);
@@ -158,7 +158,7 @@ describe("P22: a validator that is behind", () => {
     expect(due(sync, 0)).toEqual(["b 1+100"]);
   });
 
-  test("drops the blocks that fell behind its tip, and uses the others", () => {
+  test("discards downloaded blocks at or below its tip, and uses the rest of the range", () => {
     const sync = syncWith({ a: 600, b: 600 });
     due(sync, 0);
     arrive(sync, peer("a"), rangeOf(1, 256), 0);

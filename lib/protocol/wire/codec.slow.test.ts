@@ -155,7 +155,7 @@ test("P26: a `level` message encodes as an empty range from height 0, which olde
   expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
 });
 
-test("P40: an `upgrade` message decoded as release 1.1.0 would gives an error that says to upgrade", () => {
+test("P40: decoding an `upgrade` message the way release 1.1.0 does gives an error that tells the user to upgrade", () => {
   expect(wire.decode(Uint8Array.of(...wire.encode({ type: "upgrade" }), 0))).toMatchObject({
     error: { detail: expect.stringContaining('"amended: upgrade Roundtable": this table needs a later release') },
   });

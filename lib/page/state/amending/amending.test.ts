@@ -101,7 +101,7 @@ test("notices and event descriptions distinguish an amendment from a validator r
   ]);
 });
 
-test("a block is shown as amending the table only if its seed is stamped with the parameters", () => {
+test("a block with an amendment transaction is shown as amending the table only if its header commits to new parameters", () => {
   const change = { ...amend("roundMs", 2_000), before: hexId(2) as SetHash, until: 9 };
   const body = [changeTransaction({ change, consent: NO_CONSENT, approvals: [] })];
   const withSeed = (seedAfter: Seed) => amendedBy({ header: { seedAfter } as Header, body });
@@ -110,10 +110,10 @@ test("a block is shown as amending the table only if its seed is stamped with th
 });
 
 test.each([
-  ["a validator", 0, true, "revive"],
-  ["an observer", null, true, "none"],
-  ["an observer that may only lack links", null, false, undefined],
-])("P43: the notice of a stuck table for %s", (_, seat, isCertain, action) => {
+  ["a validator is offered a revival of the table", 0, true, "revive"],
+  ["an observer is told that the table is stuck, and is offered no action", null, true, "none"],
+  ["an observer that may only lack links is not told that the table is stuck", null, false, undefined],
+])("P43: if too many validators may have lost their data, %s", (_, seat, isCertain, action) => {
   const view = viewWith({ seat, stuck: { lost: isCertain ? [1, 2] : [1], apart: [], absent: [3], isCertain } });
   const notices = noticesOf({ ...initialState("7QK4MZ2X", "Ada", null), online: true, view });
   expect(notices.find(({ kind }) => kind === "stuck")?.action).toBe(action);
@@ -123,7 +123,7 @@ test.each([
   [6_000, undefined],
   [6_001, "revive"],
 ])(
-  "P43: with a lost store and a claimed quorum, the page offers a revival once the round is overdue",
+  "P43: if one validator has lost its data, a revival is offered only once a 1 s round is over 5 s overdue (at %i ms)",
   (heardAt, action) => {
     const known = viewWith({ seat: 0, weakened: { lost: [1], apart: [], absent: [], isCertain: false } });
     const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);

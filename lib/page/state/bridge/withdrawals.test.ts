@@ -51,7 +51,7 @@ test("a tab does not erase a withdrawal that another tab with the same account h
   expect((await open()).own.withdrawals).toMatchObject([{ blockNumber: "0x101" }, { blockNumber: "0x7" }]);
 });
 
-test("a withdrawal outlasts its pruned block, and leaves the storage once it is paid", async () => {
+test("a stored withdrawal is still listed after its block is pruned, and is deleted from storage once it is paid", async () => {
   const { items, open } = browserWith(STORED);
   const keyring = await open();
   const searches: unknown[] = [];

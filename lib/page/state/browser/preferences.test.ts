@@ -10,7 +10,7 @@ describe("preferences", () => {
     ["null", "system", true],
     ['{"motion":"wild","shortcuts":"no"}', "system", true],
     ['{"motion":"off","shortcuts":false,"projector":true}', "off", false],
-  ])("%j is read as motion %s, shortcuts %s", (text, motion, shortcuts) => {
+  ])("stored as %j are loaded with motion set to %s and shortcuts set to %s", (text, motion, shortcuts) => {
     expect(readPreferences(holding(text))).toMatchObject({
       motion,
       shortcuts,

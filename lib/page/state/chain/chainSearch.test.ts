@@ -131,5 +131,5 @@ describe("chain search", () => {
     ["0", null],
     ["101", null],
     ["a", null],
-  ])("%j is block %s", (text, height) => expect(heightIn(text, TIP)).toBe(height));
+  ])("parses the query %j as the block height %s", (text, height) => expect(heightIn(text, TIP)).toBe(height));
 });

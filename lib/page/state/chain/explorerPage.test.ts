@@ -15,7 +15,7 @@ test.each([
   `eth/block/${HASH}`,
   `eth/tx/${HASH}`,
   `eth/address/${ADDRESS}`,
-])("the path %s opens the Ethereum view, stays as it is, and takes no seat", (path) => {
+])("the path %s opens the Ethereum explorer as an observer, and is not rewritten", (path) => {
   const pathname = `${TABLE}/${path}`;
   const query = queryIn(pathname, new URLSearchParams());
   expect(Object.fromEntries(query)).toEqual({ v: "ethereum", page: path });
@@ -25,7 +25,7 @@ test.each([
   expect(askedBy({ pathname, search: "" }, false).watch).toBe(true);
 });
 
-test("another spelling leads to the canonical path", () => {
+test("an address URL in the wrong letter case and without 0x is normalized to the canonical path", () => {
   expect(addressOfPath(["7qk4mz2x", "ETH", "Address", "AB".repeat(20)])).toBe(`${TABLE}/eth/address/${ADDRESS}`);
 });
 
@@ -37,12 +37,12 @@ test.each([
   `eth/tx/${ADDRESS}`,
   `eth/address/${HASH}`,
   "eth/block/1/2",
-])("%s names no page", (path) => {
+])("the malformed path %s is not parsed as an explorer page", (path) => {
   expect(parseExplorerPage(path)).toBeNull();
   expect(addressOfPath(["7QK4MZ2X", ...path.split("/")])).toBeNull();
 });
 
-test("a page of one view does not become the path of the other view", () => {
+test("a page parameter of the Chain view does not set the URL's path in the Ethereum view, and vice versa", () => {
   for (const query of ["v=ethereum&page=b5", "v=chain&page=eth/block/5"])
     expect(addressFor(`${TABLE}/eth/block/5`, new URLSearchParams(query)).pathname).toBe(TABLE);
 });

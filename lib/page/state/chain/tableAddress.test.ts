@@ -37,7 +37,7 @@ describe("the URL of a block or a transaction", () => {
     [`tx/${ID}5`, null],
     ["seat/1", null],
     ["", null],
-  ])("%j is %j", (path, place) => expect(placeIn(path.split("/"))).toEqual(place));
+  ])("with the path %j is parsed as %j", (path, place) => expect(placeIn(path.split("/"))).toEqual(place));
 
   test("maps to the Chain view's query parameters, and loses its path in other views", () => {
     expect(`${queryIn(`${TABLE}/block/14`, new URLSearchParams("sel=b14"))}`).toBe("sel=b14&v=chain&page=b14");

@@ -86,13 +86,16 @@ test.each([
   [["store", "store", "store"], ["fresh", "memory"], "failed"],
   [["store", "store"], ["fresh", "memory"], "starting"],
   [["load", "load", "load", "load"], ["stored", "stored", "stored", "stored"], "starting"],
-] as const)("after the faults %s the restarts are %s, and the node is %s", async (causes, modes, status) => {
-  const { say, fail, opens, store } = open();
-  say({ type: "opened", slot: 3 });
-  for (const cause of causes) await fail(cause);
-  expect(opens().slice(1)).toMatchObject(modes.map((mode) => ({ mode, slot: 3 })));
-  expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
-});
+] as const)(
+  "after the worker faults %j, the node restarts in the storage modes %j, and its status is %s",
+  async (causes, modes, status) => {
+    const { say, fail, opens, store } = open();
+    say({ type: "opened", slot: 3 });
+    for (const cause of causes) await fail(cause);
+    expect(opens().slice(1)).toMatchObject(modes.map((mode) => ({ mode, slot: 3 })));
+    expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
+  },
+);
 
 test("a fault after a minute without faults resets the escalation of restarts", async () => {
   const { fail, appended, opens } = open();
@@ -103,7 +106,7 @@ test("a fault after a minute without faults resets the escalation of restarts", 
   expect(opens().map(({ mode }) => mode)).toEqual(["stored", "fresh", "fresh"]);
 });
 
-test("a node is not live while its chain lacks its first accounts (E15)", async () => {
+test("the node reports syncing, with the reason, until it has downloaded the chain's initial state (E15)", async () => {
   const { grow, say, status, appended, store } = open();
   grow(5);
   status({ waiting: "a piece is missing" });
@@ -142,7 +145,7 @@ test("a node that has fallen far behind holds requests back again, except eth_sy
   expect(requests()[1]).toMatchObject({ text: expect.stringContaining("eth_getBalance"), isCurrent: true });
 });
 
-test("P19: a tab without a seat tells its pool to refuse transactions if the table has submitters", async () => {
+test("P19: if the table restricts who may submit, eth_sendRawTransaction is marked for refusal in a tab without a seat", async () => {
   const { provider, show, appended, requests } = open();
   appended();
   const restricted = { ...TABLE, params: { ...TABLE.params, submitters: [] } };
@@ -204,7 +207,7 @@ test.each(["almost full", "full"])("the node stops using storage if the validato
   expect(opens().slice(1)).toMatchObject([{ mode: "memory", slot: 3 }, { mode: "memory" }]);
 });
 
-test("a full disk restarts neither a chain in memory nor a closed node", async () => {
+test("when the disk fills up, the Ethereum node is not restarted if it already runs in memory or has been closed", async () => {
   const [inMemory, closed] = [open(), open()];
   inMemory.say({ type: "opened", slot: null });
   closed.close();
@@ -218,12 +221,16 @@ test("a full disk restarts neither a chain in memory nor a closed node", async (
 test.each([
   [3, 40],
   [null, 0],
-])("with the store %s, all validators of the page keep the blocks from %i on (E19)", (slot, keepFrom) => {
-  const { say, status, reported, addPractice } = open();
-  say({ type: "opened", slot });
-  status({ keepFrom: 40, isReady: true });
-  for (const progress of [reported(), addPractice().reported()]) expect(progress).toEqual({ keepFrom, isReady: true });
-});
+])(
+  "the node tells all validators of the page to keep the blocks from height $1 on, which it needs to restart (E19)",
+  (slot, keepFrom) => {
+    const { say, status, reported, addPractice } = open();
+    say({ type: "opened", slot });
+    status({ keepFrom: 40, isReady: true });
+    for (const progress of [reported(), addPractice().reported()])
+      expect(progress).toEqual({ keepFrom, isReady: true });
+  },
+);
 
 test("once the validator has pruned blocks, the Ethereum store is deleted only if it is corrupt", async () => {
   const { say, status, chain, show, fail, loadHistory, opens, reported, lasting } = open();
@@ -247,7 +254,7 @@ test("once the validator has pruned blocks, the Ethereum store is deleted only i
   expect(damaged.opens().at(-1)?.mode).toBe("fresh");
 });
 
-test("the history is executed into a fresh store, once the validator has backfilled its blocks", async () => {
+test("loading the full history restarts the node with an empty store, but only once the validator has backfilled all blocks", async () => {
   const { show, loadHistory, opens } = open();
   for (const missing of [5, 0]) {
     show({ missing });
@@ -265,7 +272,7 @@ test("a permanently failed Ethereum node reports that its validator is not ready
   await expect(refused.provider.request({ method: "eth_call" })).rejects.toThrow("the state is too large");
 });
 
-test("a snapshot disconnects the provider, and requests wait for it", async () => {
+test("while a snapshot replaces the chain, the provider emits disconnect, and holds requests until it reconnects", async () => {
   const { provider, say, appended, requests } = open();
   const events: string[] = [];
   provider.on("connect", () => events.push("connect")).on("disconnect", () => events.push("disconnect"));
@@ -293,7 +300,7 @@ test.each(["is paused", "has left", "is cut off"])(
   },
 );
 
-test("a state signer stays listed if its vote is late, and is removed if its vote never arrives", async () => {
+test("the displayed signers of the certified state keep a validator that signs late, and drop a validator that does not sign", async () => {
   const { status, store } = open();
   const state = { ...HEAD, tableBlockId: "0x", timestampMs: 0, blockHash: "0x", remainderHash: "0x" } as const;
   const certify = (blockNumber: number, keys: string) =>

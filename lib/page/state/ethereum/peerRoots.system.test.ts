@@ -52,23 +52,23 @@ function open() {
 }
 
 test.each([
-  ["the same block", reportOf(5), ["equal"]],
-  ["an earlier block", reportOf(2), ["equal"]],
-  ["another state root", reportOf(5, 5, 9), ["different"]],
-  ["another block hash", reportOf(5, 9), ["different"]],
-  ["a later block", reportOf(6), ["ahead"]],
-  ["a negative number", `-${reportOf(5)}`, []],
-  ["a number beyond the safe integers", `${"9".repeat(20)}${reportOf(5)}`, []],
-  ["a short root", reportOf(5).slice(0, -1), []],
-  ["nothing", null, []],
-])("checks a peer's state root report with %s", async (_, query, expected) => {
+  ["that matches this tab's newest block is shown as equal", reportOf(5), ["equal"]],
+  ["that matches an earlier block is shown as equal", reportOf(2), ["equal"]],
+  ["with another state root is shown as different", reportOf(5, 5, 9), ["different"]],
+  ["with another block hash is shown as different", reportOf(5, 9), ["different"]],
+  ["for a block that this tab lacks is shown as ahead", reportOf(6), ["ahead"]],
+  ["with a negative block number is ignored", `-${reportOf(5)}`, []],
+  ["with a block number beyond the safe integers is ignored", `${"9".repeat(20)}${reportOf(5)}`, []],
+  ["with a truncated root is ignored", reportOf(5).slice(0, -1), []],
+  ["without content is ignored", null, []],
+])("a peer's state root report %s", async (_, query, expected) => {
   const { hear, verdicts } = open();
   hear(query);
   await turns();
   expect(verdicts()).toEqual(expected);
 });
 
-test("rechecks a peer's root once this tab has the block, and drops the peer on disconnect", async () => {
+test("a peer's state root for a later block is compared once this tab has that block, and is removed when the peer disconnects", async () => {
   const { store, show, hear, verdicts } = open();
   hear(reportOf(6, 6, 9));
   await turns();
@@ -80,14 +80,14 @@ test("rechecks a peer's root once this tab has the block, and drops the peer on 
   expect(verdicts()).toEqual([]);
 });
 
-test("does not display a session that has no link with this tab", async () => {
+test("a state root report is ignored if its sender is not a connected peer", async () => {
   const { hear, verdicts } = open();
   hear(reportOf(5, 9), hexId(77) as SessionId);
   await turns();
   expect(verdicts()).toEqual([]);
 });
 
-test("reports its root at most once a second, answers a peer's first report, and rarely repeats", async () => {
+test("a tab sends its state root at most once a second: on a new block, on a peer's first report, and otherwise only periodically", async () => {
   const { store, sent, hear } = open();
   for (const number of [6, 7, 8]) store.setState({ head: headAt(number) });
   await turns(3);

@@ -40,7 +40,7 @@ test("the block feed resumes after the worker's height, and delivers each new bl
   expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
 });
 
-test("is live only once the worker has executed the blocks that it lacked", async () => {
+test("the block feed reports syncing until the worker has executed the missing blocks, and then live", async () => {
   const { feed, grow, heights, reports } = open();
   grow(3);
   feed.appended(0);
@@ -50,7 +50,7 @@ test("is live only once the worker has executed the blocks that it lacked", asyn
   expect(reports.at(-1)?.status).toBe("live");
 });
 
-test("follows the events of a hidden tab without a timer or a new view", async () => {
+test("in a hidden tab, the block feed delivers new blocks without waiting for a timer or a render", async () => {
   const { feed, grow, heights } = open();
   feed.appended(0);
   grow(2, true);
@@ -58,7 +58,7 @@ test("follows the events of a hidden tab without a timer or a new view", async (
   expect(heights).toEqual([1, 2]);
 });
 
-test("stops at a gap, says so, and continues when backfill has closed the gap", async () => {
+test("the block feed stops at a missing block, reports its height, and continues once the block is backfilled", async () => {
   const { feed, grow, chain, heights, reports } = open();
   chain.missing.add(5);
   grow(9);
@@ -71,7 +71,7 @@ test("stops at a gap, says so, and continues when backfill has closed the gap", 
   expect([heights, reports.at(-1)?.status]).toEqual([range(1, 9), "live"]);
 });
 
-test("waits at a pruned block, and continues after the snapshot (E18)", async () => {
+test("the block feed waits at a pruned block, and continues once the worker has loaded a later snapshot (E18)", async () => {
   const { feed, grow, chain, heights, reports } = open();
   chain.first = 30;
   grow(40);
@@ -93,7 +93,7 @@ test("under the first EVM rules, the feed fails permanently if required blocks a
   expect(reports[0]?.detail).toMatch(/needs block 1 of the table.*before 30/);
 });
 
-test("waits while the tab has left, and continues when it has rejoined", async () => {
+test("the block feed pauses when the tab leaves the table, and continues when the tab rejoins", async () => {
   const { feed, grow, session, heights, reports } = open();
   feed.appended(0);
   session.store.setState({ left: true });
@@ -115,7 +115,7 @@ test("a read that fails because the tab leaves is not reported as a fault", asyn
   expect(new Set(reports)).toEqual(new Set([LEFT]));
 });
 
-test("is not live while a new observer has no block, or while the validator is far behind", async () => {
+test("the block feed reports syncing while a new observer has no block, or while the node is far behind", async () => {
   const { feed, grow, show, reports } = open();
   show({ seat: null });
   feed.appended(0);
@@ -150,7 +150,7 @@ test("the feed becomes live even if a new block is finalized after each read", a
   expect(reports.at(-1)?.status).toBe("live");
 });
 
-test("becomes live although its validator is always a block behind its peers", async () => {
+test("the block feed becomes live even if the validator always stays one block behind its peers", async () => {
   const { feed, grow, show, reports } = open();
   show({ behindBy: 1 });
   feed.appended(0);
@@ -161,7 +161,7 @@ test("becomes live although its validator is always a block behind its peers", a
   expect([reports[0]?.status, reports.at(-1)?.status]).toEqual(["syncing", "live"]);
 });
 
-test("does not wait for ever for silent peers, because an escape needs the chain (B5)", async () => {
+test("the block feed becomes live after a timeout if no peer responds, so that users can still escape to Layer 1 (B5)", async () => {
   const { feed, grow, session, reports } = open();
   session.store.setState({ online: null });
   grow(5);

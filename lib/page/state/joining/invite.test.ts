@@ -10,7 +10,9 @@ describe("links to a table", () => {
     [`http://h/r/7QK4MZ2X#${ID}`, ID, "sit"],
     [`http://h/r/7QK4MZ2X?watch#${ID}`, ID, "watch"],
     ["http://h/r/7QK4MZ2X?new", null, "another"],
-  ] as const)("%s", (url, networkId, as) => expect(inviteUrl("http://h", "7QK4MZ2X", networkId, as)).toBe(url));
+  ] as const)("are built from the room code, the network ID and the way of joining: %s", (url, networkId, as) =>
+    expect(inviteUrl("http://h", "7QK4MZ2X", networkId, as)).toBe(url),
+  );
 
   test("P34: name the last final block once the validators have changed", () => {
     const tip = { height: 140, id: "cd".repeat(32) as BlockId };
@@ -46,9 +48,12 @@ describe("links to a table", () => {
     ["/r/7QK4MZ2X/block/14", "?new", false, { watch: true, another: false }],
     ["/r/7QK4MZ2X/block/14", "", true, { watch: false, another: false }],
     ["/r/7QK4MZ2X", "?new", false, { watch: false, another: true }],
-  ])("%s%s, opened by a tab with a seat: %s", (pathname, search, hasSeat, asked) => {
-    expect(askedBy({ pathname, search }, hasSeat)).toEqual(asked);
-  });
+  ])(
+    "open a block's page as an observer unless the tab has a seat (URL: %s%s, has a seat: %s)",
+    (pathname, search, hasSeat, asked) => {
+      expect(askedBy({ pathname, search }, hasSeat)).toEqual(asked);
+    },
+  );
 
   test.each([
     ["", undefined],

@@ -66,7 +66,7 @@ describe("the lobby", () => {
     [1, 3, "Starts the table with Ada and 3 practice validators. They run"],
     [0, 4, "Starts the table with 4 practice validators. They run"],
     [1, 1, "It runs in this page, and returns with it."],
-  ])("with %i seats taken says what %i practice validators do", (taken, more, words) => {
+  ])("with %i seats taken explains the effect of adding %i practice validators", (taken, more, words) => {
     const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
     expect(practiceWords(lobby, more).startsWith(words)).toBe(true);
   });
@@ -95,7 +95,7 @@ describe("the lobby", () => {
     ],
     ["3 of 4 seats taken. The table starts when the last one is.", { linkage: linkageOf([0, 1]) }],
     ["The table is running, and this tab is joining it.", { room: { ...room, phase: "sealed" } }],
-  ])("%s", (sentence, changes) => expect(lobbyOf(stateOf(changes)).sentence).toBe(sentence));
+  ])("shows the status: %s", (sentence, changes) => expect(lobbyOf(stateOf(changes)).sentence).toBe(sentence));
 
   test.each<[string | null, Partial<TabState>]>([
     [null, {}],
@@ -109,7 +109,7 @@ describe("the lobby", () => {
     [null, { linkage: linkageOf([0, 1]), acknowledged: [] }],
     // Links to a validator that has left are not reported as missing.
     [null, { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) }],
-  ])("names the validators that cannot connect: %s", (words, changes) => {
+  ])("names the seated validators that cannot connect to each other, if there are any (case %#)", (words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
     expect(unreached?.split(" The tabs keep trying")[0] ?? null).toBe(words);
   });
@@ -131,9 +131,12 @@ describe("the lobby", () => {
     [1, "gone", {}, "The host has been away for a minute, so Ada can start the table.", false],
     [0, "gone", { room: { ...room, seatsMax: 3 } }, "The host is away.", false],
     [0, "gone", { room: { ...room, byInvitation: true } }, "The host is away. Only the host can admit joiners.", false],
-  ])("tells seat %i who may start while the host is %s: %j", (seat, presence, changes, words, isOffered) => {
-    expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
-  });
+  ])(
+    "tells seat %i whether and by whom the table can be started while the host is %s (case %#)",
+    (seat, presence, changes, words, isOffered) => {
+      expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
+    },
+  );
 
   test("is empty until the server responds", () => {
     expect(lobbyOf(stateOf({ room: null, lobbySeats: [], members: [] })).seats).toEqual([]);

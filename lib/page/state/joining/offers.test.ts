@@ -117,21 +117,24 @@ test.each<[string, EvmParams, EvmParams]>([
 test.each([
   [3, "N3XT0000"],
   [Number.POSITIVE_INFINITY, "too many"],
-])("an offer that the rate limit refuses %d times ends with: %s", async (refusals, outcome) => {
-  const own = await offerOf(ada, "N3XT0000");
-  const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
-  let asked = 0;
-  const fetch = async () =>
-    asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });
-  vi.useFakeTimers({ toFake: ["setTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const ended = exchangeOffers({ crypto, fetch }, store, own).then(
-    () => store.getState().offer?.code,
-    ({ message }: Error) => message,
-  );
-  await vi.runAllTimersAsync();
-  expect(await ended).toBe(outcome);
-});
+])(
+  "sending the offer of a new table is retried a limited number of times if the server responds with 429 (%d times)",
+  async (refusals, outcome) => {
+    const own = await offerOf(ada, "N3XT0000");
+    const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
+    let asked = 0;
+    const fetch = async () =>
+      asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const ended = exchangeOffers({ crypto, fetch }, store, own).then(
+      () => store.getState().offer?.code,
+      ({ message }: Error) => message,
+    );
+    await vi.runAllTimersAsync();
+    expect(await ended).toBe(outcome);
+  },
+);
 
 test("a new table is not named after the old table's code", () => {
   const unnamed = { ...table, name: `Table ${table.roomCode}` };

@@ -13,7 +13,7 @@ test.each([
   ["192.168.1.20:3000", "http://192.168.1.20:3000"],
   ["[2001:db8::1]:3000", "http://[2001:db8::1]:3000"],
   ["  ", null],
-])("%j gives the address %j", (pasted, origin) => {
+])("the pasted text %j gives the public origin %j", (pasted, origin) => {
   expect(readPublicAddress(pasted)).toEqual({ ok: true, value: origin });
 });
 
@@ -24,6 +24,6 @@ test.each([
   ["https://", /such as/],
   ["javascript:alert(1)", /such as/],
   ["tcp://a1.example.app:4000", /such as/],
-])("%j is refused", (pasted, words) => {
+])("%j is refused as the server's public address, with a reason", (pasted, words) => {
   expect(readPublicAddress(pasted)).toEqual({ ok: false, error: expect.stringMatching(words) });
 });

@@ -22,7 +22,7 @@ describe("a table's code", () => {
     ["7QK4MZ2U", null],
     ["hello there", null],
     ["", null],
-  ])("%j leads to %j", (typed, where) => expect(destinationOf(typed)).toBe(where));
+  ])("typed or pasted as %j resolves to the path %j", (typed, where) => expect(destinationOf(typed)).toBe(where));
 
   test("is displayed in two groups of four", () => expect(halves("7QK4MZ2X")).toBe("7QK4 MZ2X"));
 });

@@ -21,7 +21,7 @@ describe("the form for a new table", () => {
     expect(isFine(faultsOf(form({ preset })))).toBe(true);
   });
 
-  test("every parameter is named once", () => {
+  test("lists nine distinct parameters", () => {
     expect(new Set(PARAM_TEXTS.map(({ name }) => name)).size).toBe(9);
   });
 
@@ -82,7 +82,7 @@ describe("the form for a new table", () => {
     [4, "3 of 4 must agree. The table keeps working if one validator is offline or dishonest."],
     [7, "5 of 7 must agree. The table keeps working if 2 validators are offline or dishonest."],
     [64, "43 of 64 must agree. The table keeps working if 21 validators are offline or dishonest."],
-  ])("P2 for %i seats: %s", (seats, words) => expect(quorumSentence(seats)).toBe(words));
+  ])("P2: explains the quorum of %i seats as: %s", (seats, words) => expect(quorumSentence(seats)).toBe(words));
 });
 
 test("P40: only a table with an Ethereum chain refuses an hour of clock drift", () => {

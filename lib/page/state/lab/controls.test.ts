@@ -29,13 +29,13 @@ function tabOf(seat: number, roomCode = "7QK4MZ2X") {
   return { ...controls, page, asked };
 }
 
-test("the buttons control another tab of the table, and window.roundtable does not", async () => {
+test("the lab's buttons can inject faults into other tabs of the same table, but window.roundtable only into its own page", async () => {
   const [stranger, ada] = [tabOf(1, "0THER000"), tabOf(0), tabOf(1)];
   await vi.waitFor(() => expect(ada.faults.seats()).toEqual([0, 1]));
   expect([ada.pageFaults.seats(), stranger.faults.seats()]).toEqual([[0], [1]]);
 });
 
-test("a tab that reloads during a scenario heals the other tabs, which stop sending their views", async () => {
+test("if the tab that runs a scenario reloads, its faults in other tabs are removed, and those tabs stop sending it their state", async () => {
   const [ada, ben] = [tabOf(0), tabOf(1)];
   await vi.waitFor(() => expect(ada.faults.seats()).toEqual([0, 1]));
   expect(ada.lab.run("partition")).toBeNull();

@@ -122,7 +122,7 @@ test("P14: a waiting scenario keeps the table out of idle mode", async () => {
 test.each([
   ["committer-silent", { state: "running", focus: 1 }],
   ["partition", { state: "aborted", why: "another tab of this browser does not respond" }],
-])("%s does not wait for a tab that is stopped", async (id, outcome) => {
+])("the scenario %s proceeds or aborts, instead of hanging, if another tab does not respond", async (id, outcome) => {
   const { lab, look, sight } = staged();
   sight.views.delete(0);
   lab.run(id);

@@ -27,18 +27,21 @@ function createPhone() {
   };
 }
 
-test.each(["says so", "is gone"])("the user is told to resume when the page that requested the pause %s", (how) => {
-  const { hear, setMode, expire, state } = createPhone();
-  hear("pause=wanted");
-  setMode("paused");
-  hear("pause=over", "another");
-  expect(state()).toBe("open");
-  if (how === "is gone") expire();
-  else hear("pause=over");
-  expect(state()).toBe("over");
-  setMode("validating");
-  expect(state()).toBeUndefined();
-});
+test.each(["says so", "is gone"])(
+  "the user is told to resume when the page that requested the pause ends the request or disappears (the page %s)",
+  (how) => {
+    const { hear, setMode, expire, state } = createPhone();
+    hear("pause=wanted");
+    setMode("paused");
+    hear("pause=over", "another");
+    expect(state()).toBe("open");
+    if (how === "is gone") expire();
+    else hear("pause=over");
+    expect(state()).toBe("over");
+    setMode("validating");
+    expect(state()).toBeUndefined();
+  },
+);
 
 test("a declined pause request stays declined when repeated, but a new request prompts again", () => {
   const { hear, decline, state } = createPhone();
@@ -52,7 +55,7 @@ test("a declined pause request stays declined when repeated, but a new request p
   expect(state()).toBe("open");
 });
 
-test("a declined request hides neither another page's request nor its end", () => {
+test("after the user declines one page's pause request, another page's request and its end are still shown", () => {
   const { hear, decline, setMode, state } = createPhone();
   hear("pause=wanted", "classmate");
   decline();

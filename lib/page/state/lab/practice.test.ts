@@ -48,7 +48,7 @@ test("a page runs only its own practice validators", async () => {
   expect([practice.sessions().length, kept.size]).toEqual([0, 1]);
 });
 
-test("a page that waits for a seat stores its practice validators for an observer tab to restore", async () => {
+test("a newcomer's page saves its practice validators as an observer's, because the page has no seat yet", async () => {
   const standingIn = viewOf([{ type: "mode", mode: { type: "observing", why: "standing-in" } }], { seat: null });
   const { host, practice, kept } = await reloaded(BEFORE_ALL, keyOf(1));
   host.store.setState({ view: standingIn });

@@ -43,7 +43,7 @@ describe("notices", () => {
     expect(notice?.text).toContain("slow link");
   });
 
-  test("a replaced validator is not told that nothing is lost if it cannot send a transaction", () => {
+  test("a replaced validator with a refused transaction is told that it cannot send it, instead of that nothing is lost", () => {
     const { view } = inMode({ type: "observing", why: "replaced" });
     const status = { type: "refused", code: "not-submitter", detail: "" } as const;
     const transactions = [{ id: "ab".repeat(32) as TxId, status, at: 0, finalAt: null }];
@@ -83,7 +83,7 @@ describe("notices", () => {
     [{ discard: "possible" }, ["may-be-discarded"]],
     [{ discard: "happened" }, ["discarded"]],
     [{ self: { ...SELF, overPlainHttp: true }, clockOffMs: 18_000 }, ["clock-off", "plain-http"]],
-  ])("tab state %# gives the expected notices", (changes, expected) => expect(kinds(changes)).toEqual(expected));
+  ])("of the kinds $1 are shown for tab state %#", (changes, expected) => expect(kinds(changes)).toEqual(expected));
 
   test.each([
     [18_000, "18.0 s ahead of"],

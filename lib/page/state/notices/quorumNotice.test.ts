@@ -20,7 +20,7 @@ const stateOf = (view: View, more: Partial<TabState> = {}): TabState => ({
 const pass = (ms: number) => ({ type: "pass", ms }) as const;
 const linked = [peerUp(1), peerUp(2), peerUp(3), entered()];
 
-test("a round has timed out when the validator says so, however late the page's clock is", () => {
+test("a round is shown as overdue only after a nullify vote, not because the page's clock has passed the deadline", () => {
   const lateMs = STARTED_MS + 60_000;
   expect(phaseOf(viewOf([entered()]), lateMs)).toBe("commit");
   expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 0)]), lateMs)).toBe("overdue");
@@ -41,7 +41,7 @@ test("validators that seem silent count as missing only when a round has timed o
   ]);
 });
 
-test("a missing peer counts as present only after the server would have noticed a closed tab", () => {
+test("after links are lost, the notice says that the server still lists the peers only once it could have noticed closed tabs", () => {
   const store = createTabStore(stateOf(viewOf(linked)));
   const timers: (() => void)[] = [];
   watchLosses(store, (_, run) => {
@@ -74,7 +74,7 @@ test("tabs get time to return to a server that was down, before the page shows a
   expect(noticesOf(store.getState())).toMatchObject([{ tone: "fail" }, { action: "startOver" }]);
 });
 
-test("a relay that refuses this tab is named as soon as the links are lost", () => {
+test("if the server refuses to relay for a tab that has lost its links, the notice shows the reason at once", () => {
   const serverWay = { sessions: [], fault: "The allowance is used up." };
   const [notice] = noticesOf(stateOf(viewOf([entered()]), { serverWay, hasFreshLoss: true }));
   expect(notice?.text).toMatch(/The allowance is used up\..* may be closed/);

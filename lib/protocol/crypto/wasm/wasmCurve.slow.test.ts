@@ -28,14 +28,14 @@ function expectAlike(compute: (curve: Curve) => unknown): void {
   expect(compute(wasm)).toEqual(compute(NOBLE_CURVE));
 }
 
-describe("like noble, the WebAssembly curve", () => {
+describe("the WebAssembly curve matches the noble library when it", () => {
   const expectDecodedAlike = (bytes: Uint8Array): void =>
     expectAlike((curve) => {
       const point = curve.decode(bytes);
       return point && [curve.encode([point, curve.clearCofactor(point)]), curve.isSmallOrder(point)];
     });
 
-  test("decodes any bytes", () => {
+  test("decodes or rejects arbitrary bytes as a point", () => {
     fc.assert(fc.property(fc.oneof(points, bytesOf(32), fc.uint8Array({ maxLength: 40 })), expectDecodedAlike));
   });
 
@@ -45,7 +45,7 @@ describe("like noble, the WebAssembly curve", () => {
       for (const sign of [0n, 2n ** 255n]) expectDecodedAlike(numberToBytesLE(y + sign, 32));
   });
 
-  test("multiplies, outside the subgroup of prime order too", () => {
+  test("multiplies points, including points outside the prime-order subgroup", () => {
     fc.assert(
       fc.property(scalars, points, scalars, points, (s, p, c, q) =>
         expectAlike((curve) => {
@@ -82,7 +82,7 @@ test("gives the results of RFC 9381 Appendix B.3, and refuses its proofs with an
   expect(wrongVerdicts([...vrfVerdicts(RFC_9381, wasm), ...flipped])).toEqual([]);
 });
 
-describe("a batch", () => {
+describe("a batch of signatures", () => {
   function signedBy(seat: number): Signed {
     const [secret, bytes] = [new Uint8Array(32).fill(seat), new Uint8Array(100 * seat).fill(seat)];
     return { key: ed25519.getPublicKey(secret), bytes, signature: ed25519.sign(bytes, secret) };

@@ -35,7 +35,7 @@ test.each([
   ["https://table.example", null],
   ["http://localhost:3000", null],
   ["http://table.example", expect.stringContaining("only an https or localhost URL")],
-])("a wallet can add the chain at %s unless %s", (origin, obstacle) => {
+])("a wallet can add the chain only from an https or localhost origin (origin: %s)", (origin, obstacle) => {
   const chain = walletChain({ origin, code: "7QK4MZ2X", networkId: "ab", chainId: 1 });
   expect(obstacleOf(chain, { type: "serving" }, 1)).toEqual(obstacle);
 });

@@ -133,7 +133,7 @@ test("a payment voided by a validator set change is sealed again, and keeps its 
   await expect.poll(stages).toEqual(["pending", "executed"]);
 });
 
-test("a sealed payment is shown as skipped if the chain skips it, or as lost if its envelope is", async () => {
+test("a sealed payment is shown as skipped if the chain does not execute it, and as lost if the node loses its envelope", async () => {
   const { wallet, envelopes, stages, resolve } = await fundedWallet();
   await expect(wallet.send("Pay", { ...PAYMENT, value: 10n ** 19n }, true)).rejects.toThrow("insufficient funds");
   await wallet.send("Pay", { ...PAYMENT, maxFeePerGas: 8n }, true);
@@ -143,7 +143,7 @@ test("a sealed payment is shown as skipped if the chain skips it, or as lost if 
   await expect.poll(stages).toEqual(["lost", "skipped"]);
 });
 
-test("an opened payment that waits in the chain's queue is not taken for a skipped one", async () => {
+test("a decrypted payment that waits for the next Ethereum block is shown as opening, not as skipped", async () => {
   const { wallet, server, stages, resolve } = await fundedWallet({ blockSeconds: 1, gasLimit: 1_000_000 });
   await wallet.send("Pay", PAYMENT, true);
   resolve(false, [await sign(ACCOUNTS[0], { nonce: 0, data: "0x5b5f56", gas: 1_000_000n })]);

@@ -178,7 +178,7 @@ test("forgetting a table deletes its keys, except a key that a tab is using", as
   expect([local.length, local.key(0)]).toEqual([1, `roundtable/ethereum/another/${other.own.address}`]);
 });
 
-test("a transaction that fails is reverted, and one that the node has lost is dropped", async () => {
+test("the wallet shows a failed transaction as reverted, and a replaced transaction as dropped", async () => {
   const { wallet, state, server } = await fundedWallet();
   await wallet.send("Revert", { data: "0x5f5ffd", gas: 100_000n });
   await expect.poll(() => state().sent[0]?.stage).toEqual({ type: "reverted", blockNumber: 2 });
@@ -295,7 +295,7 @@ test.each([
   [BOB.replace("C5", "c5"), "checksum"],
   [BOB.slice(0, -1), "40 hexadecimal digits"],
   ["", "Enter"],
-])("the recipient %j gives %j", (text, outcome) => {
+])("the recipient field parses %j to the address or error %j", (text, outcome) => {
   const read = readRecipient(text);
   expect(read.ok ? read.value : read.error).toContain(outcome);
 });
@@ -323,7 +323,7 @@ test.each<readonly [string, bigint | string]>([
   ["0.001", "EXT has at most 2 decimals."],
   ["0.00", "Enter more than 0."],
   ...["", "-1", ",", "1e2"].map((text) => [text, "Enter a number, such as 2 or 0.5."] as const),
-])("the amount %j gives %s", (text, outcome) => {
+])("the amount field parses %j to the base units or error: %s", (text, outcome) => {
   const read = readAmount(text, { symbol: "EXT", decimals: 2, balance: 200n });
   expect(read.ok ? read.value : read.error).toBe(outcome);
 });
