@@ -52,14 +52,17 @@ const BAD: readonly (readonly [string, Fault, number])[] = [
   ["not-practice", { type: "lie", how: "equivocate proposal" }, 1_000],
 ];
 
-test.each(BAD)("%s: %o for %d ms is refused and does nothing", (code, fault, forMs) => {
-  const { injector, facts } = conducted();
-  const injected = injector.inject(fault, forMs);
-  expect(injected.ok ? null : injected.error.code).toBe(code);
-  expect(facts).toEqual([]);
-});
+test.each(BAD)(
+  "the injector returns the error %s for the fault %j lasting %d ms, and records nothing",
+  (code, fault, forMs) => {
+    const { injector, facts } = conducted();
+    const injected = injector.inject(fault, forMs);
+    expect(injected.ok ? null : injected.error.code).toBe(code);
+    expect(facts).toEqual([]);
+  },
+);
 
-test("an observer gets no faults", () => {
+test("injecting a fault into an observer fails with no-seat", () => {
   const injected = conducted(null).injector.inject({ type: "pause" }, 1_000);
   expect(injected.ok ? null : injected.error.code).toBe("no-seat");
 });
@@ -87,7 +90,7 @@ test("a validator resumes only when the last of its pauses ends", () => {
   expect(pauses).toEqual([true, true, false]);
 });
 
-test("the number of faults at one time is bounded (P23)", () => {
+test("the injector refuses a new fault while the maximum number of faults is active (P23)", () => {
   const { injector, due } = conducted();
   for (let i = 0; i < FAULTS_MAX; i++) expect(injector.inject({ type: "loss", percent: 1 }, 300).ok).toBe(true);
   expect(injector.inject({ type: "loss", percent: 1 }, 300).ok).toBe(false);

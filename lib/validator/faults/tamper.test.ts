@@ -54,19 +54,19 @@ const PARTS = {
   finality: vote("finality"),
 } as const;
 
-describe("a part that is withheld", () => {
-  test.each(WITHHELD)("%s is left out, and no other part is", (what) => {
+describe("a validator with a withhold fault", () => {
+  test.each(WITHHELD)("omits its %s message, and no other kind of message", (what) => {
     const { alter } = tampered({ type: "withhold", what, rounds: null });
     for (const [part, effect] of Object.entries(PARTS))
       expect(alter(effect), part).toEqual(part !== what ? [effect] : what === "commitment" ? [] : [without(effect)]);
   });
 
-  test("what was to be stored with the vote is stored (P16)", () => {
+  test("still writes the data that it would have stored with the withheld vote (P16)", () => {
     const { alter } = tampered({ type: "withhold", what: "attestation", rounds: null });
     expect(alter(vote("attest"))).toEqual([without(vote("attest"))]);
   });
 
-  test("once means one round, however often it is tried in it, and then the fault is over", () => {
+  test("of one round withholds on every retry in that round, and behaves normally in the next round", () => {
     const { alter, tampering } = tampered({ type: "withhold", what: "commitment", rounds: 1 });
     expect(takeDone(tampering, entered(0))).toEqual([]);
     expect(alter(prove(2))).toEqual([]);
@@ -80,31 +80,31 @@ describe("a part that is withheld", () => {
 const without = (effect: NodeEffect): NodeEffect =>
   effect.type === "write" ? { ...effect, vote: null, purpose: { type: "nothing" } } : effect;
 
-describe("a message on its way", () => {
+describe("an outgoing message", () => {
   const sent = (to: readonly number[]): NodeEffect => ({
     type: "send",
     to: [...tampered().node.node.peers].flatMap(([id, peer]) => (to.includes(peer.seat ?? -1) ? [id] : [])),
     message: { type: "announce", ids: [] },
   });
 
-  test("to a seat that is cut off is not sent, and nothing is heard from there", () => {
+  test("is not sent to a peer that a fault has cut off, and that peer's messages are ignored too", () => {
     const { alter, tampering } = tampered({ type: "cut", seats: [2] });
     expect(alter(sent([0, 2, 3]))).toEqual([sent([0, 3])]);
     expect(alter(sent([2]))).toEqual([]);
     expect([0, 2, 3].map((seat) => isDeafTo(tampering, seat))).toEqual([false, true, false]);
   });
 
-  test("is lost in so many of a hundred cases, link by link", () => {
+  test("is dropped at random under a loss fault, separately for each recipient", () => {
     const { alter } = tampered({ type: "loss", percent: 15 });
     expect(alter(sent([0, 2, 3]))).toEqual([sent([2, 3])]);
   });
 
-  test("is delayed", () => {
+  test("is delayed by the longer of two delay faults", () => {
     const { alter } = tampered({ type: "delay", delayMs: 200 }, { type: "delay", delayMs: 50 });
     expect(alter(sent([0]))).toEqual([{ type: "later", delayMs: 200, act: sent([0]) }]);
   });
 
-  test("always arrives if it is a hello: without it a link never comes up", () => {
+  test("is never dropped or delayed if it is the handshake's hello, which a connection needs to open", () => {
     const { alter } = tampered({ type: "loss", percent: 100 }, { type: "delay", delayMs: 9 });
     const hello: NodeEffect = {
       ...(sent([0]) as Extract<NodeEffect, { type: "send" }>),
@@ -114,7 +114,7 @@ describe("a message on its way", () => {
   });
 });
 
-test("faults end one by one or all together", () => {
+test("injected faults can be removed one at a time by ID, or all at once", () => {
   const { tampering } = tampered({ type: "pause" }, { type: "loss", percent: 1 }, { type: "pause" });
   expect(removeFaults(tampering, 1).map(({ id }) => id)).toEqual([1]);
   expect(isPaused(tampering)).toBe(true);
@@ -123,7 +123,7 @@ test("faults end one by one or all together", () => {
   expect(isPaused(tampering)).toBe(false);
 });
 
-test("a seat stands down when there is another signer of it, unless it has forged a message itself (P16)", () => {
+test("a validator stops voting when another process signs with its key, unless it has forged a message itself (P16)", () => {
   const standDown: NodeEffect = { type: "standDown", reason: "another-signer" };
   const { alter, tampering, node } = tampered();
   expect(alter(standDown)).toEqual([standDown]);
@@ -133,6 +133,6 @@ test("a seat stands down when there is another signer of it, unless it has forge
   expect(node.node.core.seat).toBe(1);
 });
 
-test("every lie is a behaviour that the simulator tries too", () => {
+test("every Byzantine behaviour that a user can inject is also in the simulator's catalogue", () => {
   expect(LIES.filter((how) => !(how in BEHAVIOURS))).toEqual([]);
 });

@@ -43,58 +43,82 @@ const verdict = (node: TestNode, message: WireMessage, from = peerOf(2)): string
   return typeof admission === "object" ? `${admission.action} ${admission.code}` : admission;
 };
 
-describe("P23: admission of messages", () => {
+describe("P23: when a validator screens incoming messages,", () => {
   const bundle = proposal(table, 3, A, at(0));
   test.each<readonly [string, WireMessage, string]>([
-    ["a vote of this height", of(attestation(2, A.blockId, at(0))), "verify"],
-    ["a vote of a round far ahead, which is put aside", of(nullifyVote(2, at(9_999))), "verify"],
-    ["a vote of a height that is over", of(attestation(2, A.blockId, at(0, H - 1))), "ignore stale"],
-    ["a vote of the next height", of(attestation(2, A.blockId, at(0, H + 1))), "ignore future"],
-    ["a vote of a height far ahead", of(attestation(2, A.blockId, at(0, H + 2))), "ignore future"],
+    ["a vote for the current height is verified", of(attestation(2, A.blockId, at(0))), "verify"],
+    ["a vote for a round far ahead at the current height is verified", of(nullifyVote(2, at(9_999))), "verify"],
+    ["a vote for a finalized height is ignored as stale", of(attestation(2, A.blockId, at(0, H - 1))), "ignore stale"],
+    ["a vote for the next height is not verified yet", of(attestation(2, A.blockId, at(0, H + 1))), "ignore future"],
+    ["a vote two heights ahead is ignored", of(attestation(2, A.blockId, at(0, H + 2))), "ignore future"],
     [
-      "P17: this validator's vote of a height far ahead, which proves that stored data was lost",
+      "P17: its own vote for a height far ahead is verified, because it would prove that stored data was lost",
       of(attestation(1, A.blockId, at(0, 99))),
       "verify",
     ],
     [
-      "P17: this validator's proposal of a height far ahead",
+      "P17: its own proposal for a height far ahead is verified",
       of(proposal(table, 1, block(table, 1, at(0, 99)), at(0, 99))),
       "verify",
     ],
-    ["a commitment", of(commitment(table, 3, at(0))), "verify"],
-    ["a commitment of a round too far ahead", of(commitment(table, 3, at(FUTURE_ROUNDS_MAX + 1))), "ignore future"],
-    ["a proposal", of(bundle), "verify"],
-    ["a proposal of a round too far ahead", of(proposal(table, 3, A, at(FUTURE_ROUNDS_MAX + 1))), "ignore future"],
-    ["a certificate of any round", of(nullified(QUORUM, at(9_999))), "verify"],
-    ["a certificate of a height that is over", of(nullified(QUORUM, at(0, H - 1))), "ignore stale"],
-    ["an attestation certificate of the next height", of(attested(A.blockId, QUORUM, at(0, H + 1))), "ignore future"],
-    ["P22: a finality certificate of a height far ahead", of(finalized(A.blockId, QUORUM, at(0, 99))), "verify"],
-    ["the finality certificate of the tip, again", of(TIP.certificate), "ignore duplicate"],
+    ["a VRF commitment for the current round is verified", of(commitment(table, 3, at(0))), "verify"],
     [
-      "a finality certificate for the tip with another round and other signers",
+      "a VRF commitment for a round too far ahead is ignored",
+      of(commitment(table, 3, at(FUTURE_ROUNDS_MAX + 1))),
+      "ignore future",
+    ],
+    ["a proposal for the current round is verified", of(bundle), "verify"],
+    [
+      "a proposal for a round too far ahead is ignored",
+      of(proposal(table, 3, A, at(FUTURE_ROUNDS_MAX + 1))),
+      "ignore future",
+    ],
+    ["a certificate for any round of the current height is verified", of(nullified(QUORUM, at(9_999))), "verify"],
+    [
+      "a certificate for a failed round of a finalized height is ignored as stale",
+      of(nullified(QUORUM, at(0, H - 1))),
+      "ignore stale",
+    ],
+    [
+      "an attestation certificate for the next height is not verified yet",
+      of(attested(A.blockId, QUORUM, at(0, H + 1))),
+      "ignore future",
+    ],
+    [
+      "P22: a finality certificate for a height far ahead is verified",
+      of(finalized(A.blockId, QUORUM, at(0, 99))),
+      "verify",
+    ],
+    ["a second copy of the tip's finality certificate is ignored", of(TIP.certificate), "ignore duplicate"],
+    [
+      "a finality certificate for the tip with another round and other signers is ignored as a duplicate",
       of(finalized(TIP.blockId, [1, 2, 3], at(5, H - 1))),
       "ignore duplicate",
     ],
     [
-      "P24: a finality certificate of the tip's height for another block",
+      "P24: a finality certificate for a different block at the tip's height is verified",
       of(finalized(hashOf("x"), QUORUM, at(0, H - 1))),
       "verify",
     ],
     [
-      "P24: a finality certificate of an earlier height for a block not known here",
+      "P24: a finality certificate for an unknown block at an earlier height is compared with the stored chain",
       of(finalized(hashOf("x"), QUORUM, at(0, 1))),
       "compare",
     ],
-    ["a Status", of(status({ height: H })), "verify"],
+    ["a peer's status message is verified", of(status({ height: H })), "verify"],
     [
-      "evidence",
+      "evidence of double signing is verified",
       { type: "evidence", evidence: { first: nullifyVote(2, at(0)), second: finalityVote(2, A.blockId, at(0)) } },
       "verify",
     ],
-    ["an announcement", { type: "announce", ids: [] }, "deliver"],
-    ["a range that was not asked for", { type: "range", from: 5, blocks: [], prunedBelow: 0 }, "ignore unwanted"],
-    ["a block that was not asked for", { type: "block", header: A.header, txIds: [] }, "ignore unwanted"],
-  ])("%s: %s", (_, message, expected) => {
+    ["an announcement of transaction IDs is delivered without verification", { type: "announce", ids: [] }, "deliver"],
+    [
+      "an unrequested range of blocks is ignored",
+      { type: "range", from: 5, blocks: [], prunedBelow: 0 },
+      "ignore unwanted",
+    ],
+    ["an unrequested block is ignored", { type: "block", header: A.header, txIds: [] }, "ignore unwanted"],
+  ])("%s", (_, message, expected) => {
     expect(verdict(linked(), message)).toBe(expected);
   });
 
@@ -199,7 +223,7 @@ describe("P25: the first message on a link", () => {
   });
 });
 
-test("P23: signature checks are skipped only for certificates that the core already holds", () => {
+test("P23: a validator skips a certificate's signature checks only if it already holds an equivalent certificate", () => {
   const node = linked();
   const certificate = nullified(QUORUM, at(3));
   node.hear(2, of(certificate));

@@ -36,7 +36,7 @@ const connect = (validator: TestNode, key: PublicKey | null = null): NodeEffect[
 
 const typesTo = (effects: readonly NodeEffect[], to: number | PeerId) => sentTo(effects, to).map(({ type }) => type);
 
-test("P23: an observer that lowers and raises its level gets one Status, and the other peers get nothing", () => {
+test("P23: an observer that keeps changing its protocol version gets one status message, and other peers get nothing", () => {
   const validator = linkedValidator();
   validator.node.amendingAt = 1;
   connect(validator);
@@ -44,14 +44,14 @@ test("P23: an observer that lowers and raises its level gets one Status, and the
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["standing", "status"], []]);
 });
 
-test("P23: only the reader that has proved its key is greeted", () => {
+test("P23: when an allowlisted reader proves its key, the validator sends its status to that reader only", () => {
   const validator = linkedValidator({ readers: [GUEST_KEY] });
   connect(validator);
   const effects = validator.hear(GUEST, { type: "submitter", key: GUEST_KEY } as WireMessage);
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
 });
 
-test("P23: a validator's vouch greets only the peer that could not read before", () => {
+test("P23: when a peer gains read access because a validator vouches for it, only that peer is sent a status message", () => {
   const validator = linkedValidator({ readers: [] });
   connect(validator, GUEST_KEY);
   const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;
@@ -60,7 +60,7 @@ test("P23: a validator's vouch greets only the peer that could not read before",
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
 });
 
-test("P23: an operator who vouches in a loop causes a few standings, and the peers still learn the last vouch", () => {
+test("P23: when an operator vouches for 40 keys in a row, broadcasts are rate-limited, and peers still learn the last key", () => {
   const validator = linkedValidator();
   const keys = Array.from({ length: 40 }, (_, at) => at.toString(16).padStart(64, "0") as PublicKey);
   const standingsIn = (effects: readonly NodeEffect[]) =>
@@ -71,7 +71,7 @@ test("P23: an operator who vouches in a loop causes a few standings, and the pee
   expect(standingsIn(validator.hear(0, LEVEL))).toMatchObject([{ vouched: keys.slice(-1) }]);
 });
 
-test("P23: a peer that connects again for each seat request gets no more of them passed on", () => {
+test("P23: a peer cannot bypass the rate limit on relayed validator set change requests by reconnecting", () => {
   const validator = linkedValidator();
   const removal = { type: "remove", before: validator.table.setHash as SetHash, seat: 3 } as const;
   function askOnNewLink(until: number): NodeEffect[] {
@@ -88,7 +88,7 @@ test("P23: a peer that connects again for each seat request gets no more of them
   expect(typesTo(askOnNewLink(200), BYSTANDER)).toEqual(["ask"]);
 });
 
-test("P23: a peer that has changed to another network is not welcomed again on the same link", () => {
+test("P23: after a peer has sent another network's genesis, even its correct handshake is refused on that connection", () => {
   const validator = linkedValidator();
   connect(validator);
   const { node, signedGenesis } = validator;
@@ -99,7 +99,7 @@ test("P23: a peer that has changed to another network is not welcomed again on t
   expect(admissions).toMatchObject(["deliver", { code: "wrong-network" }, { code: "wrong-network" }]);
 });
 
-test("P23: an observer's stream of transactions is forwarded at once at first, and then in 50 batches a second", () => {
+test("P23: after an initial burst, a validator forwards an observer's transactions in at most 50 batches a second", () => {
   const validator = linkedValidator();
   connect(validator);
   const delays = Array.from({ length: 2 * FORWARD_RATE.burst }, (_, at) => {
@@ -117,7 +117,7 @@ test("P23: an observer's stream of transactions is forwarded at once at first, a
   expect(delays.slice(-50).reduce((sum, delayMs) => sum + delayMs)).toBeGreaterThanOrEqual(980);
 });
 
-test("P23: a validator that toggles its vouch gets a shut-out peer greeted once for each height", () => {
+test("P23: a peer whose read access is granted and revoked repeatedly at one height is sent only one status message", () => {
   const validator = linkedValidator({ readers: [] });
   connect(validator, GUEST_KEY);
   const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;

@@ -42,7 +42,7 @@ function responseTo(test: TestNode, message: ReturnType<typeof evidenceAt>): num
   return [effectsOf(effects, "write"), sentTo(effects, 0), notesOf(effects, "accused")].map(({ length }) => length);
 }
 
-describe("P18: evidence", () => {
+describe("P18: evidence of double signing", () => {
   test("is stored, forwarded and reported once for each validator and height, also after a restart", () => {
     const first = validator();
     expect([responseTo(first, evidenceAt(1)), responseTo(first, evidenceAt(1))]).toEqual([
@@ -55,7 +55,7 @@ describe("P18: evidence", () => {
     expect(responseTo(restarted, evidenceAt(1, 3))).toEqual([1, 1, 1]);
   });
 
-  test("beyond the limit is only reported, and takes no place from the seat's next owner", () => {
+  test("beyond the limit per key is reported but not stored, and evidence against the seat's next owner is still stored", () => {
     const test = validator();
     for (let height = 1; height <= EVIDENCE_PER_KEY_MAX; height++) responseTo(test, evidenceAt(height));
     expect([20, 20].map((height) => responseTo(test, evidenceAt(height)))).toEqual([
@@ -76,7 +76,7 @@ describe("P18: evidence", () => {
     ]);
   });
 
-  test("against a validator that has moved is reported with its key and its present seat", () => {
+  test("against a validator whose seat number has changed is reported with its key and its current seat", () => {
     const test = validator();
     removeLiar(test);
     expect(notesOf(test.hear(0, evidenceAt(29, 3)), "accused")).toMatchObject([
@@ -86,7 +86,7 @@ describe("P18: evidence", () => {
 });
 
 describe("P33: a validator", () => {
-  test("checks no evidence by a guessed set, and keeps the evidence until it reaches that height", () => {
+  test("buffers evidence for a future height, whose validator set is unknown, until it reaches that height", () => {
     const test = validator([]);
     const message = evidenceAt(3);
     expect(checksOf(message, checkContextOf(test.node))).toMatchObject({ error: { code: "future", action: "ignore" } });
@@ -100,14 +100,14 @@ describe("P33: a validator", () => {
     expect(released).toEqual([[], [message]]);
   });
 
-  test("keeps room for a peer's votes beside evidence for heights that never come, which release 1.4.0 forwards", () => {
+  test("still buffers a peer's early vote after a flood of evidence for far-future heights, which release 1.4.0 forwards", () => {
     const { node } = validator([]);
     for (let i = 0; i < AHEAD_PER_PEER_MAX; i++) admit(node, peerOf(0), evidenceAt(1e9 + i), 0);
     const vote = attestation(0, hashOf<BlockId>("next"), { round: 0, height: 2 });
     expect(admit(node, peerOf(0), { type: "vote", vote }, 0)).toBe(WAITS);
   });
 
-  test("blames no peer for an early commitment or for evidence that may hold under the former set", () => {
+  test("recognizes the VRF commitments and evidence that an honest peer may have checked against the previous validator set", () => {
     const test = validator();
     const early = (height: Height, round: number) =>
       ({ type: "commitment", commitment: commitment(test.table, 0, { height, round }) }) as const;

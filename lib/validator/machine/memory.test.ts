@@ -25,7 +25,7 @@ describe("P17: a validator that has lost stored data", () => {
     expect(modeOf(second)).toBe("amnesiac");
   });
 
-  test("recovers once a vote floor above the lost votes is durable", () => {
+  test("becomes active again after storing a minimum voting height above its lost votes, which survives a restart", () => {
     const first = amnesiac(4);
     for (const other of [0, 2, 3]) first.settle(first.hear(other, of(status())));
     expect([modeOf(first), first.node.core.voteFloor]).toEqual(["active", 4]);

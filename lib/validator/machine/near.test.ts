@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 
-test("P35: the core learns that a peer has low latency once the peer has sent its hello", () => {
+test("P35: a peer's low latency is reported to the consensus core only after that peer's handshake", () => {
   const node = createTestNode({ n: 7 });
   const near = () => [...node.node.core.peers.values()].map(({ seat, isNear }) => [seat, isNear]);
   node.link(2);

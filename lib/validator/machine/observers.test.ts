@@ -47,7 +47,7 @@ test("an observer relays other observers' submissions repeatedly until they are 
   expect(remindsOf(node.link(3), 3)).toEqual([ID]);
 });
 
-test("an observer that fills its lane does not affect other lanes, and the next link inherits the lane's contents", () => {
+test("an observer's full mempool queue does not block other observers, and stays full for the next connection that reuses it", () => {
   const node = createTestNode();
   for (const other of [ONE, OTHER]) node.link(other);
   const large = LANE_LIMITS.other.bytes / 128;
@@ -66,11 +66,11 @@ test("an observer that fills its lane does not affect other lanes, and the next 
 });
 
 test.each([
-  ["no quorum asks every validator", [0, 1], [], [undefined, undefined]],
+  ["less than a quorum asks every connected validator", [0, 1], [], [undefined, undefined]],
   ["a quorum asks one validator", [0, 1, 2], [], [undefined, true, true]],
-  ["all but a silent seat asks no validator", [0, 1, 2], [3], [true, true, true]],
-  ["all seats asks no validator", [0, 1, 2, 3], [], [true, true, true, true]],
-])("an observer that is linked with %s to forward its transactions", (_, seats, silentSeats, flags) => {
+  ["all responsive validators asks no validator", [0, 1, 2], [3], [true, true, true]],
+  ["all validators asks no validator", [0, 1, 2, 3], [], [true, true, true, true]],
+])("an observer that is connected to %s to forward its transactions", (_, seats, silentSeats, flags) => {
   const node = createTestNode({ seat: null });
   for (const seat of seats) {
     node.link(seat);
@@ -97,7 +97,7 @@ test("a validator forwards an observer's transactions unless the observer has se
   expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([other]);
 });
 
-test("the core learns of an observer's links to all validators from its transactions", () => {
+test("a validator notes that an observer is connected to all validators when its transactions carry the toAll flag", () => {
   const node = createTestNode();
   node.link(ONE);
   const linkedAt = () => [...node.node.core.peers.values()].map((peer) => peer.linkedAt);

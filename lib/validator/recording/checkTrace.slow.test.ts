@@ -55,20 +55,20 @@ const hidden = ({ seq, at, causeSeq }: TraceEvent): TraceEvent => ({ ...NOTHING_
 const atEnd = (fact: TraceFact, last = (events.at(-1) as TraceEvent).seq): TraceEvent =>
   ({ ...fact, seq: last + 1, at: 0, causeSeq: null }) as TraceEvent;
 
-describe("the events of a trace", () => {
-  test.each([0, 1, 2, 3])("of seat %i follow from the recorded inputs", (seat) => {
+describe("checking a trace against a replay of the recorded inputs", () => {
+  test.each([0, 1, 2, 3])("succeeds for the unmodified trace of validator %i", (seat) => {
     const { events, recording } = exports[seat] as Exported;
     const checked = checkTrace({ events, recording });
     expect(checked).toMatchObject({ ok: true, steps: recording.length - 1, until: events.at(-1)?.seq });
     expect(checked.ok && checked.events).toBeGreaterThan(20);
   });
 
-  test.each(["silent", "skipped"] as const)("P44: cannot call a seat %s if no step did", (type) => {
+  test.each(["silent", "skipped"] as const)("P44: fails at a forged event that marks a validator as %s", (type) => {
     const forged = atEnd({ type, height: 7, round: 0, seat: 1 });
     expect(checkTrace({ events: [...events, forged], recording })).toMatchObject({ ok: false, event: forged.seq });
   });
 
-  test("may begin and end anywhere, as an export does that is capped, or of a page that lags", () => {
+  test("succeeds for a trace that is truncated at its start, its end or both", () => {
     const whole = checkTrace({ events, recording });
     const from = whole.ok ? whole.from : 0;
     for (let cut = 0; cut < events.length; cut += Math.ceil(events.length / 12)) {
@@ -80,7 +80,7 @@ describe("the events of a trace", () => {
     }
   });
 
-  test("are covered as far as they are told: not what was before the recording, nor half of a step", () => {
+  test("reports a verified range that excludes events from before the recording and from an incomplete last step", () => {
     const { seq } = JSON.parse(recording[0] ?? "") as { seq: number };
     expect(checkTrace({ events, recording })).toMatchObject({ ok: true, from: seq + 1 });
     const final = lastOf("final").seq;
@@ -88,7 +88,7 @@ describe("the events of a trace", () => {
     expect(checked.ok && checked.until).toBeLessThan(final);
   });
 
-  test("that are left out at the end are counted, wherever the trace ends, and so is what no step leads to", () => {
+  test("counts the events missing from the trace's end, and does not count an appended event as replayed", () => {
     const { seq } = lastOf("final");
     expect(checkTrace({ events, recording })).toMatchObject({ ok: true, left: 0 });
     for (const some of [events.filter((event) => event.seq < seq), events.slice(0, 2), []]) {
@@ -99,23 +99,26 @@ describe("the events of a trace", () => {
     expect(shortened.ok && shortened.ends).toBeLessThanOrEqual(events.at(-1)?.seq ?? 0);
   });
 
-  test.each(["counted", "drawn", "final", "entered"] as const)("a changed %s is named", (type) => {
-    const { seq } = lastOf(type);
-    const told = withOther(seq, (event) =>
-      event.type === "final"
-        ? { ...event, block: { ...event.block, proposer: 77 } }
-        : ({ ...event, round: 77 } as TraceFact),
-    );
-    expect(checkTrace({ events: told, recording })).toMatchObject({ ok: false, event: seq });
-  });
+  test.each(["counted", "drawn", "final", "entered"] as const)(
+    "fails at an altered %j event, and reports its sequence number",
+    (type) => {
+      const { seq } = lastOf(type);
+      const told = withOther(seq, (event) =>
+        event.type === "final"
+          ? { ...event, block: { ...event.block, proposer: 77 } }
+          : ({ ...event, round: 77 } as TraceFact),
+      );
+      expect(checkTrace({ events: told, recording })).toMatchObject({ ok: false, event: seq });
+    },
+  );
 
-  test("one that never happened is named", () => {
+  test("fails if a vote event has been inserted a second time", () => {
     const at = events.findLastIndex(({ type }) => type === "counted");
     const told = [...events.slice(0, at), events[at] as TraceEvent, ...events.slice(at)];
     expect(checkTrace({ events: told, recording })).toMatchObject({ ok: false });
   });
 
-  test("a block that never was, or a halt that accuses somebody, is named where nothing else follows", () => {
+  test("fails at a forged final block or a forged halt appended to the trace", () => {
     const final = lastOf("final") as Extract<TraceEvent, { type: "final" }>;
     const block = { ...final.block, height: final.block.height + 1, id: "ff".repeat(32) as BlockId };
     const halted: TraceFact = { type: "halted", height: 1, blockIds: ["aa" as BlockId, "bb" as BlockId], liars: [3] };
@@ -126,7 +129,7 @@ describe("the events of a trace", () => {
     }
   });
 
-  test("one that is left out is named, and so are all of them", () => {
+  test("fails if one finalization event or all consensus events have been left out", () => {
     const { seq } = events.find(({ type }) => type === "final") as TraceEvent;
     const told = events.map((event) => (event.seq === seq ? hidden(event) : event));
     expect(checkTrace({ events: told, recording })).toMatchObject({ ok: false });
@@ -137,7 +140,7 @@ describe("the events of a trace", () => {
     });
   });
 
-  test("one moved to another step is named", () => {
+  test("fails if an event has been moved to another step", () => {
     const at = events.findLastIndex(({ type }) => type === "final");
     const to = events.findLastIndex(({ type }, i) => i < at && type === "message");
     const swapped = events.map((event, i) => {
@@ -148,7 +151,7 @@ describe("the events of a trace", () => {
   });
 });
 
-describe("P24: a trace that ends with a halt", () => {
+describe("P24: a trace that ends with a halt on a fork", () => {
   const certificate = (digit: string, signers: readonly number[]): FinalityCertificate => ({
     type: "finality",
     height: 1,
@@ -181,7 +184,7 @@ describe("P24: a trace that ends with a halt", () => {
     return { events: [...tracer.events], recording: [...writeRecording(recorder.recording() as Recording)] };
   }
 
-  test("accuses whom both certificates accuse, and nobody else", async () => {
+  test("passes the check only if it accuses the validators that signed both certificates, and the signatures are valid", async () => {
     const { events, recording } = halt();
     const at = events.findIndex(({ type }) => type === "halted");
     expect(events[at]).toMatchObject({ liars: [1, 3] });

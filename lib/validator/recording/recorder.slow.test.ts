@@ -18,7 +18,7 @@ const MIB = 1024 * 1024;
 
 const stepsIn = (recorder: Recorder): number => recorder.recording()?.steps.length ?? 0;
 
-describe("P23: what is kept of what neighbours say is bounded by its size", () => {
+describe("P23: the recorder keeps less than 17 MiB of a peer's flood", () => {
   const heard = (recorder: Recorder, message: WireMessage): void => {
     recorder.before(node);
     recorder.after(NOW, { type: "message", from: peerOf(9), message: message as Verified<WireMessage> }, []);
@@ -29,11 +29,11 @@ describe("P23: what is kept of what neighbours say is bounded by its size", () =
   };
 
   test.each<readonly [string, WireMessage, typeof heard, number]>([
-    ["announcements", { type: "announce", ids }, heard, IDS_BYTES],
-    ["messages that wait at the door", { type: "announce", ids }, stopped, IDS_BYTES],
+    ["transaction ID announcements", { type: "announce", ids }, heard, IDS_BYTES],
+    ["messages that were not admitted yet", { type: "announce", ids }, stopped, IDS_BYTES],
     ["transactions", { type: "transactions", txs: [txOf("x", 60_000)] }, heard, 60_000],
     ["empty transactions", { type: "transactions", txs: Array(4_096).fill(txOf("")) }, heard, 4_096 * 200],
-  ])("%s", (_, message, keep, bytes) => {
+  ])("of %s", (_, message, keep, bytes) => {
     const recorder = createRecorder(() => 0);
     for (let i = 0; i < 1_000; i++) keep(recorder, message);
     expect(stepsIn(recorder) * bytes).toBeLessThan(17 * MIB);
@@ -41,7 +41,7 @@ describe("P23: what is kept of what neighbours say is bounded by its size", () =
   });
 });
 
-test("a large pool ends the recording, and the next begins when there was none for a while", () => {
+test("recording stops while the mempool is large, and resumes once the mempool has been small for a few seconds", () => {
   const recorder = createRecorder(() => 0);
   const withPool = (size: number, monotonicMs: number) => {
     const { node: busy } = createTestNode();
@@ -55,7 +55,7 @@ test("a large pool ends the recording, and the next begins when there was none f
   expect([withPool(0, 6_000), withPool(0, 9_000), withPool(0, 9_001)]).toEqual([0, 0, 1]);
 });
 
-test("no snapshot copies thousands of waiting submissions", () => {
+test("nothing is recorded while thousands of submissions wait, so that no state snapshot has to copy them", () => {
   const busy = createTestNode();
   const recorder = createRecorder(() => 0);
   busy.dispatch({ type: "submit", request: 0, txs: ids.map((id) => txOf(id)) });
@@ -64,7 +64,7 @@ test("no snapshot copies thousands of waiting submissions", () => {
   expect(stepsIn(recorder)).toBe(0);
 });
 
-test("nothing is recorded while thousands of missing blocks arrive", () => {
+test("recording stops while several downloaded block ranges are queued, and resumes a few seconds later", () => {
   const { node: behind } = createTestNode();
   const recorder = createRecorder(() => 0);
   const steps = (waiting: number, monotonicMs: number) => {

@@ -37,19 +37,19 @@ const changed = (at: number, from: string | RegExp, to: string): string[] =>
 /** The first step whose line holds this, from that one on. */
 const lineWith = (text: string, from = 1): number => lines.findIndex((line, i) => i >= from && line.includes(text));
 
-describe("a recording", () => {
-  test("decided again gives the same digest, on whatever machine reads it", () => {
+describe("a recording of a validator's inputs", () => {
+  test("replays successfully, with the same result each time", () => {
     const verdict = replayRecording(lines);
     expect(verdict).toMatchObject({ ok: true, steps: recording.steps.length });
     expect(recording.steps.length).toBeGreaterThan(50);
     expect(replayRecording(lines)).toEqual(verdict);
   });
 
-  test("does not change the validator that it was taken of", () => {
+  test("is unchanged when it is exported a second time", () => {
     expect([...writeRecording(recording)]).toEqual(lines);
   });
 
-  test("with another vote, time, or verdict is refused at the first step that differs", () => {
+  test("with an altered vote, timestamp, input type or digest fails to replay at the altered step", () => {
     const vote = lineWith('"of":"vote"') < 0 ? lineWith('"type":"vote"', 20) : lineWith('"of":"vote"');
     const cases: [number, string | RegExp, string][] = [
       [vote, /"seat":\d/, '"seat":9'],
@@ -64,14 +64,14 @@ describe("a recording", () => {
     }
   });
 
-  test("with another state, or without a step, is refused", () => {
+  test("with an altered initial state, a missing step or a malformed line fails to replay", () => {
     expect(replayRecording(changed(0, /"height":\d/, '"height":77'))).toMatchObject({ ok: false, step: 0 });
     expect(replayRecording(lines.filter((_, i) => i !== 12))).toMatchObject({ ok: false, step: 12 });
     expect(replayRecording(["{"])).toMatchObject({ ok: false, step: 0, detail: "got {, want JSON" });
     expect(replayRecording([lines[0] as string, '{"type":"step"}'])).toMatchObject({ ok: false, step: 1 });
   });
 
-  test("P23: includes what waits at the door for the next height", () => {
+  test("P23: includes messages that were buffered for the next height", () => {
     const { node, table } = createTestNode({ seat: 2 });
     const recorder = createRecorder(() => 0);
     const now = { monotonicMs: 1_000, wallMs: table.genesis.genesisTimeMs };
@@ -96,7 +96,7 @@ describe("a recording", () => {
     expect([verdict.ok, waiting]).toEqual([true, 1]);
   });
 
-  test("knows the message of an event", () => {
+  test("returns the network message behind a trace event, or null for an unknown event", () => {
     // A vote that comes too late or twice is traced, but is no input and causes no event.
     const causes = new Set(events.map(({ causeSeq }) => causeSeq));
     const vote = events.findLast((event) => event.type === "message" && event.kind === "vote" && causes.has(event.seq));
@@ -105,13 +105,13 @@ describe("a recording", () => {
     expect(messageOf(at + 1_000_000)).toBeNull();
   });
 
-  test("is none of a validator whose very first step failed", () => {
+  test("is null if the validator's first step never completed", () => {
     const recorder = createRecorder(() => 0);
     recorder.before(createTestNode({ seat: 2 }).node);
     expect(recorder.recording()).toBeNull();
   });
 
-  test("P23: is bounded", async () => {
+  test("P23: keeps a bounded number of steps, and still replays after old steps are dropped", async () => {
     const one = await createTestNetwork(1);
     const host = one.hosts[0];
     for (let i = 0; i < 2.5 * STEPS_MAX; i++) host?.runner.storageFull(false);

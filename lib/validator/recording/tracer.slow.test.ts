@@ -36,7 +36,7 @@ const ofType = <K extends TraceEvent["type"]>(tracer: Tracer, type: K) =>
   tracer.events.filter((event): event is Extract<TraceEvent, { type: K }> => event.type === type);
 
 describe("a trace", () => {
-  test("numbers its events without gaps, and keeps the view that follows from them", async () => {
+  test("numbers its events without gaps, and applying them in order reproduces the displayed state", async () => {
     const four = await createTestNetwork(4);
     await Promise.all(four.hosts.map(({ runner }, i) => runner.submit(txOf(`${i}`))));
     await four.until(() => four.hosts.every((host) => finalHeight(host) >= 3));
@@ -58,7 +58,7 @@ describe("a trace", () => {
     }
   });
 
-  test("P17: shows a validator that has lost votes as validating only from its vote floor on", async () => {
+  test("P17: shows a validator that has lost its stored votes as recovering until the height at which it may vote again", async () => {
     const four = await createTestNetwork(4);
     const host = present(four.hosts[2], "a host");
     const { tracer } = host;
@@ -79,7 +79,7 @@ describe("a trace", () => {
     expect(recovering?.mode).toMatchObject({ votesFrom: entered?.height });
   });
 
-  test("says which message an event followed from", () => {
+  test("links an event to the incoming message that caused it", () => {
     const { node, tracer, tell } = traced();
     for (const other of [0, 1, 3]) tell(node.link(other));
     const vote = carrying(attestation(1, "aa".repeat(32) as BlockId, { round: 0 })) as WireMessage;
@@ -105,7 +105,7 @@ describe("a trace", () => {
     ]);
   });
 
-  test("P23: is bounded", () => {
+  test("P23: keeps a bounded number of events, and still reproduces the current state after old events are dropped", () => {
     const { tracer } = traced();
     for (let i = 0; i < 3 * TRACE_EVENTS_MAX; i++) tracer.record({ type: "behind", by: i });
     expect(tracer.events.length).toBeLessThanOrEqual(1.5 * TRACE_EVENTS_MAX);
@@ -116,8 +116,8 @@ describe("a trace", () => {
   });
 });
 
-describe("P19: an own submission", () => {
-  test("is followed from the pool through proposal and attestation to its place in the log", () => {
+describe("P19: a locally submitted transaction", () => {
+  test("is traced as pooled, proposed, attested and final, with its position in the log", () => {
     const { node, tracer, tell } = traced();
     for (const other of [0, 1, 3]) tell(node.link(other));
     const [block] = chainOf(node.table, [["a", "mine"]]) as [TestBlock];
@@ -139,7 +139,7 @@ describe("P19: an own submission", () => {
     ]);
   });
 
-  test("is not followed unless its events are wanted", () => {
+  test("is traced only if tx events are subscribed to when it is submitted", () => {
     const { node, tracer, tell } = traced();
     tracer.details = new Set();
     tell(node.dispatch({ type: "submit", request: 1, txs: [txOf("before")] }));
@@ -148,7 +148,7 @@ describe("P19: an own submission", () => {
     expect(ofType(tracer, "tx").map(({ id }) => id)).toEqual([idIn(node.table, txOf("after"))]);
   });
 
-  test("is followed to the end if the script stops watching, and so makes room for later submissions", async () => {
+  test("is traced until final even after the subscriber leaves, which frees its tracking slot for later submissions", async () => {
     const one = await createTestNetwork(1);
     const { runner, tracer, tables } = present(one.hosts[0], "a host");
     await runner.submitAll(Array.from({ length: TRACKED_TXS_MAX }, (_, i) => txOf(`${i}`)));
@@ -160,7 +160,7 @@ describe("P19: an own submission", () => {
     expect(tracer.view.transactions.filter(({ status }) => status.type !== "final").map((tx) => tx.id)).toEqual([id]);
   });
 
-  test("P23: is one of so many that are followed", () => {
+  test("P23: is not traced once the maximum number of transactions is being tracked", () => {
     const { node, tracer, tell } = traced();
     for (let i = 0; i < TRACKED_TXS_MAX + 50; i++) {
       tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
@@ -170,8 +170,8 @@ describe("P19: an own submission", () => {
   });
 });
 
-describe("the pool", () => {
-  test("is told of together, at the watcher's pace", () => {
+describe("additions to the mempool", () => {
+  test("are traced as batched counts when the tracer is flushed, not as one event per transaction", () => {
     const { node, tracer, tell } = traced();
     let calls = 0;
     tracer.onGathered = () => void calls++;

@@ -28,11 +28,14 @@ test.each<[string[], AmendmentInput, string]>([
   [["roundMs=2000"], { revokeSubmitters: [B] }, ""],
   [[], { revokeSubmitters: [identityLine({ signingKey: A, vrfKey: B })] }, `submitter ${A}: listed -> not listed`],
   [[], { addReaders: [B] }, `readers: any -> listed; reader ${B}: not listed -> listed`],
-])("P40: %j with %j is shown as old and new values", (texts, keys, shown) => {
-  expect(outcome(texts, keys)).toBe(shown);
-});
+])(
+  "P40: the preview of an amendment with the parameters %j and the allowlist changes %j is %j",
+  (texts, keys, shown) => {
+    expect(outcome(texts, keys)).toBe(shown);
+  },
+);
 
-test("P40: the second rules are shown with the values that they imply", () => {
+test("P40: the preview of an amendment to evm.rules=2 also lists the parameter values that this version implies", () => {
   expect(outcome(["evm.rules=2"])).toMatch(
     /^evm.rules: 1 -> 2; evm.workPerSecond: none -> \d+;.*keyless: none -> true$/,
   );
@@ -52,6 +55,6 @@ test.each<[string[], object, string]>([
   [[], { revokeReaders: [B] }, "has no list of readers"],
   [[], { addReaders: ["ada"] }, "want a public identity"],
   [[], { roundMs: 300 }, "got the field roundMs"],
-])("P40: %j with %j is refused with the cause", (texts, keys, cause) => {
+])("P40: an amendment with the parameters %j and the options %j is refused with %j", (texts, keys, cause) => {
   expect(outcome(texts, keys)).toContain(cause);
 });

@@ -49,7 +49,7 @@ function joined(response: NodeResponse, view = viewOf([])): Session {
   };
 }
 
-test("a proof is the text of a file that verifies without the table (P21)", async () => {
+test("proof() returns the text of a proof file that can be verified offline (P21)", async () => {
   const [bundle] = (await realChain()).bundles;
   if (bundle === undefined) throw new Error("no transaction in the block");
   const file = await createApi(joined({ type: "proof", proof: bundle })).proof(bundle.txId);
@@ -65,18 +65,18 @@ test("a proof is the text of a file that verifies without the table (P21)", asyn
   ).toBe(true);
 });
 
-test("a transaction that is not final has no proof, and an id that is none is refused", async () => {
+test("proof() returns null for a transaction that is not final, and rejects a malformed ID", async () => {
   const api = createApi(joined({ type: "proof", proof: null }));
   expect(await api.proof("ab".repeat(32))).toBeNull();
   await expect(api.proof("pay ada 5")).rejects.toThrow("got pay ada 5, want 64 hexadecimal digits");
 });
 
-test("the status names the round that its phase belongs to, also if there are votes of a later one", () => {
+test("status() reports the validator's current round, even if votes for a later round have arrived", () => {
   const view = viewOf([entered(), counted("attest", 2, { round: 1 })]);
   expect(createApi(joined({ type: "proof", proof: null }, view)).status()).toMatchObject({ height: 1, round: 0 });
 });
 
-test("a tab that watches is joining until its validator can be asked, and in the lobby it watches", async () => {
+test("an observer tab's role is 'observing' in a lobby or once it has loaded the table's genesis, and 'joining' otherwise", async () => {
   const why = "seat-in-use";
   const session = joined({ type: "proof", proof: null }, viewOf([{ type: "mode", mode: { type: "observing", why } }]));
   const roleOf = (state: Partial<TabState>) => {
@@ -93,13 +93,13 @@ test("a tab that watches is joining until its validator can be asked, and in the
   expect(roleOf({ record: started.record })).toBe("observing");
 });
 
-test.each(["exitIdle", "rouse"] as const)("%s leaves idle mode", (name) => {
+test.each(["exitIdle", "rouse"] as const)("%s() tells the session to leave idle mode", (name) => {
   let exits = 0;
   createApi({ ...joined({ type: "proof", proof: null }), rouse: () => void exits++ })[name]();
   expect(exits).toBe(1);
 });
 
-test("a word is given to somebody who waits, by somebody who has a seat", () => {
+test("seats.vouch() works only in a validator's tab, with a waiting candidate's key and a valid seat number", () => {
   const eve = { name: "Eve", signingKey: hexId(7) as PublicKey, seat: 1, approvals: [], isVouched: false };
   const words: unknown[] = [];
   const seats = { ...NO_SEAT_COMMANDS, vouch: async (...given: unknown[]) => void words.push(given) };

@@ -15,7 +15,7 @@ import { createChain } from "./testing/sealingSession";
 const plainOf = (text: string) => ({ namespace: 7, salt: new Uint8Array(0), payload: new TextEncoder().encode(text) });
 const opened = (text: string) => ({ state: "opened", payload: plainOf(text).payload });
 
-test("an envelope is pending, gathers shares and opens; then the tab stops listening", async () => {
+test("a tab reports a sealed transaction as pending, counts its decryption shares, decrypts it, and then unsubscribes", async () => {
   const { session, finals, idOf, add, answer } = createChain();
   const tx = await sealFor(session, plainOf("bid 42"));
   const seen: EnvelopeStatus[] = [];
@@ -31,7 +31,7 @@ test("an envelope is pending, gathers shares and opens; then the tab stops liste
   expect(finals.size).toBe(0);
 });
 
-test("an old envelope opens with the set that decided its block, after a gap is backfilled", async () => {
+test("a sealed transaction from before a validator set change is decrypted once the block with its shares is backfilled", async () => {
   const { session, state, idOf, add, answer, addSeat } = createChain();
   const tx = await sealFor(session, plainOf("old"));
   const block = add([tx]);
@@ -45,7 +45,7 @@ test("an old envelope opens with the set that decided its block, after a gap is 
   expect(await opening).toMatchObject(opened("old"));
 });
 
-test("an own envelope that a change of the set makes void is sealed again", async () => {
+test("a tab encrypts and submits its sealed transaction again if a validator set change has made it undecryptable", async () => {
   const { session, state, idOf, add, answer, addSeat } = createChain();
   const own = ownEnvelopesOf(session);
   const resealed: TxId[] = [];
@@ -67,23 +67,26 @@ test.each([
   ["live", 308],
   ["lecture", 332],
   ["whitepaper", 780],
-] as const)("with the preset %s, a tab seals until its newest block is %i s old", async (preset, seconds) => {
-  vi.useFakeTimers({ toFake: ["Date"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const { session, state, add } = createChain(256, preset);
-  const submit = () => ownEnvelopesOf(session).submit(plainOf("bid"));
-  // The genesis counts as the newest block at first.
-  for (const sent of [1, 2]) {
-    vi.setSystemTime(Date.now() + 1_000 * seconds);
-    await submit();
-    vi.setSystemTime(Date.now() + 1);
-    await expect(submit()).rejects.toMatchObject({ code: "stale" });
-    expect(state.submitted).toHaveLength(sent);
-    add([]);
-  }
-});
+] as const)(
+  "with the timing preset %s, a tab refuses to seal a transaction once its newest block is more than %i s old",
+  async (preset, seconds) => {
+    vi.useFakeTimers({ toFake: ["Date"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { session, state, add } = createChain(256, preset);
+    const submit = () => ownEnvelopesOf(session).submit(plainOf("bid"));
+    // The genesis counts as the newest block at first.
+    for (const sent of [1, 2]) {
+      vi.setSystemTime(Date.now() + 1_000 * seconds);
+      await submit();
+      vi.setSystemTime(Date.now() + 1);
+      await expect(submit()).rejects.toMatchObject({ code: "stale" });
+      expect(state.submitted).toHaveLength(sent);
+      add([]);
+    }
+  },
+);
 
-test("a tab does not seal while its clock is far behind its newest block", async () => {
+test("a tab refuses to seal a transaction while its clock is far behind the timestamp of its newest block", async () => {
   const { session } = createChain();
   const record = present(session.store.getState().record ?? undefined, "a record");
   const genesis = { ...record.genesis, genesisTimeMs: Date.now() + 3_600_000 };
@@ -91,15 +94,18 @@ test("a tab does not seal while its clock is far behind its newest block", async
   await expect(sealFor(session, plainOf("bid"))).rejects.toThrow("in the future");
 });
 
-test.each([false, true])("a new table from an old genesis file takes envelopes (api: %s)", async (api) => {
-  const { session } = createChain();
-  const record = present(session.store.getState().record ?? undefined, "a record");
-  const genesis = { ...record.genesis, genesisTimeMs: Date.now() - 86_400_000 };
-  session.store.setState({ record: { ...record, genesis, attempt: attemptAfter({ genesis, api }, Date.now()) } });
-  expect(await sealFor(session, plainOf("bid"))).toMatchObject({ namespace: 7 });
-});
+test.each([false, true])(
+  "a tab can seal a transaction on a table that has just started from a day-old genesis file (api: %s)",
+  async (api) => {
+    const { session } = createChain();
+    const record = present(session.store.getState().record ?? undefined, "a record");
+    const genesis = { ...record.genesis, genesisTimeMs: Date.now() - 86_400_000 };
+    session.store.setState({ record: { ...record, genesis, attempt: attemptAfter({ genesis, api }, Date.now()) } });
+    expect(await sealFor(session, plainOf("bid"))).toMatchObject({ namespace: 7 });
+  },
+);
 
-test("a tab that finds its envelope void while it catches up seals again only for the newest set", async () => {
+test("a lagging tab whose sealed transaction was voided by a validator set change seals it again only after catching up", async () => {
   const { session, state, add, answer, addSeat } = createChain();
   const own = ownEnvelopesOf(session);
   const { txId } = await own.submit(plainOf("late"));
@@ -117,7 +123,7 @@ test("a tab that finds its envelope void while it catches up seals again only fo
   expect(await own.outcome(txId)).toMatchObject(opened("late"));
 });
 
-test("the envelopes of one block share its reads, and other tasks run while they are opened", async () => {
+test("decrypting eight sealed transactions of one block reads each block only once, and yields to the event loop", async () => {
   const { session, state, idOf, add, answer } = createChain();
   const texts = Array.from({ length: 8 }, (_, at) => `bid ${at}`);
   const body = await Promise.all(texts.map((text) => sealFor(session, plainOf(text))));
@@ -139,7 +145,7 @@ test("the envelopes of one block share its reads, and other tasks run while they
   expect(state.asked).toBe(texts.length + 2);
 });
 
-test("a wait that is aborted stops listening", async () => {
+test("aborting the wait for a decryption rejects with AbortError, and unsubscribes from new blocks", async () => {
   const { session, finals } = createChain();
   const stop = new AbortController();
   const opening = openingOf(session, hashOf("unknown"), () => stop.abort(), { signal: stop.signal });
@@ -147,7 +153,7 @@ test("a wait that is aborted stops listening", async () => {
   expect(finals.size).toBe(0);
 });
 
-test("each failure has a code", async () => {
+test("sealing and decrypting report their failures with the codes pruned, not-sealed, malformed, oversize and sealing-off", async () => {
   const { session, state, idOf, add } = createChain();
   const codeOf = (call: Promise<unknown>) => call.catch(({ code }) => code);
   const ordinary = { version: TRANSACTION_VERSION, ...plainOf("open") };

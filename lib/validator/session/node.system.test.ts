@@ -28,20 +28,23 @@ const payloadsIn = (message: ToNode | undefined): readonly number[] =>
     : [];
 
 test.each([
-  ["bytes", (buffer: Uint8Array<ArrayBuffer>) => buffer],
-  ["their buffer", (buffer: Uint8Array<ArrayBuffer>) => buffer.buffer],
-])("submissions of one task go in one message, each as it was when it was given: %s", async (_, given) => {
-  const { node, got } = client();
-  const buffer = new Uint8Array(1);
-  for (let i = 1; i <= 3; i++) {
-    buffer[0] = i;
-    void node.ask(submission(given(buffer)));
-  }
-  await Promise.resolve();
-  expect(got.map(payloadsIn)).toEqual([[1, 2, 3]]);
-});
+  ["Uint8Array", (buffer: Uint8Array<ArrayBuffer>) => buffer],
+  ["ArrayBuffer", (buffer: Uint8Array<ArrayBuffer>) => buffer.buffer],
+])(
+  "submissions in the same tick reach the worker in one message, intact even if the caller reuses its %s",
+  async (_, given) => {
+    const { node, got } = client();
+    const buffer = new Uint8Array(1);
+    for (let i = 1; i <= 3; i++) {
+      buffer[0] = i;
+      void node.ask(submission(given(buffer)));
+    }
+    await Promise.resolve();
+    expect(got.map(payloadsIn)).toEqual([[1, 2, 3]]);
+  },
+);
 
-test("a command reaches the worker after what was asked before it", () => {
+test("a pause command does not overtake an earlier submission on the way to the worker", () => {
   const { node, got } = client();
   void node.ask(submission(Uint8Array.of(7)));
   node.post({ type: "pause" });

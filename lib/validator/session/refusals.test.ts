@@ -27,7 +27,7 @@ function open() {
   };
 }
 
-test("shows a refusal only together with a view that has no link to a validator", () => {
+test("a tab that is denied read access shows the denial only once its displayed state has no connected validator", () => {
   const { emit, show, isUnlisted } = open();
   emit({ type: "turnedAway" });
   expect(isUnlisted()).toBe(false);
@@ -35,7 +35,7 @@ test("shows a refusal only together with a view that has no link to a validator"
   expect(isUnlisted()).toBe(true);
 });
 
-test("a block that arrived before the refusal does not end the refusal, but a block over a new link does", () => {
+test("a tab's notice of denied read access is cleared by a block from a new connection, but not by a block received earlier", () => {
   const { emit, show, isUnlisted } = open();
   show(0, false);
   emit({ type: "turnedAway" });
@@ -47,7 +47,7 @@ test("a block that arrived before the refusal does not end the refusal, but a bl
   expect(isUnlisted()).toBe(false);
 });
 
-test("drops a refusal that a new link to a validator has overtaken", () => {
+test("a tab does not show a denial of read access if it has connected to a validator since", () => {
   const { emit, show, isUnlisted } = open();
   emit({ type: "turnedAway" });
   emit({ type: "linkUp", ...LINK_UP });

@@ -37,7 +37,7 @@ const freed = (seatKeys: readonly PublicKey[]): SignalingEvent => ({
   seats: keys.filter((key) => !seatKeys.includes(key)),
 });
 
-test("a response that came late makes no clock wrong", async () => {
+test("a slow response from the server is not mistaken for clock skew", async () => {
   const { active, store } = tabOf(bens);
   const room = { nowMs: Date.now() - 8_000, members, seats: keys, draft: null, networks: [] } as unknown as RoomView;
   const joined = { room, seat: 1, iceServers: [], tookMs: 9_000 };
@@ -47,8 +47,8 @@ test("a response that came late makes no clock wrong", async () => {
   expect(store.getState().clockOffMs).toBeGreaterThanOrEqual(8_000);
 });
 
-describe("P25: an attempt that is over", () => {
-  test("frees the seats of the silent, and names them", async () => {
+describe("P25: after a failed attempt to start a table,", () => {
+  test("a tab removes the unresponsive members from their lobby seats, and shows their names", async () => {
     const { active, store, said } = tabOf(bens);
     await onSignaling(active, freed([adas, cais]));
     expect(store.getState()).toMatchObject({
@@ -59,13 +59,13 @@ describe("P25: an attempt that is over", () => {
     expect(said.presences).toBe(0);
   });
 
-  test("is missed by a tab that then takes its seat again", async () => {
+  test("a tab that lost its seat for not responding asks the server for a seat again", async () => {
     const { active, said } = tabOf(adas);
     await onSignaling(active, freed([adas]));
     expect(said.presences).toBe(1);
   });
 
-  test("does not bring back a tab that refused the draft, whatever error came later, nor an observer", async () => {
+  test("neither an observer nor a tab that refused the draft genesis asks for a seat again, even after another error", async () => {
     const [refusing, watching] = [tabOf(adas), tabOf(null)];
     refusing.active.hasRefused = true;
     refusing.store.setState({ trouble: userErrorOf("no-route", "got no response") });
@@ -74,7 +74,7 @@ describe("P25: an attempt that is over", () => {
   });
 });
 
-test("P25: a draft is for those whose keys are in it; who watches, or lost its seat, is not asked to agree", async () => {
+test("P25: a tab is asked to sign a draft genesis only if the draft lists its key as a validator", async () => {
   const validators = [adas, bens].map((signingKey) => ({ signingKey, vrfKey: signingKey, name: "" }));
   const genesis = { version: 1, roomCode: "7QK4MZ2X", name: "", params: PRESETS.live, genesisTimeMs: 7, validators };
   for (const [key, posted] of [
@@ -94,8 +94,11 @@ test.each<[ProblemCode, "acknowledge" | "presence", string | null]>([
   ["wrong-attempt", "acknowledge", null],
   ["bad-signature", "acknowledge", "bad-signature"],
   ["room-full", "presence", "room-full"],
-])("a refusal %s about %s is shown as %j", async (code, about, shown) => {
-  const { active, store } = tabOf(adas);
-  await onSignaling(active, { type: "problem", about, problem: problemOf(refuse(code, "got one more")) });
-  expect(store.getState().trouble?.code ?? null).toBe(shown);
-});
+])(
+  "when the server returns %s for a tab's %s request, the error shown to the user is %j",
+  async (code, about, shown) => {
+    const { active, store } = tabOf(adas);
+    await onSignaling(active, { type: "problem", about, problem: problemOf(refuse(code, "got one more")) });
+    expect(store.getState().trouble?.code ?? null).toBe(shown);
+  },
+);

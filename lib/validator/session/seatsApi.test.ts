@@ -48,7 +48,7 @@ test.each([
   ["the only newcomer, without vouching for it", [waits(EVE)]],
   ["the newcomer that is not meant for another seat", [waits(FAY, 2), waits(EVE, "handover")]],
   ["the newcomer that is meant for this seat", [waits(FAY, "any"), waits(EVE, 1)]],
-])("a handover without a successor goes to %s", (_, standIns) => {
+])("a validator that leaves without naming a successor hands its seat to %s", (_, standIns) => {
   const plan = planHandOver(viewWith(standIns));
   expect(commandsOf(plan)).toEqual(["handOver", EVE.signingKey]);
   expect(plan.effect).toMatch(/^Ben .* seat 1 permanently, to Eve \(key 07/);
@@ -56,21 +56,21 @@ test.each([
 
 test.each([
   ["two newcomers are vouched for", [waits(FAY, "handover"), waits(EVE, "handover")], 4],
-  ["a second newcomer waits that only others may have vouched for", [waits(FAY, "handover"), waits(EVE)], 4],
+  ["two newcomers wait, and this operator has vouched for only one", [waits(FAY, "handover"), waits(EVE)], 4],
   ["the only newcomer is meant for another seat", [waits(FAY, 2)], 5],
   ["no newcomer waits, and the table needs the seat", [], 4],
-])("a handover without a successor is refused if %s", (_, standIns, n) => {
+])("a seat handover that names no successor is refused if %s", (_, standIns, n) => {
   expect(() => planHandOver(viewWith(standIns, n))).toThrow(expect.objectContaining({ code: "no-successor" }));
 });
 
-test("a named successor is vouched for, and must be waiting", () => {
+test("a seat handover to a named successor vouches for that key, and is refused unless the key belongs to a waiting newcomer", () => {
   const view = viewWith([waits(FAY, "any"), waits(EVE)]);
   expect(commandsOf(planHandOver(view, EVE.signingKey))).toEqual(["vouch", EVE.signingKey, 1]);
   expect(() => planHandOver(view, hexId(9))).toThrow(expect.objectContaining({ code: "unknown-key" }));
   expect(() => planHandOver(view, null)).toThrow("want a signing key");
 });
 
-test("a removal says what becomes of the table", () => {
+test("the preview of removing one's own seat states the new table size, quorum and fault tolerance, and which validator moves", () => {
   for (const plan of [planHandOver(viewWith([], 5)), planHandOver(viewWith([waits(EVE)], 5), "remove")]) {
     expect(commandsOf(plan)).toEqual(["handOver", null]);
     expect(plan.effect).toMatch(
@@ -79,7 +79,7 @@ test("a removal says what becomes of the table", () => {
   }
 });
 
-test("a vouch covers only a handover unless it names more, and names the validator that would lose its seat", () => {
+test("vouching for a newcomer covers only a voluntary handover by default; with a seat, the preview names the replaced validator", () => {
   const view = viewWith([waits(EVE)]);
   expect(commandsOf(planVouch(view, EVE.signingKey))).toEqual(["vouch", EVE.signingKey, "handover"]);
   expect(commandsOf(planVouch(view, EVE.signingKey, "any"))).toEqual(["vouch", EVE.signingKey, "any"]);
@@ -88,7 +88,7 @@ test("a vouch covers only a handover unless it names more, and names the validat
   );
 });
 
-test("P42: on a table with readers, an operator can vouch for a newcomer that is not listed yet", () => {
+test("P42: only on a table with a reader allowlist can an operator vouch for a newcomer that has not requested a seat yet", () => {
   const open = viewWith([]);
   const view = { ...open, table: { ...tableOf(open), params: { ...tableOf(open).params, readers: [] } } };
   expect(commandsOf(planVouch(view, EVE.signingKey, 3))).toEqual(["vouch", EVE.signingKey, 3]);
@@ -99,7 +99,7 @@ test("P42: on a table with readers, an operator can vouch for a newcomer that is
     expect(() => planVouch(at, key, 3)).toThrow(expect.objectContaining({ code: "unknown-key" }));
 });
 
-test("P41: a removal names a validator by key or seat, and says whether f falls", () => {
+test("P41: a removal request accepts a validator's key or seat number, and its preview warns if fault tolerance falls", () => {
   const [five, four] = [tableOf(viewWith([], 5)), tableOf(viewWith([]))];
   expect([2, "2", `0x${hexId(2)}`].map((given) => validatorKey(five, given))).toEqual(Array(3).fill(hexId(2)));
   expect(() => validatorKey(five, 5)).toThrow("got seat 5, want a current validator");

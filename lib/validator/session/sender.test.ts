@@ -12,12 +12,16 @@ function submitLater(sender: Sender): void {
 }
 
 test.each<readonly [string, (sender: Sender) => unknown, readonly string[]]>([
-  ["with a response", (sender) => sender.answered(1), ["2,3"]],
-  ["with a later submission", submitLater, ["2,3,4"]],
-  ["before another question", (sender) => sender.ask({ id: 4, question: { type: "trace", fromSeq: 1 } }), ["2,3,4"]],
-  ["before a command", (sender) => sender.post({ type: "close" }), ["2,3", "close"]],
-  ["soon if no response comes", () => vi.advanceTimersByTime(HELD_MS_MAX), ["2,3"]],
-])("submissions behind an unanswered one are sent together %s", async (_, act, expected) => {
+  ["when the response arrives", (sender) => sender.answered(1), ["2,3"]],
+  ["when a later submission arrives", submitLater, ["2,3,4"]],
+  [
+    "when another kind of request is made",
+    (sender) => sender.ask({ id: 4, question: { type: "trace", fromSeq: 1 } }),
+    ["2,3,4"],
+  ],
+  ["before a command is sent", (sender) => sender.post({ type: "close" }), ["2,3", "close"]],
+  ["after a timeout if no response arrives", () => vi.advanceTimersByTime(HELD_MS_MAX), ["2,3"]],
+])("submissions queued behind an unanswered submission go to the worker in one batch %s", async (_, act, expected) => {
   const sent: string[] = [];
   const sender = createSender(
     (it) => sent.push(it.type === "ask" ? it.asked.map(({ id }) => id).join() : it.type),

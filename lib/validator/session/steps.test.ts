@@ -13,7 +13,7 @@ const SELF: Self = {
   overPlainHttp: false,
 };
 
-test("a step is timed from when the tab began to join, the first time and again, however old its page is", () => {
+test("each step of joining a table is timed from the start of that join or rejoin, not from the page load", () => {
   let nowMs = 60_000;
   const store = trackSteps(createTabStore(initialState("7QK4MZ2X", "Ada", null)), () => nowMs);
   const keysAtMs = () => store.getState().steps[0]?.doneAtMs;

@@ -26,21 +26,31 @@ const problem = (code: ProblemCode, about: ProblemSubject = "join"): SignalingEv
   problem: problemOf(refuse(code, "got one more")),
 });
 
-describe("a tab that comes back and finds no seat watches instead", () => {
+describe("a tab that reconnects to the server", () => {
   test.each<[string, TabState, SignalingEvent, boolean]>([
-    ["its seat was taken while the server was away", hopeful, problem("room-full"), true],
-    ["the table started without it", hopeful, problem("room-sealed"), true],
-    ["it has a seat at its table, whatever the server says", seated, problem("room-sealed"), false],
-    ["it watches already", watching, problem("room-full"), false],
-    ["it has not opened a seat yet", waiting, problem("room-full"), false],
-    ["the table is about to start", hopeful, problem("room-sealing"), false],
-    ["it slept, its seat was freed, and another took it", hopeful, problem("room-full", "presence"), true],
-    ["another message was refused", hopeful, problem("room-full", "server"), false],
-    ["nothing was refused", hopeful, { type: "offline" }, false],
+    ["becomes an observer if its seat was taken while the server was down", hopeful, problem("room-full"), true],
+    ["becomes an observer if the table started without it", hopeful, problem("room-sealed"), true],
+    ["stays a validator of its running table, even if the server refuses it", seated, problem("room-sealed"), false],
+    ["keeps its role in a full room if it is already an observer", watching, problem("room-full"), false],
+    ["keeps its role in a full room if it has not loaded its keys yet", waiting, problem("room-full"), false],
+    ["keeps its role if the table is only about to start", hopeful, problem("room-sealing"), false],
+    [
+      "becomes an observer if another tab took its seat while it was suspended",
+      hopeful,
+      problem("room-full", "presence"),
+      true,
+    ],
+    [
+      "keeps its role if the server's room-full error concerns an unrelated request",
+      hopeful,
+      problem("room-full", "server"),
+      false,
+    ],
+    ["keeps its role if it only goes offline again", hopeful, { type: "offline" }, false],
   ])("%s", (_, state, event, expected) => expect(isTurnedAway(state, event)).toBe(expected));
 });
 
-test("a tab that is told to watch when it first comes does so, unless it came to watch", () => {
+test("a tab that wants a seat in a full room must switch to observing, unlike an observer or a tab with a clock error", () => {
   const trouble = userErrorOf("room-full", "got one more");
   expect([hopeful, watching].map((state) => mustWatch({ ...state, trouble }))).toEqual([true, false]);
   expect(mustWatch({ ...hopeful, trouble: userErrorOf("clock-off", "got another time") })).toBe(false);

@@ -22,14 +22,14 @@ describe("user errors", () => {
     ["clock-off", "retry"],
     ["crash", "reload"],
     ["no-worker", "reload"],
-  ])("%s offers: %s", (code, action) => {
+  ])("the error %s has its own message, and offers the user the action %j", (code, action) => {
     const trouble = userErrorOf(code, "got x, want y");
     expect(trouble.action).toBe(action);
     expect(trouble.title).not.toMatch(/refused/);
     expect(trouble.text).toMatch(/\.$/);
   });
 
-  test("a closed room shows no lobby, and a running table goes on without its room", () => {
+  test("an unknown-room error replaces the lobby with an error page, but does not interrupt a running table", () => {
     const state = initialState("7QK4MZ2X", "Ada", null);
     const [gone, clock] = [userErrorOf("unknown-room", "got x"), userErrorOf("clock-off", "got x")];
     expect(keptOut({ ...state, trouble: clock })).toBe(clock);
@@ -40,7 +40,7 @@ describe("user errors", () => {
     expect(keptOut({ ...state, view: viewOf([]), room: ROOM, trouble: gone })).toBeNull();
   });
 
-  test("a problem without a text of its own keeps its code and its detail", () => {
+  test("a server error without a dedicated message shows its code and detail, and offers no action", () => {
     const trouble = userErrorOfProblem(problemOf(refuse("records-full", "got network 9")));
     expect(trouble.text).toContain("records-full");
     expect(trouble.detail).toBe("got network 9");
@@ -48,6 +48,9 @@ describe("user errors", () => {
   });
 });
 
-test.each(["room-full", "room-sealing", "room-sealed", "rate-limited"])("%s shows no error page", (code) => {
-  expect(keptOut({ ...initialState("7QK4MZ2X", "Ada", null), trouble: userErrorOf(code, "got x") })).toBeNull();
-});
+test.each(["room-full", "room-sealing", "room-sealed", "rate-limited"])(
+  "the server error %s shows no error page",
+  (code) => {
+    expect(keptOut({ ...initialState("7QK4MZ2X", "Ada", null), trouble: userErrorOf(code, "got x") })).toBeNull();
+  },
+);

@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { createWatchers } from "./watchers";
 
-test("a handler that throws keeps no other from hearing, and its error stands in the console", () => {
+test("when an event handler throws, the other handlers still get the event, and the error is logged to the console", () => {
   const complaints = vi.spyOn(console, "error").mockImplementation(() => undefined);
   const fault = new Error("a fault of mine");
   const heard: string[] = [];
@@ -19,7 +19,7 @@ test("a handler that throws keeps no other from hearing, and its error stands in
   complaints.mockRestore();
 });
 
-test("a subscription that is ended twice ends no later one", () => {
+test("calling an unsubscribe function twice does not cancel a later subscription", () => {
   const heard: string[] = [];
   const watchers = createWatchers(() => undefined);
   const end = watchers.on("final", () => heard.push("first"));

@@ -65,7 +65,7 @@ describe("P8: a proposed block", () => {
     expect(candidates).toEqual([{ blockId: BLOCK.blockId, header: BLOCK.header, txIds: BLOCK.txIds, body: BODY }]);
   });
 
-  test("whose bodies are in the pool is checked at once", () => {
+  test("whose transactions are all in the mempool is attested without a download", () => {
     const node = linked();
     all(node, node.hear(1, { type: "transactions", txs: BODY }));
     const proposed = all(node, propose(node, BLOCK));
@@ -73,7 +73,7 @@ describe("P8: a proposed block", () => {
     expect(votes(proposed)).toEqual(["attest"]);
   });
 
-  test("whose bodies are being looked up in the log is attested without another copy of them", () => {
+  test("whose transactions are still being checked for duplicates is attested without receiving them again", () => {
     const node = linked();
     const heard = node.hear(1, { type: "transactions", txs: BODY });
     all(node, propose(node, BLOCK));
@@ -88,7 +88,7 @@ describe("P8: a proposed block", () => {
     expect([0, 1].flatMap((other) => sentTo(retried, other))).toEqual([{ type: "want", ids: BLOCK.txIds }]);
   });
 
-  test("that is empty needs no body and no look-up", () => {
+  test("that is empty is attested at once, without a store lookup", () => {
     const node = linked();
     const empty = nextBlock(table, AT_GENESIS, []);
     const proposed = propose(node, empty);
@@ -98,10 +98,10 @@ describe("P8: a proposed block", () => {
 
   const wrong = (change: Partial<Header>) => nextBlock(table, AT_GENESIS, BODY, change);
   test.each<readonly [string, TestBlock, string]>([
-    ["another parent", wrong({ parentId: hashOf("elsewhere") }), "wrong-parent"],
-    ["a time before its parent's", wrong({ timestampMs: AT_GENESIS.tip.timestampMs }), "bad-timestamp"],
-    ["a log size that does not follow", wrong({ logSize: 7 }), "bad-log"],
-    ["a wrong seed", wrong({ seedAfter: hashOf("chosen") }), "wrong-seed"],
+    ["a wrong parent", wrong({ parentId: hashOf("elsewhere") }), "wrong-parent"],
+    ["a timestamp that is not after its parent's", wrong({ timestampMs: AT_GENESIS.tip.timestampMs }), "bad-timestamp"],
+    ["a wrong transaction log size", wrong({ logSize: 7 }), "bad-log"],
+    ["a wrong randomness seed", wrong({ seedAfter: hashOf("chosen") }), "wrong-seed"],
   ])("with %s is refused", (_, block, code) => {
     const node = linked();
     all(node, node.hear(1, { type: "transactions", txs: BODY }));
@@ -155,10 +155,10 @@ describe("P7: a proposal's signature does not cover the transaction IDs", () => 
   const foreign = others.map((tx) => idIn(table, tx));
 
   test.each<readonly [string, readonly TxId[]]>([
-    ["of transactions that exist", foreign],
-    ["of no known transaction", ["x", "y", "z"].map((name) => hashOf<TxId>(name))],
+    ["of other transactions", foreign],
+    ["of unknown transactions", ["x", "y", "z"].map((name) => hashOf<TxId>(name))],
     ["in another order", BLOCK.txIds.toReversed()],
-  ])("so ids %s, which do not lead to the header's log root, do not make the block bad", (_, ids) => {
+  ])("so if a relaying peer attaches IDs %s, the validator fetches the right IDs and attests", (_, ids) => {
     const node = linked();
     all(node, node.hear(1, { type: "transactions", txs: [...BODY, ...others] }));
     const relayed = all(node, propose(node, BLOCK, 1, ids));
@@ -217,7 +217,7 @@ describe("P20: the VRF proof of a re-proposed block whose round this validator n
   test.each([
     ["a proof that does not verify", null, "bad-vrf"],
     ["a proof that selects another proposer", betaOf(0), "wrong-proposer"],
-  ])("refuses the block for %s", (_, beta, code) => {
+  ])("gets the block refused if it is %s", (_, beta, code) => {
     const { node } = carried();
     expect(refusals(node.dispatch({ type: "drawVerified", blockId: BLOCK.blockId, beta }))).toMatchObject([{ code }]);
   });
@@ -268,7 +268,7 @@ describe("P7: a block that this validator builds", () => {
     all(node, node.hear(3, { type: "transactions", txs: BODY.slice(2) }));
   };
 
-  test("takes from the lanes in turn, extends the tip, and is valid for other validators", () => {
+  test("takes transactions from each peer's mempool queue in turn, extends the tip, and is attested by a peer", () => {
     const { message, effects, header, txIds } = proposed({}, fill);
     expect(votes(effects)).toEqual(["propose", "attest"]);
     const ids = BODY.map((tx) => idIn(table, tx));
@@ -280,7 +280,7 @@ describe("P7: a block that this validator builds", () => {
     expect(votes(all(other, other.hear(0, message)))).toEqual(["attest"]);
   });
 
-  test("P15: is later than its parent, even where the wall clock is not", () => {
+  test("P15: has a later timestamp than its parent, even if the local clock is behind", () => {
     const { header } = proposed({}, (node) => {
       node.wait(-50_000);
       fill(node);
@@ -293,8 +293,8 @@ describe("P7: a block that this validator builds", () => {
   });
 });
 
-describe("P13: blocks are served", () => {
-  test("while they are being assembled, and so is the last final block", () => {
+describe("P13: a validator that is still downloading a proposed block", () => {
+  test("serves its header and transaction IDs on request, and ignores a request for an unknown block", () => {
     const node = linked();
     all(node, propose(node, BLOCK));
     const { header, txIds, blockId } = BLOCK;
@@ -302,7 +302,7 @@ describe("P13: blocks are served", () => {
     expect(sentTo(node.hear(1, { type: "wantBlock", blockId: hashOf("other") }), 1)).toEqual([]);
   });
 
-  test("P23: but not to a peer that has not sent its hello", () => {
+  test("P23: sends nothing to a peer that has not completed the handshake", () => {
     const node = linked();
     all(node, propose(node, BLOCK));
     node.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });

@@ -36,7 +36,7 @@ function linked(limits: Partial<Params> = {}): TestNode {
   return node;
 }
 
-describe("P29: a proposer with forged changes in its pool", () => {
+describe("P29: a proposer that has validator set changes in its mempool", () => {
   const GENUINE = 1;
   const approvalsOf = (mark: number) =>
     [0, 1, 2].map((seat) => ({ seat, vouched: true, signature: new Uint8Array(64).fill(mark) }));
@@ -62,7 +62,7 @@ describe("P29: a proposer with forged changes in its pool", () => {
     };
   }
 
-  test("proposes them as data, in their order, and verifies only a few", () => {
+  test("includes 600 forged changes in order as ordinary transactions, and verifies only a few", () => {
     const txs = [...FORGED, txOf("pay ada")];
     const { block, verified } = propose(linked(), txs);
     expect(block.txIds).toEqual(txs.map((tx) => idIn(table, tx)));
@@ -81,7 +81,7 @@ describe("P29: a proposer with forged changes in its pool", () => {
   });
 
   test.each([{ maxBlockTxs: 1 }, { maxBlockBytes: 4_096 }])(
-    "takes an approved change from the end of a long lane, within %j",
+    "puts an approved change ahead of 200 earlier transactions, and keeps the block limit %j",
     (limits) => {
       const node = linked(limits);
       const id = changeIdOf(table.networkId, REMOVAL);
@@ -96,7 +96,7 @@ describe("P29: a proposer with forged changes in its pool", () => {
   );
 });
 
-describe("P31: fake seat requests", () => {
+describe("P31: fake requests to change the validator set", () => {
   const EVE = 8;
   const keyOf = (name: string): PublicKey => hashOf(name);
   const askOf = (name: string) => {
@@ -112,7 +112,7 @@ describe("P31: fake seat requests", () => {
     return node;
   }
 
-  test("displace neither the request of a linked newcomer nor the height at which its keys were first seen", () => {
+  test("evict neither a connected candidate's own request nor the record of when its keys were first seen", () => {
     const node = withEve();
     node.hear(EVE, askOf("eve"));
     for (let i = 0; i < 5 * ASKS_MAX; i++) node.hear(STRANGER, askOf(`made up ${i}`));
@@ -121,7 +121,7 @@ describe("P31: fake seat requests", () => {
     expect([...knownSince.keys()][0]).toContain(keyOf("eve"));
   });
 
-  test("that a newcomer has forwarded do not use up its allowance for its own", () => {
+  test("that a candidate has forwarded do not use up the rate limit for its own request", () => {
     const { node } = withEve();
     for (let i = 0; i < ASK_RATE.burst; i++) admit(node, peerOf(EVE), askOf(`made up ${i}`), 1_000);
     expect(admit(node, peerOf(EVE), askOf("one more"), 1_000)).toMatchObject({ code: "rate-limited" });

@@ -53,7 +53,7 @@ const later = (node: TestNode, ms: number): NodeEffect[] =>
 describe("P8: no transactions are requested for a block", () => {
   const BODY = [txOf("first"), txOf("second")];
   test.each([
-    ["that has another parent", { parentId: hashOf("elsewhere") }, "wrong-parent"],
+    ["that has a wrong parent", { parentId: hashOf("elsewhere") }, "wrong-parent"],
     ["whose seed does not match the VRF output", { seedAfter: hashOf("chosen") }, "wrong-seed"],
     ["whose log does not extend its parent's log", { logSize: 7 }, "bad-log"],
   ] as const)("%s", (_, change, code) => {
@@ -100,7 +100,7 @@ test("P23: in one minute, 5,000 unavailable transactions are requested 7 times, 
   expect([askedFor(5_000), askedFor(100)]).toEqual([7, 151]);
 });
 
-describe("P23: a block wanted by its id", () => {
+describe("P23: a block that a validator requests by ID", () => {
   const block = nextBlock(table, AT_GENESIS, [txOf("first")]);
   const { blockId, header, txIds } = block;
   const wantedBlocks = (effects: readonly NodeEffect[]) =>

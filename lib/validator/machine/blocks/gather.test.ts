@@ -10,13 +10,13 @@ import { createTestNode, effectsOf, type TestNode } from "@/lib/validator/machin
 const table = sampleTable(4, { roundMs: 1_000 });
 const GATHERED = { type: "timer", timer: { type: "gather" }, lateMs: 0 } as const;
 
-describe("the batching delay", () => {
-  test("applies while timers fire late, and is at most a tenth of a round", () => {
+describe("a proposer's batching delay", () => {
+  test("grows with event loop lag, and is at most a tenth of a round", () => {
     expect([0, 1, 2, 5, 6, 50].map((lateMs) => gatherMs(table, lateMs))).toEqual([0, 0, 15, 60, 75, 75]);
     expect(gatherMs(sampleTable(4, { roundMs: 250 }), 50)).toBe(25);
   });
 
-  test("treats a tab that was suspended for an hour as one late timer", () => {
+  test("counts an hour of tab suspension as only 50 ms of event loop lag, and the lag estimate then recovers", () => {
     expect(latenessAfter(0, 3_600_000)).toBe(latenessAfter(0, 50));
     let meanMs = 10;
     for (let timers = 0; timers < 200; timers++) meanMs = latenessAfter(meanMs, 0.5);
@@ -47,7 +47,7 @@ describe("P7: a block that this validator builds", () => {
   const proposedIds = (effects: readonly NodeEffect[]): (readonly TxId[])[] =>
     effectsOf(effects, "write").flatMap(({ batch }) => (batch.candidates ?? []).map(({ txIds }) => txIds));
 
-  test("is built at once when timers fire on time", () => {
+  test("is built at once when there is no event loop lag", () => {
     expect(proposedIds(drawn(0).effects).map(({ length }) => length)).toEqual([1]);
   });
 

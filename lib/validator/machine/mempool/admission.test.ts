@@ -48,7 +48,7 @@ const timersIn = (effects: readonly NodeEffect[]): number[] =>
   );
 
 describe("P19: on an idle node", () => {
-  test("a request takes one lookup and one write, and is forwarded without a timer", () => {
+  test("a submission needs one store lookup and one write, and is forwarded without delay", () => {
     const { submit, seen, writes, told } = open();
     for (const letters of ["a", "bcd"]) submit(ADA, letters, 0);
     expect([effectsOf(seen, "lookUp").length, writes(), told("b")]).toEqual([2, ["a", "bcd"], ["ok", "ok", "ok"]]);
@@ -56,13 +56,13 @@ describe("P19: on an idle node", () => {
     expect(timersIn(seen)).toEqual([]);
   });
 
-  test("requests that arrive together share a write, in their order, whichever lookup ends first", () => {
+  test("simultaneous submissions are stored in one write, in arrival order, whichever lookup ends first", () => {
     const { ask, settle, writes } = open();
     settle([ask(ADA, "a"), ask(ADA, "b"), ask(ADA, "c")].reverse().flat());
     expect(writes()).toEqual(["abc"]);
   });
 
-  test("P23: requests gather during a write, however long it takes", () => {
+  test("P23: submissions that arrive during a slow write are batched into the next write", () => {
     const { node, ask, submit, settle, writes } = open();
     const { purpose, ids } = firstOf(ask(ADA, "a"), "lookUp");
     const writing = node.dispatch({ type: "lookedUp", purpose, ids, places: [null] });
@@ -72,7 +72,7 @@ describe("P19: on an idle node", () => {
     expect(writes()).toEqual(["a", "bcd"]);
   });
 
-  test("a withdrawn request is stored, because it does not wait for room", () => {
+  test("a cancelled submission is still accepted, because it was not waiting for mempool space", () => {
     const { ask, give, settle, told } = open();
     const asked = ask(ADA, "a");
     give({ type: "withdraw", request: "a" });
@@ -84,15 +84,18 @@ describe("P19: on an idle node", () => {
 test.each([
   ["ab", 5],
   ["abcdef", 20],
-])("P19: after a write of %s, the next write waits %i ms for more transactions", (letters, gapMs) => {
-  const { node, submit, give, seen, writes } = open({ maxBlockTxs: 10 });
-  for (const each of [letters, "X", "Y"]) submit(ADA, each, 0);
-  node.wait(gapMs);
-  give(TIMER);
-  expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
-});
+])(
+  "P19: after storing the batch %j (one letter per transaction), a node delays its next write by %i ms",
+  (letters, gapMs) => {
+    const { node, submit, give, seen, writes } = open({ maxBlockTxs: 10 });
+    for (const each of [letters, "X", "Y"]) submit(ADA, each, 0);
+    node.wait(gapMs);
+    give(TIMER);
+    expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
+  },
+);
 
-test("P23: a stream of single transactions on a fast disk makes fewer messages than a peer takes", () => {
+test("P23: 1,000 single submissions within one second are batched into 100 to 300 writes", () => {
   const { node, give, writes } = open({ maxBlockTxs: 1_000 });
   for (let request = 0; request < 1_000; request++) {
     node.wait(1);
@@ -103,14 +106,14 @@ test("P23: a stream of single transactions on a fast disk makes fewer messages t
   expect(writes().length).toBeLessThan(300);
 });
 
-test("P19: the delays for a large write and for busy CPUs do not add up", () => {
+test("P19: after a large write on a busy machine, the next write waits for the longer of the two delays, not their sum", () => {
   const { node, submit, seen } = open({ maxBlockTxs: 10 });
   node.node.latenessMs = 3;
   for (const letters of ["abcdef", "X"]) submit(ADA, letters, 0);
   expect(timersIn(seen)).toEqual([30]);
 });
 
-test("P19: while the CPUs are busy, writes keep a distance", () => {
+test("P19: while the CPUs are busy, a node waits between mempool writes and batches the submissions", () => {
   const { node, submit, give, seen, writes } = open();
   node.node.latenessMs = 3;
   for (const letter of "abc") submit(ADA, letter, 0);
@@ -121,7 +124,7 @@ test("P19: while the CPUs are busy, writes keep a distance", () => {
 });
 
 describe("P19: while the mempool is full", () => {
-  test("clients take turns, each in its own order, and no timer runs", () => {
+  test("freed space goes to the waiting clients in turn, in each client's submission order, without polling", () => {
     const { submit, free, writes, told, seen } = open();
     for (const letters of ["abcdefgh", "ij"]) submit(ADA, letters);
     submit(BEN, "XY");
@@ -130,7 +133,7 @@ describe("P19: while the mempool is full", () => {
     expect([writes(), told("a")?.length, timersIn(seen)]).toEqual([["abcdef", "g", "X", "hYij"], 8, []]);
   });
 
-  test("a withdrawn request is answered at once with what was accepted, and holds no later one back", () => {
+  test("a cancelled batch returns at once with pool-full for its waiting transactions, and does not block later batches", () => {
     const { node, submit, give, free, writes, told } = open();
     for (const letters of ["abcdefgh", "i", "j"]) submit(ADA, letters);
     for (const request of "ai") give({ type: "withdraw", request });
@@ -158,7 +161,7 @@ describe("P19: while the mempool is full", () => {
     expect([told("b"), told("f"), writes()]).toEqual([["ok", "ok"], undefined, ["abcdef"]]);
   });
 
-  test("all requests are refused together if the local lane stays full for 15 seconds", () => {
+  test("all waiting submissions are refused with pool-full after 15 seconds without free space", () => {
     const maxTxBytes = 256 * 1024;
     const { node, give, submit, seen, told } = open({ maxBlockTxs: 100, maxTxBytes, maxBlockBytes: maxTxBytes * 2 });
     const count = LANE_LIMITS.own.bytes / maxTxBytes;
@@ -172,7 +175,7 @@ describe("P19: while the mempool is full", () => {
   });
 });
 
-test("P19: a full disk refuses every transaction of the write, and those behind it", () => {
+test("P19: when a write fails on a full disk, its transactions and all queued submissions are refused with storage-full", () => {
   const { node, ask, submit, give, told } = open();
   const { purpose, ids } = firstOf(ask(ADA, "ab"), "lookUp");
   const write = firstOf(node.dispatch({ type: "lookedUp", purpose, ids, places: [null, null] }), "write");
@@ -182,7 +185,7 @@ test("P19: a full disk refuses every transaction of the write, and those behind 
   expect(node.node.pool.laneOf.size).toBe(0);
 });
 
-test("P38: envelopes that were pending before a restart count for their namespace", () => {
+test("P38: sealed transactions that were pending before a restart still count towards their namespace's mempool quota", () => {
   const params = { sealedMax: 2 };
   const txs = [1, 2, 3].map((i) => ({ ...txOf(""), payload: Uint8Array.of(...ENVELOPE_TAG, i) }));
   const { node, give } = open(params);

@@ -39,7 +39,7 @@ const submit = (node: TestNode, txs: readonly (typeof A)[]) =>
   txs.map((tx, request) => node.dispatch({ type: "submit", request, txs: [tx] }));
 const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, bytes: 9_999 }, 0).map(({ id }) => id);
 
-test("a greeting and a level precede the hello, and are repeated for a peer that restarts on an open link", () => {
+test("a node announces ordering support and its protocol version before its genesis, and again when a connected peer restarts", () => {
   const level = { type: "level", level: 2 };
   const node = linked();
   const hello = { type: "hello", sealed: node.signedGenesis } as const;
@@ -47,7 +47,7 @@ test("a greeting and a level precede the hello, and are repeated for a peer that
   expect(sentTo(node.hear(NEW, hello), NEW)).toEqual([GREETING, level]);
 });
 
-test("predecessors go only to a peer that has greeted, and a restart keeps them", () => {
+test("a node remembers each transaction's predecessor across a restart, and sends it only to peers that support ordering", () => {
   const before = linked();
   all(before, submit(before, [A, B, C]).flat());
   const node = linked({ tables: before.tables, restarted: true });
@@ -56,7 +56,7 @@ test("predecessors go only to a peer that has greeted, and a restart keeps them"
   expect(answerTo(OLD)).toStrictEqual([{ type: "transactions", txs: [C, A, B] }]);
 });
 
-test("a transaction waits until the same peer has delivered its predecessor", () => {
+test("a gossiped transaction cannot be proposed until the same peer has delivered its predecessor", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [B, C], after: [ID_A, "previous"] });
   expect([nextBlock(node), node.node.core.poolWaiting]).toEqual([[], 0]);
@@ -73,7 +73,7 @@ function finalize(node: TestNode, names: string[]): NodeEffect[] {
 
 const wantsIn = (effects: NodeEffect[]) => sentTo(effects, NEW).filter(({ type }) => type === "want");
 
-test("a transaction follows a final predecessor at once if the same peer has delivered both", () => {
+test("a transaction can be proposed at once if its predecessor came from the same peer and is already final", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
   finalize(node, ["a"]);
@@ -81,7 +81,7 @@ test("a transaction follows a final predecessor at once if the same peer has del
   expect([nextBlock(node), wantsIn(effects)]).toEqual([[ID_B], []]);
 });
 
-test("S16: a second origin's copy of B does not let C overtake A", () => {
+test("S16: of a peer's transactions A, B and C, C is not proposed before A, even if another peer's copy of B is finalized first", () => {
   const node = linked();
   hear(node, OLD, { type: "transactions", txs: [B] });
   hear(node, NEW, { type: "transactions", txs: [C], after: [ID_B] });
@@ -92,7 +92,7 @@ test("S16: a second origin's copy of B does not let C overtake A", () => {
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
-test("a predecessor that only another link has delivered is requested, and again after an announcement", () => {
+test("a transaction's predecessors are requested from its sender, even if another peer has already delivered them", () => {
   const node = linked();
   hear(node, OLD, { type: "transactions", txs: [A, B] });
   const request = [{ type: "want", ids: [ID_A, ID_B] }];
@@ -108,7 +108,7 @@ test("a transaction that is final when it arrives does not delay its successor",
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
-test("a transaction that stays pending does not hold back those that name it one after another", () => {
+test("two transactions in a row can name the same pending predecessor: after the first is final, the second can be proposed", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A, B], after: ["none", "previous"] });
   finalize(node, ["b"]);
@@ -116,7 +116,7 @@ test("a transaction that stays pending does not hold back those that name it one
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
-test("a transaction enters the mempool although its link closes during the lookup", () => {
+test("a transaction enters the mempool even if its sender disconnects during the duplicate check", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
   const lookUp = node.hear(NEW, { type: "transactions", txs: [B], after: [ID_A] });
@@ -125,7 +125,7 @@ test("a transaction enters the mempool although its link closes during the looku
   expect(nextBlock(node)).toEqual([ID_A, ID_B]);
 });
 
-test("S16: an origin names the nearest pending transaction after a later one has become final", () => {
+test("S16: when B of the submitted transactions A, B and C is finalized first, the node gossips A as the predecessor of C", () => {
   const node = linked();
   all(node, submit(node, [A, B, C]).flat());
   finalize(node, ["b"]);
@@ -133,7 +133,7 @@ test("S16: an origin names the nearest pending transaction after a later one has
   expect(answer).toEqual([{ type: "transactions", txs: [C], after: [ID_A] }]);
 });
 
-test("S16: what a peer has relayed before it lost its mempool is no predecessor afterwards", () => {
+test("S16: after a peer has lost its mempool, transactions that it sent earlier no longer count as delivered predecessors", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [B], after: ["none"] });
   hear(node, NEW, GREETING);
@@ -142,13 +142,13 @@ test("S16: what a peer has relayed before it lost its mempool is no predecessor 
   expect(nextBlock(node)).toEqual([ID_B]);
 });
 
-test("S16: a node greets its peers again when an anchor empties its mempool", () => {
+test("S16: a node that empties its mempool to skip to a recent block tells its peers with a new hello message", () => {
   const out: NodeEffect[] = [];
   expirePending({ node: linked().node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [], features: FEATURES });
   expect(sentTo(out, NEW)).toEqual([GREETING]);
 });
 
-test("a transaction whose final predecessor this peer has not delivered is requested again, but not in a loop", () => {
+test("a transaction is requested again, only once, if its predecessor is final but never came from the same peer", () => {
   const node = linked({ chain: chainOf(table, [["a"]]) });
   const asked = () => wantsIn(hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] }));
   expect([asked(), asked(), nextBlock(node)]).toEqual([[{ type: "want", ids: [ID_B] }], [], []]);
@@ -156,23 +156,26 @@ test("a transaction whose final predecessor this peer has not delivered is reque
   expect(nextBlock(node)).toEqual([ID_B]);
 });
 
-test("a transaction whose predecessor a greeting peer does not name stays out of the mempool", () => {
+test("a transaction stays out of the mempool if its sender supports ordering but does not name its predecessor", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A], after: ["unknown"] });
   hear(node, NEW, { type: "transactions", txs: [B] });
   expect(nextBlock(node)).toEqual([]);
 });
 
-test.each(["unknown", ID_C] as const)("a copy with the predecessor %s leaves the request to other holders", (after) => {
-  const node = linked();
-  for (const holder of [NEW, OLD]) hear(node, holder, { type: "announce", ids: [ID_A] });
-  hear(node, NEW, { type: "transactions", txs: [A], after: [after] });
-  expect(node.node.txWants.wants.get(ID_A)?.holders).toContain(peerOf(OLD));
-  hear(node, OLD, { type: "transactions", txs: [A] });
-  expect([nextBlock(node), node.node.txWants.wants.size]).toEqual([[ID_A], 0]);
-});
+test.each(["unknown", ID_C] as const)(
+  "a transaction that arrives with a missing predecessor (%s) is still fetched from another peer",
+  (after) => {
+    const node = linked();
+    for (const holder of [NEW, OLD]) hear(node, holder, { type: "announce", ids: [ID_A] });
+    hear(node, NEW, { type: "transactions", txs: [A], after: [after] });
+    expect(node.node.txWants.wants.get(ID_A)?.holders).toContain(peerOf(OLD));
+    hear(node, OLD, { type: "transactions", txs: [A] });
+    expect([nextBlock(node), node.node.txWants.wants.size]).toEqual([[ID_A], 0]);
+  },
+);
 
-test("a held transaction is not requested again from its only holder", () => {
+test("a transaction that waits for its predecessor is not requested again from the only peer that has it", () => {
   const node = linked();
   hear(node, NEW, { type: "announce", ids: [ID_B] });
   hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] });
@@ -185,7 +188,7 @@ test("submissions are accepted in order even if the store answers out of order",
   expect(ownIds(node.node.pool)).toEqual([ID_A, ID_B, ID_C]);
 });
 
-test("predecessors follow the bytes of version 1.0.0, and must match the transactions", () => {
+test("the wire format appends predecessors to the 1.0.0 transactions message, and rejects a malformed predecessor list", () => {
   const wire = wireOf(table);
   const txs = [A, B, C, A];
   const message = { type: "transactions", txs, after: ["none", "previous", ID_A, "unknown"] } as const;

@@ -11,7 +11,7 @@ const LANE = `seat ${sampleTable(4).validators[2]?.signingKey}` as const;
 const { table } = createTestNode();
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 
-test("P23: a lane computes its free space from the number and the size of its transactions", () => {
+test("P23: the free space in a peer's mempool queue depends on both the number and the size of its transactions", () => {
   const pool = createPool();
   const { txs, bytes } = LANE_LIMITS.other;
   const fill = (names: string) => {
@@ -24,7 +24,7 @@ test("P23: a lane computes its free space from the number and the size of its tr
   expect([roomIn(pool, LANE), roomIn(pool, "guest 0")]).toEqual([0, txs]);
 });
 
-describe("P23: a transaction that does not fit into a peer's lane", () => {
+describe("P23: a transaction announced by a peer whose mempool queue is full", () => {
   const ofSeat2 = (i: number, bytes = 60_000) => txOf(`${i}`, bytes);
   const wanted = (node: TestNode, ids: readonly TxId[], from = 2) =>
     sentTo(all(node, node.hear(from, { type: "announce", ids })), from).flatMap((message) =>
@@ -39,21 +39,21 @@ describe("P23: a transaction that does not fit into a peer's lane", () => {
     return { node, last: idIn(table, ofSeat2(i - 1)) };
   }
 
-  test("is not fetched, unless another peer has it as well, or a block needs it", () => {
+  test("is not fetched from that peer, but is fetched from another peer that announces it", () => {
     const { node } = withFullLane();
     const ids = [hashOf<TxId>("a"), hashOf<TxId>("b")];
     expect(wanted(node, ids)).toEqual([]);
     expect(wanted(node, ids, 3)).toEqual(ids);
   });
 
-  test("is fetched once the lane has room, up to the available room", () => {
+  test("is fetched once the queue has space, but only as many transactions as fit", () => {
     const { node, last } = withFullLane();
     removeFromPool(node.node.pool, [last]);
     expect(wanted(node, [hashOf("a"), hashOf("b")])).toEqual([hashOf("a")]);
     expect(wanted(node, [hashOf("a"), hashOf("c")])).toEqual([]);
   });
 
-  test("is no longer requested after the lane has refused one of the peer's transactions", () => {
+  test("is no longer requested after the queue has refused another of the peer's transactions", () => {
     const { node, last } = withFullLane();
     removeFromPool(node.node.pool, [last]);
     const small = ofSeat2(-1, 20);

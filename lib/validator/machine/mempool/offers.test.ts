@@ -35,7 +35,7 @@ function busyValidator() {
   };
 }
 
-test("holds a transaction until the proposer is known, and broadcasts it if the round fails", () => {
+test("a busy validator holds a transaction, sends it only to the proposer once known, and broadcasts it if the round fails", () => {
   const { node, receiversOf, submit, draw } = busyValidator();
   expect([submit(ADA), draw(5)]).toEqual([[], [5]]);
   expect(receiversOf(node.hear(0, carrying(nullified([0, 1, 2, 4, 5], { round: 0 }))))).toEqual(OTHERS);
@@ -44,17 +44,17 @@ test("holds a transaction until the proposer is known, and broadcasts it if the 
 test.each([
   ["a large transaction", [txOf("large", 2_000)]],
   ["a large batch", Array.from({ length: 9 }, (_, at) => txOf(`pay ${at}`))],
-])("broadcasts %s at once", (_, txs) => {
+])("a busy validator broadcasts %s at once, without waiting to learn the proposer", (_, txs) => {
   expect(busyValidator().submit(...txs)).toEqual(OTHERS);
 });
 
-test("broadcasts if it has no link to the proposer", () => {
+test("a busy validator broadcasts a transaction if it has no connection to the proposer", () => {
   const { node, submit, draw } = busyValidator();
   node.dispatch({ type: "peerDown", peer: peerOf(5) });
   expect([submit(ADA), draw(5)]).toEqual([[], [0, 1, 2, 4, 6]]);
 });
 
-test("broadcasts a transaction that is not final after two whole rounds, also if it never knew a proposer in time", () => {
+test("a busy validator that holds a transaction for a still unknown proposer broadcasts it after two whole rounds", () => {
   const { node, receiversOf, submit } = busyValidator();
   submit(ADA);
   function beginRound(): number[] {
@@ -65,14 +65,14 @@ test("broadcasts a transaction that is not final after two whole rounds, also if
   expect([beginRound(), beginRound(), beginRound()]).toEqual([[], [], OTHERS]);
 });
 
-test("broadcasts a held transaction when the CPUs have time again", () => {
+test("a validator that holds a transaction for the proposer broadcasts it as soon as its CPU load drops", () => {
   const { node, receiversOf, submit } = busyValidator();
   submit(ADA);
   node.node.latenessMs = 0;
   expect(receiversOf(node.dispatch({ type: "rouse" }))).toEqual(OTHERS);
 });
 
-test("as the proposer, sends the block's transactions ahead of the proposal", () => {
+test("a busy validator that becomes the proposer sends the block's transactions ahead of the proposal", () => {
   const { node, submit, draw } = busyValidator();
   expect([submit(ADA), draw(OWN)]).toEqual([[], []]);
   node.wait(100);

@@ -68,8 +68,8 @@ const REFUSED = { ok: false, rejection: { code: "not-submitter" } };
 
 test.each([
   ["a validator", 1],
-  ["an observer, which could pass them on,", null],
-])("%s takes transactions and announcements from an observer only after its proof", (_, seat) => {
+  ["a relaying observer", null],
+])("%s accepts an observer's gossip only after that observer has proved an allowlisted submitter key", (_, seat) => {
   const node = linked({ seat });
   const announce = { type: "announce", ids: [idIn(founded, txOf("large"))] } as const;
   expect([...node.hear(OBSERVER, gossip(TX)), ...node.hear(OBSERVER, announce)]).toEqual([]);
@@ -79,7 +79,7 @@ test.each([
   expect(sentTo(all(node, node.hear(OBSERVER, announce)), OBSERVER)).toEqual([{ ...announce, type: "want" }]);
 });
 
-test("a proof counts only on the link of its session, with its key's signature, and may precede the key's listing", () => {
+test("a submitter's key proof must name the connection's session and be signed by that key, which need not be allowlisted yet", () => {
   const { node } = linked();
   const admitted = (proof: SubmitterProof) => admit(node, peerOf(OBSERVER), proof, 0);
   expect(admitted(proofOf(UNLISTED))).toBe("verify");
@@ -94,7 +94,7 @@ test("a proof counts only on the link of its session, with its key's signature, 
   expect(verifies({ ...proofOf(LISTED, hashOf("another session")), session: SESSION })).toEqual([false]);
 });
 
-test("an observer accepts submissions only with a listed key, and proves the key after every hello", () => {
+test("an observer accepts submissions only if its key is allowlisted, and then proves the key to its peer in the handshake", () => {
   const node = linked({ seat: null });
   const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
   expect(submit(node).responses[0]).toMatchObject(REFUSED);
@@ -104,13 +104,13 @@ test("an observer accepts submissions only with a listed key, and proves the key
   expect([submit(node).responses[0], hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
 });
 
-test("a table without submitters never gets a proof", () => {
+test("an observer sends no proof of its key on a table without a submitter allowlist", () => {
   const node = createTestNode({ seat: null });
   node.node.submitter = proofOf(LISTED);
   expect(sentTo(node.link(0), 0).map(({ type }) => type)).not.toContain("submitter");
 });
 
-test("a node that may no longer submit keeps and reports its accepted transactions", () => {
+test("a node that has lost the right to submit keeps its pending transactions, and reports them as unsendable", () => {
   const before = linked();
   submit(before);
   const node = linked({ seat: null, tables: before.tables, restarted: true });
@@ -118,7 +118,7 @@ test("a node that may no longer submit keeps and reports its accepted transactio
   expect(pooled(node)).toEqual([idIn(founded, TX)]);
 });
 
-describe("a change of the validator set", () => {
+describe("on a table with a submitter allowlist, a validator set change", () => {
   const table = withSet(founded, {
     from: 1,
     seats: [1, 2, 3, 4].map((i) => ({ signingKey: keyOf(i), vrfKey: keyOf(100 + i), name: `seat ${i}` })),
@@ -138,21 +138,21 @@ describe("a change of the validator set", () => {
     });
   }
 
-  test("gets through from any peer if it is valid, but only once and with nothing beside it", () => {
+  test("is accepted once from an unlisted peer if it is valid, while that peer's other transactions are dropped", () => {
     const node = linked();
     deliver(node, TX, txWith(GENUINE, 0), txWith(GENUINE, 1));
     deliver(node, txWith(GENUINE, 2));
     expect(pooled(node)).toEqual([idIn(table, txWith(GENUINE, 0))]);
   });
 
-  test("is refused if it is forged, carries a long salt, or is no change at all", () => {
+  test("from an unlisted peer is refused if its approvals are forged, its salt is too long, or its payload is malformed", () => {
     const node = linked();
     deliver(node, txWith(GENUINE, 1, 2, 3), { ...txWith(GENUINE), payload: TX.payload });
     expect(effectsOf(deliver(node, txWith(2, 0)), "blame")).toMatchObject([{ peer: peerOf(OBSERVER) }]);
     expect(pooled(node)).toEqual([]);
   });
 
-  test("is sent in full by a newcomer, whose announcements are ignored", () => {
+  test("is sent in full by an unlisted candidate, also on retry, because peers would ignore an announcement of its ID", () => {
     const node = linked({ seat: null });
     node.node.table = table;
     const tx = txWith(GENUINE, present(fromHex(node.node.core.tip.id)[0], "the salt"));

@@ -97,11 +97,11 @@ describe("P19: a submission", () => {
       },
       "storage-full",
     ],
-  ])("that is %s is refused with a code", (_, happen, code) => {
+  ])("that is %s is refused with the matching error code", (_, happen, code) => {
     expect(responses(happen(linked()))).toMatchObject([{ ok: false, rejection: { code } }]);
   });
 
-  test("to a full log is refused", () => {
+  test("is refused with log-full once the chain holds its maximum number of transactions", () => {
     const params = { maxLogSize: 1 };
     const made = createTestNode({ params }).table;
     expect(responses(submit(linked({ params, chain: chainOf(made, [["pay ada"]]) }), txOf("more")))).toMatchObject([
@@ -109,7 +109,7 @@ describe("P19: a submission", () => {
     ]);
   });
 
-  test("waits for a share of the log's remaining space, and is a duplicate if it is already pending or final", () => {
+  test("to a nearly full log waits once the node has used its share of the free entries, but a duplicate returns at once", () => {
     const params = { maxLogSize: 12 };
     const node = linked({ params, chain: chainOf(createTestNode({ params }).table, [["first"]]) });
     const told = ["b", "b", "first", "c", "d"].flatMap((text, i) => responses(submit(node, txOf(text), i)));
@@ -191,7 +191,7 @@ describe("P19: gossip", () => {
     expect(node.dispatch(FLUSH)).toEqual([]);
   });
 
-  test("sends its own medium transactions in full, and announces those that it relays", () => {
+  test("sends locally submitted medium-sized transactions in full, but only the IDs of relayed ones", () => {
     const node = linked();
     const [own, relayed] = [txOf("own", PUSHED_TX_BYTES_MAX + 1), txOf("relayed", PUSHED_TX_BYTES_MAX + 1)];
     expect(sentTo(submit(node, own), 2)).toEqual([{ type: "transactions", txs: [own] }]);
@@ -199,7 +199,7 @@ describe("P19: gossip", () => {
     expect(sentTo(node.dispatch(FLUSH), 2)).toEqual([{ type: "announce", ids: [idIn(table, relayed)] }]);
   });
 
-  test("announces its own medium transactions while it has a long backlog", () => {
+  test("sends only the IDs of locally submitted medium-sized transactions while the backlog is long", () => {
     const node = linked();
     const txs = Array.from({ length: 110 }, (_, i) => txOf(`medium ${i}`, 10_000));
     const sent = sentTo(all(node, node.dispatch({ type: "submit", request: 1, txs })), 2);

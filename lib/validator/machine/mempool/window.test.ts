@@ -92,18 +92,18 @@ const verdictOf = (effects: readonly NodeEffect[]) =>
   notesOf(effects, "refused").length > 0 ? "refused" : effectsOf(effects, "write")[0]?.vote?.type;
 
 describe("P20: a block", () => {
-  test("may repeat the entry just below the window, although the store still has that entry", () => {
+  test("may repeat a transaction that has just left the deduplication window, although the store still has it", () => {
     const node = linked();
     expect(node.tables.places.has(idIn(table, BELOW))).toBe(true);
     expect(verdictOf(propose(node, childOf(TIP, [BELOW])))).toBe("attest");
   });
 
-  test("must not repeat the oldest entry of the window, even at its own end", () => {
+  test("is refused if its last transaction repeats the oldest one in the deduplication window", () => {
     const effects = propose(linked(), childOf(TIP, [A, B, EDGE]));
     expect(notesOf(effects, "refused")).toMatchObject([{ code: "duplicate-transaction" }]);
   });
 
-  test("must not repeat a second entry that is not stored yet, although the store finds the first entry", () => {
+  test("is refused if it repeats an old transaction that was just finalized again in a block not yet on disk", () => {
     const node = linked();
     const second = childOf(TIP, [BELOW]);
     decide(node, second);
@@ -112,14 +112,14 @@ describe("P20: a block", () => {
 });
 
 describe("a submission", () => {
-  test("is a duplicate inside the window, and a new transaction below the window, also after a restart", () => {
+  test("of a final transaction is a duplicate inside the deduplication window, and is stored as new outside it", () => {
     const node = linked();
     expect(firstOf(submit(node, EDGE), "respond").responses[0]).toMatchObject({ ok: true, duplicate: true });
     expect(firstOf(submit(node, BELOW), "respond").responses[0]).toMatchObject({ ok: true, duplicate: false });
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, BELOW)]);
   });
 
-  test("that is a retry from before the window is refused, unless the transaction is known", () => {
+  test("that retries an attempt older than the deduplication window is refused as expired, unless it is a known duplicate", () => {
     const node = linked();
     const retry = (tx: Transaction, retryFrom: number) =>
       firstOf(all(node, node.dispatch({ type: "submit", request: 0, txs: [tx], retryFrom })), "respond").responses[0];
@@ -129,7 +129,7 @@ describe("a submission", () => {
     expect(retry(A, 0)).toMatchObject({ ok: true, duplicate: true });
   });
 
-  test("that is a retry is accepted, although the window has moved on while it waited behind a write", () => {
+  test("that is a retry is accepted even if the deduplication window moves past its first attempt while it waits for the disk", () => {
     const node = linked();
     const lookUp = firstOf(node.dispatch({ type: "submit", request: 1, txs: [txOf("first")] }), "lookUp");
     const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
@@ -138,7 +138,7 @@ describe("a submission", () => {
     expect(effectsOf(node.settle(write), "respond")[1]?.responses).toMatchObject([{ ok: true, duplicate: false }]);
   });
 
-  test("that becomes final and leaves the window during its lookup is a duplicate", () => {
+  test("that is finalized and leaves the deduplication window during its store lookup is reported as a duplicate", () => {
     const node = linked();
     const asked = node.dispatch({ type: "submit", request: 0, txs: [A] });
     node.settle(decide(node, largeBlock(A)));
@@ -146,7 +146,7 @@ describe("a submission", () => {
     expect(pooled(node)).toEqual([]);
   });
 
-  test("that has left the window only by an unstored block is accepted after that block is stored, and durably", () => {
+  test("of an old transaction is accepted only after the block that pushed it out of the deduplication window is on disk", () => {
     const node = linked();
     const unstored = decide(node, childOf(TIP, [A]));
     expect(effectsOf(submit(node, EDGE), "respond")).toEqual([]);
@@ -154,7 +154,7 @@ describe("a submission", () => {
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, EDGE)]);
   });
 
-  test("that repeats a stored one is not stored again, so a crash after its late write brings nothing back", () => {
+  test("of a pending transaction is not stored twice, so a crash after finalization does not return it to the mempool", () => {
     const node = linked();
     submit(node, A);
     // Without a new transaction, the request would need no write.
@@ -166,7 +166,7 @@ describe("a submission", () => {
     expect(pooled(linked({ tables: node.tables, restarted: true }))).toEqual([idIn(table, fresh)]);
   });
 
-  test("whose write is overtaken by its block does not come back after a restart", () => {
+  test("that is finalized before its mempool write completes is not pending again after a restart", () => {
     const node = linked();
     const lookUp = firstOf(node.dispatch({ type: "submit", request: 0, txs: [A] }), "lookUp");
     const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
@@ -176,8 +176,8 @@ describe("a submission", () => {
   });
 });
 
-describe("gossip", () => {
-  test("names the sender's log size, also on the wire", () => {
+describe("a gossiped transaction", () => {
+  test("carries the sender's count of final transactions (log size), which survives encoding and decoding", () => {
     const node = linked();
     const [sent] = sentTo(submit(node, A), 0);
     expect(sent).toEqual(gossip([A], SIZE));
@@ -186,17 +186,17 @@ describe("gossip", () => {
   });
 
   test.each([
-    ["at the start of the window", gossip([A], 1), 1],
-    ["ahead of the receiver", gossip([A], 5 * WINDOW), 1],
-    ["one entry before the window", gossip([A], 0), 0],
-    ["missing", { type: "transactions", txs: [A] } as const, 0],
-  ])("with a log size that is %s", (_, message, count) => {
+    ["is accepted if the sender's log ends at the start of the receiver's deduplication window", gossip([A], 1), 1],
+    ["is accepted if the sender is ahead of the receiver", gossip([A], 5 * WINDOW), 1],
+    ["is ignored if the sender's log ends one entry before the receiver's deduplication window", gossip([A], 0), 0],
+    ["is ignored if the sender does not state its log size", { type: "transactions", txs: [A] } as const, 0],
+  ])("%s", (_, message, count) => {
     const node = linked();
     all(node, node.hear(0, message));
     expect(pooled(node)).toHaveLength(count);
   });
 
-  test("is ignored if the window passes it during the lookup", () => {
+  test("is ignored if it is finalized and leaves the deduplication window during its store lookup", () => {
     const node = linked();
     const asked = node.hear(0, gossip([A], SIZE));
     node.settle(decide(node, largeBlock(A)));
@@ -237,7 +237,7 @@ describe("gossip", () => {
   });
 });
 
-describe("at an anchor", () => {
+describe("when a node skips ahead to a recent block (an anchor),", () => {
   const NOW = { monotonicMs: 1_000, wallMs: 0 };
 
   function expire(node: TestNode): NodeEffect[] {
@@ -246,7 +246,7 @@ describe("at an anchor", () => {
     return out;
   }
 
-  test("own transactions expire, and those of peers are dropped", () => {
+  test("its own pending transactions are reported as expired, and those from peers are dropped", () => {
     const node = linked();
     submit(node, A);
     all(node, node.hear(0, gossip([B], SIZE)));
@@ -255,7 +255,7 @@ describe("at an anchor", () => {
     expect([pooled(node), node.node.early.size, [...node.node.expired]]).toEqual([[], 0, [idIn(table, A)]]);
   });
 
-  test("the node's own change of the validator set expires like any other own transaction", () => {
+  test("its own pending validator set change expires like any other transaction", () => {
     const node = linked();
     const out: NodeEffect[] = [];
     const context = { node: node.node, now: NOW, out, queue: [], features: FEATURES };
@@ -266,7 +266,7 @@ describe("at an anchor", () => {
     expect(notesOf(expire(node), "expired")).toEqual([{ type: "expired", ids: [id] }]);
   });
 
-  test("the store keeps the expired IDs, even after a crash at once, until they are final or submitted again", () => {
+  test("the IDs of expired transactions survive an immediate crash, and are kept until they are final or resubmitted", () => {
     const node = linked();
     for (const tx of [A, B]) submit(node, tx);
     const block = childOf(childOf(TIP, [txOf("skipped")]), []);
@@ -288,7 +288,7 @@ describe("at an anchor", () => {
     expect(bootImageOf(again.tables).expired).toEqual([idIn(table, BELOW)]);
   });
 
-  test("a node that has just started holds a submission until it is level, so the submission does not expire", () => {
+  test("a submission made right after a restart does not expire, because the node accepts it only after catching up", () => {
     const before = linked();
     submit(before, A);
     const node = linked({ tables: before.tables, restarted: true }, false);
@@ -302,7 +302,7 @@ describe("at an anchor", () => {
     expect(ownIds(node.node.pool)).toEqual([idIn(table, B)]);
   });
 
-  test("a node that meets no peer accepts a submission when its hold ends, and the submission can then expire", () => {
+  test("a submission expires if the node had accepted it after waiting in vain for peers at startup", () => {
     const node = createTestNode({ seat: 2, params, chain: CHAIN });
     const effects = submit(node, A);
     expect(effectsOf(effects, "respond")).toEqual([]);

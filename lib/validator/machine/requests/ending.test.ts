@@ -49,20 +49,55 @@ const amend = ({ node }: TestNode, from: number, values: Partial<Params>) =>
   enterSet(node, { from, seats, params: { ...params, ...values } });
 
 test.each<readonly [string, Request, Request, readonly number[]]>([
-  ["another value", amending({ maxBlockTxs: 5, maxDriftMs: 900 }), amending({ maxBlockTxs: 6 }), [1]],
-  ["the present value", amending({ maxBlockTxs: 5 }), amending({ maxBlockTxs: params.maxBlockTxs }), []],
-  ["the revocation of a key that is not listed yet", submitter(A), submitter(A, false), []],
-  ["the revocation of a reader", submitter(B), reader(B, false), [1]],
-  ["a key of a list that was to go", amending({ readers: 0 }), reader(B, false), [1]],
-  ["the removal of a list", reader(A), amending({ readers: 0 }), [1]],
-  ["another newcomer for the seat", vouch(A, 4), vouch(B, 4), [1]],
-  ["a newcomer instead of a removal", removal, vouch(A, 4), [1]],
-  ["a removal instead of a newcomer", vouch(A, 4), removal, [1]],
-  ["another parameter", amending({ maxBlockTxs: 5 }), amending({ maxDriftMs: 900 }), [0, 1]],
-  ["another key", submitter(A), submitter(B), [0, 1]],
-  ["another standby validator", vouch(A, "any"), vouch(B, "any"), [0, 1]],
-  ["an invalid value", amending({ maxBlockTxs: 5 }), amending({ maxBlockTxs: 0 }), [0]],
-])("P41: the stored requests after a later one for %s", (_, earlier, later, kept) => {
+  [
+    "for a parameter replaces an earlier request with another value for it",
+    amending({ maxBlockTxs: 5, maxDriftMs: 900 }),
+    amending({ maxBlockTxs: 6 }),
+    [1],
+  ],
+  [
+    "for a parameter's current value cancels the pending change of that parameter",
+    amending({ maxBlockTxs: 5 }),
+    amending({ maxBlockTxs: params.maxBlockTxs }),
+    [],
+  ],
+  ["to revoke a submitter cancels the pending request to add that submitter", submitter(A), submitter(A, false), []],
+  ["to revoke a key's read access replaces a request to let that key submit", submitter(B), reader(B, false), [1]],
+  [
+    "to revoke one reader replaces a request to drop the reader allowlist",
+    amending({ readers: 0 }),
+    reader(B, false),
+    [1],
+  ],
+  ["to drop the reader allowlist replaces a request to add a reader", reader(A), amending({ readers: 0 }), [1]],
+  ["to give a seat to a candidate replaces a request to give it to another candidate", vouch(A, 4), vouch(B, 4), [1]],
+  ["to give a seat to a candidate replaces a request to remove that seat", removal, vouch(A, 4), [1]],
+  ["to remove a seat replaces a request to give that seat to a candidate", vouch(A, 4), removal, [1]],
+  [
+    "for one parameter is stored beside an earlier request for another parameter",
+    amending({ maxBlockTxs: 5 }),
+    amending({ maxDriftMs: 900 }),
+    [0, 1],
+  ],
+  [
+    "to add a submitter is stored beside an earlier request to add another submitter",
+    submitter(A),
+    submitter(B),
+    [0, 1],
+  ],
+  [
+    "for a standby validator is stored beside an earlier request for another one",
+    vouch(A, "any"),
+    vouch(B, "any"),
+    [0, 1],
+  ],
+  [
+    "with an invalid value is dropped, and the earlier request is kept",
+    amending({ maxBlockTxs: 5 }),
+    amending({ maxBlockTxs: 0 }),
+    [0],
+  ],
+])("P41: an operator's request %s", (_, earlier, later, kept) => {
   const validator = start();
   ask(validator, earlier, later);
   expect(validator.tables.requests?.items.map(({ request }) => request)).toEqual(
@@ -70,7 +105,7 @@ test.each<readonly [string, Request, Request, readonly number[]]>([
   );
 });
 
-test("P41: a validator that skips an amendment ends its own amendments, and keeps its other requests", () => {
+test("P41: a validator that syncs past a parameter change drops its operator's pending parameter changes, but no other requests", () => {
   const validator = start();
   ask(validator, submitter(A), removal, vouch(B, "any"));
   amend(validator, 9, { maxBlockTxs: 5 });
@@ -78,7 +113,7 @@ test("P41: a validator that skips an amendment ends its own amendments, and keep
   expect(requestsOf(validator.node.seating)).toEqual([vouch(B, "any"), removal]);
 });
 
-test("P41: a vouch and a removal end although a later set has reversed their effect", () => {
+test("P41: requests to add and remove a validator are dropped once fulfilled, even if a later validator set has undone them", () => {
   const validator = start();
   ask(validator, removal, vouch(A, "any"));
   enterSet(validator.node, { from: 5, seats: [...seats.slice(0, 4), { signingKey: A, vrfKey: B, name: "a" }] });
@@ -88,9 +123,9 @@ test("P41: a vouch and a removal end although a later set has reversed their eff
 });
 
 test.each([
-  ["this release", { ignoringOlder: [] }, [0, 1, 2, 3]],
-  ["release 1.2.0", {}, [2]],
-])("P41: the requests that %s has stored after an amendment", (_, notes, kept) => {
+  ["all operator requests that this release stored", { ignoringOlder: [] }, [0, 1, 2, 3]],
+  ["only those operator requests from release 1.2.0 that are not superseded", {}, [2]],
+])("P41: on a restart after a parameter change, a validator restores %s", (_, notes, kept) => {
   const validator = start();
   amend(validator, 9, { submitters: [B], maxBlockTxs: 5 });
   const requests = [

@@ -12,7 +12,7 @@ import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 
 const DAY_MS = 86_400_000;
 
-test("P41: a motion ends after 7 days, and a vouch for any seat after 365", () => {
+test("P41: an operator's request for a parameter change expires after 7 days, and a request for a standby validator after 365", () => {
   const validator = createTestNode({ params: { dedupWindow: DEDUP_WINDOW } });
   const amendment = { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] };
   validator.settle(validator.dispatch({ type: "wish", wish: { type: "amend", amendment } }));
@@ -25,7 +25,7 @@ test("P41: a motion ends after 7 days, and a vouch for any seat after 365", () =
   expect([7 * DAY_MS - 1, 1, 358 * DAY_MS].map(storedAfter)).toEqual([["vouch", "motion"], ["vouch"], []]);
 });
 
-test("P41: a proposer cannot block an amendment by making copies of it final without effect, or by shifting the turns", () => {
+test("P41: a validator still submits an approved parameter change after a faulty proposer has finalized 256 ineffective copies", () => {
   const params = { dedupWindow: DEDUP_WINDOW };
   const { table } = createTestNode({ n: 5, params });
   const motion = { type: "amend", amendment: { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] } } as const;

@@ -52,7 +52,7 @@ const ownOf = ({ tables }: TestNode) => {
   return present(request?.type === "revive" ? request : null, "a stored revival");
 };
 
-test("a promise and its report share one write, and the peers learn of the promise only afterwards", () => {
+test("a validator stores its promise to follow a revival plan and its state report in one write, before it sends the promise", () => {
   const survivor = linked();
   for (const seat of OTHERS) report(survivor, seat);
   const effects = survivor.dispatch({
@@ -64,7 +64,7 @@ test("a promise and its report share one write, and the peers learn of the promi
   expect(sentTo(survivor.settle(effects), 0).at(-1)).toMatchObject({ revival: { promised: ownOf(survivor).promised } });
 });
 
-test("a changed report gets a new promise, and only a changed request gets a new report", () => {
+test("a validator plans a later revival round when a peer's report changes, but updates its own report only for a new request", () => {
   const survivor = promising();
   report(survivor, 0, { round: 1 });
   expect([ownOf(survivor).report.round, survivor.tables.revival?.round]).toEqual([0, 3]);
@@ -72,7 +72,7 @@ test("a changed report gets a new promise, and only a changed request gets a new
   expect([ownOf(survivor).report.round, survivor.tables.revival?.round]).toEqual([3, 5]);
 });
 
-test("a participant votes in the plan's round only after it has opened the plan", () => {
+test("a validator votes in a revival's round only after all participants have promised to follow the same plan", () => {
   const survivor = promising();
   const certificate = attested(hashOf("block"), OTHERS, { round: 2 });
   const early = [
@@ -85,7 +85,7 @@ test("a participant votes in the plan's round only after it has opened the plan"
   expect(effectsOf(opened, "write").flatMap(({ vote }) => vote ?? [])).toMatchObject([{ type: "nullify", round: 2 }]);
 });
 
-test("a certificate of a skipped round does not hide that of the carried block from a peer", () => {
+test("after a revival, a lagging peer is sent the certificate of the block to keep, not that of a later, skipped round", () => {
   const survivor = linked();
   const [carried, skipped] = [0, 1].map((round) => attested(hashOf(`block ${round}`), OTHERS, { round }));
   for (const certificate of [carried, skipped]) if (certificate) survivor.hear(0, { type: "certificate", certificate });
@@ -95,7 +95,7 @@ test("a certificate of a skipped round does not hide that of the carried block f
   expect(sent.filter(({ type }) => type === "certificate")).toEqual([{ type: "certificate", certificate: carried }]);
 });
 
-test("a table is stuck if a promise and a revival that left a validator out split it, but not by one liar", () => {
+test("a table counts as stuck if a partial revival splits its validators two against two, but not on one peer's claim", () => {
   const survivor = linked();
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
   survivor.hear(0, { ...BLANK, bound });
@@ -105,7 +105,7 @@ test("a table is stuck if a promise and a revival that left a validator out spli
   expect(stuckOf(survivor.node)).toEqual({ lost: [], apart: [1, 3], absent: [], isCertain: true });
 });
 
-test("a liar that claims to have opened a plan cannot prevent a revival without it", () => {
+test("if peers claim that a revival has begun, an operator can request another only by excluding a suspected liar", () => {
   const survivor = promising();
   const { node, table } = survivor;
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
@@ -142,7 +142,7 @@ test("a table is stuck again if no validator supplies the block that its revival
   expect(stuckOf(node)).toEqual({ lost: [2, 3], apart: [0, 1], absent: [], isCertain: true });
 });
 
-test("a validator that has voted again after a revival is no survivor of the next one at that height", () => {
+test("validators that lost their data before a revival still count as lost if the table gets stuck again at that height", () => {
   const survivor = afterFailedRound(null);
   survivor.hear(0, { ...BLANK, lostUntil: Number.MAX_SAFE_INTEGER });
   expect(stuckOf(survivor.node)).toBeNull();
@@ -150,7 +150,7 @@ test("a validator that has voted again after a revival is no survivor of the nex
   expect(stuckOf(survivor.node)?.lost).toEqual([0, 1, 2, 3]);
 });
 
-test("P41: a peer whose level arrives after its hello gets the standing then", () => {
+test("P41: a validator sends its release and operator requests to a peer only once it knows the peer's protocol version", () => {
   const validator = createTestNode();
   expect(sentTo(validator.link(0), 0).map(({ type }) => type)).not.toContain("standing");
   expect(sentTo(validator.hear(0, { type: "level", level: WIRE_LEVEL.own }), 0)).toMatchObject([{ type: "standing" }]);
@@ -162,14 +162,17 @@ const revive = (survivor: TestNode, without: readonly PublicKey[] = []) =>
   );
 
 test.each<readonly [string, (survivor: TestNode) => void]>([
-  ["reports the last round", (survivor) => report(survivor, 0, { nonce: 2, round: ROUNDS_MAX - 3 })],
+  [
+    "reports a round number close to the maximum",
+    (survivor) => report(survivor, 0, { nonce: 2, round: ROUNDS_MAX - 3 }),
+  ],
   [
     "changes its request again and again",
     (survivor) => {
       for (let nonce = 2; nonce < ROUNDS_MAX / 16 + 4; nonce++) report(survivor, 0, { nonce });
     },
   ],
-])("after a participant %s, the others can still revive the table without it", (_, lie) => {
+])("after a faulty validator %s, the other validators can still plan a revival without it", (_, lie) => {
   const survivor = promising();
   lie(survivor);
   const without = [present(survivor.table.validators[0], "the liar").signingKey];
@@ -179,7 +182,7 @@ test.each<readonly [string, (survivor: TestNode) => void]>([
   expect(survivor.tables.revival?.round).toBeLessThan(ROUNDS_MAX / 8);
 });
 
-test("however often an operator repeats a request, false reports leave rounds for a revival without the liar", () => {
+test("a liar's inflated round reports cannot use up the round numbers that a later revival without the liar needs", () => {
   const survivor = promising();
   for (let round = 253; round < ROUNDS_MAX; round += 256) {
     revive(survivor);
@@ -194,7 +197,7 @@ test("however often an operator repeats a request, false reports leave rounds fo
   expect(survivor.tables.revival?.round).toBe(used + 2);
 });
 
-test("after a plan has been opened, the next request also allows only 256 more rounds", () => {
+test("after a revival has begun, each further operator request raises the highest acceptable round by only 256", () => {
   const survivor = promising();
   report(survivor, 0, { round: 200 });
   const { promised } = ownOf(survivor);
@@ -207,7 +210,7 @@ test("after a plan has been opened, the next request also allows only 256 more r
   expect(survivor.tables.revival?.round).toBe(602);
 });
 
-test("a plan relies on a finality vote only after a certificate has shown that such a vote was possible", () => {
+test("a revival plan uses a peer's reported finality vote only after a certificate shows that a quorum attested the block", () => {
   const survivor = linked();
   const blockId = hashOf<BlockId>("block");
   for (const seat of OTHERS) report(survivor, seat, seat === 0 ? { vote: { round: 0, blockId, hasBlock: true } } : {});

@@ -146,7 +146,7 @@ describe("P32: a validator with pending transactions", () => {
     "gives its seat to a newcomer": (leaver: TestHost, newcomer: TestHost) => leaver.runner.vouch(keyOf(newcomer), 0),
   };
 
-  test.each(Object.entries(ways))("%s only when they are final", async (_, leave) => {
+  test.each(Object.entries(ways))("%s only after those transactions are final", async (_, leave) => {
     // Allow only one transaction per block, so that the mempool drains slowly. The test can then detect a validator
     // that hands over its seat before its pending transactions are final.
     network = await createTestNetwork(4, { awayMs: 0, maxBlockTxs: 1 }, 1);

@@ -24,25 +24,25 @@ import { consentedAsk, onInvite, renewOwnAsk, TURN_MS } from "./standIn";
 const OBSERVER = 9;
 
 test.each([
-  ["asks while the next blocks are on their way", LAG_MAX, 1],
-  ["waits while it is further behind", LAG_MAX + 1, 0],
+  ["requests a validator seat if it lags by no more than the allowed number of blocks", LAG_MAX, 1],
+  ["requests no validator seat if it lags by more than the allowed number of blocks", LAG_MAX + 1, 0],
 ])("a newcomer %s", (_what, ahead, asks) => {
   const node = newcomer();
   noteHead(node.sync, peerOf(0), node.core.tip.height + ahead);
   expect(asked(node)).toHaveLength(asks);
 });
 
-test("P33: a height that a peer claims without proof does not keep a newcomer from asking", () => {
+test("P33: a newcomer still requests a seat when a peer claims a far greater height without proof", () => {
   const node = newcomer();
   noteClaim(node.sync, peerOf(OBSERVER), 1e9);
   expect(asked(node)).toHaveLength(1);
 });
 
 test.each<readonly [string, readonly (readonly [from: number, seat: number])[], readonly number[]]>([
-  ["only for the silent seat if an observer invites it", [[OBSERVER, 1]], [3]],
-  ["for the silent seat too if one validator invites it", [[0, 1]], [1, 3]],
+  ["only for the offline validator's seat, and ignores an observer's invitation to another seat", [[OBSERVER, 1]], [3]],
+  ["for both the offline validator's seat and the seat that a single validator offers it", [[0, 1]], [1, 3]],
   [
-    "for the last invitation of each validator",
+    "for the seat that each validator offered last, and for the offline validator's seat",
     [
       [0, 1],
       [2, 2],
@@ -51,7 +51,7 @@ test.each<readonly [string, readonly (readonly [from: number, seat: number])[], 
     [2, 3, 4],
   ],
   [
-    "only for the seat that more than f validators name",
+    "only for the seat that more than f validators offer it",
     [
       [0, 1],
       [1, 4],
@@ -100,11 +100,11 @@ test("P29: a seat request is not sent if the validator set changed while it was 
 });
 
 test.each([
-  ["two validators have reported", [2, 2], false],
-  ["a reported height is still undecided here", [2, 2, 3], false],
-  ["q validators have reported heights that are final here", [1, 2, 2], true],
-  ["a fourth validator has reported a false height", [1, 2, 2, 1e9], true],
-])("P36: a key file's newcomer clears its mark and asks only if it is proven new: %s", (_, heights, isProven) => {
+  ["requests no seat while less than a quorum has reported heights", [2, 2], false],
+  ["requests no seat until it has finalized the heights that a quorum reports", [2, 2, 3], false],
+  ["requests a seat once it has finalized the heights that a quorum reports", [1, 2, 2], true],
+  ["requests a seat after a quorum's height reports, despite one false report", [1, 2, 2, 1e9], true],
+])("P36: a newcomer whose key may have voted before %s", (_, heights, isProven) => {
   const node = newcomer();
   node.seating.mayHaveVoted = true;
   for (const [seat, height] of heights.entries()) node.bySeat.reported.set(seat, height);
@@ -114,7 +114,7 @@ test.each([
   expect(node.seating.mayHaveVoted).toBe(!isProven);
 });
 
-test("P36: the height of a validator that has lost memory itself does not prove a newcomer's key new", () => {
+test("P36: a newcomer that checks whether its key has voted before ignores heights reported by validators that lost data", () => {
   const { node, link, hear } = createTestNode({ seat: null, params: { awayMs: 0 } });
   node.seating.mayHaveVoted = true;
   for (const [seat, voteFloor] of [Number.MAX_SAFE_INTEGER, 4, 1].entries()) {
@@ -124,7 +124,7 @@ test("P36: the height of a validator that has lost memory itself does not prove 
   expect([...node.bySeat.reported.keys()]).toEqual([2]);
 });
 
-test("P29: a leaving validator does not pool a change that a faulty proposer has already made final without effect", () => {
+test("P29: a leaving validator does not resubmit a removal transaction that a faulty proposer has finalized without effect", () => {
   const params = { awayMs: 0 };
   const { table } = createTestNode({ n: 5, params });
   const change = { type: "remove", before: table.setHash as SetHash, until: 1 + ASK_HEIGHTS_MAX, seat: 1 } as const;

@@ -53,7 +53,7 @@ function vouchedBeforeLink() {
   return { own, newcomer, request, repeated };
 }
 
-test("a newcomer that connects after the user has vouched still gets the invitation", () => {
+test("a newcomer that connects after the operator has offered it a seat is invited until it requests that seat", () => {
   const { request, repeated } = vouchedBeforeLink();
   expect(repeated()).toEqual([{ type: "send", to: [NEWCOMER], message: { type: "invite", seat: 4 } }]);
   request(4, NEWCOMER);
@@ -108,7 +108,7 @@ function askedFor(seat: number, absent?: number, params: Partial<Params> = {}) {
   };
 }
 
-test("a validator that has approved a takeover approves it again when its user vouches", () => {
+test("a validator that approved replacing an absent peer signs again, as vouched, when its operator vouches for the newcomer", () => {
   const { approvals, look, ownerStaysAway } = askedFor(3, 3);
   expect([ownerStaysAway(), look()]).toEqual([[false], []]);
   expect(approvals({ type: "vouch", key: EVE.signingKey, seat: "any" })).toEqual([true]);
@@ -121,7 +121,7 @@ test.each([
   { seat: 2, ifHandedOver: false, ifAbsent: false },
   { seat: 4, ifHandedOver: false, ifAbsent: false },
 ] as const)(
-  "P31: a vouch for $seat counts for seat 3: $ifHandedOver if that seat is handed over, $ifAbsent if its owner is absent",
+  "P31: vouching for a newcomer with seat=$seat covers seat 3 (on handover: $ifHandedOver; if its owner is absent: $ifAbsent)",
   ({ seat, ifHandedOver, ifAbsent }) => {
     const [handed, absent] = [askedFor(3), askedFor(3, 3)];
     for (const { approvals } of [handed, absent])
@@ -138,7 +138,7 @@ test("P31: a leaving validator approves only its successor, even if its user has
   expect(approvals({ type: "leave", successor: EVE.signingKey })).toEqual([true]);
 });
 
-test("P31: a vouch that gives the successor another seat ends the handover", () => {
+test("P31: a validator no longer hands its seat to a successor after its operator assigns that successor another seat", () => {
   const { node, approvals, look } = askedFor(1);
   node.seating.knownSince.set(keysOf(EVE), 0);
   for (const seat of [1, 2]) approvals({ type: "vouch", key: EVE.signingKey, seat });
@@ -154,7 +154,7 @@ test("P31: a validator that names a second successor no longer offers its seat t
   expect(look()).toEqual([]);
 });
 
-test("P31: a vouch for a seat follows its owner to another number, and ends when the owner has left", () => {
+test("P31: an operator's request to replace a validator follows it to a new seat number, and is dropped if that validator leaves", () => {
   const { node, approvals } = askedFor(0);
   approvals({ type: "vouch", key: EVE.signingKey, seat: 3 });
   approvals({ type: "vouch", key: FAY.signingKey, seat: 2 });
@@ -164,7 +164,7 @@ test("P31: a vouch for a seat follows its owner to another number, and ends when
   expect([...node.seating.vouches]).toEqual([[EVE.signingKey, 2]]);
 });
 
-test("P31: in version 3, a connected validator counts towards the new set's quorum only after it has voted", () => {
+test("P31: with genesis version 3, a connected validator counts towards the next validator set's quorum only after it has voted", () => {
   const own = createTestNode({ params: unboundedParams({ ...PRESETS.live, awayMs: 0 }) });
   const { node } = own;
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
@@ -190,7 +190,7 @@ const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSecond
 const SETTLING = unboundedParams({ ...PRESETS.fast, maxTxBytes: EVM_MAX_TX_BYTES, evm });
 const settled = (settledFrom?: number) => ({ type: "executed", keepFrom: 0, isReady: true, settledFrom }) as const;
 
-test("B2: a validator approves a change of the seats only after the bridge has followed the last one", () => {
+test("B2: a validator approves a validator set change only after the bridge committee has caught up with the previous change", () => {
   const { node, approvals } = askedFor(3, undefined, SETTLING);
   for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
   const removal = { type: "remove", key: validatorOf(3).signingKey } as const;
@@ -213,10 +213,13 @@ test.each<[Partial<Params>, string | undefined]>([
   [{ readers: [LEAVER] }, undefined],
   [{ readers: [LEAVER], submitters: [] }, "submitters"],
   [{ readers: [], submitters: [LEAVER] }, undefined],
-])("B2: with %j, a leaver whose vote the handover needs must first be listed in: %s", (lists, list) => {
-  const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
-  for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
-  approvals(settled(1));
-  expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
-  expect(handoverObstacle(node, 2)).toBeUndefined();
-});
+])(
+  "B2: with the allowlists %j, a leaving validator that must sign the bridge handover is blocked only if it would lose access",
+  (lists, list) => {
+    const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
+    for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
+    approvals(settled(1));
+    expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
+    expect(handoverObstacle(node, 2)).toBeUndefined();
+  },
+);

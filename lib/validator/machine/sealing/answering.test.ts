@@ -56,7 +56,7 @@ import {
 import { oweBelowAnchor } from "./answering";
 
 describe("P38: a validator", () => {
-  test("decrypts when the block is final, and not at its attestation or its finality vote", () => {
+  test("computes decryption shares only when the block is final, not when it attests or votes to finalize", () => {
     const node = linked();
     const early = [
       ...propose(node, FIRST),
@@ -69,26 +69,26 @@ describe("P38: a validator", () => {
     ).toMatchObject([{ height: 1, blockId: FIRST.blockId, seat: SEAT, envelopes: [ENVELOPE] }]);
   });
 
-  test("without a seat answers nothing", () => {
+  test("that holds no seat (an observer) computes no decryption shares", () => {
     const node = linked(null);
     expect(effectsOf(decide(node, FIRST), "answerEnvelopes")).toEqual([]);
     expect(node.node.core.tip.height).toBe(1);
   });
 
-  test("sends its answer at once and without a predecessor, and does not count it as a submission", () => {
+  test("sends its decryption shares at once, independently of other transactions, and not as a client submission", () => {
     const node = owing();
     expect(sentTo(sign(node), 0)).toMatchObject([{ txs: [answerOf(SEAT)], after: ["none"] }]);
     expect(ownSize(node.node.pool)).toBe(0);
   });
 
-  test("does not send an answer that is final already", () => {
+  test("does not send decryption shares that are already in a final block", () => {
     const node = owing();
     decide(node, child(FIRST, [answerOf(SEAT)]));
     expect(sentTo(sign(node), 0)).toEqual([]);
     expect([node.node.answering.signed.size, node.node.pool.laneOf.size]).toEqual([0, 0]);
   });
 
-  test("repeats an answer that stays pending, until it is 256 heights old", () => {
+  test("resends its pending decryption shares with exponential backoff, and drops them after 256 blocks", () => {
     const node = owing();
     sign(node);
     const repeated: number[] = [];
@@ -100,7 +100,7 @@ describe("P38: a validator", () => {
     expect([node.node.answering.signed.size, node.node.pool.laneOf.size]).toEqual([0, 0]);
   });
 
-  test("answers a block that the search after its start did not find, once the block is backfilled", () => {
+  test("computes decryption shares for a block that was missing at its restart, once that block is backfilled", () => {
     const node = createTestNode({ seat: SEAT, params, chain: [FIRST], restarted: true });
     expect(firstOf(node.began, "findUnanswered")).toMatchObject({ seats: [{ height: 1, seat: SEAT }], tip: 1 });
     expect(effectsOf(node.dispatch({ type: "unansweredFound", blocks: [], damaged: [] }), "answerEnvelopes")).toEqual(
@@ -114,7 +114,7 @@ describe("P38: a validator", () => {
 });
 
 describe("P7, P38: a proposer", () => {
-  test("takes at most `sealedMax` envelopes, keeps each lane's order, and goes on with other lanes", () => {
+  test("includes at most `sealedMax` sealed transactions, keeps each peer's order, and continues with other peers' transactions", () => {
     const node = linked();
     deliver(node, 0, envelope(1), envelope(2), envelope(3), txOf("behind"));
     deliver(node, 1, txOf("a"), txOf("b"), txOf("c"), txOf("d"));
@@ -125,7 +125,7 @@ describe("P7, P38: a proposer", () => {
     [2, 2],
     [3, 1],
     [4, 0],
-  ])("with %i envelopes to answer takes %i more", (backlog, taken) => {
+  ])("that still owes decryption shares for %i sealed transactions includes %i more", (backlog, taken) => {
     const node = owing();
     const second = child(FIRST, [envelope(1)]);
     decide(node, second);
@@ -137,7 +137,7 @@ describe("P7, P38: a proposer", () => {
   test.each([
     [32, 1],
     [33, 0],
-  ])("with an answer that is %i heights late takes %i envelopes", (late, taken) => {
+  ])("whose decryption shares have been pending for %i blocks includes %i new sealed transactions", (late, taken) => {
     const node = owing();
     sign(node);
     for (let block = child(FIRST, []); block.tip.height <= late; block = child(block, [])) decide(node, block);
@@ -145,13 +145,13 @@ describe("P7, P38: a proposer", () => {
     expect(built(draw(node))).toEqual([answerOf(SEAT), txOf("a"), ...Array(taken).fill(envelope(1))]);
   });
 
-  test("puts an answer first, even if a peer has forwarded it behind its own transactions", () => {
+  test("puts decryption shares first in the block, even if they arrived after other transactions", () => {
     const node = owing();
     deliver(node, 0, txOf("a"), txOf("b"), answerOf(1));
     expect(built(draw(node))).toEqual([answerOf(1), txOf("a"), txOf("b")]);
   });
 
-  test("waits for the answers of f + 1 validators, but not with a plain transaction or for long", () => {
+  test("waits for the decryption shares of f + 1 validators, unless an unsealed transaction arrives or a timeout passes", () => {
     const waiting = () => {
       const node = owing();
       sign(node);
@@ -165,7 +165,7 @@ describe("P7, P38: a proposer", () => {
     expect(built(node.dispatch({ type: "timer", timer: { type: "gather" }, lateMs: 0 }))).toEqual([answerOf(SEAT)]);
   });
 
-  test("keeps a change and all envelopes back while its answer is not final, and then proposes the change", () => {
+  test("holds back a validator set change and sealed transactions until its decryption shares are final, then proposes the change", () => {
     const [early, late] = [owing(), owing()];
     for (const node of [early, late]) {
       sign(node);
@@ -178,8 +178,8 @@ describe("P7, P38: a proposer", () => {
   });
 });
 
-describe("P7, P38: a pending change", () => {
-  test("does not make the proposer build empty blocks while it computes an answer", () => {
+describe("P7, P38: a pending validator set change", () => {
+  test("does not make the proposer build an empty block while it computes decryption shares", () => {
     const node = owing();
     deliver(node, 0, CHANGE);
     expect(built(draw(node))).toBeUndefined();
@@ -187,7 +187,7 @@ describe("P7, P38: a pending change", () => {
     expect(built(deliver(node, 1, answerOf(1)))).toHaveLength(2);
   });
 
-  test("passes the envelopes ahead of it in its lane, if the proposer has seen its approvals", () => {
+  test("is proposed ahead of earlier sealed transactions if the proposer has seen its approvals", () => {
     const node = linked();
     const { consent, approvals } = present(changeIn(CHANGE), "the change");
     const change = ADDITION;
@@ -199,10 +199,10 @@ describe("P7, P38: a pending change", () => {
   });
 
   test.each([
-    ["envelopes in round 0", envelope(1), 0, []],
-    ["envelopes in round 1", envelope(1), 1, ["attest"]],
-    ["plain transactions in round 0", txOf("a"), 0, ["attest"]],
-  ])("decides whether a validator attests %s", (_, tx, round, expected) => {
+    ["stops a validator from attesting sealed transactions in round 0", envelope(1), 0, []],
+    ["lets a validator attest sealed transactions in round 1", envelope(1), 1, ["attest"]],
+    ["lets a validator attest unsealed transactions in round 0", txOf("a"), 0, ["attest"]],
+  ])("%s", (_, tx, round, expected) => {
     const node = owing();
     deliver(node, 0, CHANGE);
     node.node.changes.set(idIn(table, CHANGE), "valid");
@@ -213,7 +213,7 @@ describe("P7, P38: a pending change", () => {
   });
 });
 
-test("P8, P38: a validator that is more than 128 heights late with an answer attests only once it has signed it", () => {
+test("P8, P38: a validator whose decryption shares are more than 128 blocks overdue attests again only after signing them", () => {
   const node = owing();
   let block = child(FIRST, []);
   for (; block.tip.height <= 129; block = child(block, [])) expect(votes(decide(node, block))).toContain("attest");
@@ -221,14 +221,14 @@ test("P8, P38: a validator that is more than 128 heights late with an answer att
   expect(votes(sign(node))).toEqual(["attest"]);
 });
 
-describe("P8, P38: a block that changes the set", () => {
-  test("is attested as soon as it turns out to hold the validator's last answer", () => {
+describe("P8, P38: a block that changes the validator set", () => {
+  test("is attested once the validator finds that the block contains its outstanding decryption shares", () => {
     const node = owing();
     expect(votes(propose(node, child(FIRST, [CHANGE, answerOf(SEAT)], CHANGING)))).toEqual([]);
     expect(votes(sign(node))).toEqual(["attest"]);
   });
 
-  test("is not attested without that answer, but gets the finality vote", () => {
+  test("but lacks a validator's outstanding decryption shares gets that validator's finality vote, not its attestation", () => {
     const node = owing();
     sign(node);
     const block = child(FIRST, [CHANGE], CHANGING);
@@ -237,7 +237,7 @@ describe("P8, P38: a block that changes the set", () => {
     expect(votes(all(node, node.hear(0, carrying(certificate))))).toEqual(["finality"]);
   });
 
-  test("is attested without that answer if it is carried", () => {
+  test("is attested despite outstanding decryption shares if a quorum attested it in an earlier round", () => {
     const node = owing();
     const block = child(FIRST, [CHANGE], CHANGING);
     propose(node, block);
@@ -249,7 +249,7 @@ describe("P8, P38: a block that changes the set", () => {
   });
 });
 
-describe("P22, P38: after an anchor at height 3, a validator", () => {
+describe("P22, P38: a validator that has skipped blocks, for which it may owe decryption shares,", () => {
   // The log is empty, so the validator has its window at once.
   const ANCHOR = child(child(nextBlock(table, { tip: genesisTip(table), log: EMPTY_LOG }, []), []), []);
 
@@ -271,20 +271,23 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
     [2, 2 + ANSWER_HEIGHTS_MAX, []],
     [2, 3 + ANSWER_HEIGHTS_MAX, ["attest"]],
     [3, 4, ["attest"]],
-  ])("with a seat from height %i votes on a change at height %i with %j", (seatedFrom, height, expected) => {
-    const node = anchored(seatedFrom);
-    let block = ANCHOR;
-    while (block.tip.height < height - 1) {
-      block = child(block, []);
-      expect(votes(decide(node, block))).toContain("attest");
-    }
-    const change = { ...ADDITION, until: height };
-    const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
-    const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
-    expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
-  });
+  ])(
+    "and has been a validator since height %i, responds to a validator set change at height %i with the votes %j",
+    (seatedFrom, height, expected) => {
+      const node = anchored(seatedFrom);
+      let block = ANCHOR;
+      while (block.tip.height < height - 1) {
+        block = child(block, []);
+        expect(votes(decide(node, block))).toContain("attest");
+      }
+      const change = { ...ADDITION, until: height };
+      const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
+      const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
+      expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
+    },
+  );
 
-  test("P40: does not wait for blocks from before the amendment that turned sealing on", () => {
+  test("P40: owes none for blocks from before sealing was turned on", () => {
     const lostIfSealingFrom = (from: number) => {
       const { node } = createTestNode({ seat: SEAT, params });
       const before = { from: 1, seats: table.validators, params: { ...params, sealedMax: undefined } };
@@ -295,7 +298,7 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
     expect([4, 5].map(lostIfSealingFrom)).toEqual([4, null]);
   });
 
-  test("still waits after a restart, but not without sealing, and not for blocks that it has pruned", () => {
+  test("remembers those blocks after a restart, unless sealing is off or the blocks were pruned rather than skipped", () => {
     const { tables } = anchored(1);
     const { anchor: _, ...pruned } = tables;
     const lost = (options: TestNodeOptions) =>
@@ -309,13 +312,13 @@ describe("P22, P38: after an anchor at height 3, a validator", () => {
 });
 
 test.each([
-  ["more than `sealedMax` envelopes", [envelope(1), envelope(2), envelope(3)], {}, "block-too-large"],
-  ["an envelope and a change of the set", [CHANGE, envelope(1)], CHANGING, "bad-body"],
+  ["more than `sealedMax` sealed transactions", [envelope(1), envelope(2), envelope(3)], {}, "block-too-large"],
+  ["both a sealed transaction and a validator set change", [CHANGE, envelope(1)], CHANGING, "bad-body"],
 ])("P20: a block with %s is invalid", (_, body, header, code) => {
   expect(notesOf(propose(owing(), child(FIRST, body, header)), "refused")).toMatchObject([{ code }]);
 });
 
-test("P29: a table with `sealedMax` keeps four seats", () => {
+test("P29: a table with sealed transactions refuses a removal that would leave fewer than four validators", () => {
   const removal: SeatChange = { type: "remove", before: ADDITION.before, until: ADDITION.until, seat: 0 };
   expect(changeFault(table, removal, 1)).toBe("got 3 seats, want at least 4 on a table with sealedMax");
   expect(changeFault({ ...table, params: { ...params, sealedMax: undefined } }, removal, 1)).toBeUndefined();

@@ -66,8 +66,8 @@ function guestOf(node: TestNode, key: PublicKey | null = null) {
   return (...txs: Transaction[]) => node.hear(GUEST, { type: "transactions", txs, after: txs.map(() => "none") });
 }
 
-describe("P38: the answers' namespace", () => {
-  test.each([JUNK, answerOf(0)])("is refused to a client, and not taken from an observer", (tx) => {
+describe("P38: the namespace reserved for decryption shares", () => {
+  test.each([JUNK, answerOf(0)])("accepts no transaction from a client or an observer (case %#)", (tx) => {
     const node = owing();
     const refused = node.dispatch({ type: "submit", request: 1, txs: [tx] });
     expect(firstOf(refused, "respond").responses[0]).toMatchObject({ ok: false, rejection: { code: "malformed" } });
@@ -76,18 +76,18 @@ describe("P38: the answers' namespace", () => {
     expect(pooled(node)).toEqual([txOf("a")]);
   });
 
-  test("is open on a table without sealing, and to an Ethereum chain that the genesis has put there", () => {
+  test("is free to use if sealing is off, or for an Ethereum chain that the genesis has assigned to it", () => {
     const evm = { namespace: ANSWERS_NAMESPACE } as EvmParams;
     expect(isReserved({ ...params, sealedMax: undefined }, answerOf(0))).toBe(false);
     expect([JUNK, answerOf(0)].map((tx) => isReserved({ ...params, evm }, tx))).toEqual([false, true]);
   });
 
-  test("may hold anything in a valid block", () => {
+  test("may contain junk in a proposed block, and the block is still attested", () => {
     expect(votes(propose(owing(), child(FIRST, [JUNK, answerAt(1e9, 0)])))).toEqual(["attest"]);
   });
 
   test.each(["ajb", "abj", "jab", "jba", "baj", "bja"])(
-    "neither holds up nor reorders a peer of release 1.1.0, whose a, junk and b arrive as %s",
+    "drops a 1.1.0 peer's junk (j) but keeps its transactions a and b in order, if they arrive as %s",
     (order) => {
       const [a, b] = [txOf("a"), txOf("b")];
       const sent = (name: string): TransactionsMessage => {
@@ -109,14 +109,14 @@ describe("P38: the answers' namespace", () => {
     },
   );
 
-  test("ends a cycle of discarded predecessors", () => {
+  test("drops junk that names itself as its predecessor, without blocking the next transaction", () => {
     const node = owing();
     const id = idIn(table, JUNK);
     all(node, node.hear(0, { type: "transactions", txs: [JUNK, txOf("a")], after: [id, id] }));
     expect(pooled(node)).toEqual([txOf("a")]);
   });
 
-  test("loses the junk that release 1.1.0 has stored as pending, and the node reports it", () => {
+  test("is cleared at startup of pending junk that release 1.1.0 stored, which is reported as expired", () => {
     const { tables, table: own } = createTestNode({ params });
     writeTo(tables, { pool: [JUNK, txOf("a")].map((tx) => ({ id: idIn(own, tx), tx })) });
     const node = createTestNode({ params, tables });
@@ -127,7 +127,7 @@ describe("P38: the answers' namespace", () => {
   });
 });
 
-describe("P38: a peer's answer", () => {
+describe("P38: a peer's transaction with decryption shares", () => {
   /** Seat 3 had its seat at heights 1 and 2, of which only the first has an envelope. */
   function withFormer(submitters?: readonly PublicKey[]) {
     const node = owing();
@@ -138,30 +138,33 @@ describe("P38: a peer's answer", () => {
     return { node, send: guestOf(node, validatorOf(3).signingKey) };
   }
 
-  test.each([[undefined], [[]]])("is taken from a former validator twice at most, with submitters %j", (submitters) => {
-    const { node, send } = withFormer(submitters);
-    const flood = [0, 1, 2, 3].map((mark) => answerAt(1, 3, mark));
-    all(node, send(...flood));
-    expect(pooled(node)).toEqual(flood.slice(0, 2));
-    expect(sentTo(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), 0)).toMatchObject([
-      { txs: flood.slice(0, 2) },
-    ]);
-    expect(effectsOf(send(answerAt(1, 3, 4)), "verifyAnswers")).toEqual([]);
-  });
+  test.each([[undefined], [[]]])(
+    "is accepted from a former validator at most twice per block (submitter allowlist: %j)",
+    (submitters) => {
+      const { node, send } = withFormer(submitters);
+      const flood = [0, 1, 2, 3].map((mark) => answerAt(1, 3, mark));
+      all(node, send(...flood));
+      expect(pooled(node)).toEqual(flood.slice(0, 2));
+      expect(sentTo(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), 0)).toMatchObject([
+        { txs: flood.slice(0, 2) },
+      ]);
+      expect(effectsOf(send(answerAt(1, 3, 4)), "verifyAnswers")).toEqual([]);
+    },
+  );
 
   test.each([
-    ["a block without envelopes", answerAt(2, 3)],
-    ["more envelopes than its block has", answerAt(1, 3, 0, 2)],
-    ["a height after its last", answerAt(3, 3)],
-    ["another seat", answerAt(1, 0)],
+    ["a block without sealed transactions", answerAt(2, 3)],
+    ["more sealed transactions than the block has", answerAt(1, 3, 0, 2)],
+    ["a height after that validator left", answerAt(3, 3)],
+    ["another validator's seat", answerAt(1, 0)],
     ["height 0", answerAt(0, 3)],
-  ])("of a former validator is not even verified if it names %s", (_, tx) => {
+  ])("is dropped unverified if it comes from a former validator and refers to %s", (_, tx) => {
     const { node, send } = withFormer();
     expect(effectsOf(all(node, send(tx)), "verifyAnswers")).toEqual([]);
     expect(pooled(node)).toEqual([]);
   });
 
-  test("with a forged signature is dropped, and uses up nothing of its seat's limit", () => {
+  test("is dropped if its signature is forged, and does not use up the quota of the validator that it names", () => {
     const { node, send } = withFormer();
     const refuse = (effects: readonly NodeEffect[]) =>
       node.dispatch({ type: "answersVerified", delivery: firstOf(effects, "verifyAnswers").delivery, valid: false });
@@ -176,7 +179,7 @@ describe("P38: a peer's answer", () => {
     expect([...node.node.peers.values()].map(({ lookUps }) => lookUps)).toEqual([0, 0, 0, 0]);
   });
 
-  test("is taken once the validators of its height are known, and dropped when it no longer counts", () => {
+  test("is accepted only if the validator set of its height is known, and leaves the mempool after 256 blocks", () => {
     const node = owing();
     deliver(node, 0, answerOf(0), answerAt(2, 0), answerAt(3, 0));
     expect(pooled(node)).toEqual([answerOf(0), answerAt(2, 0)]);
@@ -212,9 +215,9 @@ describe("P22, P38: a validator", () => {
   }
 
   test.each([
-    ["its own answer", [0, 1, 3], SEAT],
-    ["the answers of a quorum", [SEAT, 0], 1],
-  ])("keeps a block for %s", (_, early, last) => {
+    ["its own decryption shares", [0, 1, 3], SEAT],
+    ["a quorum's decryption shares", [SEAT, 0], 1],
+  ])("does not prune a block with sealed transactions until %s are final", (_, early, last) => {
     const { node, grow, firstKeptMax } = pruning();
     sign(node);
     grow(...early.map(answerOf));
@@ -223,7 +226,7 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBe(3);
   });
 
-  test("keeps a block only for its own answer once storage is short", () => {
+  test("that is low on storage prunes a block once its own decryption shares are final, without waiting for a quorum's", () => {
     const { node, grow, note, firstKeptMax } = pruning();
     sign(node);
     grow(answerOf(SEAT));
@@ -232,7 +235,7 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBe(2);
   });
 
-  test("S19: does not wait for the answers to a block below its anchor", () => {
+  test("S19: does not delay pruning for the decryption shares of a block older than its first stored block", () => {
     const { node, grow, firstKeptMax } = pruning();
     sign(node);
     node.node.kept = { height: 2, logIndex: FIRST.txIds.length };
@@ -240,7 +243,7 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBe(2);
   });
 
-  test("S19: counts an answer that an anchor has dropped from the mempool once it is final, and not before", () => {
+  test("S19: counts a peer's decryption shares only once they are final, also if skipping ahead has dropped them from the mempool", () => {
     const { node, grow } = pruning();
     sign(node);
     grow(answerOf(SEAT), answerOf(0));
@@ -252,7 +255,7 @@ describe("P22, P38: a validator", () => {
     expect(firstUnresolved(node.node)).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test("prunes an unanswered block after 256 heights, although the log has not grown", () => {
+  test("prunes a block that lacks a quorum's decryption shares after 256 heights, even if no new transactions arrive", () => {
     const { node, grow, firstKeptMax } = pruning();
     sign(node);
     while (node.node.core.tip.height < 32) grow();
@@ -263,7 +266,7 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBeGreaterThan(ANSWER_HEIGHTS_MAX - 1);
   });
 
-  test("prefers sync to an anchor only while its own blocks may need answers", () => {
+  test("prefers downloading all blocks to skipping ahead only while it may still owe decryption shares for them", () => {
     expect([260, 261].map((head) => mayOweAnswers(owing().node, head))).toEqual([true, false]);
     expect(mayOweAnswers(linked(null).node, 2)).toBe(false);
   });

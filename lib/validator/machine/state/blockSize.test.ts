@@ -22,7 +22,7 @@ describe("P7: the block size limit", () => {
     expect([0, 1, 2, 3, 99].map((round) => txsInBlock(table, 2_000, round))).toEqual([2_000, 1_000, 500, 256, 256]);
   });
 
-  test("settles where a block takes its share of the round, and grows when the table gets faster", () => {
+  test("converges to the size that fits a block's time budget, and grows when the table gets faster", () => {
     const settled = (sizeMax: number, msPerTx: number): number => {
       let size = sizeMax;
       for (let height = 0; height < 50; height++)
@@ -53,7 +53,7 @@ describe("P7: the block size limit", () => {
   });
 });
 
-describe("P7: the size over many heights", () => {
+describe("P7: over 200 heights, the adaptive block size limit", () => {
   const FAULTY = 3;
   const { header } = present(chainOf(table, [[]])[0], "a block");
   type Decide = (size: number, proposer: number, committer: number) => { txCount: number; tookMs: number };
@@ -86,28 +86,28 @@ describe("P7: the size over many heights", () => {
       "makes the only large blocks",
       (_, proposer) => (proposer === FAULTY ? { txCount: 257, tookMs: 990 } : { txCount: 5, tookMs: 50 }),
     ],
-  ])("loses one step of growth at most to a validator that %s", (_what, decide) => {
+  ])("drops by less than 20 percent if one faulty validator %s", (_what, decide) => {
     expect(Math.min(...sizes(decide))).toBeGreaterThan(4_000);
   });
 
-  test("shrinks within a few blocks when the table is overloaded, and stays where rounds have time", () => {
+  test("shrinks within a few blocks under overload, and then keeps each block under half a round", () => {
     const tookMs = (txs: number): number => 50 + 0.5 * txs;
     const later = sizes((size) => ({ txCount: size, tookMs: tookMs(size) })).slice(3);
     expect(tookMs(Math.max(...later))).toBeLessThan(500);
     expect(Math.min(...later)).toBeGreaterThan(500);
   });
 
-  test("grows although network delay makes every block take longer than its share of the round", () => {
+  test("grows although network latency alone makes every block exceed its time budget", () => {
     expect(sizes((size) => ({ txCount: size, tookMs: 450 + 0.01 * size })).at(-1)).toBe(10_000);
   });
 
-  test("still shrinks at distant sites when the blocks' size makes them slow", () => {
+  test("still shrinks on a high-latency network if large blocks are slow", () => {
     const later = sizes((size) => ({ txCount: size, tookMs: 450 + 0.5 * size })).slice(50);
     expect(Math.min(...later)).toBeGreaterThan(2 * BLOCK_TXS_MIN);
     expect(Math.max(...later)).toBeLessThan(1_300);
   });
 
-  test("leaves full blocks time in their rounds although a validator proposes small blocks late", () => {
+  test("keeps full blocks well within the round timeout although a faulty validator proposes small blocks late", () => {
     const tookMs = (txs: number): number => 50 + 0.5 * txs;
     const later = sizes((size, proposer) =>
       proposer === FAULTY ? { txCount: 1, tookMs: 990 } : { txCount: size, tookMs: tookMs(size) },
@@ -115,7 +115,7 @@ describe("P7: the size over many heights", () => {
     expect(tookMs(Math.max(...later))).toBeLessThan(600);
   });
 
-  test("grows at distant sites although a validator proposes empty blocks early", () => {
+  test("grows on a high-latency network although a faulty validator proposes empty blocks early", () => {
     const later = sizes((size, proposer) =>
       proposer === FAULTY ? { txCount: 0, tookMs: 0 } : { txCount: size, tookMs: 450 + 0.01 * size },
     ).slice(150);

@@ -34,7 +34,7 @@ function joining(blockId = idAt(2)) {
   return { node: node.node, asked, blames, headers: { type: "headers", from: 1, headers, prunedBelow: 0 } as const };
 }
 
-test("the node reads the headers up to the checkpoint, and then stores the chain that they name", () => {
+test("a joining node first downloads the headers up to its trusted checkpoint, and then accepts the matching blocks", () => {
   const { node, asked, blames, headers } = joining();
   expect(asked).toEqual({ type: "wantHeaders", from: 1, count: 2 });
   expect([blames(headers), blames(rangeOf(CHAIN)), node.core.tip.height]).toEqual([[], [], 3]);
@@ -48,7 +48,7 @@ test("headers that do not lead to the checkpoint are refused", () => {
 test.each<readonly [string, WireMessage]>([
   ["a certified block of another chain", rangeOf(chainOf(table, [["forged"]]))],
   [
-    "an outline that skips the checkpoint",
+    "a summary of transaction IDs that skips past the checkpoint",
     {
       type: "outline",
       from: 1,
@@ -56,12 +56,12 @@ test.each<readonly [string, WireMessage]>([
       last: rangeBlock(LAST),
     },
   ],
-])("after the true headers, %s is refused", (_, message) => {
+])("after a node has verified the headers up to its checkpoint, %s is refused", (_, message) => {
   const { node, blames, headers } = joining();
   expect([blames(headers), blames(message), node.core.tip.height]).toEqual([[], ["wrong-chain"], 0]);
 });
 
-test("a finality certificate for the next height decides nothing below the checkpoint", () => {
+test("a node that has not reached its checkpoint neither finalizes nor halts on conflicting finality certificates", () => {
   const { node, blames } = joining();
   for (const blockId of [hashOf<BlockId>("one"), hashOf<BlockId>("another")])
     blames({ type: "certificate", certificate: finalized(blockId, [0, 2, 3], { height: 1, round: 0 }) });

@@ -24,8 +24,8 @@ function keep(tiles: Map<string, Bytes>, { tiles: written }: Grown): void {
  */
 const SIZES = [0, 1, 2, 3, 4, 5, 16, 63, 64, 65, 255, 256, 257, 258, 511, 512, 513, 1_000];
 
-describe("P21: the log grows", () => {
-  test.each(SIZES)("from %i by one, by many, by none, to the root of RFC 9162", (size) => {
+describe("P21: appending to the Merkle log of transaction IDs", () => {
+  test.each(SIZES)("at size %i gives the RFC 9162 root, for zero, one or many new entries", (size) => {
     for (const more of [0, 1, 2, 255, 256, 257]) {
       const grown = growLog(growLog(EMPTY_LOG, idsIn(0, size)).log, idsIn(size, size + more));
       expect(grown.root).toBe(rootOf(size + more));
@@ -33,7 +33,7 @@ describe("P21: the log grows", () => {
     }
   });
 
-  test("without modifying the original log, because a round may fail", () => {
+  test("does not modify the original log, because a round may fail", () => {
     const log = growLog(EMPTY_LOG, idsIn(0, 300)).log;
     const before = structuredClone(log);
     growLog(log, idsIn(300, 700));
@@ -41,7 +41,7 @@ describe("P21: the log grows", () => {
     expect(log).toEqual(before);
   });
 
-  test("keeping only partially filled tiles in memory, at most one per tier", () => {
+  test("keeps only the partially filled tiles (chunks of the tree) in memory, at most one per tier", () => {
     for (const size of SIZES) {
       const { edge } = growLog(EMPTY_LOG, idsIn(0, size)).log;
       expect([...edge].map(([key, { length }]) => [key, length])).toEqual(
@@ -51,14 +51,14 @@ describe("P21: the log grows", () => {
     }
   });
 
-  test("beyond the end of a tile of the second tier", () => {
+  test("gives the correct root across the storage chunk boundary at 65,536 entries", () => {
     const grown = growLog(EMPTY_LOG, idsIn(0, 65_530)).log;
     expect(growLog(grown, idsIn(65_530, 65_540)).root).toBe(rootOf(65_540));
   });
 });
 
-describe("P17: the log is opened again from its tiles", () => {
-  test.each(SIZES)("of %i entries, and goes on as if it had never been closed", (size) => {
+describe("P17: the Merkle log is restored from its stored chunks (tiles)", () => {
+  test.each(SIZES)("with %i entries, and equals the original log", (size) => {
     const tiles = new Map<string, Bytes>();
     const grown = growLog(EMPTY_LOG, idsIn(0, size));
     keep(tiles, grown);

@@ -26,17 +26,17 @@ function validatorAt(n: number, near: number, lagMs: number) {
 test.each([
   ["a little CPU load", 3, 2],
   ["a saturated CPU and mostly distant peers", 1, 10],
-])("P19: a validator with %s does not wait for the next round", (_, near, lagMs) => {
+])("P19: a validator with %s forwards each submission without waiting for the next round", (_, near, lagMs) => {
   expect([ADA, BEN, EVE].map(validatorAt(4, near, lagMs).submit)).toEqual([[ADA], [BEN], [EVE]]);
 });
 
-test("P19: a saturated validator with near peers forwards later submissions together when the next round begins", () => {
+test("P19: a CPU-bound validator with low-latency peers forwards its first submission, and batches the rest until the next round", () => {
   const { node, forwarded, submit } = validatorAt(4, 2, 10);
   expect([ADA, BEN, EVE].map(submit)).toEqual([[ADA], [], []]);
   expect(forwarded(node.hear(0, carrying(nullified([0, 2, 3], { round: 0 }))))).toEqual([BEN, EVE]);
 });
 
-test("P19: if the round does not end, the submissions wait for 300 ms at most", () => {
+test("P19: a CPU-bound validator forwards its batched submissions after 300 ms if the round has not ended", () => {
   const { node, forwarded, submit } = validatorAt(4, 3, 10);
   [ADA, BEN].forEach(submit);
   node.wait(200);
@@ -48,39 +48,45 @@ test.each([
   [7, 6, 52.5],
   [16, 15, 75],
   [16, 7, 75],
-])("P7: of %i saturated validators, one with %i near peers waits %i ms before it proposes", (n, near, delayMs) => {
-  const { node, submit } = validatorAt(n, near, 10);
-  // Without submissions of its own, a validator does not expect batches from the others either.
-  expect(proposalDelayMs(node.node)).toBe(75);
-  submit(ADA);
-  expect(proposalDelayMs(node.node)).toBe(delayMs);
-});
+])(
+  "P7: at a table of %i, a CPU-bound validator with %i low-latency peers waits %i ms before it proposes",
+  (n, near, delayMs) => {
+    const { node, submit } = validatorAt(n, near, 10);
+    // Without submissions of its own, a validator does not expect batches from the others either.
+    expect(proposalDelayMs(node.node)).toBe(75);
+    submit(ADA);
+    expect(proposalDelayMs(node.node)).toBe(delayMs);
+  },
+);
 
 test.each([
   ["small", 100],
-  ["announced", 2_000],
-])("P23: two validators with streams of %s transactions leave room for votes in the message limit", (_, bytes) => {
-  const at = (seat: number) => createTestNode({ seat, params: { maxBlockTxs: 1_000 } });
-  const nodes = [at(0), at(1)] as const;
-  let messages = 0;
-  function deliver(from: 0 | 1, effects: NodeEffect[]): void {
-    const to = from === 0 ? 1 : 0;
-    for (const message of sentTo([...effects, ...nodes[from].settle(effects)], to)) {
-      if (message.type !== "announce" && message.type !== "want" && message.type !== "transactions") continue;
-      if (from === 0) messages++;
-      deliver(to, nodes[to].hear(from, message));
+  ["2,000-byte", 2_000],
+])(
+  "P23: a validator that exchanges a stream of %s transactions with a peer sends at most 200 gossip messages a second",
+  (_, bytes) => {
+    const at = (seat: number) => createTestNode({ seat, params: { maxBlockTxs: 1_000 } });
+    const nodes = [at(0), at(1)] as const;
+    let messages = 0;
+    function deliver(from: 0 | 1, effects: NodeEffect[]): void {
+      const to = from === 0 ? 1 : 0;
+      for (const message of sentTo([...effects, ...nodes[from].settle(effects)], to)) {
+        if (message.type !== "announce" && message.type !== "want" && message.type !== "transactions") continue;
+        if (from === 0) messages++;
+        deliver(to, nodes[to].hear(from, message));
+      }
     }
-  }
-  nodes[0].link(1);
-  nodes[1].link(0);
-  // Each validator gets 200 submissions per second. The first second uses up the burst, and the next one is counted.
-  for (let request = 0; request < 400; request++) {
-    if (request === 200) messages = 0;
-    for (const seat of [0, 1] as const) {
-      nodes[seat].wait(5);
-      deliver(seat, nodes[seat].dispatch({ type: "submit", request, txs: [txOf(`${seat} ${request}`, bytes)] }));
+    nodes[0].link(1);
+    nodes[1].link(0);
+    // Each validator gets 200 submissions per second. The first second uses up the burst, and the next one is counted.
+    for (let request = 0; request < 400; request++) {
+      if (request === 200) messages = 0;
+      for (const seat of [0, 1] as const) {
+        nodes[seat].wait(5);
+        deliver(seat, nodes[seat].dispatch({ type: "submit", request, txs: [txOf(`${seat} ${request}`, bytes)] }));
+      }
     }
-  }
-  expect(messages).toBeGreaterThan(100);
-  expect(messages).toBeLessThanOrEqual(200);
-});
+    expect(messages).toBeGreaterThan(100);
+    expect(messages).toBeLessThanOrEqual(200);
+  },
+);

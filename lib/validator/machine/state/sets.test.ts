@@ -13,7 +13,7 @@ import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, notesOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
 import { enterSet, isByFormerOwners } from "./sets";
 
-test("a link that opened during a pause is identified by its key, even if the seat has a new owner", () => {
+test("a peer that connects with an outdated seat number is identified by its key in the current validator set", () => {
   const { node, dispatch } = createTestNode({ params: { awayMs: 0 } });
   const [, , third, fourth] = node.table.validators;
   // Remove seat 2. The validator that was in the last seat takes over seat number 2.
@@ -26,7 +26,7 @@ test("a link that opened during a pause is identified by its key, even if the se
   expect(node.peers.get(peerOf(3))).toMatchObject({ seat: 2 });
 });
 
-describe("P34: a second certificate by validators that have left", () => {
+describe("P34: a finality certificate signed by former validators", () => {
   const params = { awayMs: 0 };
   const chain = chainOf(createTestNode({ params }).table, [["a"], ["b"], []]);
   const second = finalized(hashOf("another block"), [0, 1, 2], { height: 1, round: 0 });
@@ -45,8 +45,8 @@ describe("P34: a second certificate by validators that have left", () => {
   }
 
   test.each([
-    ["stored before the start", () => createTestNode({ params, chain })],
-    ["synced to the end", () => synced(3)],
+    ["stored before the node started", () => createTestNode({ params, chain })],
+    ["downloaded in a completed sync", () => synced(3)],
   ])("is dismissed if it conflicts with a block that was %s, whatever height a peer reports later", (_what, begin) => {
     const test = begin();
     test.link(9);

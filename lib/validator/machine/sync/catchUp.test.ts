@@ -76,7 +76,7 @@ describe("P22: a validator that is behind", () => {
     expect(notesOf(node.hear(2, nothing), "unserved")).toEqual([]);
   });
 
-  test("makes a range final in one write, with the log's tiles and the floor, and enters the height after it", () => {
+  test("stores a downloaded range of blocks and its new minimum voting height in one write, and enters the next height", () => {
     const node = behind(2);
     const effects = all(node, node.hear(2, RANGE));
     const [write] = effectsOf(effects, "write").filter(({ purpose }) => purpose.type === "final");
@@ -123,7 +123,7 @@ describe("P22: a validator that is behind", () => {
     expect(verify?.checks.map(({ signature }) => signature)).toEqual(TIP.certificate.signatures);
   });
 
-  test("changes nothing until the signature check and the lookup have finished", () => {
+  test("stores a downloaded range only after both the signature check and the duplicate check have finished", () => {
     const node = behind(2);
     const heard = node.hear(2, RANGE);
     const responses = heard.flatMap((effect) => answerTo(effect, table, node.tables) ?? []);
@@ -164,7 +164,7 @@ describe("P22: a validator that is behind", () => {
   });
 });
 
-describe("P22: a range that fails", () => {
+describe("P22: a downloaded range of blocks", () => {
   const change = (height: number, changed: Partial<RangeBlock>): Range =>
     rangeOf(
       1,
@@ -187,13 +187,13 @@ describe("P22: a range that fails", () => {
       "bad-certificate",
     ],
     ["a block missing in the middle", rangeOf(1, RANGE.blocks.with(2, rangeBlock(at(4)))), "wrong-parent"],
-    ["another block in the middle", change(2, { header: { ...at(2).header, timestampMs: 7 } }), "bad-timestamp"],
-    ["a foreign parent", change(1, { header: { ...at(1).header, parentId: hashOf("else") } }), "wrong-parent"],
+    ["an altered header in the middle", change(2, { header: { ...at(2).header, timestampMs: 7 } }), "bad-timestamp"],
+    ["a wrong parent", change(1, { header: { ...at(1).header, parentId: hashOf("else") } }), "wrong-parent"],
     ["a transaction missing", change(2, { body: at(2).body.slice(1) }), "bad-body"],
-    ["another transaction", change(2, { body: [txOf("b"), txOf("x")] }), "bad-log"],
+    ["a substituted transaction", change(2, { body: [txOf("b"), txOf("x")] }), "bad-log"],
     ["transactions in another order", change(2, { body: at(2).body.toReversed() }), "bad-log"],
-    ["a transaction twice", change(4, { body: [txOf("a")] }), "duplicate-transaction"],
-  ])("because of %s changes nothing, and its sender is blamed and not asked again", (_, range, code) => {
+    ["a duplicate transaction", change(4, { body: [txOf("a")] }), "duplicate-transaction"],
+  ])("with %s is rejected, and its sender is blamed and not asked again", (_, range, code) => {
     const node = behind(2, 3);
     const effects = all(node, node.hear(2, range));
     expect(blamed(effects)).toEqual([[peerOf(2), code]]);
@@ -204,7 +204,7 @@ describe("P22: a range that fails", () => {
     expect(heightOf(node)).toBe(5);
   });
 
-  test("because of invalid signatures is rejected", () => {
+  test("with invalid signatures is rejected", () => {
     const node = behind(2, 3);
     const { peer } = firstOf(node.hear(2, RANGE), "verifyRange");
     const answered = node.dispatch({ type: "rangeVerified", peer, from: 1, valid: false });
@@ -212,7 +212,7 @@ describe("P22: a range that fails", () => {
     expect(heightOf(node)).toBe(0);
   });
 
-  test("because a block exceeds the size limit is rejected", () => {
+  test("with a block above the size limit is rejected", () => {
     const node = createTestNode({ params: { maxBlockBytes: 2_048, maxTxBytes: 1_024 } });
     const body = ["a", "b", "c"].map((text) => txOf(text, 1_000));
     const block = nextBlock(node.table, { tip: genesisTip(node.table), log: EMPTY_LOG }, body);
@@ -226,7 +226,7 @@ describe("P22: a range that fails", () => {
     expect(heightOf(node)).toBe(0);
   });
 
-  test("because a transaction is already in the log is rejected", () => {
+  test("with a transaction that is already final is rejected", () => {
     const node = createTestNode({ chain: CHAIN.slice(0, 1) });
     node.link(2);
     const repeated = nextBlock(table, { tip: at(1).tip, log: at(1).grown.log }, [txOf("a")]);
@@ -237,7 +237,7 @@ describe("P22: a range that fails", () => {
   });
 });
 
-describe("P22: the result of checking one range", () => {
+describe("P22: a late result of checking a downloaded range of blocks", () => {
   /**
    * The validator runs two checks in parallel on a downloaded range of blocks: one for bad signatures, and one for
    * duplicate transactions. This helper makes peer 2 send a range that fails the check named by `how` while the other
@@ -292,8 +292,8 @@ describe("P22: the result of checking one range", () => {
 const finalWrites = (effects: readonly NodeEffect[]) =>
   effectsOf(effects, "write").filter(({ batch }) => batch.final !== undefined);
 
-describe("P12: sync and votes", () => {
-  test("produce one chain: a range that consensus has overtaken is dropped", () => {
+describe("P12: when block sync races with consensus,", () => {
+  test("a downloaded range is dropped if votes finalize its first block earlier, and sync continues from the new tip", () => {
     const node = behind(2);
     const first = at(1);
     all(node, node.hear(2, { type: "transactions", txs: first.body }));

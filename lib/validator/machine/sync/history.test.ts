@@ -15,7 +15,7 @@ const TIP = CHAIN.length;
 const askedIn = (effects: readonly NodeEffect[]) =>
   effectsOf(effects, "send").flatMap(({ to, message }) => (message.type === "wantRange" ? to : []));
 
-test("a silent observer that keeps reconnecting cannot prolong a job", () => {
+test("an unresponsive observer cannot prolong the download of a damaged block by reconnecting repeatedly", () => {
   const { node, link, dispatch, wait } = createTestNode({ chain: CHAIN });
   link(10);
   const effects = dispatch({ type: "history", input: { type: "damaged", height: TIP } });

@@ -55,13 +55,16 @@ describe("P22: a validator that is far behind", () => {
     ["without a certificate", blocks.with(23, { ...rangeBlock(last), certificate: null })],
     ["with the certificate of another block", blocks.with(23, { ...rangeBlock(last), certificate: first.certificate })],
     ["that do not follow each other", blocks.with(1, rangeBlock(first))],
-    ["that begin elsewhere", blocks.slice(1)],
-    ["that do not exist", []],
-  ])("shows no blocks %s, and blames no peer, because a later set may have signed them", (_, sent) => {
-    const { node, effects } = hears(sent);
-    const answered = [...effects, ...node.settle(effects)];
-    expect([notesOf(answered, "newest"), effectsOf(answered, "blame")]).toEqual([[], []]);
-  });
+    ["that start at the wrong height", blocks.slice(1)],
+    ["after an empty response", []],
+  ])(
+    "does not display newest blocks %s, and does not blame the peer, since the validator set may have changed",
+    (_, sent) => {
+      const { node, effects } = hears(sent);
+      const answered = [...effects, ...node.settle(effects)];
+      expect([notesOf(answered, "newest"), effectsOf(answered, "blame")]).toEqual([[], []]);
+    },
+  );
 
   test("shows no blocks whose signatures are invalid", () => {
     const { node, effects } = hears(blocks);
