@@ -10,12 +10,12 @@ const SPEC = {
   json: { type: "flag", what: "as JSON" },
 } as const satisfies Record<string, OptionSpec>;
 
-test("what is left out has its default", () => {
+test("an omitted option gets its default value", () => {
   const value = { room: "ABCD2345", server: "http://localhost:3000", seats: 4, preset: "live", json: false };
   expect(parseOptions(SPEC, ["--room", "ABCD2345"])).toEqual({ ok: true, value });
 });
 
-test("what is given counts", () => {
+test("an option on the command line overrides its default value", () => {
   const args = ["--room=R", "--server", "https://x", "--seats", "7", "--preset", "fast", "--json"];
   const value = { room: "R", server: "https://x", seats: 7, preset: "fast", json: true };
   expect(parseOptions(SPEC, args)).toEqual({ ok: true, value });
@@ -23,22 +23,30 @@ test("what is given counts", () => {
 
 describe("a command line is refused", () => {
   test.each<[string, readonly string[], string]>([
-    ["without what is required", [], "missing required option --room: the room's code"],
+    ["without a required option", [], "missing required option --room: the room's code"],
     ["with a number out of range", ["--room", "R", "--seats", "17"], "got --seats 17, want an integer from 1 to 16"],
     ["with a number below zero", ["--room", "R", "--seats", "-1"], "got --seats -1, want an integer from 1 to 16"],
-    ["with half a number", ["--room", "R", "--seats", "1.5"], "got --seats 1.5, want an integer from 1 to 16"],
-    ["with another word", ["--room", "R", "--preset", "slow"], "got --preset slow, want one of fast, live"],
+    [
+      "with a fraction for an integer option",
+      ["--room", "R", "--seats", "1.5"],
+      "got --seats 1.5, want an integer from 1 to 16",
+    ],
+    [
+      "with a value that is not among the option's choices",
+      ["--room", "R", "--preset", "slow"],
+      "got --preset slow, want one of fast, live",
+    ],
   ])("%s", (_what, args, error) => {
     expect(parseOptions(SPEC, args)).toEqual({ ok: false, error });
   });
 
-  test.each([["--nothing"], ["stray"]])("with %s", (arg) => {
+  test.each([["--nothing"], ["stray"]])("with the unknown argument %s", (arg) => {
     const parsed = parseOptions(SPEC, ["--room", "R", arg]);
     expect(parsed.ok ? "" : parsed.error).toContain(arg);
   });
 });
 
-test("the usage names every option, and what it takes", () => {
+test("the usage text lists every option, and marks a required option", () => {
   const text = usage("validator", SPEC);
   for (const name of Object.keys(SPEC)) expect(text).toContain(`--${name} `);
   expect(text).toContain("required");
@@ -47,6 +55,6 @@ test("the usage names every option, and what it takes", () => {
 test.each([
   ["https://ada:secret@example.org/v2/0123456789", "https://example.org/v2/…"],
   ["https://example.org?network=5&key=01234+56%2F789", "https://example.org?network=5&key=…"],
-])("the misplaced argument %s is refused without its secrets", (url, shown) => {
+])("the error for the stray argument %s omits the URL's password and API key", (url, shown) => {
   expect(parseOptions(SPEC, ["--json", url])).toEqual({ ok: false, error: expect.stringContaining(`${shown}'`) });
 });

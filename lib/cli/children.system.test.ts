@@ -27,7 +27,7 @@ async function startBoth(more = ""): Promise<ChildProcessByStdio<null, Readable,
 }
 
 test.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
-  "what a program has started ends with it, by %s",
+  "when a program is ended by %s, its child process ends too",
   async (signal) => {
     const both = await startBoth();
     both.kill(signal);
@@ -35,7 +35,7 @@ test.each(["SIGTERM", "SIGINT", "SIGHUP"] as const)(
   },
 );
 
-test("a program that hears a signal itself goes on until it wants to end", async () => {
+test("a program with its own SIGTERM handler decides itself when to exit, and with which code", async () => {
   const both = await startBoth(`process.once("SIGTERM", () => setTimeout(() => process.exit(7), 100));`);
   both.kill("SIGTERM");
   expect(await once(both, "close")).toEqual([7, null]);

@@ -17,12 +17,12 @@ const OWN = Object.entries(SCRIPTS).filter(
   ([name, script]) => script.startsWith("node lib/cli/run.mjs ") && !["check", "prepare", "types"].includes(name),
 );
 
-test.each(OWN)("npm run %s begins as all do", (_name, script) => {
+test.each(OWN)("the script of `npm run %s` starts through the shared runCommand or runWith", (_name, script) => {
   const source = readFileSync(resolve(ROOT, script.split(" ")[2] ?? ""), "utf8");
   expect(source).toMatch(/await run(Command|With)\(/);
 });
 
-test("every one of them says in a sentence what it does", () => {
+test("every npm command has a summary for the help text", () => {
   expect(Object.keys(ALL_SUMMARIES).toSorted()).toEqual(OWN.map(([name]) => name).toSorted());
 });
 
@@ -32,14 +32,14 @@ test("--help writes the options to the standard output, and is no error", async 
   expect([stdout, stderr]).toEqual([expect.stringMatching(/^Usage: npm run layers .*\n.*\n\n {2}--check /), ""]);
 });
 
-test("what a command does not understand is told with its options, and it does nothing", async () => {
+test("a command does not run after an invalid argument (exit code 64) or after -h (exit code 0)", async () => {
   const run = () => expect.unreachable();
   const refused = { usage: "Usage: x", read: () => ({ ok: false, error: "got y" }) as const, run };
   expect(await runCommand(refused, ["y"])).toBe(EXIT_USAGE);
   expect(await runCommand({ usage: "Usage: x", read: ok, run }, ["y", "-h"])).toBe(0);
 });
 
-test("a failure of a file is one line and exit code 1, and a bug keeps its stack trace", async () => {
+test("a file error prints one line and exits with 1, whereas a bug prints its stack trace", async () => {
   const ended = (body: string) => {
     const program = `import { runCommand } from "./lib/cli/command"; import { readFileSync } from "node:fs";
       runCommand({ usage: "", read: () => ({ ok: true }), run: () => ${body} }, []).then((code) => process.exit(code));`;
@@ -52,7 +52,7 @@ test("a failure of a file is one line and exit code 1, and a bug keeps its stack
   ]);
 });
 
-test("a command whose reader has enough ends quietly", async () => {
+test("a command whose stdout is closed early exits with 0 and prints no error", async () => {
   const child = spawn(process.execPath, [...programArgs("tools/commands/layers.ts"), "-h"], { cwd: ROOT });
   child.stdout.destroy();
   const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);

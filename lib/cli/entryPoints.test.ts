@@ -36,7 +36,7 @@ type EntryPoint = (typed: string) => unknown;
 
 function table(kind: string, plain: unknown, spellings: readonly string[], entries: Record<string, EntryPoint>): void {
   describe(kind, () => {
-    test.each(Object.entries(entries))("%s takes every spelling", async (_name, enter) => {
+    test.each(Object.entries(entries))("is accepted in every typed or pasted spelling by %s", async (_name, enter) => {
       for (const typed of spellings) {
         // Refills the bucket of the rate limit.
         server.pass(1_000);
@@ -113,16 +113,16 @@ table("a room code", CODE, copiedCode(CODE), {
   "/r/<code>": (typed) => codeOf(inPath(typed)),
   "/api/v1/tables/<code>": (typed) => tableParam.parse(typed),
   "--room": (typed) => flags("--room", typed).roomCode,
-  "the SDK's table": (typed) => tableOf({ table: typed }).table,
+  "the SDK's `table` option": (typed) => tableOf({ table: typed }).table,
 });
 
-test("GET /api/rooms/<code> takes every spelling", async () => {
+test("GET /api/rooms/<code> accepts every typed or pasted spelling of a room code", async () => {
   const { code } = await server.room();
   for (const typed of copiedCode(code)) expect(JSON.parse(await ask("room", typed)), typed).toMatchObject({ code });
 });
 
 table(
-  "a link",
+  "a table's URL",
   [CODE, HASH],
   [
     `Join us: <${LINK}#${HASH}>, at nine`,
@@ -135,7 +135,7 @@ table(
   {
     "the field on the start page": (typed) => codeOf(destinationOf(typed))?.split(/[#.]/, 2),
     "--room": (typed) => [flags("--room", typed).roomCode, flags("--room", typed).networkId],
-    "the SDK's table": (typed) => [tableOf({ table: typed }).table, tableOf({ table: typed }).networkId],
+    "the SDK's `table` option": (typed) => [tableOf({ table: typed }).table, tableOf({ table: typed }).networkId],
   },
 );
 
@@ -143,63 +143,70 @@ const ORIGIN = "https://table.example";
 const ADDRESSES = [` ${ORIGIN}/\n`, `<${ORIGIN}>`, `“${ORIGIN}”.`, `\u202a${ORIGIN}\u202c`, LINK.toUpperCase()];
 table("a server's address", ORIGIN, ADDRESSES, {
   "--server": (typed) => flags("--server", typed).origin,
-  "the SDK's url": (typed) => serverOf(typed).url,
+  "the SDK's `url` option": (typed) => serverOf(typed).url,
 });
 
 const LINKS = [`Join: <${LINK}>`, LINK.replace("/r/", "\u200b/R/"), `${ORIGIN}/api/v1/tables/${CODE}`];
-table("the server of a link", ORIGIN, LINKS, { "--room": (typed) => flags("--room", typed).origin });
+table("the server's address within a table's URL", ORIGIN, LINKS, {
+  "--room": (typed) => flags("--room", typed).origin,
+});
 
 table("a network ID", HASH, copiedHex(HASH), {
   "/api/v1/tables/<network ID>": (typed) => tableParam.parse(typed),
   "the fragment of a table's address": (typed) => identityIn(encodeURIComponent(typed)),
-  "the SDK's table": (typed) => tableOf({ table: typed }).networkId,
+  "the SDK's `table` option": (typed) => tableOf({ table: typed }).networkId,
   "the SDK's networkId": (networkId) => tableOf({ table: CODE, networkId }).networkId,
 });
 
 const idOfPlace = (place: object | null) => (place !== null && "id" in place ? place.id : null);
 table("a transaction ID or a key", HASH, copiedHex(HASH), {
-  "the search": idIn,
+  "the search box": idIn,
   "/r/<code>/tx/<id>": (typed) => inPath(CODE, "tx", typed)?.split("/").at(-1),
-  "?sel=": (typed) => idOfPlace(parseSelection(`t${typed}`)),
-  "?page=": (typed) => idOfPlace(parseChainPage(`t${typed}`)),
+  "the URL parameter ?sel=": (typed) => idOfPlace(parseSelection(`t${typed}`)),
+  "the URL parameter ?page=": (typed) => idOfPlace(parseChainPage(`t${typed}`)),
   "/api/v1": (typed) => hashParam.parse(typed),
   "roundtable.transaction()": parseTxId,
   "roundtable.seats.vouch()": parseKey,
-  "the SDK's id": (typed) => idOf(typed),
+  "the SDK's `id` argument": (typed) => idOf(typed),
 });
 
 const COUNT = { count: { type: "integer", what: "", min: 0, max: 1e6, default: 1 } } as const;
 const heightOfPlace = (place: object | null) => (place !== null && "height" in place ? place.height : null);
 table("a number", 12_345, [...copied("12345"), "12 345", "12\u202f345", "12,345", "12’345"], {
   "the form for a new table": (roundMs) => paramsOf({ ...emptyForm, overrides: { roundMs } }).roundMs,
-  "the search": (typed) => heightIn(typed, 20_000),
+  "the search box": (typed) => heightIn(typed, 20_000),
   "/r/<code>/block/<height>": (typed) => Number(inPath(CODE, "block", typed)?.split("/").at(-1)),
-  "?sel=": (typed) => heightOfPlace(parseSelection(`b${typed}`)),
-  "?page=": (typed) => heightOfPlace(parseChainPage(`b${typed}`)),
+  "the URL parameter ?sel=": (typed) => heightOfPlace(parseSelection(`b${typed}`)),
+  "the URL parameter ?page=": (typed) => heightOfPlace(parseChainPage(`b${typed}`)),
   "/api/v1": (typed) => heightParam.parse(typed),
   "roundtable.block()": parseHeight,
   "roundtable.submit()": parseNamespace,
-  "a flag": (typed) => taken(parseOptions(COUNT, ["--count", typed])).count,
+  "a command-line flag": (typed) => taken(parseOptions(COUNT, ["--count", typed])).count,
 });
 
-test("a flag still takes JavaScript's notation, and refuses what that notation would misread", () => {
+test("an integer flag accepts 1e3 and 0x10, and refuses a blank value, 2.000 and 1.5", () => {
   const read = (typed: string) => parseOptions(COUNT, ["--count", typed]);
   expect(["1e3", "0x10"].map((typed) => taken(read(typed)).count)).toEqual([1_000, 16]);
   expect(["", " ", "2.000", "1.5"].filter((typed) => read(typed).ok)).toEqual([]);
 });
 
-test("the ID of a moment is taken in every spelling, in its link and at /api/moments/<id>", async () => {
+test("the ID of a shared trace excerpt is accepted in every spelling, in its URL and at /api/moments/<id>", async () => {
   const { id } = await server.tell<{ readonly id: string }>("moments", "encrypted");
   for (const typed of copiedCode(id))
     expect([momentIdIn(typed), await ask("moment", typed)]).toEqual([id, "encrypted"]);
 });
 
 const SECRET = HASH.slice(0, 32);
-table("the key of a moment", SECRET, [...copiedHex(SECRET), `${SECRET}, be quick`, `${SECRET}:~:text=Round`], {
-  "the fragment of its link": (typed) => momentKeyIn(`#${encodeURI(typed)}`),
-});
+table(
+  "the key of a shared trace excerpt",
+  SECRET,
+  [...copiedHex(SECRET), `${SECRET}, be quick`, `${SECRET}:~:text=Round`],
+  {
+    "the fragment of its link": (typed) => momentKeyIn(`#${encodeURI(typed)}`),
+  },
+);
 
-table("the ID of a remote", "next", copiedHex(SECRET), {
+table("the ID of a phone's remote control", "next", copiedHex(SECRET), {
   "/api/remotes/<id>": async (typed) => {
     await server.tell("remote", { side: "page", word: "next" }, { code: typed });
     return JSON.parse(await ask("remote", typed, undefined, "?side=phone&after=0")).word;

@@ -34,14 +34,14 @@ function keep(isNeeded = true, slowly: Pick<KeepOptions<string>, "retryMs"> = {}
   return { kept, runs, pauses, crash, crashAndWait, child: () => child };
 }
 
-test("gives up after five crashes in a row", () => {
+test("the supervisor stops restarting a child process after five crashes in a row", () => {
   const { kept, runs, pauses, crashAndWait } = keep();
   crashAndWait(5);
   expect(pauses).toEqual([1_000, 2_000, 4_000, 8_000, null]);
   expect([runs, kept.pid, kept.send("lost"), vi.getTimerCount()]).toEqual([[0, 1, 2, 3, 4], null, false, 0]);
 });
 
-test("does not give up on a child that makes progress", () => {
+test("the supervisor resets its crash count and backoff when the child process reports progress", () => {
   const { pauses, crashAndWait, child } = keep();
   crashAndWait(4);
   child().emit("message", { type: "progress" });
@@ -49,7 +49,7 @@ test("does not give up on a child that makes progress", () => {
   expect(pauses.slice(4)).toEqual([1_000, 2_000]);
 });
 
-test("after giving up, starts one run on demand, but never during a pause", () => {
+test("after giving up, the supervisor starts the child process on demand, but not during the backoff", () => {
   const { kept, runs, pauses, crash, crashAndWait } = keep();
   crashAndWait(5);
   expect([kept.start(), kept.start()]).toEqual([true, false]);
@@ -60,7 +60,7 @@ test("after giving up, starts one run on demand, but never during a pause", () =
   expect([kept.pid, kept.start()]).toEqual([null, true]);
 });
 
-test("after giving up, tries again at the given interval until it is stopped", async () => {
+test("after giving up, a supervisor with retryMs restarts the child process at that interval until stopped", async () => {
   const { kept, runs, crash, crashAndWait } = keep(true, { retryMs: 300_000 });
   crashAndWait(4);
   for (const count of [5, 6]) {
@@ -77,7 +77,7 @@ test("after giving up, tries again at the given interval until it is stopped", a
   expect(runs).toHaveLength(7);
 });
 
-test("a start that throws counts as a crash, and does not end the parent", () => {
+test("a spawn that throws counts as a crash of the child process, and does not end the parent", () => {
   const onCrash = vi.fn();
   const spawn = () => {
     throw Object.assign(new Error("spawn ENOMEM"), { errno: -12 });
@@ -88,13 +88,13 @@ test("a start that throws counts as a crash, and does not end the parent", () =>
   expect(onCrash.mock.calls).toEqual([1_000, 2_000, 4_000, 8_000, null].map((pauseMs) => [exit, pauseMs]));
 });
 
-test("does not restart a child that is no longer needed", () => {
+test("the supervisor does not restart a child process that is no longer needed", () => {
   const { runs, pauses, crashAndWait } = keep(false);
   crashAndWait(1);
   expect([runs, pauses]).toEqual([[0], []]);
 });
 
-test("stops a child with a message, and kills it only if it does not exit", async () => {
+test("the supervisor asks a child process to stop, and kills the child only after 10 s without an exit", async () => {
   const { kept, pauses, child } = keep();
   const stopped = kept.stop();
   vi.advanceTimersByTime(9_999);
@@ -106,7 +106,7 @@ test("stops a child with a message, and kills it only if it does not exit", asyn
   expect([pauses, kept.start()]).toEqual([[], false]);
 });
 
-test("a stop during a pause cancels the restart", async () => {
+test("stopping the supervisor during the backoff cancels the restart", async () => {
   const { kept, runs, crash } = keep();
   crash();
   await kept.stop();

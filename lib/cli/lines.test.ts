@@ -28,32 +28,32 @@ const utf16 = (text: string, isLittle: boolean): Uint8Array => {
   return new Uint8Array(view.buffer);
 };
 
-describe("lines", () => {
+describe("the line reader", () => {
   test.each<[string, string, readonly string[]]>([
-    ["of a file", "a\nb\n", ["a", "b"]],
-    ["of a file without an end", "a\nb", ["a", "b"]],
-    ["of a file from Windows", "a\r\nb\r\n", ["a", "b"]],
-    ["that are empty", "\n\r\na\n", ["", "", "a"]],
+    ["splits the input at each newline", "a\nb\n", ["a", "b"]],
+    ["returns a last line that has no newline", "a\nb", ["a", "b"]],
+    ["strips Windows line endings", "a\r\nb\r\n", ["a", "b"]],
+    ["keeps empty lines", "\n\r\na\n", ["", "", "a"]],
     [
-      "with signs that only look like an end",
+      "does not split at Unicode line separators or at a lone carriage return",
       "a\u2028b\u2029c\u0085d\re\u000bf\n",
       ["a\u2028b\u2029c\u0085d\re\u000bf"],
     ],
-    ["after a byte order mark", "\uFEFFa\n\uFEFFb\n", ["a", "\uFEFFb"]],
-    ["of nothing", "", []],
+    ["strips a byte order mark only at the start of the input", "\uFEFFa\n\uFEFFb\n", ["a", "\uFEFFb"]],
+    ["returns no line for empty input", "", []],
   ])("%s", async (_what, text, lines) => {
     const bytes = encoder.encode(text);
     expect(await read(bytes)).toEqual(lines);
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(await read(bytes));
   });
 
-  test.each([true, false])("in UTF-16, little end first: %s", async (isLittle) => {
+  test.each([true, false])("decodes UTF-16 with a byte order mark (little-endian: %s)", async (isLittle) => {
     const bytes = utf16("\uFEFFpay é 5\r\n∑\n", isLittle);
     expect(await read(bytes)).toEqual(["pay é 5", "∑"]);
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(["pay é 5", "∑"]);
   });
 
-  test("are the bytes between the ends, wherever the stream is cut", async () => {
+  test("returns exactly the bytes between newlines, wherever the stream is split into chunks", async () => {
     const bytes = fc.uint8Array({ maxLength: 60 }).map((some) => some.map((byte) => (byte < 60 ? 10 : byte)));
     await fc.assert(
       fc.asyncProperty(bytes, fc.array(fc.nat(60)), async (some, cuts) => {
@@ -76,7 +76,7 @@ describe("lines", () => {
     );
   });
 
-  test("of any length are told by their length, and held only as far as is of use", async () => {
+  test("truncates an overlong line to the limit, and reports the line's full length", async () => {
     async function* endless() {
       for (let i = 0; i < 5; i++) yield encoder.encode("x".repeat(400));
       yield encoder.encode("\r\nnext\n");

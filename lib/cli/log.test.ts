@@ -8,7 +8,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test("a text line has its time and cannot be forged, and an announcement stays as programs know it", async () => {
+test("log lines get a timestamp and escaped control characters, while startup messages are printed unchanged", async () => {
   vi.stubGlobal("console", { ...console });
   for (const name of ["LOG_LEVEL", "LOG_FORMAT"]) vi.stubEnv(name, "");
   const lines: string[] = [];

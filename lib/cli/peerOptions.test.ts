@@ -4,7 +4,7 @@ import { readWanted } from "./validator/options";
 
 const read = (args: string) => readWanted(["--room", "7QK4MZ2X", ...args.split(" ")]);
 
-test("addresses can be repeated and separated by commas", () => {
+test("--listen, --advertise and --peer are parsed, and --peer can be repeated or take a comma-separated list", () => {
   const args = "--listen [::]:7100 --advertise ada.example.org:7200 --peer ben:7100,10.0.0.7:7100 --peer [fd00::7]:443";
   const addresses = {
     listen: { host: "::", port: 7100 },

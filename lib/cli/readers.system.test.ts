@@ -67,7 +67,9 @@ async function agree(validators: readonly Headless[], ask: (seats: Seats) => Pro
   return from() - 1;
 }
 
-test("only readers have links", { timeout: 6 * PATIENCE.timeout }, async () => {
+test("once a table restricts reading, only validators and nodes with a listed or vouched-for key stay connected and get blocks", {
+  timeout: 6 * PATIENCE.timeout,
+}, async () => {
   const [ofGateway, ofReader] = [await keyFile("gateway"), await keyFile("reader")];
   const gateway = run("gateway", "gateway", "--key", ofGateway.path);
   const stranger = run("validator", "stranger", "--watch");

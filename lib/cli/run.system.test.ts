@@ -61,13 +61,13 @@ const run = (...args: readonly string[]): Promise<Ended> =>
     );
   });
 
-test("a program has its arguments and its exit code, also if two start at once", async () => {
+test("the launcher passes on a program's arguments and exit code, also if two launches run at once", async () => {
   const both = await Promise.all([run("a", "--b"), run("a", "--b")]);
   const ended = { code: 3, out: "one program.ts a --b\n", err: "" };
   expect(both).toEqual([ended, ended]);
 });
 
-test("what is kept is used until a source changes", async () => {
+test("the launcher reuses its cached bundle until a source file changes", async () => {
   await run();
   const [name = "", ...more] = readdirSync(kept);
   expect(more).toEqual([]);
@@ -78,7 +78,7 @@ test("what is kept is used until a source changes", async () => {
   expect((await run()).out).toBe("two program.ts\n");
 });
 
-test("an error names its function, and with --enable-source-maps the line of its source", async () => {
+test("a stack trace names the function, and with --enable-source-maps also the source line", async () => {
   expect((await run("fail")).err).toContain("at say (");
   vi.stubEnv("NODE_OPTIONS", "--enable-source-maps");
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -86,7 +86,7 @@ test("an error names its function, and with --enable-source-maps the line of its
   expect([code, err]).toEqual([1, expect.stringContaining(`at say (${join(root, "lib/program.ts")}:9:`)]);
 });
 
-test("a program that cannot be kept runs all the same, and a mistake in it is told", async () => {
+test("if its cache cannot be written, the launcher still runs the program, and reports syntax errors", async () => {
   rmSync(kept, { recursive: true });
   writeFileSync(kept, "no folder");
   expect((await run("x")).out).toMatch(/^\w+ program\.ts x\n$/);

@@ -55,8 +55,8 @@ async function post(gateway: ReturnType<typeof run>, text: string, key?: string)
   return { status: response.status, ...(await response.json()) };
 }
 
-describe("a table with submitters", { timeout: 4 * PATIENCE.timeout }, () => {
-  test("orders the transactions of listed keys, and no others", async () => {
+describe("at a table that restricts who may submit", { timeout: 4 * PATIENCE.timeout }, () => {
+  test("only the transactions of listed keys are finalized", async () => {
     const [listed, unlisted] = await Promise.all([keyFile("listed"), keyFile("unlisted")]);
     const { code } = await server.room({ seats: 1, preset: "fast", params: { submitters: [listed.keys.signingKey] } });
     const validator = run("validator", code, ["--json"]);

@@ -65,7 +65,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     for (const type of ["joined", "sealed", "table", "stopped"] as const) expect(validator.of(type)).toHaveLength(1);
   });
 
-  test("validator: says what it waits for, and does not exit with 0 before its input is answered", {
+  test("validator: reports that it waits for the table to start, and exits with 1 if interrupted with unsubmitted input", {
     tags: "long",
   }, async () => {
     const { code } = await server.room({ seats: 2 });
@@ -79,13 +79,16 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     expect([await validator.ended, validator.err]).toEqual([1, [expect.stringContaining("starting at line 1.")]]);
   });
 
-  test.each(["validator", "gateway"] as const)("%s: a wrong password ends it, and is not printed", async (command) => {
-    const refused = run(command, "7QK4MZ2X", [], "oranges");
-    expect(await refused.ended).toBe(1);
-    const said = [...refused.out, ...refused.err].join("\n");
-    expect(said).toContain("got status 401");
-    expect(said).not.toMatch(/oranges|restarts|\n\s+at /);
-  });
+  test.each(["validator", "gateway"] as const)(
+    "%s: exits with 1 on a wrong server password, and does not print the password",
+    async (command) => {
+      const refused = run(command, "7QK4MZ2X", [], "oranges");
+      expect(await refused.ended).toBe(1);
+      const said = [...refused.out, ...refused.err].join("\n");
+      expect(said).toContain("got status 401");
+      expect(said).not.toMatch(/oranges|restarts|\n\s+at /);
+    },
+  );
 
   test("gateway: returns to its port after a crash, and leaves no process when it is killed", async () => {
     const { code } = await server.room({ seats: 2 });
@@ -106,7 +109,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
   });
 });
 
-test("the pause doubles with each early end, and starts anew after progress or a long run", () => {
+test("the restart backoff doubles with each early exit, and resets after progress or a long run", () => {
   let nowMs = 0;
   const restarts = createRestarts(() => nowMs);
   expect(Array.from({ length: 7 }, () => restarts.ended() / 1_000)).toEqual([1, 2, 4, 8, 16, 30, 30]);

@@ -28,7 +28,7 @@ async function start(origin: string, roomCode: string, name: string) {
   return { ...node, id: () => session.store.getState().self?.session ?? "" };
 }
 
-test("a burst of votes and pieces arrives whole, also after the receiver has left and rejoined", async () => {
+test("a burst of small and large messages between two Ethereum executors arrives in full, also after the receiver rejoins", async () => {
   const origin = await serveApi(workspace);
   const code = await createTable(origin, {
     name: "link",

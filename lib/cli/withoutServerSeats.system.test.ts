@@ -23,7 +23,9 @@ afterAll(async () => {
 
 const fileOf = (name: string) => openPeersFile(join(home, name), () => undefined);
 
-test("the new validator set finds itself", { timeout: 5 * PATIENCE.timeout }, async () => {
+test("without the server, a new validator joins, and all validators reconnect and finalize after a restart", {
+  timeout: 5 * PATIENCE.timeout,
+}, async () => {
   const { code: roomCode } = await server.room({ seats: 2, preset: "fast", version: 3 });
   async function start(name: string, options: Partial<HeadlessOptions> = {}): Promise<Headless> {
     const origin = server.url;

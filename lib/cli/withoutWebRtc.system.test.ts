@@ -12,7 +12,7 @@ import { openWorkspace } from "@/tools/harness/workspace";
 const PATIENCE = { timeout: 60_000 };
 
 test.runIf(process.platform === "linux")(
-  "a devnet, an observer and a gateway use only TCP",
+  "with --no-webrtc, a devnet, an observer and a gateway load no WebRTC module and open no UDP socket",
   { timeout: 4 * PATIENCE.timeout },
   async () => {
     const devnet = startEvmDevnet(["--evm", "--seats", "2", "--no-webrtc"]);

@@ -26,7 +26,7 @@ const untilOpen = (want: boolean) => expect.poll(isOpen, { timeout: 180_000, int
 const pay = (fields: object, at = url) => callRpc(at, "eth_sendTransaction", [{ from, to, gas: "0x5208", ...fields }]);
 const find = (hash: unknown, at = url) => callRpc(at, "eth_getTransactionByHash", [hash]);
 
-test("the first requests to the open port find the chain and its funded accounts", async () => {
+test("requests sent as soon as a devnet's port opens already see the chain and its funded accounts", async () => {
   await untilOpen(true);
   const socket = new WebSocket(url.replace("http", "ws"));
   const [balance, l1] = await Promise.all([
@@ -39,7 +39,7 @@ test("the first requests to the open port find the chain and its funded accounts
   expect([Number(balance), Number(l1)]).toEqual([1e20, 900]);
 });
 
-test("each bare address adds to the censored ones", async () => {
+test("a second censor(address) call adds to the censored addresses instead of replacing them", async () => {
   const net = await ready;
   await net.censor(to);
   await net.censor(shop);
@@ -48,7 +48,7 @@ test("each bare address adds to the censored ones", async () => {
   await net.heal();
 });
 
-test("healing keeps the transactions that cannot execute, and settling drops them", async () => {
+test("heal() keeps pending transactions that cannot execute, and settle() drops them", async () => {
   const net = await ready;
   const l1 = present(net.l1, "the Layer 1").rpc;
   const stuck = [await pay({ nonce: "0x9" }), await pay({ from: other, maxFeePerGas: "0x7" })];
@@ -65,7 +65,7 @@ test("healing keeps the transactions that cannot execute, and settling drops the
   expect([await find(stuck[0]), await find(stuck[1]), await find(onL1, l1)]).toEqual([null, null, null]);
 });
 
-test("a request during a restart waits for the chain and its faults, and no dropped transaction returns", async () => {
+test("a request during a devnet's restart waits until the faults apply again, and dropped transactions stay dropped", async () => {
   const net = await ready;
   await net.stall();
   const restarted = net.restart();

@@ -3,7 +3,7 @@ import { readWanted } from "@/lib/cli/devnet/options";
 import { startDevnet } from "./index";
 import { devnetArgs } from "./options";
 
-test("the command reads the options as they were meant", () => {
+test("the options of startDevnet become arguments that the devnet command parses to the same values", () => {
   const args = devnetArgs({ evm: true, chainId: 7, data: "-my chain=1", args: ["--no-sealing"] });
   const value = { seats: 4, preset: "fast", evm: true, chainId: 7, folder: "-my chain=1", sealing: false };
   expect(readWanted(args)).toMatchObject({ value });
@@ -18,6 +18,6 @@ test.each([
   ['{"args":"--l1"}', "must be an array"],
   ["4", "got 4, want an object"],
   ["null", "got null, want an object"],
-])("%s is refused", async (json, message) => {
+])("startDevnet refuses the invalid options %s", async (json, message) => {
   await expect(startDevnet(JSON.parse(json))).rejects.toThrow(message);
 });

@@ -43,8 +43,8 @@ function open() {
 const sent = (batches: readonly (readonly NodeToMesh[])[]): string[] =>
   batches.flat().map((each) => (each.type === "send" ? `${each.priority} ${each.bytes.length}` : each.type));
 
-describe("the worker's end of the mesh's port", () => {
-  test("posts what one task said as one batch", () => {
+describe("the worker's message port to the page's network layer", () => {
+  test("posts all messages of one event-loop task as one batch", () => {
     const { mesh, batches, task } = open();
     task(() => {
       mesh.pulse();
@@ -62,7 +62,7 @@ describe("the worker's end of the mesh's port", () => {
     ]);
   });
 
-  test("reports a few consumed bytes with the next batch, and many at once", () => {
+  test("defers a small flow-control acknowledgement to the next batch, and posts a large one at once", () => {
     const { mesh, batches, task } = open();
     task(() => mesh.consumed(BEN, "votes", 300));
     expect(batches).toEqual([]);
@@ -71,13 +71,13 @@ describe("the worker's end of the mesh's port", () => {
     expect(batches.map((batch) => sent([batch]))).toEqual([["consumed", "pulse"], ["consumed"]]);
   });
 
-  test("hands on everything but credit", () => {
+  test("delivers the page's messages to the node, except flow-control credits", () => {
     const { got, page } = open();
     page({ type: "linkUp", peer: BEN, session: "5e", seatKey: null, direct: false }, { type: "sendCredit", bytes: 0 });
     expect(got).toEqual([{ type: "linkUp", peer: BEN, session: "5e", seatKey: null, direct: false }]);
   });
 
-  test("sends no more than the window to a page that takes nothing, and then the most urgent first", () => {
+  test("stops sending when the flow-control window is full, and sends the highest priority first when credit arrives", () => {
     const { mesh, batches, task, page } = open();
     task(() => {
       for (let at = 0; at < 10; at++) mesh.send([BEN], "sync", new Uint8Array(MIB));
@@ -89,7 +89,7 @@ describe("the worker's end of the mesh's port", () => {
   });
 
   test.each<Priority>(["control", "votes", "blocks", "sync"])(
-    "refuses %s when its queue is full, and says so",
+    "returns false from send() while the queue of the priority '%s' is full",
     (priority) => {
       const { mesh, task, page } = open();
       let taken = 0;
@@ -102,7 +102,7 @@ describe("the worker's end of the mesh's port", () => {
     },
   );
 
-  test("calls `defer` as a function, not as a method: a browser's queueMicrotask insists", () => {
+  test("calls `defer` without a `this`, as a browser's queueMicrotask requires", () => {
     const callers: unknown[] = [];
     const port: NodeBatchPort = { onmessage: null, postMessage: () => undefined };
     openMeshPort(
@@ -115,7 +115,7 @@ describe("the worker's end of the mesh's port", () => {
     expect(callers).toEqual([undefined]);
   });
 
-  test("transfers buffers over a real channel, and copies what is only a part of one", async () => {
+  test("transfers a whole buffer over a real MessageChannel, and copies a subarray", async () => {
     const { port1, port2 } = new MessageChannel();
     const mesh = openMeshPort(batchPort(port1), () => undefined, queueMicrotask);
     const whole = new Uint8Array([1, 2, 3]);

@@ -14,11 +14,11 @@ const instant: Instant = {
   events: 1_234,
 };
 
-test("a moment survives its link", () => {
+test("a sandbox's settings, actions and position survive a round trip through its URL", () => {
   expect(parseInstant(new URLSearchParams(formatInstant(instant) ?? ""))).toEqual({ instant, problems: [] });
 });
 
-test("an empty link is the usual table at its beginning, with sealing", () => {
+test("a sandbox URL without parameters opens the default table at its start, with sealed transactions enabled", () => {
   expect(parseInstant(new URLSearchParams())).toEqual({
     instant: {
       settings: { ...SETTINGS, preset: "steady", sealing: true, named: true, payments: true },
@@ -30,7 +30,7 @@ test("an empty link is the usual table at its beginning, with sealing", () => {
 });
 
 test.each(["x=2", "events=40", "deeds=[]", "sealing=0&seed=1", "sealing=0&delayMs=30"])(
-  "the link %s leads to a live table without sealing, names or payments",
+  "the sandbox URL ?%s uses the 'live' preset, without sealing, validator names or sample payments",
   (query) => {
     expect(parseInstant(new URLSearchParams(query)).instant.settings).toEqual(SETTINGS);
   },
@@ -41,12 +41,12 @@ test.each([
   ["x=2&events=9", "another release"],
   ["ethereum=1&seats=3&sealing=1&events=9", "no Ethereum chain"],
   ["ethereum=1&events=9", "no Ethereum chain"],
-])("the link %s opens with a notice", (query, words) => {
+])("the sandbox URL ?%s opens with a notice that mentions '%s'", (query, words) => {
   const opened = parseInstant(new URLSearchParams(query));
   expect(opened).toMatchObject({ instant: { events: 9 }, problems: [expect.stringContaining(words)] });
 });
 
-test("a link keeps sealing and sealed submissions, and skips those that cannot be sealed", () => {
+test("a sandbox URL preserves sealed submissions, and invalid sealed submissions are skipped", () => {
   const command = { type: "submit", seat: 0, text: "bid", namespace: 7, sealed: true } as const;
   const sealed: Instant = { settings: { ...SETTINGS, sealing: true }, commands: done(command), events: 9 };
   expect(parseInstant(new URLSearchParams(formatInstant(sealed) ?? ""))).toEqual({ instant: sealed, problems: [] });
@@ -80,7 +80,7 @@ test.each<readonly [string | null, Partial<Instant>]>([
     "the list of actions is too long for a URL",
     { commands: done({ type: "submit", seat: 0, text: "ä".repeat(900) }, 2) },
   ],
-])("a link leads to the very moment, or there is none and it says why: %s", (why, about) => {
+])("a sandbox state gets a URL that restores it exactly, unless a reason prevents that (reason: %s)", (why, about) => {
   const moment = { ...instant, ...about };
   expect(whyNoLink(moment)).toBe(why);
   const link = formatInstant(moment);
@@ -102,21 +102,21 @@ const BAD: readonly (readonly [string, string, Partial<Instant["settings"]>])[] 
   ],
 ];
 
-test.each(BAD)("%s: %s", (query, problem, settings) => {
+test.each(BAD)("the invalid sandbox URL ?%s opens with the notice '%s'", (query, problem, settings) => {
   expect(parseInstant(new URLSearchParams(`${query}&events=0`))).toEqual({
     instant: { settings: { ...SETTINGS, ...settings }, commands: [], events: 0 },
     problems: [problem],
   });
 });
 
-test("links of a table that cannot be are left out", () => {
+test("an action in a sandbox URL is skipped if its network delay or packet loss is invalid", () => {
   for (const network of ['"delayMs":-1,"lossPercent":0', '"delayMs":0,"lossPercent":91', '"delayMs":0.5'])
     expect(parseInstant(new URLSearchParams(`deeds=[[1,2,{"type":"network",${network}}]]`)).instant.commands).toEqual(
       [],
     );
 });
 
-test("one seat cannot draw by the printed rule", () => {
+test("a sandbox URL with one validator and the whitepaper's proposer selection opens with two validators and a notice", () => {
   const { instant: opened, problems } = parseInstant(new URLSearchParams("seats=1&delegation=whitepaper"));
   expect(opened.settings.seats).toBe(2);
   expect(problems).toHaveLength(1);

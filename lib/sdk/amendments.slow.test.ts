@@ -23,7 +23,7 @@ function serve(chain: GrowingChain, table: string = chain.table.networkId) {
 }
 afterAll(() => vi.unstubAllGlobals());
 
-test("E20: the Ethereum chain keeps its ID when it changes to the second rules", async () => {
+test("E20: the Ethereum chain keeps its ID when an amendment sets evm.rules to 2", async () => {
   const { rules: _second, ...evm } = defaultEvm();
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], evm }, Date.now());
   const evmOf = async () => (await serve(chain).client.getTable()).evm;
@@ -32,7 +32,7 @@ test("E20: the Ethereum chain keeps its ID when it changes to the second rules",
   expect(await evmOf()).toEqual({ ...before, rules: 2 });
 });
 
-test("a connected client submits what an amendment has made possible, in the order of its calls", async () => {
+test("after an amendment allows larger and sealed transactions, an existing client submits them, in call order", async () => {
   const chain = await unsealed();
   const { gateway, client } = serve(chain);
   const large = "x".repeat(80_000);
@@ -56,7 +56,7 @@ test("a connected client submits what an amendment has made possible, in the ord
   expect((await verifyReceipt(opening.receipt.text, { networkId })).opened).toHaveLength(large.length);
 });
 
-test("an envelope below the height at which sealing begins is a plain payload", async () => {
+test("an encrypted transaction that was finalized before sealing was enabled is returned as a plain payload", async () => {
   const chain = await unsealed();
   await chain.amend({ maxBlockTxs: 50 });
   const early = envelopeOf(chain, "early", 7);
@@ -73,25 +73,28 @@ test("an envelope below the height at which sealing begins is a plain payload", 
 const LIES: Record<string, (steps: TestResponse[]) => TestResponse[]> = {
   "omits the last amendment": (steps) => steps.filter(({ header }) => header.height < 4),
   "omits an earlier amendment": (steps) => steps.filter(({ header }) => header.height > 1),
-  "omits the parameters": (steps) => steps.map(({ params: _, ...step }) => step),
-  "gives other parameters": (steps) => steps.map((step) => ({ ...step, params: steps[0].params })),
+  "omits the amended parameters": (steps) => steps.map(({ params: _, ...step }) => step),
+  "falsifies the amended parameters": (steps) => steps.map((step) => ({ ...step, params: steps[0].params })),
 };
 
-test.each(Object.entries(LIES))("a gateway that %s proves neither blocks nor receipts", async (_, lie) => {
-  const chain = await unsealed();
-  await chain.amend({ sealedMax: 4 });
-  await addAnswered(chain, [envelopeOf(chain, "sealed", 7)]);
-  await chain.amend({ maxBlockTxs: 50 });
-  await chain.add([]);
-  const { gateway, client } = serve(chain);
-  gateway.change = (path, response) => (path === "seats" ? { steps: lie(response.steps) } : response);
-  expect(await codeOf(client.getNamespaceBlocks({ namespace: 7, from: 2 }))).toBe("not-proven");
-  const honest = { ...JSON.parse(receiptToText(receiptOf(chain, 2, 0, 3))), steps: stepsJson(chain.steps) };
-  const verify = (steps: unknown) => codeOf(verifyReceipt(JSON.stringify({ ...honest, steps }), chain.table));
-  expect([await verify(honest.steps), await verify(lie(honest.steps))]).toEqual(["none", "not-proven"]);
-});
+test.each(Object.entries(LIES))(
+  "the client rejects blocks and receipts as not-proven if the gateway %s",
+  async (_, lie) => {
+    const chain = await unsealed();
+    await chain.amend({ sealedMax: 4 });
+    await addAnswered(chain, [envelopeOf(chain, "sealed", 7)]);
+    await chain.amend({ maxBlockTxs: 50 });
+    await chain.add([]);
+    const { gateway, client } = serve(chain);
+    gateway.change = (path, response) => (path === "seats" ? { steps: lie(response.steps) } : response);
+    expect(await codeOf(client.getNamespaceBlocks({ namespace: 7, from: 2 }))).toBe("not-proven");
+    const honest = { ...JSON.parse(receiptToText(receiptOf(chain, 2, 0, 3))), steps: stepsJson(chain.steps) };
+    const verify = (steps: unknown) => codeOf(verifyReceipt(JSON.stringify({ ...honest, steps }), chain.table));
+    expect([await verify(honest.steps), await verify(lie(honest.steps))]).toEqual(["none", "not-proven"]);
+  },
+);
 
-test("P34: a link that names an amendment refuses another amendment of the same height", async () => {
+test("P34: a client whose URL pins an amendment's block rejects a different amendment at that height as diverged", async () => {
   const chain = await unsealed();
   const other = chain.fork(0);
   const { blockId } = await chain.amend({ sealedMax: 4 });
@@ -105,7 +108,7 @@ test("P34: a link that names an amendment refuses another amendment of the same 
   expect(await codeOf(client.getTable())).toBe("diverged");
 });
 
-test("an amendment keeps the validators, so their certificate still proves an old block without a walk", async () => {
+test("after an amendment that keeps the validator set, the client verifies an old block without fetching further headers", async () => {
   const chain = await unsealed();
   await chain.replace(2);
   await chain.add([txOf("old")]);

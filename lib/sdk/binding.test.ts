@@ -31,26 +31,46 @@ const watched = (client: Client) =>
   new Promise((_, onError) => client.watchNamespace({ namespace: 7, from: 2, onBlock: () => {}, onError }));
 
 test.each<readonly [string, (client: Client) => Promise<unknown>, string, string]>([
-  ["getReceipt, another transaction", (client) => client.getReceipt({ id }), id, other],
-  ["getTransaction, another transaction", (client) => client.getTransaction({ id }), id, other],
-  ["waitForReceipt, another transaction", (client) => client.waitForReceipt({ id }), id, other],
-  ["getTransaction, a pending one", (client) => client.getTransaction({ id }), id, hashOf("pending")],
-  ["getBlock, another height", (client) => client.getBlock({ height: 2 }), "blocks/2", "blocks/3"],
-  ["getBlocks, another start", (client) => client.getBlocks({ from: 2 }), "from=2", "from=3"],
-  ["getBlocks, more blocks", (client) => client.getBlocks({ count: 2 }), "count=2", "count=3"],
-  ["getHeaders, more headers", (client) => client.getHeaders({ count: 2 }), "count=2", "count=3"],
-  ["getNamespaceBlocks, more", (client) => client.getNamespaceBlocks({ namespace: 7, count: 2 }), "count=2", "count=3"],
-  ["getNamespaceBlocks, another namespace", (client) => client.getNamespaceBlocks({ namespace: 7 }), "s/7/", "s/1/"],
-  ["getNamespaceBlocks, an empty namespace", (client) => client.getNamespaceBlocks({ namespace: 7 }), "s/7/", "s/9/"],
-  ["a watch, a later start", watched, "from=2", "from=3"],
-  ["a watch, an earlier start", watched, "from=2", "from=1"],
-  ["a watch, another namespace", watched, "namespace=7", "namespace=9"],
-])("%s is not-proven", async (_what, call, asked, answered) => {
+  ["getReceipt with another transaction", (client) => client.getReceipt({ id }), id, other],
+  ["getTransaction with another transaction", (client) => client.getTransaction({ id }), id, other],
+  ["waitForReceipt with another transaction", (client) => client.waitForReceipt({ id }), id, other],
+  [
+    "getTransaction with another, pending transaction",
+    (client) => client.getTransaction({ id }),
+    id,
+    hashOf("pending"),
+  ],
+  ["getBlock with another height", (client) => client.getBlock({ height: 2 }), "blocks/2", "blocks/3"],
+  ["getBlocks from another height", (client) => client.getBlocks({ from: 2 }), "from=2", "from=3"],
+  ["getBlocks with too many blocks", (client) => client.getBlocks({ count: 2 }), "count=2", "count=3"],
+  ["getHeaders with too many headers", (client) => client.getHeaders({ count: 2 }), "count=2", "count=3"],
+  [
+    "getNamespaceBlocks with too many blocks",
+    (client) => client.getNamespaceBlocks({ namespace: 7, count: 2 }),
+    "count=2",
+    "count=3",
+  ],
+  [
+    "getNamespaceBlocks with another namespace",
+    (client) => client.getNamespaceBlocks({ namespace: 7 }),
+    "s/7/",
+    "s/1/",
+  ],
+  [
+    "getNamespaceBlocks with another, empty namespace",
+    (client) => client.getNamespaceBlocks({ namespace: 7 }),
+    "s/7/",
+    "s/9/",
+  ],
+  ["watchNamespace from a later height", watched, "from=2", "from=3"],
+  ["watchNamespace from an earlier height", watched, "from=2", "from=1"],
+  ["watchNamespace with another namespace", watched, "namespace=7", "namespace=9"],
+])("the client throws not-proven if the gateway answers %s", async (_what, call, asked, answered) => {
   instead = (url) => url.replace(asked, answered);
   expect(await codeOf(call(open()))).toBe("not-proven");
 });
 
-test("a state with the right id and another transaction's receipt is not-proven", async () => {
+test("getTransaction throws not-proven if the response has the right ID but another transaction's receipt", async () => {
   instead = (url) => url.replace(id, other);
   gateway.change = (path, response) => (path === "" ? response : { ...response, id });
   expect(await codeOf(open().getTransaction({ id }))).toBe("not-proven");
@@ -61,7 +81,7 @@ test.each<readonly [string, (results: TestResponse[]) => TestResponse]>([
   ["one too few", (results) => ({ results: results.slice(1) })],
   ["one too many", (results) => ({ results: [...results, results[0]] })],
   ["missing", () => null],
-])("results of a batch that are %s are not-proven, also in a retry", async (_what, lie) => {
+])("submitBatch throws not-proven if the gateway's results for a retried batch are %s", async (_what, lie) => {
   const full = { code: "pool-full", detail: "got much", retryable: true };
   let batches = 0;
   gateway.change = (path, response) => {
@@ -76,14 +96,14 @@ test.each<readonly [string, (client: Client) => Promise<unknown>]>([
   ["getHeaders", (client) => client.getHeaders({ from: 1, count: 4 })],
   ["getBlocks", (client) => client.getBlocks({ from: 3 })],
   ["getNamespaceBlocks", (client) => client.getNamespaceBlocks({ namespace: 7, from: 3 })],
-])("%s does not take an old end for the end, once a later block is verified", async (_name, call) => {
+])("%s throws stale if the gateway's chain ends below a block that the client has verified", async (_name, call) => {
   const client = open();
   await client.getBlock({ height: 4 });
   gateway.head = 2;
   expect(await codeOf(call(client))).toBe("stale");
 });
 
-test("a growth proof from another height is not-proven, and no fork is alleged", async () => {
+test("checkGrowth throws not-proven, not diverged, if the consistency proof starts at the wrong height", async () => {
   const client = open();
   gateway.head = 3;
   await client.getHead();
@@ -92,7 +112,7 @@ test("a growth proof from another height is not-proven, and no fork is alleged",
   expect(await codeOf(client.checkGrowth())).toBe("not-proven");
 });
 
-test("a block that contradicts the verified head is diverged", async () => {
+test("getBlock throws diverged if the block contradicts the verified head", async () => {
   const client = open();
   await client.getHead();
   const forked = chain.fork(4);
@@ -101,11 +121,11 @@ test("a block that contradicts the verified head is diverged", async () => {
   expect(await codeOf(client.getBlock({ height: 5 }))).toBe("diverged");
 });
 
-test("the table of another code is wrong-network", async () => {
+test("getTable throws wrong-network if the gateway returns a table with another room code", async () => {
   expect(await codeOf(open({ table: "ABCD2345" }).getTable())).toBe("wrong-network");
 });
 
-test("a checkpoint opens with or without its proof, and a damaged one is refused by name", async () => {
+test("the client loads a stored checkpoint with or without its proof, and names the bad field of a damaged checkpoint", async () => {
   gateway.head = 2;
   const { proof, ...bare } = (await open().checkGrowth()).newer;
   gateway.head = 5;

@@ -22,7 +22,7 @@ const after = present(changed.blocks[4]?.txIds[0], "a transaction after the chan
 beforeEach(() => server(changed));
 afterAll(() => vi.unstubAllGlobals());
 
-test("validators that change are followed by what those before them have signed", async () => {
+test("the client verifies blocks and receipts across validator set changes, each signed by the previous set", async () => {
   const client = open();
   expect((await client.getHead()).header.seatsAfter).toBe(changed.blocks[4]?.header.seatsAfter);
   expect((await client.getBlocks()).map(({ txIds }) => txIds)).toEqual(changed.blocks.map(({ txIds }) => txIds));
@@ -33,7 +33,7 @@ test("validators that change are followed by what those before them have signed"
   expect(await codeOf(verifyReceipt(less, { networkId: changed.table.networkId }))).toBe("not-proven");
 });
 
-test("validators decide nothing any more once they have gone", async () => {
+test("the client rejects a longer chain that replaced validators have signed", async () => {
   const client = open();
   await client.getHead();
   const former = changed.fork(1);
@@ -42,7 +42,7 @@ test("validators decide nothing any more once they have gone", async () => {
   expect(await codeOf(client.getHead())).toBe("not-proven");
 });
 
-test("P34: a link that names a block leads to the chain that has it, and to no other", async () => {
+test("P34: a client whose URL pins a block accepts only a chain that contains that block", async () => {
   const { networkId } = changed.table;
   const linked = (blockId: string) =>
     createClient({

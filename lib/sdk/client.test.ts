@@ -34,8 +34,8 @@ const open = (options: Partial<ClientOptions> = {}) =>
   createClient({ url: "http://127.0.0.1:1", table: "7QK4MZ2X", timeoutMs: 1_000, ...options });
 const { networkId } = chain.table;
 const tx = present(chain.blocks[2]?.txIds[1], "a transaction of height 3");
-describe("reading", () => {
-  test("gives the table, its head, headers and blocks", async () => {
+describe("a client that reads from a gateway", () => {
+  test("returns the table, its head, headers and blocks", async () => {
     const client = open({ networkId });
     expect(await client.getTable()).toMatchObject({ networkId, validators: chain.table.genesis.validators });
     expect(await client.getHead()).toEqual({ header: chain.blocks[4]?.header, blockId: chain.blocks[4]?.blockId });
@@ -53,20 +53,20 @@ describe("reading", () => {
     expect(await client.getBlocks({ from: 6 })).toEqual([]);
   });
 
-  test("of a namespace gives every height with what is in it", async () => {
+  test("returns every height for a namespace, with only that namespace's transactions", async () => {
     const blocks = await open().getNamespaceBlocks({ namespace: 7, from: 2 });
     expect(blocks.map(textsOf)).toEqual([[], ["c2", "e2"], ["f3"], ["g4"]]);
     expect(blocks[1]?.txIds).toEqual([chain.blocks[2]?.txIds[0], chain.blocks[2]?.txIds[2]]);
   });
 
-  test("follows parents where a block has no certificate of its own", async () => {
+  test("verifies a block that has no certificate through a certified descendant", async () => {
     gateway.uncertified.add(3).add(4);
     const client = open();
     expect((await client.getBlock({ height: 3 })).header.height).toBe(3);
     expect(await client.getHeaders({ from: 1, count: 3 })).toHaveLength(3);
   });
 
-  test("a receipt proves its transaction, and stands alone as a text", async () => {
+  test("returns a receipt whose text verifies offline, unless it is altered or checked against another network", async () => {
     const receipt = await open().getReceipt({ id: `0x${tx.toUpperCase()}` });
     expect(receipt).toMatchObject({ txId: tx, height: 3, index: 3, position: 1 });
     expect(await verifyReceipt(receipt.text, { networkId })).toEqual(receipt);
@@ -77,7 +77,7 @@ describe("reading", () => {
   });
 });
 
-describe("a server that lies is found out", () => {
+describe("the client rejects a gateway's response", () => {
   const responseOf = (of: TestGateway) => async (path: string) =>
     (await of.fetch(`http://x/api/v1/tables/x/${path}`)).json();
   const fromOther = responseOf(createTestGateway(foreign));
@@ -90,7 +90,7 @@ describe("a server that lies is found out", () => {
     ["with another table's head", (client) => client.getHead(), () => fromOther("head")],
     ["with another table's headers", (client) => client.getHeaders(), () => fromOther("headers?from=1&count=9")],
     [
-      "with a header that it changed",
+      "with an altered header",
       (client) => client.getHeaders(),
       (response) => {
         response.headers[1].timestampMs++;
@@ -104,7 +104,7 @@ describe("a server that lies is found out", () => {
     ],
     ["without a certificate", (client) => client.getBlocks(), (response) => ({ ...response, certificate: null })],
     [
-      "with signatures that the seats did not make",
+      "with signatures that do not match their validators",
       (client) => client.getBlocks(),
       (response) => {
         response.certificate.signatures.reverse();
@@ -112,7 +112,7 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with a payload that it changed",
+      "with an altered payload",
       (client) => client.getBlocks(),
       (response) => {
         response.blocks[2].body[0].payload = "00";
@@ -120,7 +120,7 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with a transaction less",
+      "that omits a transaction of a block",
       (client) => client.getBlocks(),
       (response) => {
         response.blocks[2].body.pop();
@@ -128,7 +128,7 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with a namespace of which one is missing",
+      "that omits a transaction of a namespace",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
       (response) => {
         response.blocks[2].body.pop();
@@ -136,7 +136,7 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with a namespace that it denies",
+      "that falsely claims a namespace is absent from a block",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
       (response) => {
         Object.assign(response.blocks[2], { body: [], proof: { type: "absent", neighbours: [] } });
@@ -144,7 +144,7 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with all transactions of which one has moved to another namespace",
+      "that moves a transaction to another namespace",
       (client) => client.getNamespaceBlocks({ namespace: 7 }),
       (response) => {
         const { rangeBefore } = chain.blocks[2] as (typeof chain.blocks)[number];
@@ -154,12 +154,12 @@ describe("a server that lies is found out", () => {
       },
     ],
     [
-      "with a receipt of another place",
+      "with a receipt whose log index is wrong",
       (client) => client.getReceipt({ id: tx }),
       (response) => ({ ...response, index: 4 }),
     ],
     [
-      "with a text for a number",
+      "with a string in place of a number",
       (client) => client.getHead(),
       (response) => {
         response.header.height = "5";
@@ -175,7 +175,7 @@ describe("a server that lies is found out", () => {
     expect(await codeOf(call(client))).toBe("not-proven");
   });
 
-  test("with another table", async () => {
+  test("with a table of another network ID", async () => {
     for (const options of [{ networkId: hashOf("another") }, { table: hashOf<string>("another") }])
       expect(await codeOf(open(options).getTable())).toBe("wrong-network");
   });
@@ -242,11 +242,11 @@ describe("a checkpoint store", () => {
   });
 });
 
-describe("a head", () => {
+describe("a gateway's head block", () => {
   const saved: Checkpoint[] = [];
   const store = { load: () => saved.at(-1) ?? null, save: (point: Checkpoint) => void saved.push(point) };
 
-  test("continues the last one, over a restart of the program", async () => {
+  test("is verified against the stored checkpoint and saved, also after a restart of the client", async () => {
     gateway.head = 2;
     await open({ checkpoint: store }).getHead();
     gateway.head = 5;
@@ -258,7 +258,7 @@ describe("a head", () => {
     ]);
   });
 
-  test("behind the last one is stale, and counts once the server has caught up", async () => {
+  test("is rejected as stale if it is below the checkpoint, and accepted once the gateway has caught up", async () => {
     gateway.head = 4;
     const client = open({ checkpoint: store, timeoutMs: 50 });
     expect(await codeOf(client.getHead())).toBe("stale");
@@ -267,37 +267,40 @@ describe("a head", () => {
   });
 
   test.each([
-    [3, "of the same height"],
-    [5, "of a later height"],
-  ])("of another chain that a quorum signed too is told as that: %i, %s", async (height) => {
-    const client = open();
-    gateway.head = 3;
-    await client.getHead();
-    const forked = chain.fork(2);
-    for (const body of [[txOf("other")], [], []]) await forked.add(body);
-    gateway = createTestGateway(forked);
-    gateway.head = height;
-    const fault = await client.getHead().catch((error: RoundtableError) => error);
-    expect(fault).toMatchObject({ code: "diverged", retryable: false });
-    const heads = present((fault as RoundtableError).heads, "both heads");
-    expect(heads.map((head) => head.height)).toEqual([3, 3]);
-    // Whoever has the error can prove the fork to others.
-    const own = [chain, forked].map(({ blocks }) => present(blocks[2], "a block of height 3"));
-    expect(heads.map(({ proof }) => proof)).toEqual(
-      own.map(({ header, certificate }) => toJson({ headers: [header], certificate })),
-    );
-  });
+    [3, "at the verified height"],
+    [5, "above the verified height"],
+  ])(
+    "on a fork that a quorum has signed causes a diverged error with proofs of both chains (block %i, %s)",
+    async (height) => {
+      const client = open();
+      gateway.head = 3;
+      await client.getHead();
+      const forked = chain.fork(2);
+      for (const body of [[txOf("other")], [], []]) await forked.add(body);
+      gateway = createTestGateway(forked);
+      gateway.head = height;
+      const fault = await client.getHead().catch((error: RoundtableError) => error);
+      expect(fault).toMatchObject({ code: "diverged", retryable: false });
+      const heads = present((fault as RoundtableError).heads, "both heads");
+      expect(heads.map((head) => head.height)).toEqual([3, 3]);
+      // Whoever has the error can prove the fork to others.
+      const own = [chain, forked].map(({ blocks }) => present(blocks[2], "a block of height 3"));
+      expect(heads.map(({ proof }) => proof)).toEqual(
+        own.map(({ header, certificate }) => toJson({ headers: [header], certificate })),
+      );
+    },
+  );
 });
 
-describe("submitting", () => {
-  test("gives the id, and the same bytes count once", async () => {
+describe("a client that submits", () => {
+  test("gets the transaction's ID, and a duplicate flag when it sends the same bytes again", async () => {
     const client = open();
     const first = await client.submit("pay ada 5", 7);
     expect(first).toEqual({ id: expect.stringMatching(/^[0-9a-f]{64}$/), duplicate: false });
     expect(await client.submit(new TextEncoder().encode("pay ada 5"), 7)).toEqual({ ...first, duplicate: true });
   });
 
-  test("a batch is cut into requests, and what had no room is sent again", async () => {
+  test("splits a large batch into several requests, and resends transactions refused with pool-full", async () => {
     let requests = 0;
     gateway.change = (path, response) => {
       if (path !== "transactions/batch") return response;
@@ -314,7 +317,7 @@ describe("submitting", () => {
     expect(requests).toBe(5);
   });
 
-  test("a receipt is waited for", async () => {
+  test("gets a receipt from waitForReceipt once the transaction is final, or a timeout before that", async () => {
     gateway.head = 2;
     const client = open();
     expect(await codeOf(client.waitForReceipt({ id: tx, timeoutMs: 20 }))).toBe("timeout");
@@ -325,7 +328,7 @@ describe("submitting", () => {
   });
 });
 
-describe("watching", () => {
+describe("a block watcher", () => {
   /** Resolves to what was told until `count` blocks came. */
   const watched = (count: number, from: number, namespace?: number) => {
     const blocks: Block[] = [];
@@ -346,7 +349,7 @@ describe("watching", () => {
     });
   };
 
-  test("gives every height once, in order, over broken connections", async () => {
+  test("delivers every height once and in order, although connections break", async () => {
     let events = 0;
     gateway.change = (path, response) =>
       path === "stream/blocks" && events++ % 2 === 1 ? problem(503, "x") : response;
@@ -357,11 +360,11 @@ describe("watching", () => {
     expect(errors.every((error) => (error as RoundtableError).retryable)).toBe(true);
   });
 
-  test("of a namespace gives what is in it", async () => {
+  test("for a namespace delivers only that namespace's transactions", async () => {
     expect((await watched(5, 1, 7)).blocks.map(textsOf)).toEqual([["a0"], [], ["c2", "e2"], ["f3"], ["g4"]]);
   });
 
-  test("ends at a response that proves nothing, and at an error of the program", async () => {
+  test("calls onError if a block fails verification, or if onBlock throws", async () => {
     gateway.change = (path, response) => (path === "stream/blocks" ? { ...response, body: [] } : response);
     const first = await new Promise((onError) => open().watchBlocks({ onBlock: () => expect.unreachable(), onError }));
     expect(first).toMatchObject({ code: "not-proven" });

@@ -55,7 +55,7 @@ const failure = (call: Promise<unknown>) =>
   );
 
 test.each([301, 302, 303, 307, 308])(
-  "a redirect with %i keeps the POST, and within one origin the key",
+  "after a %i redirect within one origin, the client repeats the POST with its API key",
   async (status) => {
     const { origin, gateway } = await serve(({ url = "", headers }, response) => {
       if (url.startsWith("/old")) return page(response, status, { location: url.replace("/old", "/prefix") });
@@ -69,7 +69,7 @@ test.each([301, 302, 303, 307, 308])(
 );
 
 test.each([301, 308])(
-  "after %i another origin gets the POST but no credentials, and its refusal names it",
+  "after a %i redirect to another origin, the client sends the POST without credentials, and a 401 error names the target",
   async (status) => {
     let isGuarded = false;
     const target = await serve((_, response) => isGuarded && page(response, 401));
@@ -90,7 +90,7 @@ test.each([301, 308])(
 test.each([
   ["http://table.example", "https://table.example", ["Bearer k", "Bearer k"]],
   ["https://table.example", "http://table.example", ["Bearer k"]],
-])("from %s to %s the key goes only towards TLS", async (from, to, sent) => {
+])("the API key follows a redirect from http to https, but not the reverse (%s to %s)", async (from, to, sent) => {
   const keys: unknown[] = [];
   vi.stubGlobal("fetch", async (_: string, { headers }: { headers: Record<string, string> }) => {
     keys.push(headers.authorization);
@@ -102,7 +102,7 @@ test.each([
   expect(keys).toEqual(sent);
 });
 
-test("a password in the address is sent beside the key, and is in no message", async () => {
+test("a password in the URL is sent together with the API key, and appears in no error message", async () => {
   const basic = `Basic ${Buffer.from("ada:l@mons é").toString("base64")}`;
   const { url, seen } = await serve(({ headers }, response) => headers.authorization !== basic && page(response, 401));
   await open(`${url.replace("//", "//ada:l%40mons%20é@")}/r/7QK4MZ2X`, { key: "k" }).submit("one");
@@ -118,22 +118,30 @@ test("a password in the address is sent beside the key, and is in no message", a
   expect(errors.map(({ message }) => message).join()).not.toContain("secret");
 });
 
-test.each([408, 429, 500, 502, 503, 504])("a proxy's page with status %i is retried", async (status) => {
-  const failing = new Set(["GET", "POST"]);
-  const { url, gateway } = await serve(({ method = "" }, response) => failing.delete(method) && page(response, status));
-  await open(url).submit("one");
-  expect([failing.size, gateway.pool.length]).toEqual([0, 1]);
-});
+test.each([408, 429, 500, 502, 503, 504])(
+  "the client retries a request after a proxy's error page with status %i",
+  async (status) => {
+    const failing = new Set(["GET", "POST"]);
+    const { url, gateway } = await serve(
+      ({ method = "" }, response) => failing.delete(method) && page(response, status),
+    );
+    await open(url).submit("one");
+    expect([failing.size, gateway.pool.length]).toEqual([0, 1]);
+  },
+);
 
 test.each([
   [{ "retry-after": "120" }, 120_000],
   [{ "retry-after": "Wed, 21 Oct 2015 07:30:00 GMT", date: "Wed, 21 Oct 2015 07:28:00 GMT" }, 120_000],
   [{ "retry-after": "99999999999999" }, 3_600_000],
-])("%j is waited for, and a call without that much time fails at once", async (headers, waitMs) => {
-  const { url, seen } = await serve((_, response) => page(response, 429, headers));
-  const fault = await failure(open(url).getHead());
-  expect([fault.code, fault.retryable, waitAfter(fault, 0), seen.length]).toEqual(["rate-limited", true, waitMs, 1]);
-});
+])(
+  "a 429 with the headers %j sets a retry delay of %i ms, and a call with a shorter timeout fails at once",
+  async (headers, waitMs) => {
+    const { url, seen } = await serve((_, response) => page(response, 429, headers));
+    const fault = await failure(open(url).getHead());
+    expect([fault.code, fault.retryable, waitAfter(fault, 0), seen.length]).toEqual(["rate-limited", true, waitMs, 1]);
+  },
+);
 
 test("requests ask caches for a fresh response", async () => {
   const { url, seen } = await serve();
@@ -141,7 +149,7 @@ test("requests ask caches for a fresh response", async () => {
   expect(seen.map(({ headers }) => headers["cache-control"])).toEqual(["no-cache", "no-cache"]);
 });
 
-test("a response without an end is refused", async () => {
+test("the client refuses a response that decompresses to more than the size limit", async () => {
   const bomb = gzipSync(Buffer.alloc(33 * 1024 * 1024, " "));
   const { url } = await serve((_, response) => response.writeHead(200, { "content-encoding": "gzip" }).end(bomb));
   expect((await failure(open(url).getHead())).message).toMatch(/^not-proven: the response from \S+ exceeds the limit/);
@@ -161,17 +169,20 @@ const watchedAt = (url: string): Promise<readonly number[]> =>
   });
 
 test.each<readonly [string, (response: ServerResponse) => unknown]>([
-  ["refuses", (response) => page(response, 429)],
-  ["forbids", (response) => page(response, 403)],
-  ["has no route for", (response) => page(response, 404)],
-  ["replaces with a page", (response) => page(response, 200)],
-  ["cuts within the first event", (response) => response.write("id: 1\ndata: {", () => response.destroy()) || true],
-])("a watch gets its blocks behind a proxy that %s every stream", async (_what, spoil) => {
+  ["answers every stream with 429", (response) => page(response, 429)],
+  ["answers every stream with 403", (response) => page(response, 403)],
+  ["answers every stream with 404", (response) => page(response, 404)],
+  ["answers every stream with an HTML page", (response) => page(response, 200)],
+  [
+    "cuts every stream within the first event",
+    (response) => response.write("id: 1\ndata: {", () => response.destroy()) || true,
+  ],
+])("watchBlocks still delivers blocks behind a proxy that %s", async (_what, spoil) => {
   const { url } = await serve((request, response) => request.url?.includes("stream") && spoil(response));
   expect(await watchedAt(url)).toEqual([1, 2, 3]);
 });
 
-test("a watch ends behind a proxy that forbids streams and blocks", async () => {
+test("watchBlocks fails with unauthorized if a proxy answers both streaming and polling with 403", async () => {
   const { url } = await serve((request, response) => request.url?.includes("blocks") && page(response, 403));
   const errors: unknown[] = [];
   open(url).watchBlocks({ onBlock: () => expect.unreachable(), onError: (error) => errors.push(error) });
@@ -179,7 +190,7 @@ test("a watch ends behind a proxy that forbids streams and blocks", async () => 
   expect(errors).toMatchObject([{ retryable: true }, { code: "unauthorized", retryable: false }]);
 });
 
-test("behind a tunnel that holds streams back, a watch finds that out without an error, and polls", async () => {
+test("behind a tunnel that buffers streams, watchBlocks switches to polling without an error", async () => {
   const gateway = createTestGateway(chain);
   gateway.head = 1;
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });

@@ -49,11 +49,11 @@ const CALLS: readonly (readonly [string, (client: Client, height: number) => Pro
 ];
 
 describe.each<readonly [string, (client: Client) => Promise<unknown>, Partial<ClientOptions>]>([
-  ["the link as its table", (client) => client.getTable(), { table: link }],
-  ["the link as its url", (client) => client.getTable(), { url: link, table: "7QK4MZ2X" }],
+  ["a checkpoint in its `table` option", (client) => client.getTable(), { table: link }],
+  ["a checkpoint in its `url` option", (client) => client.getTable(), { url: link, table: "7QK4MZ2X" }],
   ["a verified head", (client) => client.getHead(), {}],
 ])("a client with %s", (_how, begin, options) => {
-  test.each(CALLS)("refuses the founders' chain in %s", async (_name, call) => {
+  test.each(CALLS)("rejects in %s a chain that the replaced genesis validators have forged", async (_name, call) => {
     // The gateway lies about everything, or answers the requests for ancestors from the real chain.
     for (const lie of [/./, /blocks|transactions|headers\?from=[19]&count=1$/])
       for (const height of [1, 9]) {
@@ -75,7 +75,7 @@ describe.each<readonly [string, (client: Client) => Promise<unknown>, Partial<Cl
   });
 });
 
-test("the founders cannot adopt the link's block by signing a child of it", async () => {
+test("the client rejects a child of its checkpoint block that the replaced genesis validators have signed", async () => {
   const linked = blockAt(chain, 6);
   const child = { ...blockAt(forged, 7).header, parentId: blockIdOf(linked.header) };
   const adopted = toJson({ headers: [linked.header], descent: [child], certificate: await certify(forged, child) });
@@ -85,7 +85,7 @@ test("the founders cannot adopt the link's block by signing a child of it", asyn
   expect(await codeOf(open({ table: link }).getTable())).toBe("not-proven");
 });
 
-test("after a restart the founders cannot continue a stored checkpoint", async () => {
+test("a restarted client rejects a block that the replaced genesis validators have added after its stored checkpoint", async () => {
   const { newer } = await open().checkGrowth();
   // The same log, which a consistency proof accepts, and one more block.
   const continued = chain.fork(8);
@@ -95,7 +95,7 @@ test("after a restart the founders cannot continue a stored checkpoint", async (
   expect(await codeOf(open({ checkpoint: { load: () => newer, save } }).getHead())).toBe("not-proven");
 });
 
-test("ancestors are fetched a page at a time, and once", async () => {
+test("the client fetches the headers below its checkpoint in pages, and reuses them for later reads", async () => {
   const long = await growingChain();
   await long.add([txOf("first")]);
   while (long.blocks.length < 259) await long.add([]);
@@ -114,12 +114,17 @@ test("ancestors are fetched a page at a time, and once", async () => {
 });
 
 test.each([
-  ["of the link's block", receiptOf(chain, 6, 0), identity, "none"],
-  ["whose headers pass through it", receiptOf(chain, 1, 0, 6), identity, "none"],
-  ["after a change that the link names", receiptOf(chain, 8, 0), `${networkId}.5.${blockAt(chain, 5).blockId}`, "none"],
-  ["that does not contain it", receiptOf(forged, 9, 0), identity, "not-proven"],
-  ["with another block in its place", receiptOf(forged, 1, 0, 6), identity, "diverged"],
-])("without a server, a receipt %s", async (_what, receipt, named, code) => {
+  ["accepts a receipt of the checkpoint block", receiptOf(chain, 6, 0), identity, "none"],
+  ["accepts a receipt whose headers include the checkpoint block", receiptOf(chain, 1, 0, 6), identity, "none"],
+  [
+    "at a validator set change accepts a receipt of a later block",
+    receiptOf(chain, 8, 0),
+    `${networkId}.5.${blockAt(chain, 5).blockId}`,
+    "none",
+  ],
+  ["rejects a receipt that lacks the checkpoint block", receiptOf(forged, 9, 0), identity, "not-proven"],
+  ["rejects a receipt with another block at the checkpoint's height", receiptOf(forged, 1, 0, 6), identity, "diverged"],
+])("offline, verifyReceipt with a checkpoint %s", async (_what, receipt, named, code) => {
   const wanted = { networkId: `http://127.0.0.1:1/r/7QK4MZ2X#${named}` };
   expect(await codeOf(verifyReceipt(receiptToText(receipt), wanted))).toBe(code);
 });

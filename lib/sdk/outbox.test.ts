@@ -38,7 +38,7 @@ async function withRoom(room: number, body: string, pass: (body: string) => Prom
   return Response.json({ results: transactions.map((_: TestResponse, i: number) => results[i] ?? FULL) });
 }
 
-test("calls that do not wait for each other keep their order over failed requests and partial refusals", async () => {
+test("concurrent submissions reach the mempool in call order, despite failed requests and partly refused batches", async () => {
   let requests = 0;
   front = (body, pass) => {
     requests++;
@@ -58,7 +58,7 @@ test("calls that do not wait for each other keep their order over failed request
   expect(requests).toBe(4);
 });
 
-test("a call that is made during a retry does not overtake it", async () => {
+test("a new submission does not overtake an earlier one that is being retried", async () => {
   const client = open();
   let second: Promise<unknown> | undefined;
   front = () => {
@@ -71,7 +71,7 @@ test("a call that is made during a retry does not overtake it", async () => {
   expect(pooled()).toEqual(["first", "second"]);
 });
 
-test("when the time is over, the transactions after a refused one are held back", async () => {
+test("if a batch times out on a full mempool, the later transactions fail too, and do not overtake it", async () => {
   // It would take the second batch.
   front = (body, pass) => (JSON.parse(body).transactions.length < 900 ? null : withRoom(0, body, pass));
   const results = await open(50).submitBatch(numbered(1_200));
@@ -83,14 +83,14 @@ test.each<readonly [string, () => Response]>([
   ["answers 413", () => new Response("<html>Too large</html>", { status: 413 })],
   ["times out", () => new Response("<html>Timeout</html>", { status: 408 })],
   ["closes the connection", () => expect.unreachable("write EPIPE")],
-])("batches shrink until they fit a proxy that %s", async (_what, refusal) => {
+])("the client shrinks its batches until they pass a proxy that %s on large requests", async (_what, refusal) => {
   front = (body) => (body.length > 64 * 1024 ? refusal() : null);
   const texts = numbered(100, 1_000);
   expect((await open().submitBatch(texts)).filter((result) => "id" in result)).toHaveLength(100);
   expect(pooled()).toEqual(texts);
 });
 
-test("a transaction that alone is too large for the proxy is refused, and the others go on", async () => {
+test("a single transaction that is too large for the proxy is refused, and the rest of its batch is accepted", async () => {
   front = (body) => (body.length > 2_000 ? new Response("<html></html>", { status: 413 }) : null);
   const client = open();
   const results = await client.submitBatch(["a", "x".repeat(2_000), "b"]);
@@ -109,7 +109,7 @@ function outboxOf(sealedMax: number) {
   return createOutbox({ ...options, transport, table, lineage: { sets: () => firstSet(table) } });
 }
 
-test("a request holds no more envelopes than a gateway accepts of one namespace", async () => {
+test("a request holds no more sealed transactions than a gateway accepts for one namespace", async () => {
   const sizes: number[] = [];
   front = (body) => {
     sizes.push(JSON.parse(body).transactions.length);
@@ -121,7 +121,7 @@ test("a request holds no more envelopes than a gateway accepts of one namespace"
   expect([sizes, gateway.pool]).toEqual([[3, 2, 1], txs]);
 });
 
-test("calls that are made together run out of time together, however long it took to make them", async () => {
+test("submissions made in the same tick share one deadline, so the first does not time out before the second", async () => {
   let nowMs = Date.now();
   const clock = vi.spyOn(Date, "now").mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());

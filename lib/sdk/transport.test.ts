@@ -9,7 +9,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test("a computer that slept through the time of a call tells what was wrong before, and asks no more", async () => {
+test("if the computer sleeps past a call's timeout, the call fails with its last error and is not retried", async () => {
   let nowMs = 0;
   vi.spyOn(Date, "now").mockImplementation(() => nowMs);
   const ask = vi.fn(async () => {
@@ -22,7 +22,7 @@ test("a computer that slept through the time of a call tells what was wrong befo
   expect(ask).toHaveBeenCalledTimes(1);
 });
 
-test("whoever waits is told why a request is sent again", async () => {
+test("onRetry receives the error that causes a request to be retried", async () => {
   const responses = [new Response("<!DOCTYPE html>"), Response.json({ height: 1 })];
   vi.stubGlobal("fetch", async () => responses.shift());
   const told: string[] = [];
@@ -43,6 +43,6 @@ test.each([
   ["http://10.0.0.7:3000/r/7QK4MZ2X?watch#ab", "http://10.0.0.7:3000"],
   ["https://example.org/tables/", "https://example.org/tables"],
   ["https://example.org/tables/r/7QK4MZ2X/block/14", "https://example.org/tables"],
-])("the server of %s is %s", (url, server) => {
+])("from the URL %s the client derives the server address %s", (url, server) => {
   expect(serverOf(url).url).toBe(server);
 });

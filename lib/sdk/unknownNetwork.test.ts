@@ -23,7 +23,7 @@ async function entryPoint(name: string): Promise<(options: ClientOptions) => Pro
 }
 
 test.each(["createClient", "verifyingTransport", "sealedTransport", "getChain", "getSettledChain"])(
-  "%s warns once without a network ID unless that is allowed, and throws if the link is also the networkId",
+  "%s warns once of a URL without a network ID unless allowed, and throws if that URL is passed as networkId",
   async (name) => {
     const [call, warn] = [await entryPoint(name), vi.spyOn(console, "warn").mockReturnValue()];
     const codeOf = (link: string, more: Partial<ClientOptions> = {}) =>

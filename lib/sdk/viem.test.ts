@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { sealedTransport } from "./viem";
 
 test.each(["eth_sendPrivateTransaction", "eth_sendRawTransactionConditional", "eth_sendBundle", "eth_estimateGas"])(
-  "the transport does not pass %s to the gateway",
+  "sealedTransport refuses %s, which would reveal the transaction to the gateway",
   async (method) => {
     const fetch = vi.fn(async () => Response.json({ jsonrpc: "2.0", id: 0, result: "0x" }));
     vi.stubGlobal("fetch", fetch);

@@ -4,7 +4,7 @@ import { ACCOUNTS, secondRules, sign } from "@/lib/evm/chain/testing/testChain";
 import { serverWithContracts } from "@/lib/evm/rpc/testing/contracts";
 import { createSender } from "./viemSender";
 
-test("a sealed payment is not called skipped by a node that lacks its block", async () => {
+test("if the node has pruned a sealed payment's block, the sender reports 'pruned' instead of 'skipped'", async () => {
   const { chain, order, provider } = await serverWithContracts(secondRules({ idleSeconds: 1 }));
   const raw = await sign(ACCOUNTS[1], { chainId: chain.chainId, nonce: 0, to: ACCOUNTS[2].address, value: 5n });
   const table = {

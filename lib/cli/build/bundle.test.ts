@@ -22,7 +22,7 @@ const CHANGES: readonly (readonly [string, () => void])[] = [
   ["a renamed source", () => renameSync(join(root, "lib/base/bytes.ts"), join(root, "lib/base/hex.ts"))],
   ["a removed source", () => rmSync(join(root, "lib/base/bytes.ts"))],
   ["an edited configuration", () => write("next.config.ts", "")],
-  ["other packages", () => write("package-lock.json", "{}")],
+  ["a changed package-lock.json", () => write("package-lock.json", "{}")],
 ];
 
 test.each(CHANGES)("%s makes the build stale", (_story, change) => {
@@ -32,12 +32,15 @@ test.each(CHANGES)("%s makes the build stale", (_story, change) => {
 });
 
 const INDIFFERENT: readonly (readonly [string, () => void])[] = [
-  ["a newer date", () => utimesSync(join(root, "lib/base/bytes.ts"), 2_000_000_000, 2_000_000_000)],
-  ["a test", () => write("lib/base/bytes.test.ts", "")],
+  [
+    "a newer modification time of an unchanged file",
+    () => utimesSync(join(root, "lib/base/bytes.ts"), 2_000_000_000, 2_000_000_000),
+  ],
+  ["a new test file", () => write("lib/base/bytes.test.ts", "")],
   ["a file outside the sources", () => write("README.md", "")],
 ];
 
-test.each(INDIFFERENT)("%s does not", (_story, change) => {
+test.each(INDIFFERENT)("%s does not make the build stale", (_story, change) => {
   const before = sourcesFingerprint(root);
   change();
   expect(sourcesFingerprint(root)).toBe(before);

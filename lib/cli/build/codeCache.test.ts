@@ -23,7 +23,7 @@ test("a second start uses the cached code", () => {
   expect(afterFirstStart().start()).toEqual({ result: 1, isCached: true });
 });
 
-test("another source of the same length does not run the cached code", () => {
+test("after a source edit that keeps the file's length, the new code runs instead of the cached code", () => {
   const { source, start } = afterFirstStart();
   writeFileSync(source, "(() => 2)()");
   expect(start()).toEqual({ result: 2, isCached: false });

@@ -86,7 +86,7 @@ test("after an upgrade neither npx nor npm install runs the old package, and npm
   expect(await shell(`npm ci --prefix . --cache ../empty-cache && ${installed}`)).toContain("new");
 });
 
-test("a package that is not run from npx's cache names a command that cannot fetch another package", () => {
+test("an installed package suggests `roundtable` or `npx --no-install roundtable`, which cannot download another package", () => {
   const installed = join(home, "project/node_modules/roundtable");
   expect([launcherOf(installed, {}), launcherOf(installed, { npm_command: "exec" })]).toEqual([
     "roundtable",
@@ -141,7 +141,7 @@ test("a build that is replaced or unreadable while the server runs is not offere
   expect((await fetch(url)).status).toBe(200);
 });
 
-test("a download that is not ready waits, under the names that the start page shows meanwhile", async () => {
+test("a request for a package that is still being built waits, and then gets the tarball", async () => {
   let finish = (_offers: Offers | null): void => undefined;
   const made = new Promise<Offers | null>((resolve) => {
     finish = resolve;

@@ -27,24 +27,24 @@ function upgradeTo(id: string): void {
 
 const served = (): readonly string[] => readdirSync(join(next, "static/chunks")).toSorted();
 
-test("a build made without this keeps its parts too", () => {
+test("an upgrade keeps the static files of a previous build that had not saved them itself", () => {
   build("first");
   upgradeTo("second");
   expect(served()).toEqual(["first.js", "second.js"]);
 });
 
-test("the parts of the current build are known from the others", () => {
+test("the current build's static files can be listed apart from those of earlier builds", () => {
   for (const id of ["a", "b", "c"]) upgradeTo(id);
   expect(readdirSync(join(ownParts(next), "chunks"))).toEqual(["c.js"]);
 });
 
-test("the oldest builds are forgotten", () => {
+test("only the static files of the newest BUILDS_MAX builds are kept", () => {
   const ids = Array.from({ length: BUILDS_MAX + 8 }, (_, at) => `build${String(at).padStart(2, "0")}`);
   for (const id of ids) upgradeTo(id);
   expect(served()).toEqual(ids.slice(-BUILDS_MAX).map((id) => `${id}.js`));
 });
 
-test("a folder without a build has nothing to keep", () => {
+test("if there is no build yet, no cache of static files is created", () => {
   keepParts(next);
   expect(existsSync(join(next, "cache"))).toBe(false);
 });

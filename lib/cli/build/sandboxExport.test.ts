@@ -14,7 +14,7 @@ function built(name: string): string {
   return join(home, name);
 }
 
-test("an export creates its folder, and a later one keeps the files that open pages need", () => {
+test("a sandbox export creates its folder, and a second export keeps the old files that open pages need", () => {
   const target = join(home, "slides", "week 3");
   for (const name of ["old", "new"]) expect(exportSandbox(built(name), target).ok).toBe(true);
   expect(readdirSync(target)).toEqual(["index.html", SINGLE_FILE, "sandbox-new", "sandbox-old"]);
@@ -22,7 +22,7 @@ test("an export creates its folder, and a later one keeps the files that open pa
 });
 
 test.each(["index.html", SINGLE_FILE])(
-  "an export refuses to replace another %s, or a file in place of the folder",
+  "a sandbox export refuses to overwrite an unrelated %s, and refuses a file as its target folder",
   (page) => {
     const blog = join(home, `blog-${page}`);
     mkdirSync(blog);

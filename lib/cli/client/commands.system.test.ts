@@ -40,19 +40,19 @@ function run(command: string, args: readonly string[], input = ""): Promise<Ende
   });
 }
 
-test.concurrent("submit prints an id for each line, and why one was refused", async () => {
+test.concurrent("submit prints a transaction ID for each accepted line, and the reason for a refused line", async () => {
   const { code, out, err } = await run("submit", ["--namespace", "9"], "one\r\n\nthree");
   expect([code, out]).toEqual([1, `${idOf("one", 9)}\n${idOf("three", 9)}\n`]);
   expect(err).toBe("line 2: malformed: got an empty line, want a transaction\n");
 });
 
-test.concurrent("submit --wait --json says where each became final", async () => {
+test.concurrent("submit --wait --json prints the height and log index at which a transaction became final", async () => {
   const { code, out } = await run("submit", ["--namespace", "7", "--wait", "--json"], "pay ben 2\n");
   const response = { line: 1, id: idOf("pay ben 2", 7), duplicate: false, height: 3, index: 2 };
   expect([code, out]).toEqual([0, `${JSON.stringify(response)}\n`]);
 });
 
-test.concurrent("follow prints a line for each transaction, whatever is in it", async () => {
+test.concurrent("follow prints one line per transaction, even if the payload has line breaks or control characters", async () => {
   const lines = [
     [1, 7, idOf("pay ada 5", 7), "pay ada 5"],
     [1, 1, idOf("two\nlines\u202e", 1), "two lines\\u202e"],
@@ -62,13 +62,13 @@ test.concurrent("follow prints a line for each transaction, whatever is in it", 
   expect(await run("follow", ["--once"])).toEqual({ code: 0, out, err: "" });
 });
 
-test.concurrent("follow --json has the exact text of a namespace", async () => {
+test.concurrent("follow --json --namespace prints the unchanged text of that namespace's transactions", async () => {
   const { code, out } = await run("follow", ["--once", "--json", "--namespace", "1"]);
   expect(code).toBe(0);
   expect(JSON.parse(out)).toMatchObject({ height: 1, namespace: 1, text: "two\nlines\u202e" });
 });
 
-test("follow --once of a table without a block has nothing to print", async () => {
+test("follow --once prints nothing and exits with 0 if the table has no block yet", async () => {
   gateway.head = 0;
   expect(await run("follow", ["--once"])).toEqual({ code: 0, out: "", err: "" });
   gateway.head = null;
@@ -79,7 +79,7 @@ test.concurrent.each([
   ["follow", ["--room", "7QK4MZ2X", "--server", "table.example"], 64, "got --server table.example, want http"],
   ["follow", ["--from", "0"], 64, "got --from 0, want an integer from 1"],
   ["follow", ["--room", `SERVED/r/7QK4MZ2X#${"ab".repeat(32)}`], 1, "want abab"],
-])("%s %j ends with %i", async (command, args, code, why) => {
+])("%s with the wrong arguments %j exits with code %i and says why", async (command, args, code, why) => {
   const ended = await run(
     command,
     args.map((arg) => arg.replace("SERVED", served.url)),

@@ -8,7 +8,7 @@ async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   return all;
 }
 
-test("lines of another encoding or with other ends are passed on, and the first of each kind is named", async () => {
+test("input lines with invalid UTF-8 or carriage returns are sent unchanged, with one warning for each kind", async () => {
   const told: string[] = [];
   async function* input() {
     yield Buffer.from("pay ada 5\r\npay \xc9lodie 5\npay \xc9lodie 6\na\rb\rc\n", "latin1");

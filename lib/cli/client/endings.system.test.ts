@@ -38,7 +38,7 @@ async function table(making = growingChain()) {
   return { chain, gateway, start };
 }
 
-test.concurrent("submit stops when its reader leaves, says where, and does not exit with 0", async () => {
+test.concurrent("if its stdout is closed, submit stops, reports how many lines it has sent, and exits with 141", async () => {
   const { gateway, start } = await table();
   const { child, ended } = start("submit", []);
   child.stdout?.destroy();
@@ -49,7 +49,7 @@ test.concurrent("submit stops when its reader leaves, says where, and does not e
   expect([await ended, gateway.pool.length]).toEqual([{ code: 141, out: "", err }, 3]);
 });
 
-test.concurrent("submit whose lines are all accepted exits with 0, although its reader has left", async () => {
+test.concurrent("submit exits with 0 if all lines were accepted, even though its stdout was closed", async () => {
   const { gateway, start } = await table();
   const { child, ended } = start("submit", []);
   child.stdout?.destroy();
@@ -57,13 +57,15 @@ test.concurrent("submit whose lines are all accepted exits with 0, although its 
   expect([await ended, gateway.pool.length]).toEqual([{ code: 0, out: "", err: "" }, 3]);
 });
 
-test.skipIf(isWindows).concurrent("submit that is interrupted says how far it came", async () => {
-  const { child, said, ended } = (await table()).start("submit", []);
-  child.stdin?.write(numbered(1));
-  await until(() => said.out !== "");
-  child.kill("SIGINT");
-  expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("Stopped after 1 line: interrupted") });
-});
+test
+  .skipIf(isWindows)
+  .concurrent("on SIGINT, submit reports how many lines it has sent, and exits with 130", async () => {
+    const { child, said, ended } = (await table()).start("submit", []);
+    child.stdin?.write(numbered(1));
+    await until(() => said.out !== "");
+    child.kill("SIGINT");
+    expect(await ended).toMatchObject({ code: 130, err: expect.stringContaining("Stopped after 1 line: interrupted") });
+  });
 
 test.skipIf(isWindows).concurrent("submit refuses a folder as its input", async () => {
   const { ended } = (await table()).start("submit", [], { stdin: ROOT });
@@ -78,7 +80,7 @@ test.skipIf(!existsSync("/dev/full")).concurrent.each([
   ["follow", []],
   ["follow", ["--once"]],
   ["follow", ["--help"]],
-])("%s %j on a full disk says so in one line and exits with 1", async (command, args) => {
+])("%s with the arguments %j reports a full disk in one line, and exits with 1", async (command, args) => {
   const { child, ended } = (await table()).start(command, args, { stdout: "/dev/full" });
   child.stdin?.end(numbered(1));
   expect(await ended).toMatchObject({ code: 1, err: "Cannot write the output: the disk is full\n" });
@@ -94,7 +96,7 @@ test.concurrent("submit --sealed at a table without sealing says that nothing wa
   });
 });
 
-test.concurrent("submit --wait says what it waits for, and takes all places from the stream", async () => {
+test.concurrent("submit --wait reports the line that it waits for, and prints 50 final positions while polling only one transaction", async () => {
   const { chain, gateway, start } = await table();
   const asked = new Set<string>();
   gateway.change = (path, response) => {
@@ -138,7 +140,7 @@ test.concurrent("follow --once prints the archive of a table without validators,
   });
 });
 
-test.concurrent("follow --once stops before an envelope that no validator is left to open", async () => {
+test.concurrent("follow --once exits with 1 at a sealed transaction if no validator is online to decrypt it", async () => {
   const { chain, gateway, start } = await table(sealingChain());
   await chain.add([envelopeOf(chain, "bid 42", 0)]);
   const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
@@ -150,7 +152,7 @@ test.concurrent("follow --once stops before an envelope that no validator is lef
   });
 });
 
-test.concurrent("follow --once waits for the opening of its last block, but not of later blocks", async () => {
+test.concurrent("follow --once waits until the sealed transactions of its last block are decrypted, but not those of later blocks", async () => {
   const { chain, start } = await table(sealingChain());
   await chain.add([envelopeOf(chain, "bid 42", 0)]);
   const { said, ended } = start("follow", ["--once", "--namespace", "0"]);
@@ -159,7 +161,7 @@ test.concurrent("follow --once waits for the opening of its last block, but not 
   expect(await ended).toMatchObject({ code: 0, out: expect.stringMatching(/bid 42\n$/) });
 });
 
-test.concurrent("follow --once prints the archive while the gateway's observer is down", async () => {
+test.concurrent("follow --once prints the archived blocks while the gateway's node for the table is down", async () => {
   const { gateway, start } = await table();
   gateway.change = (path, response) => (path === "ready" ? problem(503, "table-down", true) : response);
   const { said, ended } = start("follow", ["--once"]);
@@ -168,22 +170,27 @@ test.concurrent("follow --once prints the archive while the gateway's observer i
   expect(await ended).toMatchObject({ code: 0 });
 });
 
-test.skipIf(isWindows).concurrent("follow --once that is interrupted names the next block", async () => {
-  const { child, ended } = await followBehind();
-  child.kill("SIGTERM");
-  expect(await ended).toMatchObject({ code: 143, err: expect.stringContaining("Stopped before block 2: interrupted") });
-});
+test
+  .skipIf(isWindows)
+  .concurrent("on SIGTERM, follow --once reports the first block that it has not printed", async () => {
+    const { child, ended } = await followBehind();
+    child.kill("SIGTERM");
+    expect(await ended).toMatchObject({
+      code: 143,
+      err: expect.stringContaining("Stopped before block 2: interrupted"),
+    });
+  });
 
 test.concurrent.each([
   [["--once"], 141],
   [[], 0],
-])("follow %j whose reader has left ends quietly with %i", async (args, code) => {
+])("if its stdout is closed, follow with the arguments %j exits silently with code %i", async (args, code) => {
   const { child, ended } = (await table()).start("follow", args);
   child.stdout?.destroy();
   expect(await ended).toEqual({ code, out: "", err: "" });
 });
 
-test.concurrent("a password in a wrong address is not printed", async () => {
+test.concurrent("the error for a malformed --server URL omits the URL's password", async () => {
   const { ended } = (await table()).start("follow", ["--server", "htp://ada:lemons@table.example"]);
   expect(await ended).toMatchObject({ code: 64, err: expect.stringContaining("htp://table.example") });
 });

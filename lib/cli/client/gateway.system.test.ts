@@ -21,7 +21,7 @@ afterAll(async () => {
   await gateway.close();
 });
 
-test("what is submitted is final once, in blocks that prove themselves", async () => {
+test("each submitted transaction is finalized exactly once, and the client verifies its receipt and its block", async () => {
   const { networkId } = await client.getTable();
   const texts = Array.from({ length: 30 }, (_, i) => `pay ada ${i}`);
   const results = await client.submitBatch(texts.map((payload, i) => ({ payload, namespace: i % 2 === 0 ? 7 : 1 })));
@@ -55,7 +55,7 @@ test("what is submitted is final once, in blocks that prove themselves", async (
   expect((await client.checkGrowth()).older?.networkId).toBe(networkId);
 });
 
-test("a server's refusal keeps its code", async () => {
+test("when the gateway refuses a request, the client's error has the gateway's code and retryable flag", async () => {
   await expect(client.getBlock({ height: 9_999 })).rejects.toMatchObject({ code: "not-final", retryable: true });
   await expect(client.getReceipt({ id: "ab".repeat(32) })).rejects.toMatchObject({ retryable: true });
 });

@@ -24,7 +24,7 @@ const laterFetch: typeof fetch = async (...request) => {
 };
 afterEach(() => void vi.unstubAllGlobals());
 
-test("the server refuses a join without the genesis header only at a table of version 3", async () => {
+test("an older client that joins without the genesis HTTP header is refused only if the table has version 3", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const joinOf = async (code: string) => {
@@ -35,7 +35,7 @@ test("the server refuses a join without the genesis header only at a table of ve
   expect(await joinOf(await site.room({ api: false, version: 3 }))).toMatchObject({ code: "wrong-version" });
 });
 
-test("the SDK and a validator name the parameter that they do not know", async () => {
+test("at a table of a later release, the SDK and a headless node fail with an error that names the unknown parameter", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const gateway = await site.gateway();

@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 
 const away = new RoundtableError("unreachable", "got no response from http://x", true);
 
-test("an outage is reported once, also while a retry is far off, and so is its end; a short one is not", () => {
+test("a command reports the start and the end of a server outage once each, and does not report a short outage", () => {
   const told: string[] = [];
   const patience = createPatience((line) => told.push(line));
   patience.wait(away);
@@ -25,7 +25,7 @@ test("an outage is reported once, also while a retry is far off, and so is its e
   expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
-test("backpressure is explained once, is no outage, and ends one", () => {
+test("lasting pool-full responses are reported once as backpressure, and such a response ends a reported outage", () => {
   const told: string[] = [];
   const patience = createPatience((line) => told.push(line));
   const full = new RoundtableError("pool-full", "got an envelope while 256 are pending", true);
@@ -46,7 +46,7 @@ test("backpressure is explained once, is no outage, and ends one", () => {
   expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
-test("a slow response is named although no request has failed", async () => {
+test("if a response is slow, a command says what it is waiting for, even though no request has failed", async () => {
   const told: string[] = [];
   const patience = createPatience((line) => told.push(line));
   expect(await patience.during("a quick response", Promise.resolve(1))).toBe(1);

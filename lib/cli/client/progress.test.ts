@@ -15,7 +15,7 @@ function drawn(out: boolean, err: boolean): string {
   return text;
 }
 
-test("a bar is for a terminal alone, where the output goes elsewhere", () => {
+test("the progress bar is drawn only if stderr is a terminal and stdout is not", () => {
   const clear = "\r\u001b[K";
   expect(drawn(false, true)).toBe(`${clear}[###############...............] 5 accepted${clear}9 accepted${clear}`);
   expect([drawn(true, true), drawn(false, false), drawn(true, false)]).toEqual(["", "", ""]);

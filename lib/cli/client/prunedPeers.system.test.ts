@@ -5,7 +5,7 @@ import { startSite } from "@/lib/gateway/testing/testSite";
 import { createClient } from "@/lib/sdk/client";
 import { openHeadless } from "@/lib/validator/headless/headless";
 
-test("the archive starts at the observer's anchor, and proves everything from there on", async () => {
+test("if the only validator has pruned old blocks, a new gateway starts at a later block and serves proofs from there on", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const roomCode = await site.room({ params: { dedupWindow: 1_024, maxBlockTxs: 200 } });

@@ -35,7 +35,7 @@ async function whole(read: (range: { from: number; count: number }) => Promise<r
   return blocks;
 }
 
-test("lines are opened in their order, a void envelope is marked, and the answers are not printed", async () => {
+test("follow prints sealed transactions decrypted and in order, marks an undecryptable one as void, and hides key shares", async () => {
   const garbled = await client.submit(Uint8Array.of(...ENVELOPE_TAG, 1));
   const results = await submitAllSealed(client, ["a", "x".repeat(300_000), "b"]);
   expect(results).toMatchObject([{ duplicate: false }, { code: "oversize" }, { duplicate: false }]);
@@ -61,7 +61,7 @@ test("lines are opened in their order, a void envelope is marked, and the answer
   ]);
 });
 
-test("lines in one block need the receipts of only the first line", async () => {
+test("for several sealed lines in one block, submit calls waitForOpening only once", async () => {
   const lines = Array.from({ length: 8 }, (_, at) => ({ payload: `line ${at}`, namespace: 5 }));
   const waitForOpening = vi.fn(client.waitForOpening);
   const openedPlaceOf = createOpenedPlaces({ ...client, waitForOpening }, 5);
@@ -78,7 +78,7 @@ test("lines in one block need the receipts of only the first line", async () => 
 });
 
 test.each([[[...ANSWER_TAG, 1]], [[1]]])(
-  "the SDK and the gateway refuse %j in the answers' namespace",
+  "the SDK and the gateway refuse the payload %j in the namespace that is reserved for key shares",
   async (bytes) => {
     const refusal = { code: "malformed", detail: expect.stringContaining("reserved"), retryable: false };
     const payload = Uint8Array.from(bytes);
@@ -89,7 +89,7 @@ test.each([[[...ANSWER_TAG, 1]], [[1]]])(
   },
 );
 
-test("the gateway refuses envelopes beyond a namespace's quota, and the SDK sends them again in order", async () => {
+test("the gateway refuses sealed transactions beyond a namespace's quota, and the SDK resends them in order", async () => {
   const flood = (mark: number) =>
     Array.from({ length: 600 }, (_, i) => Uint8Array.of(...ENVELOPE_TAG, mark, i >> 8, i));
   const transactions = flood(0).map((payload) => ({ payload: toHex(payload), namespace: 8 }));
@@ -105,7 +105,7 @@ test("the gateway refuses envelopes beyond a namespace's quota, and the SDK send
   expect(blocks.flatMap(({ voided = [] }) => voided.map(({ id }) => id))).toEqual(ids);
 });
 
-test("the gateway refuses envelopes beyond a client's quota, in whichever namespaces they are", async () => {
+test("the gateway refuses sealed transactions beyond a client's quota, counted across all namespaces", async () => {
   const payload = toHex(Uint8Array.of(...ENVELOPE_TAG, 0));
   const transactions = Array.from({ length: 600 }, (_, i) => ({ payload, namespace: 100 + i }));
   const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });

@@ -12,7 +12,7 @@ async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
   return all;
 }
 
-test("an empty line is refused by its number, and those at the end are none", async () => {
+test("an empty line is refused with its line number, but empty lines at the end of the input are ignored", async () => {
   const submitBatch = async (list: readonly unknown[]) => list.map(() => ({ id: "ab", duplicate: false }));
   const responses = await collected(submitAll(linesOf("one", "", "three", "", ""), 0, { submitBatch }));
   expect(responses.flat().map(({ line, result }) => [line, "id" in result ? "accepted" : result.detail])).toEqual([
@@ -22,7 +22,7 @@ test("an empty line is refused by its number, and those at the end are none", as
   ]);
 });
 
-test("when the gateway has no room for a line in time, no later line is sent", async () => {
+test("if a line is finally refused with pool-full, submit fails and sends no further batch", async () => {
   const sizes: number[] = [];
   const full = { code: "pool-full", detail: "got much", retryable: true } as const;
   const submitBatch = async (list: readonly unknown[]) => {

@@ -78,7 +78,7 @@ function run(command: string, args: readonly string[], input = "") {
   });
 }
 
-test("blocks, namespaces and streams are proven on both sides of 2^32", async () => {
+test("the client verifies blocks, namespaces and streams before and after the log reaches 2^32 transactions", async () => {
   expect([before.header.logSize, crossing.header.logSize]).toEqual([2 ** 32 - 6, 2 ** 32 + 4]);
   expect(await client.getBlocks({ from: FIRST })).toEqual(blocks);
   expect((await client.getBlock({ height: FIRST + 1 })).header).toEqual({ ...crossing.header, version: 3 });
@@ -87,7 +87,7 @@ test("blocks, namespaces and streams are proven on both sides of 2^32", async ()
   expect(await streams).toEqual([blocks, own]);
 });
 
-test("a stored checkpoint below 2^32 leads to a head above it, and from there back to the archive's first block", async () => {
+test("a client with a checkpoint below 2^32 transactions verifies a head above 2^32, and then the oldest archived block", async () => {
   const restarted = connect();
   expect((await restarted.getHead()).header).toEqual(last.header);
   expect(saved).toMatchObject({ logSize: 2 ** 32 + 305 });
@@ -97,7 +97,7 @@ test("a stored checkpoint below 2^32 leads to a head above it, and from there ba
   expect((await response.json()).proof.map(fromHex)).toEqual(reference);
 });
 
-test("every entry of the crossing block has a receipt with its exact position", async () => {
+test("in the block where the log passes 2^32 transactions, every receipt has the exact log index", async () => {
   for (const [position, id] of crossing.txIds.entries()) {
     const receipt = await client.waitForReceipt({ id });
     expect(receipt).toMatchObject({ height: FIRST + 1, index: 2 ** 32 - 6 + position, position });
@@ -108,7 +108,7 @@ test("every entry of the crossing block has a receipt with its exact position", 
   await expect(verifyReceipt(truncated, { networkId })).rejects.toMatchObject({ code: "not-proven" });
 });
 
-test("the page's checks, the older proof format and `roundtable verify` take a position above 2^32", async () => {
+test("the web UI's checks, the older proof format and `roundtable verify` accept a log index above 2^32", async () => {
   const { text } = await client.getReceipt({ id: present(last.txIds[299], "an ID") });
   const receipt = receiptFromText(text);
   if (!receipt.ok) throw new Error(receipt.error);
@@ -125,7 +125,7 @@ test("the page's checks, the older proof format and `roundtable verify` take a p
   expect(verified).toMatchObject({ code: 0, out: expect.stringContaining("entry 4294967600 of 4294967601") });
 });
 
-test("reads, watchers and `roundtable follow` fail with the first height below it, and start from it", async () => {
+test("reads, watchers and `follow` below the oldest archived block fail and name its height, from which `follow` works", async () => {
   const pruned = { code: "pruned", first: FIRST, retryable: false };
   expect((await client.getTable()).first).toBe(FIRST);
   await expect(client.getBlocks({})).rejects.toMatchObject(pruned);

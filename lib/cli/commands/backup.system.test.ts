@@ -21,7 +21,7 @@ async function finalize({ api }: Headless, count: number): Promise<void> {
   await expect.poll(() => api.view().final, WAIT).toBe(before + count);
 }
 
-test("a backup that is more than a window old restores the blocks that the validator has pruned", async () => {
+test("a gateway restored from a backup older than the deduplication window catches up, and serves pruned transactions", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const roomCode = await site.room({ params: { dedupWindow: WINDOW, maxBlockTxs: 200 } });
@@ -58,7 +58,7 @@ test("a backup that is more than a window old restores the blocks that the valid
   await expect.poll(() => ada.api.view().final, WAIT).toBe(5 * WINDOW + 2);
 });
 
-test("a clean stop leaves whole files, and a backup takes neither a validator's folder nor a damaged file", async () => {
+test("a clean stop leaves no unmerged write-ahead log, and backup refuses a validator's folder or a damaged database", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const [data, copy] = [join(site.home, "gateway"), join(site.home, "copy")];

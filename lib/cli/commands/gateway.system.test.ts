@@ -27,7 +27,7 @@ test.each<readonly [string, readonly string[], number, number, string]>([
   ["a file in place of its folder", ["--data", file], 0, 1, `${file} cannot be used: a part of the path is a file`],
   ["no table", ["--data", join(folder, "b")], 0, 64, "before. Specify one with --room"],
 ])(
-  "%s is told in words",
+  "a gateway that is started with %s exits and explains the cause",
   async (_what, args, port, code, words) => {
     expect(await gateway(args, port)).toEqual([code, expect.stringContaining(words)]);
   },
@@ -35,7 +35,7 @@ test.each<readonly [string, readonly string[], number, number, string]>([
 );
 
 test.skipIf(!existsSync("/proc/self"))(
-  "a folder that cannot be made ends it, too",
+  "a gateway that cannot create its data folder exits with 1 and explains the cause",
   async () => {
     expect(await gateway(["--data", "/proc/nope/gateway"], 0)).toEqual([1, expect.stringContaining("no such file")]);
   },

@@ -35,7 +35,7 @@ test("a key that release 1.1.0 made with a Windows-1251 passphrase opens with a 
   });
 });
 
-test("a plain key that is created while a passphrase is set gets a warning, whose advice encrypts the key", () => {
+test("creating an unencrypted key while a passphrase is set prints a warning, and the suggested command encrypts the key", () => {
   const env = { ROUNDTABLE_PASSPHRASE: "green tea" };
   const created = keys("new plain.key", env);
   expect(created).toMatchObject(saying(0, "encrypt plain.key"));

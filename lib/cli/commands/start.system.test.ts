@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { withVariable } from "@/lib/cli/shellHints";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 
-test("a port that is taken ends the start at once, with a way out", async () => {
+test("if its port is in use, the server exits with 1 and suggests another port", async () => {
   const holder = createServer().listen(0, "127.0.0.1");
   await once(holder, "listening");
   const { port } = holder.address() as AddressInfo;
@@ -18,19 +18,19 @@ test("a port that is taken ends the start at once, with a way out", async () => 
   holder.close();
 });
 
-test("a port that is none is refused by name", async () => {
+test("if PORT is out of range, the server exits with 1 and quotes the value", async () => {
   const { code, complaint } = await start({ PORT: "70000" });
   expect(code).toBe(1);
   expect(complaint).toContain('"70000"');
 });
 
-test("ICE_SERVERS that no browser would take are refused by name", async () => {
+test("if ICE_SERVERS has a TURN server without credentials, the server exits with 1 and names that entry", async () => {
   const { code, complaint } = await start({ ICE_SERVERS: '[{"urls":"turn:turn.example"}]' });
   expect(code).toBe(1);
   expect(complaint).toBe('ICE_SERVERS: got "turn:turn.example" without a username and a credential, want both\n');
 });
 
-test("a database that is none is refused by name", async () => {
+test("if DATABASE_URL does not lead to a database, the server exits with 1 and names the variable", async () => {
   const other = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
   await once(other, "listening");
   const { port } = other.address() as AddressInfo;

@@ -36,60 +36,75 @@ const refusal = file("refusal.json", '{"code":"not-final","detail":"got ab, want
 
 test.each<readonly [string, readonly string[], number, string]>([
   [
-    "a proof that holds, of the network that is wanted",
+    "verify accepts a valid proof of the network that --network names",
     [good, "--network", `0x${table.networkId.toUpperCase()}`],
     0,
     `is final in network ${table.networkId}`,
   ],
   [
-    "the same, with a link that names the proof's own block",
+    "verify accepts a valid proof if the checkpoint in --network is the proof's own block",
     [good, "--network", `http://127.0.0.1:1/r/7QK4MZ2X?watch#${table.networkId}.1.${block.blockId}`],
     0,
     `is final in network ${table.networkId}`,
   ],
   [
-    "the same, of another network than is wanted",
+    "verify rejects a valid proof of a network other than --network",
     [good, "--network", "ab".repeat(32)],
     1,
     `belongs to network ${table.networkId}`,
   ],
   [
-    "P34: the same, with a link that names another block of that height",
+    "P34: verify rejects a proof if the checkpoint in --network is another block of the same height",
     [good, "--network", `${table.networkId}.1.${"ab".repeat(32)}`],
     1,
     "a chain that does not contain block 1",
   ],
   [
-    "P34: the same, with a later block and no gateway that connects the two",
+    "P34: verify asks for --server if the checkpoint in --network is later than the proof's block",
     [good, "--network", `${table.networkId}.12.${"ab".repeat(32)}`],
     1,
     "Specify a gateway of the table with --server",
   ],
   [
-    "a saved state without a receipt",
+    "verify rejects a saved transaction status, and names the receipt's endpoint",
     [file("state.json", '{"id":"ab","type":"pooled"}')],
     1,
     "transactions/ab/receipt",
   ],
-  ["a proof that holds, of any network", [good], 0, "Warning: an attacker can create a network"],
-  ["a proof with a changed signature", [bad], 1, "Verification failed"],
-  ["a file of something else", [other], 1, "Not a proof: got JSON without a format field"],
-  ["the proof of a transaction that was not final", [early], 1, "was not final when this file was saved"],
   [
-    "a refusal of the server",
+    "without --network, verify accepts a valid proof with a warning",
+    [good],
+    0,
+    "Warning: an attacker can create a network",
+  ],
+  ["verify rejects a proof with a changed signature", [bad], 1, "Verification failed"],
+  ["verify rejects a JSON file that is not a proof", [other], 1, "Not a proof: got JSON without a format field"],
+  [
+    "verify rejects a file that was saved before the transaction was final",
+    [early],
+    1,
+    "was not final when this file was saved",
+  ],
+  [
+    "verify rejects a saved error response of the server, and quotes the error",
     [refusal],
     1,
     "error response from the server (not-final: got ab, want a transaction that is final",
   ],
-  ["a file that is not there", [join(folder, "none.json")], 64, "no such file"],
-  ["a folder", [folder], 64, "the path is a folder, not a file"],
-  ["half an id", [good, "--network", "abcd"], 64, "got --network abcd, want 64 hexadecimal digits"],
+  ["verify exits with 64 if the file does not exist", [join(folder, "none.json")], 64, "no such file"],
+  ["verify exits with 64 if the path is a folder", [folder], 64, "the path is a folder, not a file"],
+  [
+    "verify exits with 64 if the network ID is too short",
+    [good, "--network", "abcd"],
+    64,
+    "got --network abcd, want 64 hexadecimal digits",
+  ],
 ])("%s", async (_what, args, code, words) => {
   const response = await verify(args);
   expect(response).toEqual({ code, said: expect.stringContaining(words) });
 });
 
-test("a receipt holds from the standard input, and in the UTF-16 of a Windows shell", async () => {
+test("verify accepts a receipt from a file or from stdin, also in the UTF-16 of a Windows shell", async () => {
   const chain = await growingChain();
   await chain.add([txOf("a"), txOf("pay ada 5")]);
   const text = receiptToText(receiptOf(chain, 1, 1));
@@ -99,7 +114,7 @@ test("a receipt holds from the standard input, and in the UTF-16 of a Windows sh
   expect(await verify([file("receipt.json", text)])).toEqual({ code: 0, said });
 });
 
-test("P34: a gateway connects a receipt with the link's block, but cannot connect one of former validators", async () => {
+test("P34: verify checks a receipt against the URL's checkpoint through a gateway, and rejects forgeries by former validators", async () => {
   const { chain, forged, identity } = await forgedPast();
   const [honest, lying] = await Promise.all([chain, forged].map((each) => serveGateway(createTestGateway(each))));
   onTestFinished(() => void [honest?.stop(), lying?.stop()]);
@@ -114,7 +129,7 @@ test("P34: a gateway connects a receipt with the link's block, but cannot connec
   expect((await Promise.all(ended)).map(({ code }) => code)).toEqual([0, 1, 1]);
 });
 
-test("a pipe that takes its time is read to its end", async () => {
+test("verify reads stdin to its end, even if the second half of the proof arrives late", async () => {
   const half = proof.length / 2;
   const said = expect.stringContaining("is final in network");
   expect(await verify(["-"], proof.slice(0, half), proof.slice(half))).toEqual({ code: 0, said });

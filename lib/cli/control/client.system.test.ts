@@ -13,11 +13,23 @@ const stateOf = (isInEffect: boolean, isHeld: boolean) => ({
 const AT_RISK = { ...stateOf(true, true), motion: { id: "a", isInEffect: true, canBeUndone: true } };
 
 test.each([
-  ["ends when the mistake has expired", [AT_RISK, AT_RISK, stateOf(true, true), stateOf(true, true)], 0],
-  ["returns at once if it corrects nothing", [stateOf(true, false)], 0],
-  ["follows a correction", [AT_RISK, AT_RISK, AT_RISK, stateOf(true, false), stateOf(true, false)], 0],
-  ["fails if the mistake stays", [stateOf(true, true), stateOf(false, false), stateOf(false, false)], 1],
-])("P41: --wait for the present values %s", async (_, states, exitCode) => {
+  [
+    "exits with 0 once a pending amendment to other values has expired",
+    [AT_RISK, AT_RISK, stateOf(true, true), stateOf(true, true)],
+    0,
+  ],
+  ["exits with 0 at once if there is no pending amendment to undo", [stateOf(true, false)], 0],
+  [
+    "waits until a mistaken amendment has been undone, and exits with 0",
+    [AT_RISK, AT_RISK, AT_RISK, stateOf(true, false), stateOf(true, false)],
+    0,
+  ],
+  [
+    "exits with 1 if a mistaken amendment takes effect and is not undone",
+    [stateOf(true, true), stateOf(false, false), stateOf(false, false)],
+    1,
+  ],
+])("P41: `amend --wait` with the table's current values %s", async (_, states, exitCode) => {
   const folder = mkdtempSync(join(tmpdir(), "control-"));
   const unread = [...states];
   const close = await serveControl(folder, async () => unread.shift());

@@ -22,59 +22,69 @@ beforeEach(() => {
 });
 afterAll(() => server.stop());
 
-test("operators amend a table, remove a dead member, and admit a newcomer that may not read yet", LONG, async () => {
-  await found(["ada", "ben", "cleo", "dan", "eve"]);
-  await at("eve").end("SIGKILL");
-  const amend = "amend --param maxBlockTxs=77 --param readers=listed";
-  expect(await must(`${amend} --dry-run --data ada`)).toMatch(/maxBlockTxs: 10000 -> 77\n.*any -> listed\n.*Warning/s);
-  expect(await run("amend --param roundMs=1 --data ada")).toMatchObject({
-    code: 1,
-    said: expect.stringMatching(/from 250 to/),
-  });
-  expect(await must("amend --data ben")).toMatch(/ maxBlockTxs=10000\n.*No amendment/s);
-  expect(await must("amend --param maxBlockTxs=1 --ignore-older --data ada")).toMatch(
-    /all but stop.*roll back to release 1\.1\.0/s,
-  );
-  expect(await must("amend --param maxBlockTxs=10000 --data ada")).toMatch(
-    /already has.*replaces your earlier request/s,
-  );
-  expect(await list("ada")).toMatchObject({ requests: [] });
-  await must(`${amend} --data ada`);
-  await at("ada").end("SIGKILL");
-  await must(`${amend} --data ben`);
-  await ready(await start("ada"));
-  const listed = await must("seats list --data ben");
-  expect(listed).toMatch(/ada {2}\(release \d.*Approved by ada, ben: 2 of the 4 needed/s);
-  await must(`seats withdraw ${/^ {2}(\w+) .*expires/m.exec(listed)?.[1]} --data ben`);
-  for (const name of ["cleo", "dan"]) await must(`${amend} --data ${name}`);
-  expect(await list("cleo")).toMatchObject({ params: { maxBlockTxs: "10000" }, motions: [{ approvedBy: [0, 2, 3] }] });
-  expect(await must(`${amend} --wait --data ben`)).toContain("It has taken effect");
-  await at("ada").until("the log line", () => at("ada").of("amended").length);
-  expect(at("ada").of("amended")[0]?.changes[0]).toEqual({ name: "maxBlockTxs", before: "10000", after: "77" });
-  expect(await must(`${amend} --data ada`)).toContain("already has these values");
+test(
+  "operators amend a table, remove a dead validator, and give a seat to a node that had no read access",
+  LONG,
+  async () => {
+    await found(["ada", "ben", "cleo", "dan", "eve"]);
+    await at("eve").end("SIGKILL");
+    const amend = "amend --param maxBlockTxs=77 --param readers=listed";
+    expect(await must(`${amend} --dry-run --data ada`)).toMatch(
+      /maxBlockTxs: 10000 -> 77\n.*any -> listed\n.*Warning/s,
+    );
+    expect(await run("amend --param roundMs=1 --data ada")).toMatchObject({
+      code: 1,
+      said: expect.stringMatching(/from 250 to/),
+    });
+    expect(await must("amend --data ben")).toMatch(/ maxBlockTxs=10000\n.*No amendment/s);
+    expect(await must("amend --param maxBlockTxs=1 --ignore-older --data ada")).toMatch(
+      /all but stop.*roll back to release 1\.1\.0/s,
+    );
+    expect(await must("amend --param maxBlockTxs=10000 --data ada")).toMatch(
+      /already has.*replaces your earlier request/s,
+    );
+    expect(await list("ada")).toMatchObject({ requests: [] });
+    await must(`${amend} --data ada`);
+    await at("ada").end("SIGKILL");
+    await must(`${amend} --data ben`);
+    await ready(await start("ada"));
+    const listed = await must("seats list --data ben");
+    expect(listed).toMatch(/ada {2}\(release \d.*Approved by ada, ben: 2 of the 4 needed/s);
+    await must(`seats withdraw ${/^ {2}(\w+) .*expires/m.exec(listed)?.[1]} --data ben`);
+    for (const name of ["cleo", "dan"]) await must(`${amend} --data ${name}`);
+    expect(await list("cleo")).toMatchObject({
+      params: { maxBlockTxs: "10000" },
+      motions: [{ approvedBy: [0, 2, 3] }],
+    });
+    expect(await must(`${amend} --wait --data ben`)).toContain("It has taken effect");
+    await at("ada").until("the log line", () => at("ada").of("amended").length);
+    expect(at("ada").of("amended")[0]?.changes[0]).toEqual({ name: "maxBlockTxs", before: "10000", after: "77" });
+    expect(await must(`${amend} --data ada`)).toContain("already has these values");
 
-  const waiting = must(`seats remove ${identities.get("eve")} --wait --data ada`);
-  for (const name of ["ben", "cleo", "dan"])
-    expect(await must(`seats remove ${identities.get("eve")} --data ${name}`)).toContain("f stays 1");
-  expect(await waiting).toContain("It has taken effect");
-  expect(await must(`seats remove ${identities.get("eve")} --data ada`)).toContain("eve has no seat any more");
-  // A removal renumbers the seats, so a late operator's number would name another validator.
-  expect(await run("seats remove 3 --data ada")).toMatchObject({ code: 64 });
-  expect(await must(`seats remove ${identities.get("dan")} --dry-run --data ada`)).toContain("f falls from 1 to 0");
+    const waiting = must(`seats remove ${identities.get("eve")} --wait --data ada`);
+    for (const name of ["ben", "cleo", "dan"])
+      expect(await must(`seats remove ${identities.get("eve")} --data ${name}`)).toContain("f stays 1");
+    expect(await waiting).toContain("It has taken effect");
+    expect(await must(`seats remove ${identities.get("eve")} --data ada`)).toContain("eve has no seat any more");
+    // A removal renumbers the seats, so a late operator's number would name another validator.
+    expect(await run("seats remove 3 --data ada")).toMatchObject({ code: 64 });
+    expect(await must(`seats remove ${identities.get("dan")} --dry-run --data ada`)).toContain("f falls from 1 to 0");
 
-  await createKey("fay");
-  const fay = await start("fay", "--stand-in");
-  await fay.until("its refusal", () => fay.of("warning").some(({ code }) => code === "not-reader"));
-  expect(fay.of("block")).toEqual([]);
-  for (const name of ["ada", "ben", "cleo"]) await must(`seats vouch ${identities.get("fay")} --seat 3 --data ${name}`);
-  await fay.until("its seat", () => fay.of("validators").at(-1)?.seat === 3);
-});
+    await createKey("fay");
+    const fay = await start("fay", "--stand-in");
+    await fay.until("its refusal", () => fay.of("warning").some(({ code }) => code === "not-reader"));
+    expect(fay.of("block")).toEqual([]);
+    for (const name of ["ada", "ben", "cleo"])
+      await must(`seats vouch ${identities.get("fay")} --seat 3 --data ${name}`);
+    await fay.until("its seat", () => fay.of("validators").at(-1)?.seat === 3);
+  },
+);
 
 test.each([
   { names: ["gus", "hal", "ida", "jo"], lost: ["ida"], absent: ["jo"], isSafe: true },
   { names: ["kim", "lev", "max"], lost: ["kim", "lev"], absent: [], isSafe: true },
   { names: ["ned"], lost: ["ned"], absent: [], isSafe: false },
-])("$names are revived after $lost lost their stores, without $absent", LONG, async (table) => {
+])("`revive` restarts the table of validators $names (lost disks: $lost, left out: $absent)", LONG, async (table) => {
   const { names, lost, absent, isSafe } = table;
   await found(names);
   const [first = "", ...others] = names.filter((name) => !absent.some((it) => it === name));

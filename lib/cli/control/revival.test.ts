@@ -21,23 +21,30 @@ function settling(vitals: Vitals, changes: Partial<Execution>): Vitals {
 
 test.each<[string, Vitals, string]>([
   ["from block 0", { ...ALL_LOST, view: { ...ALL_LOST.view, tip: { ...view.tip, height: 0 } } }, "no-chain"],
-  ["below the portal's newest output", settling(ALL_LOST, {}), "portal-conflict"],
-  ["before the portal is read", settling(ALL_LOST, { newestOutput: undefined }), "portal-unread"],
-  ["with an outdated reading", settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Fault: "down" }), "portal-unread"],
-])("a revival %s needs --accept-loss, and then warns", (_, vitals, code) => {
+  ["from a state older than the newest state on Layer 1", settling(ALL_LOST, {}), "portal-conflict"],
+  ["before the Layer 1 contract has been read", settling(ALL_LOST, { newestOutput: undefined }), "portal-unread"],
+  [
+    "while the Layer 1 endpoint is down",
+    settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Fault: "down" }),
+    "portal-unread",
+  ],
+])("a revival %s needs --accept-loss, and then prints warnings", (_, vitals, code) => {
   expect(() => planRevival(vitals, [])).toThrow(expect.objectContaining({ code }));
   expect(planRevival(vitals, [], true).effect.match(/^Warning/gm)).toHaveLength(2);
 });
 
 test.each<[string, Vitals]>([
   ["of a table without a Layer 1", ALL_LOST],
-  ["of a chain that has the portal's outputs", settling(ALL_LOST, { newestOutput: NO_OUTPUT })],
-  ["with enough survivors and no endpoint", settling(STUCK, { newestOutput: undefined, l1Fault: "down" })],
-])("a revival %s needs no flag", (_, vitals) => {
+  ["of a chain that lacks no state posted to Layer 1", settling(ALL_LOST, { newestOutput: NO_OUTPUT })],
+  [
+    "with enough surviving disks but no Layer 1 endpoint",
+    settling(STUCK, { newestOutput: undefined, l1Fault: "down" }),
+  ],
+])("a revival %s does not need --accept-loss", (_, vitals) => {
   expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });
 });
 
-test("a validator that only claims to vote can be left out, once no block has come for some seconds", () => {
+test("a revival can exclude a validator that claims to be voting, but only after some seconds without a block", () => {
   const weakened = { lost: [1], apart: [], absent: [], isCertain: false };
   const hidden = { ...STUCK, heightMs: 5_000, view: { ...view, agenda: { ...view.agenda, stuck: null, weakened } } };
   const { request, effect } = planRevival(hidden, ["3"]);

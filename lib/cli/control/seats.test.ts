@@ -21,7 +21,7 @@ const newcomer = (name: string, key: number) => ({
   isVouched: false,
 });
 
-test("a handover that the operator has confirmed is refused if its successor has changed meanwhile", async () => {
+test("a seat handover is refused if the successor's key has changed since the operator confirmed it", async () => {
   const table = { ...tableOf(), params: { ...tableOf().params, awayMs: 0 } };
   let vitals = vitalsAfter([], { table, standIns: [newcomer("Eve", 7)] });
   const successors: unknown[] = [];
@@ -46,7 +46,7 @@ test("a handover that the operator has confirmed is refused if its successor has
   expect(successors).toEqual([hexId(8)]);
 });
 
-test("P41: a request for the present values is made only if the validator accepts it as a correction", async () => {
+test("P41: an amendment to the current values is requested only if the validator accepts it as undoing another amendment", async () => {
   const params = unboundedParams(PRESETS.live);
   const { view } = vitalsAfter([], { table: { ...tableOf(), params } });
   const plan = (dryRun: () => Promise<void>) =>
@@ -61,7 +61,7 @@ test("P41: a request for the present values is made only if the validator accept
   await expect(plan(() => Promise.reject(new NodeError("stopped", "gone")))).rejects.toThrow("gone");
 });
 
-test("the list has the table's link, with the checkpoint of the last change", async () => {
+test("`seats list` returns the table's URL, with the checkpoint of the last validator set change", async () => {
   const checkpoint = { height: 93, blockId: hexId(2) as BlockId };
   const vitals = vitalsAfter([], { table: tableOf(), checkpoint });
   const state = { ...vitals, roomCode: "7QK4MZ2X", networkId: hexId(1), checkpoint: null };
@@ -79,16 +79,19 @@ test.each([
   [4, 1, "no other validator can be replaced, and no seat can be added; not connected: V0 (seat 0)."],
   [6, 1, "no other validator can be replaced; not connected: V0 (seat 0)."],
   [7, 1, null],
-])("with %i seats and %i missing, the command says which changes must wait", (count, lost, words) => {
-  const seats = Array.from({ length: count }, (_, seat) => newcomer(`V${seat}`, seat)).map((it, seat) => ({
-    ...it,
-    seat,
-  }));
-  const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
-  expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
-});
+])(
+  "with %i validators of which %i are offline, `seats` reports which validator set changes are blocked, if any",
+  (count, lost, words) => {
+    const seats = Array.from({ length: count }, (_, seat) => newcomer(`V${seat}`, seat)).map((it, seat) => ({
+      ...it,
+      seat,
+    }));
+    const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
+    expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
+  },
+);
 
-test("the list repeats why the validator waits, and names the bridge once, also for a former validator", () => {
+test("`seats list` prints what the validator is waiting for, and mentions a delay by the bridge exactly once", () => {
   const bridge = { heldUp: "the committee is late" };
   const waits = ["Blocks from height 7 on are kept.", "Changes of the seats wait: the committee is late."];
   expect(heldUpLines({ seats: [], bridge, waits })).toEqual(waits);

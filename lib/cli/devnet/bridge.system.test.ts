@@ -56,7 +56,7 @@ async function useElevenActions({ devnet, user }: Started): Promise<void> {
 }
 
 describe("the bridge of a devnet", () => {
-  test("works on the practice L1, also for a withdrawal that is proved after 200 blocks, 20 minutes and a restart", () =>
+  test("works on the built-in L1, also for a withdrawal that is proved after 200 blocks, 20 minutes and a restart", () =>
     withWorkspace("bridge", async ({ folder }) => {
       const data = ["--data", join(folder, "devnet")];
       const first = await start(["--evm", "--l1", ...data]);
@@ -106,7 +106,7 @@ describe("the bridge of a devnet", () => {
     });
   });
 
-  test("works on anvil, whose chain ID the devnet leaves to it", { tags: "long" }, async () => {
+  test("works with anvil as its L1, and the devnet picks a chain ID other than anvil's", { tags: "long" }, async () => {
     await installAnvil();
     await withAnvil(31_337, 0, async (_, url) => {
       // The announcement leaves out the password.

@@ -37,7 +37,7 @@ describe("a devnet's folder", () => {
     await folder.close();
   });
 
-  test("forgets the ports of its last run, at which a copy of the folder may listen", async () => {
+  test("deletes the peer addresses of the last run when opened, because a copy of the devnet may use those ports", async () => {
     const path = folderWith(KEPT);
     const nodes = [validatorFolder(path, 3), join(path, "gateway", table.code)];
     for (const node of nodes) {
@@ -55,10 +55,15 @@ describe("a devnet's folder", () => {
   });
 
   test.each([
-    ["stays at version 1 without an Ethereum chain", KEPT, [], KEPT],
-    ["stays at version 1 with another program's L1", WITH_L1, L1_URL, WITH_L1],
-    ["gets version 2 if its log can set balances", VERSION_2.replace('"version": 2', '"version": 1'), [], VERSION_2],
-    ["resumes at version 2", VERSION_2, [], VERSION_2],
+    ["keeps format version 1 if the table has no Ethereum chain", KEPT, [], KEPT],
+    ["keeps format version 1 if the table uses an external L1", WITH_L1, L1_URL, WITH_L1],
+    [
+      "is upgraded to format version 2 if the chain allows setting balances",
+      VERSION_2.replace('"version": 2', '"version": 1'),
+      [],
+      VERSION_2,
+    ],
+    ["opens unchanged if it has format version 2", VERSION_2, [], VERSION_2],
   ])("%s", async (_what, text, args, want) => {
     const path = folderWith(text);
     await taken(await openDevnetFolder(taken(readWanted(["--data", path, ...args])))).close();
@@ -68,13 +73,13 @@ describe("a devnet's folder", () => {
   test.each<[string, string, number, string[], RegExp]>([
     ["another preset", KEPT, 4, ["--preset=fast"], /--preset fast, but .* made with --preset live/],
     ["no --l1-url", WITH_L1, 4, ["--evm", "--l1"], /settles on chain 31337, so it needs --evm and --l1-url/],
-    ["another deadline", WITH_L1, 4, [...L1_URL, "--l1-deadline=20"], /was made with --l1-deadline 600/],
+    ["another --l1-deadline", WITH_L1, 4, [...L1_URL, "--l1-deadline=20"], /was made with --l1-deadline 600/],
     ["another L1", WITH_L1.replace("false", "true"), 4, L1_URL, /settles on the practice L1/],
     ["a truncated file", KEPT.slice(0, 50), 4, [], /devnet\.json cannot be read: .*not a JSON object/],
-    ["a later version", KEPT.replace('"version": 1', '"version": 3'), 4, [], /got version 3, want 1 or 2/],
+    ["a later format version", KEPT.replace('"version": 1', '"version": 3'), 4, [], /got version 3, want 1 or 2/],
     ["a damaged network ID", KEPT.replace(table.networkId, "12"), 4, [], /networkId/],
     ["a missing validator", KEPT, 3, [], /validators.3 is missing/],
-  ])("refuses %s and changes nothing", async (_what, text, validators, args, message) => {
+  ])("is refused and left unchanged when opened with %s", async (_what, text, validators, args, message) => {
     const folder = folderWith(text, validators);
     const opened = await openDevnetFolder(taken(readWanted(["--data", folder, ...args])));
     expect(opened).toEqual({ ok: false, error: expect.stringMatching(message) });
@@ -103,7 +108,7 @@ test.each([
   expect(exposureWarning(listening, { docker0: [bridge] })).toContain(`${url} The keys of its accounts are public`);
 });
 
-test("the link with its secret names the table for commands, the SDK and the page's join field", () => {
+test("commands, the SDK and the page's join field all accept a devnet's URL that includes the control secret", () => {
   const { link, url, code, networkId } = announcementOf("http://127.0.0.1:3000", table);
   expect(taken(readTable({ room: link, server: "" }))).toMatchObject({ roomCode: code, networkId, origin: url });
   expect(tableOf({ table: link })).toEqual(tableOf({ table: `${url}/r/${code}#${networkId}` }));

@@ -23,15 +23,18 @@ test.each([
   ["/api/devnet", "open", "echo"],
   ["/api/v1/l1", "openL1", "echo"],
   ["/rpc", "close", "ended before it was ready"],
-] as const)("a request to %s waits for %s, and one too many is refused", async (path, step, want) => {
-  const { early, post } = await open();
-  const responses = [post(path), post(path)];
-  expect(await Promise.race(responses)).toContain("still starting");
-  await early[step]();
-  expect(await Promise.all(responses)).toContainEqual(expect.stringContaining(want));
-});
+] as const)(
+  "while a devnet starts, a request to %s is held until %s() is called, and a request over the limit is refused",
+  async (path, step, want) => {
+    const { early, post } = await open();
+    const responses = [post(path), post(path)];
+    expect(await Promise.race(responses)).toContain("still starting");
+    await early[step]();
+    expect(await Promise.all(responses)).toContainEqual(expect.stringContaining(want));
+  },
+);
 
-test("only the devnet's own requests pass during a start that takes too long", async () => {
+test("if a devnet starts too slowly, its internal requests are served, and other requests get a still-starting error", async () => {
   const { host, post } = await open(20);
   expect([await post("/api/rooms"), await post(`/rpc${SPARED_QUERY}`)]).toEqual(["echo", "echo"]);
   expect(await post("/")).toContain("still starting");

@@ -114,7 +114,7 @@ describe("a devnet with --evm", () => {
     }
   });
 
-  test("viem deploys, writes, reads, and gets events and a revert reason", async () => {
+  test("lets viem deploy, write, read, and get events and a revert reason", async () => {
     const client = clientOf(2);
     const deployed = await client.waitForTransactionReceipt({ hash: await client.deployContract({ abi, bytecode }) });
     const counter = { abi, address: present(deployed.contractAddress ?? undefined, "the contract's address") };
@@ -135,7 +135,7 @@ describe("a devnet with --evm", () => {
     );
   });
 
-  test("ethers deploys, writes, reads, and gets events and a revert reason", async () => {
+  test("lets ethers deploy, write, read, and get events and a revert reason", async () => {
     const provider = new JsonRpcProvider(devnet.rpc, undefined, { cacheTimeout: -1 });
     provider.pollingInterval = 100;
     const listener = new WebSocketProvider(socketUrl());
@@ -166,7 +166,7 @@ describe("a devnet with --evm", () => {
     expect(await client.getBalance({ address: to })).toBe(200n);
   });
 
-  test("is a development node at /rpc: it signs, has a receipt at once, travels in time, and has Multicall3", async () => {
+  test("acts like anvil at /rpc: unlocked accounts, immediate receipts, time travel and Multicall3", async () => {
     expect(devnet).toMatchObject({ rpc: `${devnet.url}/rpc`, chainId: foundry.id });
     const node = createTestClient({ mode: "anvil", chain: foundry, transport: http(devnet.rpc, { retryCount: 0 }) })
       .extend(publicActions)
@@ -213,7 +213,7 @@ describe("a devnet with --evm", () => {
     expect(stdout).toBe(guide.match(/^Token: [^`]+/m)?.[0]);
   });
 
-  test("refuses a page of another site, also by WebSocket", async () => {
+  test("responds with 403 to HTTP and WebSocket requests from a foreign origin", async () => {
     const headers = { origin: "https://example.org" };
     expect((await fetch(devnet.rpc, { method: "POST", headers, body: "{}" })).status).toBe(403);
     const [fault] = await once(new WebSocket(socketUrl(), { headers }), "error");

@@ -36,7 +36,7 @@ async function connect(headers = {}) {
   return { socket, ask };
 }
 
-describe("a sequencer that fails", () => {
+describe("a devnet with injected faults", () => {
   shareUntilFailure(() => start("--evm"), stop);
   afterEach(() => call("roundtable_heal"));
 
@@ -48,7 +48,7 @@ describe("a sequencer that fails", () => {
     expect(await isPaid(hash)).toBe(true);
   });
 
-  test("applies a later lag to the transactions that wait", async () => {
+  test("applies a shortened lag to transactions that are already pending", async () => {
     await call("roundtable_lag", HOUR_MS);
     const hash = await pay(USER, SHOP);
     expect(await isPaid(hash)).toBe(false);
@@ -56,20 +56,23 @@ describe("a sequencer that fails", () => {
     await expect.poll(() => isPaid(hash), PATIENCE).toBe(true);
   });
 
-  test.each([{ from: USER }, { to: SHOP }])("censors %o, and no other account", async (parties) => {
-    await call("roundtable_censor", parties);
-    const [censored, successor] = [await pay(USER, SHOP), await pay(USER, OTHER)];
-    const other = await pay(OTHER, USER);
-    await expect.poll(() => isPaid(other), PATIENCE).toBe(true);
-    expect(await isPaid(censored)).toBe(false);
-    await call("roundtable_heal");
-    expect(await isPaid(successor)).toBe(true);
-  });
+  test.each([{ from: USER }, { to: SHOP }])(
+    "censors only the payments that match the filter %o, until healed",
+    async (parties) => {
+      await call("roundtable_censor", parties);
+      const [censored, successor] = [await pay(USER, SHOP), await pay(USER, OTHER)];
+      const other = await pay(OTHER, USER);
+      await expect.poll(() => isPaid(other), PATIENCE).toBe(true);
+      expect(await isPaid(censored)).toBe(false);
+      await call("roundtable_heal");
+      expect(await isPaid(successor)).toBe(true);
+    },
+  );
 
   test.each([
     ["refuse", 0n],
     ["lose-response", 2n],
-  ])("responds to no payment in the outage %s", async (outage, paid) => {
+  ])("drops the connection of every payment request in the outage mode '%s'", async (outage, paid) => {
     const before = await client().getBalance({ address: SHOP });
     const payment = requestOf("eth_sendTransaction", { from: USER, to: SHOP, value: "0x1" });
     await call("roundtable_outage", outage);
@@ -88,7 +91,7 @@ describe("a sequencer that fails", () => {
     expect(await client().getBalance({ address: SHOP })).toBe(before + paid);
   });
 
-  test("lets an app read before the payment whose response it loses", async () => {
+  test("serves reads in the outage mode 'lose-response', and executes payments without responding", async () => {
     const before = await client().getBalance({ address: SHOP });
     await call("roundtable_outage", "lose-response");
     await expect(pay(USER, SHOP)).rejects.toThrow("fetch failed");
@@ -112,25 +115,28 @@ describe("a sequencer that fails", () => {
     expect(await isPaid(censored)).toBe(true);
   });
 
-  test("leaves a request open in the outage hang", async () => {
+  test("leaves a request unanswered in the outage mode 'hang'", async () => {
     await call("roundtable_outage", "hang");
     await expect(fetch(net().api, { signal: AbortSignal.timeout(200) })).rejects.toThrow("timeout");
   });
 
-  test.each([429, 503])("lets a local page read the status %i", async (status) => {
-    const origin = "http://localhost:5173";
-    await call("roundtable_outage", String(status));
-    const responses = [
-      await fetch(net().url, { method: "OPTIONS", headers: { origin } }),
-      await post(net().url, requestOf("eth_chainId"), { origin }),
-    ];
-    expect(responses.map((it) => [it.status, it.headers.get("access-control-allow-origin")])).toEqual([
-      [204, origin],
-      [status, origin],
-    ]);
-    expect((await post(`${net().api}/transactions`, { text: "refused" })).status).toBe(status);
-    await expect(connect()).rejects.toThrow(String(status));
-  });
+  test.each([429, 503])(
+    "responds in an outage with HTTP %i, and with CORS headers for a page on localhost",
+    async (status) => {
+      const origin = "http://localhost:5173";
+      await call("roundtable_outage", String(status));
+      const responses = [
+        await fetch(net().url, { method: "OPTIONS", headers: { origin } }),
+        await post(net().url, requestOf("eth_chainId"), { origin }),
+      ];
+      expect(responses.map((it) => [it.status, it.headers.get("access-control-allow-origin")])).toEqual([
+        [204, origin],
+        [status, origin],
+      ]);
+      expect((await post(`${net().api}/transactions`, { text: "refused" })).status).toBe(status);
+      await expect(connect()).rejects.toThrow(String(status));
+    },
+  );
 
   test("closes sockets and streams in an outage, except the socket that has caused it", async () => {
     const [app, tester, stream] = await Promise.all([connect(), connect(), fetch(`${net().api}/stream/blocks`)]);
@@ -146,7 +152,7 @@ describe("a sequencer that fails", () => {
     await expect(Promise.all([call("roundtable_heal"), call("roundtable_outage", 503)])).resolves.toHaveLength(2);
   });
 
-  test("has no fault methods for a site whose name resolves to the devnet", async () => {
+  test("hides its fault methods from a site whose host name resolves to the devnet (DNS rebinding)", async () => {
     const headers = { host: "rebound.test", origin: "http://rebound.test" };
     const sent = request(net().url, { method: "POST", headers }).end(JSON.stringify(requestOf("roundtable_stall")));
     expect(await json((await once(sent, "response"))[0])).toMatchObject({ error: { code: -32601 } });
@@ -156,7 +162,7 @@ describe("a sequencer that fails", () => {
     expect(await call("roundtable_faults")).toEqual({});
   });
 
-  test("takes no fault from another site's page, or with wrong parameters", async () => {
+  test("refuses a fault request from a foreign origin, or with invalid parameters", async () => {
     expect((await post(net().url, requestOf("roundtable_stall"), { origin: "https://example.org" })).status).toBe(403);
     await expect(call("roundtable_stall", 5)).rejects.toThrow("too many arguments");
     await expect(call("roundtable_lag", -1)).rejects.toThrow("milliseconds");

@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 describe("a devnet", { timeout: 180_000 }, () => {
-  test("restarts with its faults and pending transactions, and makes regular blocks during a lag", async () => {
+  test("keeps transactions pending across a restart with a lag in --faults, and still produces blocks", async () => {
     const args = ["--evm", "--data", folder];
     await start(...args);
     await call("roundtable_lag", HOUR_MS);
@@ -39,7 +39,7 @@ describe("a devnet", { timeout: 180_000 }, () => {
     await expect.poll(async () => [await isPaid(hash), await stateOf(id)], PATIENCE).toEqual([true, "final"]);
   });
 
-  test("starts with a stall and an outage, also without an Ethereum chain", async () => {
+  test("starts stalled and unavailable with --faults, also without an Ethereum chain, and finalizes once healed", async () => {
     await start("--seats=1", "--preset=fast", "--faults", '{"stall":true,"outage":503}');
     expect((await fetch(net().api)).status).toBe(503);
     await expect(call("roundtable_censor", { from: USER })).rejects.toThrow("--evm");

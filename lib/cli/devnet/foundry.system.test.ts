@@ -132,7 +132,7 @@ describe("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
     expect(output).toContain(`Transaction successfully executed.\nGas used: ${Number(sent.gasUsed)}\n`);
   });
 
-  test("cast access-list names the two balances of a transfer", async () => {
+  test("cast access-list lists the storage slots of both balances in a token transfer", async () => {
     const { address: from, privateKey } = DEVELOPMENT_ACCOUNTS[8];
     const { token, call } = await deployToken(8);
     const output = await foundry(`cast access-list ${call} --from ${from}`, privateKey);
@@ -150,7 +150,7 @@ describe("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
   });
 });
 
-test("B5: the portal passes its Foundry tests", { tags: "long", timeout: 4 * TIMEOUT_MS }, async () => {
+test("B5: the bridge's L1 contract passes its Foundry tests", { tags: "long", timeout: 4 * TIMEOUT_MS }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-portal-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cwd = join(folder, "contracts");

@@ -8,7 +8,7 @@ test.each([
   { withGateway: [0, 1], hasQuorum: false },
   { withGateway: [1, 2, 3], hasQuorum: true },
 ])(
-  "a partition that leaves the gateway with $withGateway gives hasQuorum $hasQuorum",
+  "if a partition lets the gateway reach only validators $withGateway of four, the devnet reports hasQuorum=$hasQuorum",
   async ({ withGateway, hasQuorum }) => {
     const faults = SEATS.map((seat) => {
       const observers = !withGateway.includes(seat);

@@ -14,7 +14,7 @@ async function run(command: string, args: readonly string[], input = ""): Promis
 }
 
 describe("a new devnet", { tags: "long" }, () => {
-  test("opens sealed lines after a plain one", async () => {
+  test("decrypts the lines of `submit --sealed`, which `follow` prints in order after an earlier unsealed transaction", async () => {
     const devnet = startEvmDevnet(["--preset", "fast"]);
     onTestFinished(async () => void (await devnet.stop()));
     const { link, networkId } = await devnet.ready;

@@ -43,7 +43,7 @@ const PAYEE = `0x${"ab".repeat(20)}` as const;
 const PAYMENT = { to: PAYEE, value: 1n, gas: 21_000n };
 const run = promisify(execFile);
 
-describe("sealed transactions of viem", { tags: ["long"] }, () => {
+describe("with viem's sealedTransport", { tags: ["long"] }, () => {
   let folder: string;
   let devnet: Required<Announcement>;
   let stop = async (): Promise<unknown> => undefined;
@@ -88,7 +88,7 @@ describe("sealed transactions of viem", { tags: ["long"] }, () => {
   }
   const sealing = (at: number, more?: Partial<SealedOptions>) => clientOf(privateKeyToAccount(keyOf(at)), more);
 
-  test("a swap is in no request, and executes at its envelope's place, before a later unsealed swap", async () => {
+  test("no request reveals a sealed swap, and the swap executes before an unsealed swap that was submitted later", async () => {
     const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(0) };
     const { stdout } = await run(process.execPath, ["examples/dapp/swap.mjs"], { cwd: ROOT, env });
     const address: Hex = `0x${/^Pool: 0x(\w+)/m.exec(stdout)?.[1]}`;
@@ -125,7 +125,7 @@ describe("sealed transactions of viem", { tags: ["long"] }, () => {
     expect(hasSeen(calldata)).toBe(true);
   });
 
-  test("sends concurrent transactions in nonce order, and counts them in the pending nonce", async () => {
+  test("concurrent transactions are sent in nonce order, and count towards the pending nonce", async () => {
     const client = await sealing(3);
     const { address } = client.account;
     const last = client.sendTransactionSync({ ...PAYMENT, nonce: 2 });
@@ -140,7 +140,7 @@ describe("sealed transactions of viem", { tags: ["long"] }, () => {
     expect(await client.getTransactionCount({ address })).toBe(6);
   });
 
-  test("does not seal a transaction that it expects to be skipped, and reports one that is skipped", async () => {
+  test("a transaction with a bad nonce, balance or fee is not sent, and a transaction that the chain skips is reported", async () => {
     const client = await sealing(4);
     await client.sendTransaction(PAYMENT);
     const before = submissions();
@@ -157,7 +157,7 @@ describe("sealed transactions of viem", { tags: ["long"] }, () => {
     expect(submissions()).toBe(before + 1);
   });
 
-  test("the program of the guide runs with the installed package, and its types are whole", async () => {
+  test("the guide's program runs with the installed package, and the package's types compile", async () => {
     const installed = join(folder, "node_modules", "roundtable-sdk");
     mkdirSync(installed, { recursive: true });
     writeFileSync(join(folder, "sdk.tgz"), (await packSdk()).tarball);

@@ -43,13 +43,13 @@ describe("a devnet with --evm", { tags: "long" }, () => {
     await expect.poll(signers, PATIENCE).toBe(count);
   }
 
-  test("has one chain file, and certificates of all seats", async () => {
+  test("stores the Ethereum chain in one shared file, and all four validators sign its state", async () => {
     await expectSigners(4);
     const files = readdirSync(data(), { recursive: true, encoding: "utf8" });
     expect(files.filter((file) => /^evm-.*\.db$/.test(basename(file)))).toHaveLength(1);
   });
 
-  test("has no vote of a paused validator", async () => {
+  test("certifies states without a paused validator's signature, until that validator resumes", async () => {
     await order({ type: "inject", seat: 1, fault: { type: "pause" }, forMs: 60_000 });
     await expectSigners(3);
     await order({ type: "healAll" });
@@ -59,13 +59,13 @@ describe("a devnet with --evm", { tags: "long" }, () => {
   test.each([
     ["gateway", () => join(data(), "gateway", about.code)],
     ["validators", () => validatorFolder(data(), 0)],
-  ])("signs again after a crash of its %s", async (_, folder) => {
+  ])("certifies states with all four signatures again after a crash of its %s", async (_, folder) => {
     // The lock of a folder starts with the ID of its process.
     process.kill(Number.parseInt(readFileSync(join(folder(), "lock"), "utf8"), 10), "SIGKILL");
     await expectSigners(4);
   });
 
-  test("responds to an observer over the link of each validator", async () => {
+  test("responds on behalf of each validator when an observer requests state signatures", async () => {
     const table = { origin: about.url, roomCode: about.code, networkId: null, addresses: { isTcpOnly: true } };
     const folder = join(workspace.folder, "observer");
     const opened = await openHeadless({ ...table, folder, name: "observer", watch: true, linksWithAll: true });

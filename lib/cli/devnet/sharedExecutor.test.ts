@@ -4,7 +4,7 @@ import { NO_LINK } from "@/lib/gateway/testing/noLink";
 import { createTableLink } from "@/lib/validator/session/tableLink";
 import { offerLinks, receiveLinks, type ToExecutor } from "./sharedExecutor";
 
-test("E17: the executor hears neither of a validator's blocks, nor of the gateway as that validator's peer", () => {
+test("E17: a validator forwards its peers and their messages to the shared executor, except the gateway, but not new blocks", () => {
   const validator = createTableLink(() => undefined);
   const gateway = receiveLinks(1, () => undefined);
   const sent: ToExecutor["type"][] = [];

@@ -3,7 +3,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
 import { startProcess } from "@/tools/harness/process";
 
-test("says why it stops when the script ends", { tags: "long" }, async () => {
+test("a devnet that an npm script has started in the background stops with the script, and says why", {
+  tags: "long",
+}, async () => {
   const devnet = [
     ...programArgs("lib/cli/devnet/testing/withoutPages.ts"),
     "--seats=1",

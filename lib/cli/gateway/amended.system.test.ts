@@ -91,77 +91,81 @@ async function amend(changes: AmendmentInput): Promise<void> {
 const ask = async (path: string) => (await fetch(`${url}/api/v1${path}`)).json();
 const untilReadiness = (want: object) => until(async () => expect(await ask("/ready")).toMatchObject(want));
 
-test("a gateway follows its table's life", LONG, async () => {
-  const key = ofGateway.identity.signingKey;
-  const client = createClient({ url, table: networkId });
-  const final = async (text: string) => client.waitForReceipt(await client.submit(text));
-  const transport = http(`${url}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });
-  const wallet = createWalletClient({ account, transport, pollingInterval: 100 }).extend(publicActions);
-  const pay = () => wallet.sendTransaction({ chain: null, to: account.address, value: 1n });
-  await startValidators();
-  let gateway = startGateway();
-  await gateway.line(new RegExp(`not-submitter: .*${key}`));
-  expect(await codeOf(client.submit("too early"))).toBe("not-submitter");
-  // A wallet would wait for ever for the receipt of a hash that the pool then drops.
-  await until(() => expect(pay()).rejects.toThrow("not-submitter"));
+test(
+  "a gateway follows amendments that grant and revoke its right to submit, and a revival after all validators lost their disks",
+  LONG,
+  async () => {
+    const key = ofGateway.identity.signingKey;
+    const client = createClient({ url, table: networkId });
+    const final = async (text: string) => client.waitForReceipt(await client.submit(text));
+    const transport = http(`${url}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });
+    const wallet = createWalletClient({ account, transport, pollingInterval: 100 }).extend(publicActions);
+    const pay = () => wallet.sendTransaction({ chain: null, to: account.address, value: 1n });
+    await startValidators();
+    let gateway = startGateway();
+    await gateway.line(new RegExp(`not-submitter: .*${key}`));
+    expect(await codeOf(client.submit("too early"))).toBe("not-submitter");
+    // A wallet would wait for ever for the receipt of a hash that the pool then drops.
+    await until(() => expect(pay()).rejects.toThrow("not-submitter"));
 
-  await amend({ addSubmitters: [key], params: { maxTxBytes: 100_000, sealedMax: 8 } });
-  await gateway.line(/may submit now/);
-  await untilReadiness({ ready: true });
-  expect(await wallet.waitForTransactionReceipt({ hash: await pay() })).toMatchObject({ status: "success" });
-  const params = { submitters: [key], maxTxBytes: 100_000, sealedMax: 8 };
-  expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
-  const { sealedFrom } = await client.getTable();
-  const expectSealedFrom = () =>
-    expect(validators.map(({ api }) => api.view().sealedFrom ?? 1)).toEqual(founders.map(() => sealedFrom));
-  expectSealedFrom();
-  const opening = await client.waitForOpening(await client.submitSealed("secret"));
-  expect(opening.type).toBe("opened");
-  const { api } = present(validators[0], "a validator");
-  expect(await api.opening((await api.submitSealed("from a seat")).id)).toMatchObject({ state: "opened" });
-  const ofValidator = await verifyReceipt((await api.receipt(opening.id)) ?? "", { networkId });
-  expect(ofValidator.opened).toEqual(new TextEncoder().encode("secret"));
-  const receipts = [opening.receipt, await final("x".repeat(90_000))];
+    await amend({ addSubmitters: [key], params: { maxTxBytes: 100_000, sealedMax: 8 } });
+    await gateway.line(/may submit now/);
+    await untilReadiness({ ready: true });
+    expect(await wallet.waitForTransactionReceipt({ hash: await pay() })).toMatchObject({ status: "success" });
+    const params = { submitters: [key], maxTxBytes: 100_000, sealedMax: 8 };
+    expect(await ask(`/tables/${roomCode}`)).toMatchObject({ params });
+    const { sealedFrom } = await client.getTable();
+    const expectSealedFrom = () =>
+      expect(validators.map(({ api }) => api.view().sealedFrom ?? 1)).toEqual(founders.map(() => sealedFrom));
+    expectSealedFrom();
+    const opening = await client.waitForOpening(await client.submitSealed("secret"));
+    expect(opening.type).toBe("opened");
+    const { api } = present(validators[0], "a validator");
+    expect(await api.opening((await api.submitSealed("from a seat")).id)).toMatchObject({ state: "opened" });
+    const ofValidator = await verifyReceipt((await api.receipt(opening.id)) ?? "", { networkId });
+    expect(ofValidator.opened).toEqual(new TextEncoder().encode("secret"));
+    const receipts = [opening.receipt, await final("x".repeat(90_000))];
 
-  // The key is revoked while the gateway is down with a transaction that no validator has.
-  await stopValidators();
-  const { id } = await client.submit("stranded");
-  await gateway.end("SIGKILL");
-  await startValidators();
-  await amend({ revokeSubmitters: [key] });
-  expectSealedFrom();
-  gateway = startGateway();
-  await gateway.line(new RegExp(`may no longer submit.*${id}`));
-  await untilReadiness({ detail: expect.stringContaining("submitters") });
-  expect(await codeOf(client.waitForReceipt({ id }))).toBe("not-submitter");
-  await amend({ addSubmitters: [key] });
-  await untilReadiness({ ready: true });
-  receipts.push(await client.waitForReceipt({ id }));
+    // The key is revoked while the gateway is down with a transaction that no validator has.
+    await stopValidators();
+    const { id } = await client.submit("stranded");
+    await gateway.end("SIGKILL");
+    await startValidators();
+    await amend({ revokeSubmitters: [key] });
+    expectSealedFrom();
+    gateway = startGateway();
+    await gateway.line(new RegExp(`may no longer submit.*${id}`));
+    await untilReadiness({ detail: expect.stringContaining("submitters") });
+    expect(await codeOf(client.waitForReceipt({ id }))).toBe("not-submitter");
+    await amend({ addSubmitters: [key] });
+    await untilReadiness({ ready: true });
+    receipts.push(await client.waitForReceipt({ id }));
 
-  // Every validator loses its store, so the gateway alone has the chain.
-  await stopValidators();
-  for (const { name } of founders) rmSync(join(workspace.folder, name), { recursive: true });
-  const waiting = await client.submit("during the outage");
-  await startValidators();
-  await untilReadiness({ detail: expect.stringContaining("roundtable revive") });
-  const { header, blockId } = await client.getHead();
-  for (const { api } of validators) {
-    await until(() =>
-      expect(api.view()).toMatchObject({ tip: { id: blockId }, agenda: { stuck: { isCertain: true } } }),
-    );
-    await api.seats.revive();
-  }
-  receipts.push(await client.waitForReceipt(waiting));
-  expect((await client.getBlock({ height: header.height + 1 })).header.round).toBeGreaterThan(0);
-  await untilReadiness({ ready: true });
-  for (const { text } of receipts) await verifyReceipt(text, { networkId });
-  expect((await client.waitForOpening(await client.submitSealed("revived"))).type).toBe("opened");
+    // Every validator loses its store, so the gateway alone has the chain.
+    await stopValidators();
+    for (const { name } of founders) rmSync(join(workspace.folder, name), { recursive: true });
+    const waiting = await client.submit("during the outage");
+    await startValidators();
+    await untilReadiness({ detail: expect.stringContaining("roundtable revive") });
+    const { header, blockId } = await client.getHead();
+    for (const { api } of validators) {
+      await until(() =>
+        expect(api.view()).toMatchObject({ tip: { id: blockId }, agenda: { stuck: { isCertain: true } } }),
+      );
+      await api.seats.revive();
+    }
+    receipts.push(await client.waitForReceipt(waiting));
+    expect((await client.getBlock({ height: header.height + 1 })).header.round).toBeGreaterThan(0);
+    await untilReadiness({ ready: true });
+    for (const { text } of receipts) await verifyReceipt(text, { networkId });
+    expect((await client.waitForOpening(await client.submitSealed("revived"))).type).toBe("opened");
 
-  // A gateway that has seen its revocation gives the same final refusal after it has lost its links.
-  // P42: the block that shuts a gateway out may never reach it, so the revocation is an amendment of its own.
-  await amend({ revokeSubmitters: [key] });
-  await untilReadiness({ detail: expect.stringContaining("among its submitters") });
-  await amend({ params: { readers: "listed" } });
-  await untilReadiness({ detail: expect.stringContaining("readers") });
-  expect(await codeOf(client.submit("too late"))).toBe("not-submitter");
-});
+    // A gateway that has seen its revocation gives the same final refusal after it has lost its links.
+    // P42: the block that shuts a gateway out may never reach it, so the revocation is an amendment of its own.
+    await amend({ revokeSubmitters: [key] });
+    await untilReadiness({ detail: expect.stringContaining("among its submitters") });
+    await amend({ params: { readers: "listed" } });
+    await untilReadiness({ detail: expect.stringContaining("readers") });
+    expect(await codeOf(client.submit("too late"))).toBe("not-submitter");
+  },
+);

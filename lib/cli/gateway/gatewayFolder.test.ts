@@ -33,7 +33,7 @@ function rootWith(...names: readonly string[]) {
   return { root, warnings, moves, start, run };
 }
 
-test("a server keeps its gateway's folder on another port, beside a standalone gateway's tables", async () => {
+test("a server reuses its gateway's folder after a port change, and ignores a standalone gateway's folders", async () => {
   const { run, warnings } = rootWith(TABLE, "12345678");
   expect([await run(3000), await run(8080), await run(3000)]).toEqual(["server", "server", "server"]);
   expect(warnings).toEqual([]);
@@ -56,7 +56,7 @@ test("servers that run side by side have their own folders, in whichever order t
   expect([await run(4000), await run(3000)]).toEqual(["server-2", "server"]);
 });
 
-test("a server whose gateway was never needed does not take the folder of a stopped neighbour", async () => {
+test("a server that has not yet created its gateway's folder does not take over the folder of another, stopped server", async () => {
   const { root, run } = rootWith();
   const idle = await takeGatewayFolder(root, 3000, expect.fail);
   expect(await run(4000)).toBe("server-2");
@@ -64,13 +64,13 @@ test("a server whose gateway was never needed does not take the folder of a stop
   expect(await run(3000)).toBe("server");
 });
 
-test("a server does not guess among several folders", async () => {
+test("if several gateway folders exist and none matches its port, a server warns and uses a new folder", async () => {
   const { run, warnings } = rootWith("3000", "4000");
   expect([await run(4000), await run(3000), await run(5000)]).toEqual(["4000", "3000", "server"]);
   expect(warnings).toHaveLength(1);
 });
 
-test("a change of the port is reported only if no other server can be meant", async () => {
+test("a server reports that its port has changed only if no other server shares the data directory", async () => {
   const { start, run, moves } = rootWith("3000");
   for (const port of [3000, 8080, 8080]) await run(port);
   const running = await start(3000);
@@ -87,7 +87,7 @@ test("a running server of an earlier release keeps its folder", async () => {
   await observer.release();
 });
 
-test("a damaged note or a folder that cannot be created stops no server", async () => {
+test("a server still gets a gateway folder's path if server.port is damaged or the folder cannot be created", async () => {
   const { root, run } = rootWith("server");
   writeFileSync(join(root, "server.port"), "\0?");
   expect(await run(3000)).toBe("server");

@@ -30,7 +30,7 @@ const health = async (): Promise<unknown> => {
 };
 
 test(
-  "a gateway that has crashed answers again, and the web server knows where",
+  "a crashed gateway is restarted with its tables, and the web server learns its address",
   async () => {
     const complaints = vi.spyOn(console, "error").mockReturnValue();
     await vi.waitFor(() => expect(keeper.place).not.toBe(null), { timeout: PATIENCE_MS });
@@ -50,7 +50,7 @@ test(
 );
 
 test(
-  "whoever asks for a table hears at once that the gateway cannot start",
+  "if the gateway cannot start, a request for a table is refused with gateway-down",
   async () => {
     const complaints = vi.spyOn(console, "error").mockReturnValue();
     const file = join(folder, "file");

@@ -76,7 +76,7 @@ async function lend(client: Client): Promise<Client> {
 
 const untilReturned = ({ atServer }: Client) => vi.waitUntil(() => !atServer.isPaused(), PATIENCE);
 
-describe.skipIf(process.platform === "win32")("a connection", () => {
+describe.skipIf(process.platform === "win32")("a client's connection to the web server", () => {
   beforeAll(async () => {
     const { hub } = startServer();
     const receive = createFront(web, { hub, trustsProxy: false, rpcTable: RPC_TABLE })(
@@ -100,14 +100,14 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
     rmSync(folder, { recursive: true, force: true });
   }, PATIENCE.timeout);
 
-  test("is lent, returns for a page with the client's address, and is lent again", async () => {
+  test("is handed to the gateway after repeated API calls, handed back for a page request, and handed over again", async () => {
     const client = await lend(await open());
     expect((await client.ask(PAGE))[0]).toMatch(new RegExp(`page for ${CLIENT}$`));
     await untilReturned(client);
     await lend(client);
   });
 
-  test("is lent for a devnet's /rpc too, which the gateway then resolves itself", async () => {
+  test("is also handed to the gateway after calls to a devnet's /rpc, which the gateway routes to the table", async () => {
     const client = await open();
     const call =
       "POST /rpc HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n{}";
@@ -117,7 +117,7 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
     expect([client.atServer.bytesRead, client.atServer.isPaused()]).toEqual([bytesRead, true]);
   });
 
-  test("keeps pipelined and half-sent requests whole and in order, in both directions", async () => {
+  test("keeps pipelined and half-sent requests intact and in order when handed to the gateway and back", async () => {
     const client = await open();
     const [start, rest] = [HEALTH.slice(0, 20), HEALTH.slice(20)];
     await client.ask(HEALTH + start);
@@ -130,7 +130,7 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
     await untilReturned(client);
   });
 
-  test("carries a large body as its first request to the gateway", async () => {
+  test("delivers a large upload that is the first request after the handover to the gateway", async () => {
     const client = await open();
     for (let i = 0; i < CALLS_BEFORE_LOAN; i++) await client.ask(HEALTH);
     const upload = `POST /api/moments HTTP/1.1\r\nhost: a\r\ncontent-length: 200000\r\n\r\n${"x".repeat(200_000)}`;
@@ -138,21 +138,28 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
   });
 
   test.each([
-    ["the gateway's metrics", "GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n", "page for"],
-    ["the gateway's metrics by dot segments", headOf("GET /../../metrics"), "not normalized"],
-    ["another address", PAGE.replace("\r\n", "\r\nx-forwarded-for: 192.0.2.1\r\n"), `page for ${CLIENT}`],
-    ["the gateway's pass", PAGE.replace("\r\n", `\r\n${CLIENT_HEADER}: guess 192.0.2.1\r\n`), `page for ${CLIENT}`],
-    ["an unknown expectation", headOf("GET /health", { expect: "x" }), "unsupported Expect"],
-    ["an unknown key", headOf("GET /health", { authorization: "Bearer x" }), "unknown API key"],
-  ])("gains nothing from a loan, and returns, when it tries %s", async (_what, request, expected) => {
-    const [before] = await (await open()).ask(request);
-    const client = await lend(await open());
-    expect([before, ...(await client.ask(request))]).toEqual(Array(2).fill(expect.stringContaining(expected)));
-    await untilReturned(client);
-  });
+    ["to /metrics", "GET /metrics HTTP/1.1\r\nhost: a\r\n\r\n", "page for"],
+    ["to /../../metrics", headOf("GET /../../metrics"), "not normalized"],
+    ["with a forged X-Forwarded-For", PAGE.replace("\r\n", "\r\nx-forwarded-for: 192.0.2.1\r\n"), `page for ${CLIENT}`],
+    [
+      "with a forged internal client header",
+      PAGE.replace("\r\n", `\r\n${CLIENT_HEADER}: guess 192.0.2.1\r\n`),
+      `page for ${CLIENT}`,
+    ],
+    ["with an unknown Expect header", headOf("GET /health", { expect: "x" }), "unsupported Expect"],
+    ["with an unknown API key", headOf("GET /health", { authorization: "Bearer x" }), "unknown API key"],
+  ])(
+    "gets the same response after a handover to the gateway, and is handed back, for a request %s",
+    async (_what, request, expected) => {
+      const [before] = await (await open()).ask(request);
+      const client = await lend(await open());
+      expect([before, ...(await client.ask(request))]).toEqual(Array(2).fill(expect.stringContaining(expected)));
+      await untilReturned(client);
+    },
+  );
 
   test.each([{ "user-agent": "Mozilla/5.0" }, { "x-forwarded-for": "192.0.2.1" }])(
-    "with %o is not lent",
+    "is not handed to the gateway if its requests have the header %o",
     async (headers) => {
       const client = await open();
       const request = headOf("GET /health", headers);
@@ -161,7 +168,7 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
     },
   );
 
-  test("is still lent after an offer of HTTP/2, and can then request a WebSocket", async () => {
+  test("gets responses to an HTTP/2 upgrade offer and then to a WebSocket handshake, after a handover to the gateway", async () => {
     const client = await lend(await open());
     const offer = headOf("GET /health", { connection: "upgrade", upgrade: "h2c" });
     const handshake = headOf("GET /tables/7QK4MZ2X/rpc", { connection: "upgrade", upgrade: "websocket" });
@@ -169,32 +176,38 @@ describe.skipIf(process.platform === "win32")("a connection", () => {
   });
 
   test.each([
-    ["a program", ""],
-    ["a library that sends an origin", "origin: http://localhost\r\n"],
-  ])("resolves /rpc in the WebSocket handshake of %s during a loan", async (_what, more) => {
-    const handshake = `GET /rpc HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n${more}\r\n`;
-    // This gateway serves no table, so it refuses the handshake, and names the table that it has looked for.
-    expect((await (await lend(await open())).ask(handshake))[0]).toContain(RPC_TABLE);
-  });
+    ["a client without an Origin header", ""],
+    ["a client with an Origin header", "origin: http://localhost\r\n"],
+  ])(
+    "is routed to the table, after a handover to the gateway, when %s opens a WebSocket at /rpc",
+    async (_what, more) => {
+      const handshake = `GET /rpc HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n${more}\r\n`;
+      // This gateway serves no table, so it refuses the handshake, and names the table that it has looked for.
+      expect((await (await lend(await open())).ask(handshake))[0]).toContain(RPC_TABLE);
+    },
+  );
 
   test.each([
     ["headers-too-large", headOf("GET /health", { cookie: "a".repeat(20_000) })],
     ["malformed", "not HTTP\r\n\r\n"],
-  ])("gets the problem %s during a loan, and is closed", async (code, request) => {
-    const { socket, atServer } = await lend(await open());
-    socket.write(request);
-    const [[response]] = await Promise.all([once(socket, "data"), once(atServer, "close")]);
-    expect(response).toContain(`"code":"${code}"`);
-  });
+  ])(
+    "gets the error '%s' and is closed, if it sends a bad request after a handover to the gateway",
+    async (code, request) => {
+      const { socket, atServer } = await lend(await open());
+      socket.write(request);
+      const [[response]] = await Promise.all([once(socket, "data"), once(atServer, "close")]);
+      expect(response).toContain(`"code":"${code}"`);
+    },
+  );
 
-  test("counts at the web server until the client closes it", async () => {
+  test("stays open at the web server after a handover to the gateway, until the client closes it", async () => {
     const { socket, atServer } = await lend(await open());
     expect(atServer.destroyed).toBe(false);
     socket.end();
     await once(atServer, "close");
   });
 
-  test("is closed if the gateway crashes, and new connections get 503 until the gateway is back", async () => {
+  test("is closed if the gateway crashes while holding it, and other connections get 503 until the gateway is back", async () => {
     vi.spyOn(console, "error").mockReturnValue();
     const { socket } = await lend(await open());
     const other = await open();

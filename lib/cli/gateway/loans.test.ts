@@ -4,7 +4,7 @@ import { createLoans, LOANS_MAX, type Loans } from "./loans";
 
 const socket = { destroyed: false } as Parameters<Loans["lend"]>[0];
 
-test("a connection beyond the limit stays with the web server, until a loan ends", () => {
+test("the web server hands at most LOANS_MAX connections to the gateway, and another only after one has closed", () => {
   const [send, onEvent] = [vi.fn(() => true), vi.fn()];
   const loans = createLoans(send);
   for (let id = 1; id <= LOANS_MAX; id++) {

@@ -27,7 +27,7 @@ const CREATION = {
 
 const firstHeightOf = async ({ api }: Gateway): Promise<number> => (await (await fetch(api)).json()).first;
 
-describe("after the only whole archive is lost, a new gateway", { tags: "long" }, () => {
+describe("after the only gateway with all blocks is lost, a new gateway", { tags: "long" }, () => {
   let workspace: Workspace;
   let args: readonly string[];
   /** Has started with the first gateway's chain file, and nothing else. */
@@ -58,7 +58,7 @@ describe("after the only whole archive is lost, a new gateway", { tags: "long" }
   });
   afterAll(() => workspace.close());
 
-  test("continues a chain file that is ahead of its empty archive", async () => {
+  test("continues the Ethereum chain from a copied database, although its block archive starts empty", async () => {
     expect(await firstHeightOf(restored)).toBeGreaterThan(1);
     await checkBalances(restored.client, await transfer(restored, 10));
     // A snapshot would have replaced the old blocks.

@@ -34,7 +34,7 @@ const GETH = {
   [`0x${"cc".repeat(20)}`]: { balance: "0" },
 };
 
-test("a genesis file of geth, a state file of anvil and their accounts alone give the same accounts, which the pieces carry", () => {
+test("--alloc reads the same accounts from a geth genesis, an anvil state file or a bare map, and they survive chunking", () => {
   const { alloc = [], genesis } = pinnedOf({ config: { chainId: 1 }, alloc: GETH }, "--evm --no-faucet");
   const storage = [1, 2].map((slot) => ({ slot: word(String(slot)), value: word((9 + slot).toString(16)) }));
   expect(alloc).toEqual([
@@ -48,7 +48,7 @@ test("a genesis file of geth, a state file of anvil and their accounts alone giv
   expect(allocIn([Uint8Array.of(0x7c, 1, 2, 3)])).toEqual([]);
 });
 
-test("the genesis file keeps the accounts without their keys, and is refused if they are edited", async () => {
+test("the genesis file stores --alloc accounts without private keys, and is refused if the accounts are edited", async () => {
   const [pinned, path] = [pinnedOf(GETH), join(folder, "table.json")];
   await createGenesisFile(path, pinned);
   expect(readGenesisFile(path)).toEqual({ ok: true, value: pinned });
@@ -60,7 +60,7 @@ test("the genesis file keeps the accounts without their keys, and is refused if 
   }
 });
 
-test("the summary counts the accounts, and names a contract that the chain replaces", () => {
+test("the genesis summary counts the --alloc accounts, and names a contract that a system contract overrides", () => {
   const requests = "0x00000961Ef480Eb55e80D19ad83579A64c007002";
   const summary = genesisSummary(pinnedOf({ ...GETH, [requests]: { code: "0x3373" } }));
   expect(summary.filter((line) => /alloc/i.test(line))).toEqual([
@@ -91,6 +91,6 @@ test.each<[string, object | string, string?]>([
   ["storage without code", { [A]: { storage: { "0x01": "0x01" } } }],
   ["want at most 65536", { [A]: { code: "00".repeat(65_537) } }],
   ["want at most 8388608", Object.fromEntries(many)],
-])("refuses with the cause: %s", (cause, content, options) => {
+])("`genesis` refuses an invalid --alloc with an error that contains '%s'", (cause, content, options) => {
   expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
 });

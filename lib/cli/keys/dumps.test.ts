@@ -60,14 +60,14 @@ function warningsOf(...given: Parameters<typeof read>) {
 
 test.each<[string, object | string]>([
   ["the response of anvil_dumpState", RESPONSE],
-  ["its result", `${HEX}\n`],
-  ["its result in quotes, as PowerShell saves it", Buffer.from(`\uFEFF"${HEX}"\r\n`, "utf16le")],
-  ["gzip", GZIP],
+  ["the hex result of anvil_dumpState", `${HEX}\n`],
+  ["a quoted hex dump saved by PowerShell", Buffer.from(`\uFEFF"${HEX}"\r\n`, "utf16le")],
+  ["a gzipped dump", GZIP],
   ["the lines of geth dump", linesOf(LINES)],
-  ["those lines from Windows", `\uFEFF${linesOf(LINES, "\r\n")}\r\n`],
+  ["the lines of geth dump saved on Windows", `\uFEFF${linesOf(LINES, "\r\n")}\r\n`],
   ["geth's dump as one object", DUMP],
   ["the response of debug_dumpBlock", { jsonrpc: "2.0", id: 1, result: DUMP }],
-])("%s gives the accounts of anvil's state file", (_, content) => {
+])("--alloc reads the same accounts from %s as from anvil's state file", (_, content) => {
   const { alloc } = present(wantedOf(STATE).pinned, "a genesis");
   expect(alloc?.find(({ address }) => `0x${address}` === CONTRACT)?.storage).toHaveLength(1);
   expect(wantedOf(content).pinned?.alloc).toEqual(alloc);
@@ -84,13 +84,13 @@ test.each<[string, object | string]>([
   [`line ${LINES.length + 1}: `, linesOf(LINES).slice(0, -9)],
   ["cut short", HEX.slice(0, -20)],
   ["without a result", { jsonrpc: "2.0", id: 1, error: { code: -32601 } }],
-])("an incomplete dump is refused with the cause: %s", (cause, content) => {
+])("--alloc refuses an incomplete state dump with an error that contains '%s'", (cause, content) => {
   expect(read(content)).toEqual({ ok: false, error: expect.stringContaining(cause) });
 });
 
 const OWN = { [`0x${"77".repeat(20)}`]: { balance: "1" } };
 
-test("warns of accounts whose keys are public, also with --fund, and of keys in the file", () => {
+test("`genesis` warns of funded accounts with well-known private keys, and of private keys in the --alloc file", () => {
   expect(warningsOf(RESPONSE)[0]).toMatch(/2 development accounts .*: 0xf39Fd6e5\w+, 0x70997970\w+\.$/);
   expect(warningsOf(OWN, "--fund", "0x8626f6940E2eb28930eFb4CeF49B2d1F2C9C1199=1")).toEqual([
     expect.stringContaining("0x8626f694"),
@@ -101,7 +101,7 @@ test("warns of accounts whose keys are public, also with --fund, and of keys in 
   expect(warningsOf(OWN)).toEqual([]);
 });
 
-test("warns of the file's chain ID unless the table has it", () => {
+test("`genesis` warns if the chain ID in the --alloc file differs from the table's", () => {
   const geth = (chainId: number) => ({ config: { chainId }, alloc: OWN });
   expect(warningsOf(geth(424_242))).toEqual([expect.stringContaining("--param evm.chainId=424242")]);
   expect(warningsOf(geth(424_242), "--param", "evm.chainId=5")).toEqual([expect.stringContaining("the table has 5.")]);

@@ -29,7 +29,7 @@ test.each(Object.keys(PRESETS))("--evm gives the preset %s a chain with a faucet
   expect(params).toMatchObject({ maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...defaultEvm(), faucet: true, accounts: [] } });
 });
 
-test("the file and the summary have the funded accounts, in order", async () => {
+test("the genesis file and its summary list the --fund accounts, sorted by address", async () => {
   const pinned = pinnedOf(`--evm --no-faucet --fund ${CHECKED}=1000 --fund ${LOW}=0.5 --param evm.blockSeconds=1`);
   const evm = present(pinned.genesis.params.evm, "a chain");
   expect(evm).toMatchObject({ blockSeconds: 1, accounts: [{ balance: "500000000000000000" }, {}] });
@@ -49,11 +49,11 @@ test.each([
   ["--evm --param evm.chainId=4242 --param evm.idleSeconds=0", { chainId: 4_242, idleSeconds: 0, keyless: true }],
   [`--evm --no-faucet --fund ${LOW}=1`, { chainId: 0, keyless: false }],
   [`--evm --no-faucet --fund ${LOW}=1 --param evm.keyless=true`, { keyless: true }],
-])("%s gives the rules %j", (options, rules) => {
+])("`genesis %s` sets the Ethereum chain's rules to %j", (options, rules) => {
   expect(pinnedOf(options).genesis.params.evm?.rules).toMatchObject({ ...rules, development: false });
 });
 
-test("--reader lists keys as --submitter does, and the summary shows them", () => {
+test("`genesis --reader` records which keys may read the table, and the summary shows them", () => {
   const key = "ab".repeat(32);
   const rowsOf = (options: string) => genesisSummary(pinnedOf(options)).filter((row) => row.startsWith("Reader"));
   expect(pinnedOf(`--reader ${key}`).genesis.params.readers).toEqual([key]);
@@ -97,7 +97,7 @@ test.each([
   ["--evm --param evm.gasLimit=5", "got evm.gasLimit 5"],
   ["--evm --param maxDriftMs=3600000", "want at most 60000"],
   ["--evm --param evm.gas=5", "evm.gasLimit"],
-])("refuses %s", (options, words) => {
+])("`genesis` refuses the options %s", (options, words) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(words) });
 });
 
@@ -133,7 +133,7 @@ test.each([
   ["31337 --l1-deadline 10", ["got roundMs 2000"]],
   ["31337 --param maxBlockTxs=5", ["got maxBlockTxs 5"]],
   ["31337 --param evm.workPerSecond=16000000", ["got evm.workPerSecond"]],
-])("P40: --l1-chain-id %s warns of %j", (options, warnings) => {
+])("P40: `genesis --l1-chain-id %s` prints exactly the warnings %j", (options, warnings) => {
   expect(genesisWarnings(pinnedOf(`--evm --l1-chain-id ${options}`), {})).toEqual(
     warnings.map((words) => expect.stringContaining(words)),
   );

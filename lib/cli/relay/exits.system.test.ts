@@ -38,7 +38,7 @@ async function spendUnbacked({ l2, bridge }: SettledTable): Promise<void> {
 /** Each failure, and what the relayer then reports. */
 const FAILURES: readonly (readonly [string, string | undefined, (table: SettledTable) => Promise<void>])[] = [
   [
-    "a killed table",
+    "all validators are killed",
     undefined,
     async (table) => {
       await Promise.all(table.validators.map((each) => each.end("SIGKILL")));
@@ -50,7 +50,7 @@ const FAILURES: readonly (readonly [string, string | undefined, (table: SettledT
     },
   ],
   [
-    "an endpoint that lies to the seats",
+    "an L1 endpoint reports a false deposit to the validators",
     "false-inbox",
     async (table) => {
       table.endpoint.target = await startAnvil(table.workspace, "--fork-url", table.l1Url, "--no-storage-caching");
@@ -59,7 +59,7 @@ const FAILURES: readonly (readonly [string, string | undefined, (table: SettledT
     },
   ],
   [
-    "a deep reorg, which also drops outputs",
+    "a deep L1 reorg drops a deposit and posted states",
     "false-inbox",
     async (table) => {
       const { l1, portal } = table;
@@ -79,53 +79,57 @@ const FAILURES: readonly (readonly [string, string | undefined, (table: SettledT
   ],
 ];
 
-test.for(FAILURES)("after %s, all users leave", { tags: "long", timeout: 300_000 }, async ([, reason, fail]) => {
-  const table = await startSettledTable(4, onTestFinished);
-  const { l1, l2, portal } = table;
-  let fault: string | undefined;
-  const relayer = startRelayer({ l1, l2, ...RELAYER, pollMs: 100, onStatus: (now) => (fault = now.fault?.reason) });
-  onTestFinished(relayer.close);
-  await expect.poll(() => readStatus(l1, portal), PATIENCE).not.toBeNull();
+test.for(FAILURES)(
+  "after %s, all users recover their ether on Layer 1",
+  { tags: "long", timeout: 300_000 },
+  async ([, reason, fail]) => {
+    const table = await startSettledTable(4, onTestFinished);
+    const { l1, l2, portal } = table;
+    let fault: string | undefined;
+    const relayer = startRelayer({ l1, l2, ...RELAYER, pollMs: 100, onStatus: (now) => (fault = now.fault?.reason) });
+    onTestFinished(relayer.close);
+    await expect.poll(() => readStatus(l1, portal), PATIENCE).not.toBeNull();
 
-  await payIn(table, ALICE, 10n);
-  await payIn(table, BOB, 5n);
-  await expect.poll(() => quantity(l2, "eth_getBalance", BOB.address, "latest"), PATIENCE).toBe(5n * ETHER);
-  const paid = await transact(l2, ALICE.privateKey, { to: CAROL.address, value: 2n * ETHER });
-  const withdrawn = await transact(l2, BOB.privateKey, withdrawal({ to: BOB.address, value: ETHER }));
-  const sent = present(withdrawalsIn(withdrawn)[0], "the withdrawal");
-  await expect.poll(() => proof(table, sent), PATIENCE).not.toBeNull();
+    await payIn(table, ALICE, 10n);
+    await payIn(table, BOB, 5n);
+    await expect.poll(() => quantity(l2, "eth_getBalance", BOB.address, "latest"), PATIENCE).toBe(5n * ETHER);
+    const paid = await transact(l2, ALICE.privateKey, { to: CAROL.address, value: 2n * ETHER });
+    const withdrawn = await transact(l2, BOB.privateKey, withdrawal({ to: BOB.address, value: ETHER }));
+    const sent = present(withdrawalsIn(withdrawn)[0], "the withdrawal");
+    await expect.poll(() => proof(table, sent), PATIENCE).not.toBeNull();
 
-  await fail(table);
-  await payIn(table, CAROL, 3n);
-  await payIn(table, CAROL, 4n);
-  await expect.poll(() => fault, PATIENCE).toBe(reason);
-  const clientOf = ({ privateKey }: User) =>
-    createClient({ account: privateKeyToAccount(privateKey), transport: http(table.l1Url) });
-  const where = { portalAddress: portal, l2Client: createClient({ transport: http(table.l2Url) }) };
-  await expect(freezePortal(clientOf(CAROL), where)).rejects.toThrow("no deposit is overdue");
-  await expect(escapeBalance(clientOf(CAROL), where)).rejects.toThrow("not frozen");
-  await l1("evm_increaseTime", [fromNumber(DEADLINE_SECONDS)]);
-  await l1("evm_mine");
-  await freezePortal(clientOf(CAROL), where);
-  await expect.poll(() => fault, PATIENCE).toBe("frozen");
+    await fail(table);
+    await payIn(table, CAROL, 3n);
+    await payIn(table, CAROL, 4n);
+    await expect.poll(() => fault, PATIENCE).toBe(reason);
+    const clientOf = ({ privateKey }: User) =>
+      createClient({ account: privateKeyToAccount(privateKey), transport: http(table.l1Url) });
+    const where = { portalAddress: portal, l2Client: createClient({ transport: http(table.l2Url) }) };
+    await expect(freezePortal(clientOf(CAROL), where)).rejects.toThrow("no deposit is overdue");
+    await expect(escapeBalance(clientOf(CAROL), where)).rejects.toThrow("not frozen");
+    await l1("evm_increaseTime", [fromNumber(DEADLINE_SECONDS)]);
+    await l1("evm_mine");
+    await freezePortal(clientOf(CAROL), where);
+    await expect.poll(() => fault, PATIENCE).toBe("frozen");
 
-  const locked = () => quantity(l1, "eth_getBalance", portal, "latest");
-  await transact(l1, BOB.privateKey, present(await proof(table, sent), "a proof"));
-  await transact(l1, BOB.privateKey, finalization(portal, sent));
-  expect(await locked()).toBe(21n * ETHER);
-  const leave = async (user: User) => {
-    const before = await locked();
-    const hashes = [await escapeBalance(clientOf(user), where), ...(await refundDeposits(clientOf(user), where))];
-    const receiptOf = (hash: Hex) => l1("eth_getTransactionReceipt", [hash]);
-    for (const hash of hashes) if (hash) await expect.poll(() => receiptOf(hash)).toMatchObject({ status: "0x1" });
-    return before - (await locked());
-  };
-  expect(await leave(ALICE)).toBe(8n * ETHER - feeOf(paid));
-  expect(await leave(BOB)).toBe(4n * ETHER - feeOf(withdrawn));
-  expect(await leave(CAROL)).toBe(9n * ETHER);
-  for (const user of [THIEF, ALICE, BOB, CAROL]) expect(await leave(user)).toBe(0n);
-  expect(await locked()).toBe(feeOf(paid) + feeOf(withdrawn));
-  expect(await locked()).toBeGreaterThan(0n);
-});
+    const locked = () => quantity(l1, "eth_getBalance", portal, "latest");
+    await transact(l1, BOB.privateKey, present(await proof(table, sent), "a proof"));
+    await transact(l1, BOB.privateKey, finalization(portal, sent));
+    expect(await locked()).toBe(21n * ETHER);
+    const leave = async (user: User) => {
+      const before = await locked();
+      const hashes = [await escapeBalance(clientOf(user), where), ...(await refundDeposits(clientOf(user), where))];
+      const receiptOf = (hash: Hex) => l1("eth_getTransactionReceipt", [hash]);
+      for (const hash of hashes) if (hash) await expect.poll(() => receiptOf(hash)).toMatchObject({ status: "0x1" });
+      return before - (await locked());
+    };
+    expect(await leave(ALICE)).toBe(8n * ETHER - feeOf(paid));
+    expect(await leave(BOB)).toBe(4n * ETHER - feeOf(withdrawn));
+    expect(await leave(CAROL)).toBe(9n * ETHER);
+    for (const user of [THIEF, ALICE, BOB, CAROL]) expect(await leave(user)).toBe(0n);
+    expect(await locked()).toBe(feeOf(paid) + feeOf(withdrawn));
+    expect(await locked()).toBeGreaterThan(0n);
+  },
+);
 
 const feeOf = ({ gasUsed, effectiveGasPrice }: Receipt): bigint => BigInt(gasUsed) * BigInt(effectiveGasPrice);

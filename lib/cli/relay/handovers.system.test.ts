@@ -9,7 +9,9 @@ import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { PATIENCE, startAnvil } from "@/tools/harness/settledTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 
-test("B5: a relayer submits every handover in order, and skips other outputs", { tags: "long" }, async () => {
+test("B5: a relayer that starts late posts every committee change to Layer 1 in order, and skips other outputs", {
+  tags: "long",
+}, async () => {
   const { view, order, seat, binding, vote } = await createBoundBridge();
   const workspace = openWorkspace("handovers");
   onTestFinished(workspace.close);

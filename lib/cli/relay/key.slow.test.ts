@@ -22,15 +22,15 @@ async function opened(content: unknown, passphrase: string) {
 
 const { withoutPassphrase, ...ENCRYPTED } = KEYSTORES;
 
-test("opens a keystore with an empty passphrase", async () => {
+test("the relayer opens a keystore with an empty passphrase", async () => {
   expect(await opened(withoutPassphrase, "")).toMatchObject({ ok: true });
 });
 
-test.each(Object.entries(ENCRYPTED))("opens a keystore that %s has written", async (_, keystore) => {
+test.each(Object.entries(ENCRYPTED))("the relayer opens a keystore that %s has written", async (_, keystore) => {
   expect(await opened(keystore, "zwölf Äpfel")).toEqual({ ok: true, value: `0x${"5e".repeat(32)}` });
 });
 
-test("refuses a wrong passphrase, and JSON that is no keystore", async () => {
+test("the relayer refuses a wrong passphrase, and JSON that is not a keystore", async () => {
   expect(await opened(KEYSTORES.cast, "twelve")).toMatchObject({
     error: expect.stringContaining("passphrase is wrong"),
   });
@@ -46,18 +46,18 @@ test.each([
   ["to which a secret store has added a line end", "twelve", "twelve\r\n"],
   ["to which cmd has added a space", "twelve", "twelve "],
   ["that has a line end", "twelve\n", "twelve\n"],
-])("accepts a passphrase %s", async (_, original, given) => {
+])("the relayer opens a keystore with a passphrase %s", async (_, original, given) => {
   const { address, privateKey } = new Wallet("5e".repeat(32));
   const keystore = await encryptKeystoreJson({ address, privateKey }, original, { scrypt: { N: 1_024 } });
   expect(await opened(JSON.parse(keystore), given)).toEqual({ ok: true, value: privateKey });
 });
 
-test("names a passphrase in a Windows code page", async () => {
+test("a passphrase in a Windows code page gets an error that says it is not UTF-8", async () => {
   const misread = Buffer.from("zwölf Äpfel", "latin1").toString();
   expect(await opened(KEYSTORES.cast, misread)).toMatchObject({ error: expect.stringContaining("not UTF-8") });
 });
 
-test("does not blame the passphrase for an unsupported key derivation", async () => {
+test("a keystore with an unsupported key derivation gets an error that names this cause", async () => {
   const keystore = { ...KEYSTORES.cast, crypto: { ...KEYSTORES.cast.crypto, kdf: "argon2id" } };
   expect(await opened(keystore, "zwölf Äpfel")).toMatchObject({ error: expect.stringContaining("unsupported kdf") });
 });

@@ -17,20 +17,20 @@ test.each([
   [`${URLS} --room 7QK4MZ2X`, KEY, "either --room or --l2-url"],
   ["--room 7QK4MZ2X", KEY, "want --l1-url"],
   [`--room 7QK4MZ2X --l1-url wss://127.0.0.1/${KEY}`, KEY, "want --l1-url"],
-])("refuses %s without repeating a secret", (args, key, cause) => {
+])("`relay` refuses a bad key or option without printing the secret: %s", (args, key, cause) => {
   const wanted = readWanted(args.split(" "), { RELAYER_KEY: key });
   expect(wanted).toEqual({ ok: false, error: expect.stringContaining(cause) });
   expect(JSON.stringify(wanted)).not.toContain(KEY);
 });
 
-test("takes the L1's URL and a key without 0x from variables", () => {
+test("`relay` reads the L1's URL and a key without 0x from environment variables", () => {
   const env = { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: ` ${KEY}\n` };
   expect(readWanted(["--room", "http://127.0.0.1:2/r/7QK4MZ2X", "--max-fee-gwei", "3"], env)).toMatchObject({
     value: { key: `0x${KEY}`, relayer: { feeMax: 3_000_000_000n, outputMs: 3_600_000 } },
   });
 });
 
-test("names the encoding of a key file that PowerShell has written", () => {
+test("`relay` refuses a UTF-16 key file from PowerShell, and asks for UTF-8", () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-relayer-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, "relayer.hex");

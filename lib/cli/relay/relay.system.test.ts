@@ -116,7 +116,9 @@ describe("roundtable relay", { tags: "long" }, () => {
   });
 
   // A second attempt would find the portal deployed.
-  test("deploys the CREATE2 deployer and the portal, and submits outputs", { retry: 0 }, async () => {
+  test("deploys the CREATE2 deployer and the bridge contract on L1, and posts the L2's states", {
+    retry: 0,
+  }, async () => {
     const file = join(table.workspace.folder, "relayer.key");
     writeFileSync(file, `${FIRST.privateKey}\r\n`);
     const relayer = await relay("0x", table.l1Url, "--key-file", file);
@@ -128,7 +130,7 @@ describe("roundtable relay", { tags: "long" }, () => {
     expect(await relayer.end()).toBe(0);
   });
 
-  test("waits out an L1 that is down or limits the rate, and counts down to the freeze", async () => {
+  test("recovers from an L1 outage or rate limit, and meanwhile reports the time left until the bridge freezes", async () => {
     const endpoint = await openEndpoint("down");
     onTestFinished(endpoint.close);
     const relayer = await relay(FIRST.privateKey, endpoint.url);
@@ -186,7 +188,7 @@ describe("roundtable relay", { tags: "long" }, () => {
     await settled(block);
   });
 
-  test("stands by beside a second relayer, and takes over from it", async () => {
+  test("sends no duplicate transactions beside a second relayer, and takes over when the active relayer is killed", async () => {
     const relayers = await Promise.all(
       [FIRST, SECOND].map(({ privateKey }) => relay(privateKey, table.l1Url, "--poll-ms", "300")),
     );

@@ -11,7 +11,7 @@ const LOOPBACK = Object.values(networkInterfaces())
   .flatMap((addresses = []) => addresses.map(({ address }) => address))
   .filter((address) => address === "::1" || address === "127.0.0.1");
 
-test.each(LOOPBACK)("a port is in use for as long as another program has it on %s", async (address) => {
+test.each(LOOPBACK)("the server refuses a port for as long as another program listens on it at %s", async (address) => {
   const port = await freePort();
   const other = createServer().listen(port, address);
   onTestFinished(() => void other.close());

@@ -23,7 +23,9 @@ const PATIENCE = { timeout: 90_000, interval: 250 };
 const account = privateKeyToAccount(DEVELOPMENT_ACCOUNTS[0].privateKey);
 const to: Hex = `0x${"77".repeat(20)}`;
 
-test("a chain is carried over twice, and keeps its ID, block numbers and nonces", { timeout: 400_000 }, async () => {
+test("an Ethereum chain that is moved to a new table by snapshot, twice, keeps its ID, block numbers and nonces", {
+  timeout: 400_000,
+}, async () => {
   const workspace = openWorkspace("carry");
   const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
   onTestFinished(() => workspace.close().then(server.stop));

@@ -8,12 +8,12 @@ import { laterThan, laterWarning } from "./later";
 const ask: Ask = async (form, _method, number) =>
   read(form, { number, transactions: Number(number) === 12 ? ["0xab"] : [] });
 
-test("a snapshot lacks the transactions after its block, and empty blocks are no loss", async () => {
+test("the warning for an outdated snapshot lists the transactions after its block, and later empty blocks cause no warning", async () => {
   const later = await Promise.all([laterThan(12, 20, ask), laterThan(12, 11, ask), laterThan(11, 12, ask)]);
   expect(later).toEqual([null, null, { blockNumber: 12, transactions: ["0xab"], isComplete: true }]);
   expect(laterWarning(present(later[2], "a loss"))).toContain("lacks 1 final transaction:\n  0xab\n");
 });
 
-test("blocks that were too many to read count as a loss", async () => {
+test("if too many blocks follow a snapshot to read them all, the list of missing transactions is marked incomplete", async () => {
   expect(await laterThan(12, 1_000, ask)).toEqual({ blockNumber: 1_000, transactions: [], isComplete: false });
 });

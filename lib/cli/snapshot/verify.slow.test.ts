@@ -58,35 +58,47 @@ test.each([
   ["is compressed", gzipSync(bytes), "unpack it first"],
   ["has a later version", bytes.with(23, 2), "format version 2"],
   ["is cut short", bytes.subarray(0, -1), "cut short"],
-  ["is too long", concatBytes(bytes, Uint8Array.of(10)), "goes on after the last piece"],
-  ["has two votes", withCertificate(({ votes }) => ({ votes: votes.slice(2) })), "got 2 votes"],
-  ["repeats votes", withCertificate(({ votes }) => ({ votes: [...votes.slice(2), ...votes.slice(2)] })), "got 2 votes"],
-  ["has another log", withHead(({ header }) => ({ header: { ...header, logSize: 0 } })), "its header is not"],
-  ["has another state", withCertificate(({ state }) => ({ state: { ...state, blockNumber: 3 } })), "does not verify"],
-])("a file that %s is refused", (_, content, message) =>
+  ["has trailing bytes", concatBytes(bytes, Uint8Array.of(10)), "goes on after the last piece"],
+  ["has too few signatures", withCertificate(({ votes }) => ({ votes: votes.slice(2) })), "got 2 votes"],
+  [
+    "repeats signatures to reach a quorum",
+    withCertificate(({ votes }) => ({ votes: [...votes.slice(2), ...votes.slice(2)] })),
+    "got 2 votes",
+  ],
+  [
+    "has an altered block header",
+    withHead(({ header }) => ({ header: { ...header, logSize: 0 } })),
+    "its header is not",
+  ],
+  [
+    "has a state other than the signed one",
+    withCertificate(({ state }) => ({ state: { ...state, blockNumber: 3 } })),
+    "does not verify",
+  ],
+])("a snapshot file that %s is refused", (_, content, message) =>
   expect(verifySnapshot(saved(content), null)).rejects.toThrow(message),
 );
 
-test("a changed bit among the pieces is found", async () => {
+test("a snapshot with a flipped bit in its state data is refused", async () => {
   for (let at = 2_500; at < bytes.length; at += 499)
     await expect(verifySnapshot(saved(bytes.with(at, present(bytes[at], "a byte") ^ 1)), null)).rejects.toThrow(
       SnapshotError,
     );
 });
 
-test("P34: a link refuses the snapshot of another network, and one that lacks its checkpoint", async () => {
+test("P34: a snapshot is refused if it belongs to another network, or lacks the trusted checkpoint", async () => {
   const other = "ab".repeat(32);
   await expect(verifySnapshot(SAMPLE, readIdentity(other))).rejects.toThrow("belongs to network");
   await expect(verifySnapshot(SAMPLE, readIdentity(`${NETWORK}.9.${other}`))).rejects.toThrow("former validators");
 });
 
-test("a damaged file restores nothing", async () => {
+test("restoring a truncated snapshot fails and leaves no file", async () => {
   const data = join(folder, "gateway");
   await expect(restoreSnapshot(saved(bytes.subarray(0, -1)), null, data)).rejects.toThrow("cut short");
   expect(readdirSync(data, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())).toEqual([]);
 });
 
-test("a validator's folder gets the chain's file where the validator reads it", async () => {
+test("restoring into a validator's folder puts the chain database where the validator reads it", async () => {
   const data = join(folder, "validator");
   const seat = await openFolder(data);
   seat.memory.setItem("seat", "0");
@@ -110,9 +122,9 @@ function folderWith(...files: readonly string[]): string {
 test.each([
   ["an observer", [`${roomCode}-${NETWORK}.db`], ""],
   ["a standalone gateway", ["archive.db"], roomCode],
-  ["a gateway that names the table after its network", ["archive.db", `${NETWORK}/peers.json`], NETWORK],
+  ["a gateway that stores tables by network ID", ["archive.db", `${NETWORK}/peers.json`], NETWORK],
   ["a web server", ["server.port", "server/archive.db"], `server/${roomCode}`],
-])("the folder of %s gets the chain's file where that node reads it", async (_, files, place) => {
+])("restoring into the folder of %s puts the chain database where that node reads it", async (_, files, place) => {
   const data = folderWith(...files);
   const { restored } = await restoreSnapshot(SAMPLE, null, data);
   expect([restored.file, existsSync(restored.file)]).toEqual([join(data, place, CHAIN), true]);
@@ -122,11 +134,11 @@ test.each([
   ["several web servers", ["server/archive.db", "3001/archive.db"], ""],
   ["belongs to the table AAAAAAAA", [`AAAAAAAA-${NETWORK}.db`], ""],
   ["use the chain of its gateway", ["devnet.json", "validators/0/memory.json"], "validators/0"],
-])("a folder whose node would not read the chain is refused: %s", async (cause, files, inner) => {
+])("restoring into a folder where no node would read the chain fails with '%s'", async (cause, files, inner) => {
   await expect(restoreSnapshot(SAMPLE, null, join(folderWith(...files), inner))).rejects.toThrow(cause);
 });
 
-test("a running node is refused, and a stopped one that has found no snapshot gets the chain", async () => {
+test("restoring is refused while the node runs, and afterwards replaces an empty chain database, but not a filled one", async () => {
   const data = folderWith("memory.json");
   openChainFile(join(data, CHAIN)).close();
   const running = await openFolder(data);
@@ -139,10 +151,13 @@ test("a running node is refused, and a stopped one that has found no snapshot ge
 test.each([
   [[], true],
   [["archive.db"], false],
-])("a web server takes a restored chain unless a standalone gateway has the folder (%j)", async (files, isTaken) => {
-  const data = folderWith(...files);
-  await restoreSnapshot(SAMPLE, null, data);
-  takeRestoredChains(data, join(data, "server"));
-  const found = [join(data, "server"), data].map((root) => existsSync(join(root, roomCode, CHAIN)));
-  expect(found).toEqual([isTaken, !isTaken]);
-});
+])(
+  "a web server adopts a restored chain unless the folder has a standalone gateway's archive.db (files: %j)",
+  async (files, isTaken) => {
+    const data = folderWith(...files);
+    await restoreSnapshot(SAMPLE, null, data);
+    takeRestoredChains(data, join(data, "server"));
+    const found = [join(data, "server"), data].map((root) => existsSync(join(root, roomCode, CHAIN)));
+    expect(found).toEqual([isTaken, !isTaken]);
+  },
+);

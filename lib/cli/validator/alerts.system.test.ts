@@ -74,12 +74,15 @@ async function unitTestOf([vitals, alerts, replaced = {}]: (typeof STATES)[numbe
   };
 }
 
-test.skipIf(spawnSync("promtool", ["--version"]).error)("each fault fires its alerts, and no others", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-alerts-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const rules = ["validator-alerts.yml", "alerts.yml"].map((name) => resolve(ROOT, "docs/monitoring", name));
-  const path = join(folder, "tests.yml");
-  writeFileSync(path, JSON.stringify({ rule_files: rules, tests: await Promise.all(STATES.map(unitTestOf)) }));
-  const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", path], { encoding: "utf8" });
-  expect(status, stdout + stderr).toBe(0);
-});
+test.skipIf(spawnSync("promtool", ["--version"]).error)(
+  "each fault of a validator or gateway fires its Prometheus alerts, and no others",
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), "roundtable-alerts-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const rules = ["validator-alerts.yml", "alerts.yml"].map((name) => resolve(ROOT, "docs/monitoring", name));
+    const path = join(folder, "tests.yml");
+    writeFileSync(path, JSON.stringify({ rule_files: rules, tests: await Promise.all(STATES.map(unitTestOf)) }));
+    const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", path], { encoding: "utf8" });
+    expect(status, stdout + stderr).toBe(0);
+  },
+);

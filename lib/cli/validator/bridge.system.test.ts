@@ -67,46 +67,49 @@ test("the bridge works across a replacement of all four validators", LONG, () =>
   }),
 );
 
-test("at a table of two with a list of submitters, a leaver signs the handover after a restart", LONG, () =>
-  withAnvil(L1_CHAIN_ID, 0, async (_, l1Url) => {
-    const table = await found(["ada", "ben"], l1Url, "--submitter none");
-    const { must, run, at } = table;
-    const identity = await table.createKey("eve");
-    const eve = "validator --genesis table.json --key eve.key --stand-in --data eve --no-webrtc";
-    const server = `--server ${table.serverUrl}`;
-    expect(await run(`${eve} ${server}`)).toMatchObject({ code: 64, said: expect.stringContaining("need --l1-url") });
-    for (const [chainId, cause] of [
-      [1, "mainnet"],
-      [5, "serves chain 5"],
-    ] as const)
-      expect(await withAnvil(chainId, 0, (_, url) => run(`${eve} ${server} --l1-url ${url}`))).toMatchObject({
-        code: 1,
-        said: expect.stringContaining(cause),
-      });
+test(
+  "with two validators and restricted submitters, a departing validator signs the bridge's handover after a restart",
+  LONG,
+  () =>
+    withAnvil(L1_CHAIN_ID, 0, async (_, l1Url) => {
+      const table = await found(["ada", "ben"], l1Url, "--submitter none");
+      const { must, run, at } = table;
+      const identity = await table.createKey("eve");
+      const eve = "validator --genesis table.json --key eve.key --stand-in --data eve --no-webrtc";
+      const server = `--server ${table.serverUrl}`;
+      expect(await run(`${eve} ${server}`)).toMatchObject({ code: 64, said: expect.stringContaining("need --l1-url") });
+      for (const [chainId, cause] of [
+        [1, "mainnet"],
+        [5, "serves chain 5"],
+      ] as const)
+        expect(await withAnvil(chainId, 0, (_, url) => run(`${eve} ${server} --l1-url ${url}`))).toMatchObject({
+          code: 1,
+          said: expect.stringContaining(cause),
+        });
 
-    // Every block needs Eve's vote from now on, although her endpoint is down.
-    const [closed] = await freePorts(1);
-    await table.ready(await table.start("eve", "--stand-in", "--l1-url", `http://127.0.0.1:${closed}`));
-    await table.vouch("ben", "eve", 0);
-    await expect.poll(() => must("seats list --data ada"), PATIENCE).toContain("asks for seat");
-    const leaving = must(`seats hand-over ${identity} --data ada`);
-    await expect.poll(() => must("seats list --data ada"), PATIENCE).toContain("add its key to the submitters");
-    for (const name of ["ada", "ben"]) await must(`amend --add-submitter ${table.identityOf("ada")} --data ${name}`);
-    await at("ada").until("the loss of its seat", () => at("ada").of("validators").at(-1)?.seat === null);
-    await at("ada").end();
-    await table.start("ada");
-    expect(await leaving).toContain("can be stopped");
-    await expect.poll(() => must("seats list --data ben"), PATIENCE).not.toContain("Changes of the seats wait");
+      // Every block needs Eve's vote from now on, although her endpoint is down.
+      const [closed] = await freePorts(1);
+      await table.ready(await table.start("eve", "--stand-in", "--l1-url", `http://127.0.0.1:${closed}`));
+      await table.vouch("ben", "eve", 0);
+      await expect.poll(() => must("seats list --data ada"), PATIENCE).toContain("asks for seat");
+      const leaving = must(`seats hand-over ${identity} --data ada`);
+      await expect.poll(() => must("seats list --data ada"), PATIENCE).toContain("add its key to the submitters");
+      for (const name of ["ada", "ben"]) await must(`amend --add-submitter ${table.identityOf("ada")} --data ${name}`);
+      await at("ada").until("the loss of its seat", () => at("ada").of("validators").at(-1)?.seat === null);
+      await at("ada").end();
+      await table.start("ada");
+      expect(await leaving).toContain("can be stopped");
+      await expect.poll(() => must("seats list --data ben"), PATIENCE).not.toContain("Changes of the seats wait");
 
-    await at("eve").until("a warning", () =>
-      at("eve")
-        .of("warning")
-        .some(({ code }) => code === "l1-unreadable"),
-    );
-    expect(await (await fetch(`${at("eve").monitor}/metrics`)).text()).toMatch(
-      /^roundtable_validator_l1_unreadable 1$/m,
-    );
-  }),
+      await at("eve").until("a warning", () =>
+        at("eve")
+          .of("warning")
+          .some(({ code }) => code === "l1-unreadable"),
+      );
+      expect(await (await fetch(`${at("eve").monitor}/metrics`)).text()).toMatch(
+        /^roundtable_validator_l1_unreadable 1$/m,
+      );
+    }),
 );
 
 async function found(founders: readonly string[], l1Url: string, options: string) {

@@ -20,20 +20,24 @@ const block = (height: number): HeadlessEvent => ({
   signers: [0],
 });
 
-test.each([1, 2, 4])("every block is reported once and in order, if the store had %i at the crash", async (stored) => {
-  const told: HeadlessEvent[] = [];
-  const continuity = createContinuity((event) => told.push(event));
-  for (const event of [{ event: "peer-up", seat: 1, peer: "1/a" } as const, block(1), block(2)]) continuity.take(event);
-  continuity.crashed();
-  const api = {
-    view: () => emptyView(null, null, { height: stored, id }),
-    async block(height: number) {
-      const found = CHAIN[height - 1];
-      return found === undefined ? null : { ...found, parent: null, rangeBefore: [] };
-    },
-  };
-  const take = fillingGap(continuity.height, () => api, continuity.take);
-  await Promise.all(CHAIN.slice(stored).map(({ header }) => take(block(header.height))));
-  const names = told.map((event) => (event.event === "block" ? event.height : event.event));
-  expect(names).toEqual(["peer-up", 1, 2, "peer-down", 3, 4, 5, 6]);
-});
+test.each([1, 2, 4])(
+  "every block is reported once and in order across a crash with 2 blocks reported and %i stored",
+  async (stored) => {
+    const told: HeadlessEvent[] = [];
+    const continuity = createContinuity((event) => told.push(event));
+    for (const event of [{ event: "peer-up", seat: 1, peer: "1/a" } as const, block(1), block(2)])
+      continuity.take(event);
+    continuity.crashed();
+    const api = {
+      view: () => emptyView(null, null, { height: stored, id }),
+      async block(height: number) {
+        const found = CHAIN[height - 1];
+        return found === undefined ? null : { ...found, parent: null, rangeBefore: [] };
+      },
+    };
+    const take = fillingGap(continuity.height, () => api, continuity.take);
+    await Promise.all(CHAIN.slice(stored).map(({ header }) => take(block(header.height))));
+    const names = told.map((event) => (event.event === "block" ? event.height : event.event));
+    expect(names).toEqual(["peer-up", 1, 2, "peer-down", 3, 4, 5, 6]);
+  },
+);

@@ -18,7 +18,7 @@ test("the loss of the default server is reported only after that server has resp
   expect(passed(...ABSENT, other, { event: "online" }, ...ABSENT)).toEqual([other, { event: "online" }, ...ABSENT]);
 });
 
-test("a validator that finds its table nowhere names both ways to find it", () => {
+test("a validator that cannot find its table suggests both --peer and --server", () => {
   expect(passed({ event: "waiting", what: "server", detail: "" })).toMatchObject([
     { what: "server", detail: expect.stringMatching(/--peer.*--server/) },
   ]);

@@ -4,7 +4,7 @@ import { createLagClock, inBatches } from "./executionPace";
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("new blocks are read together after a pause, and a backlog is read without further pauses", async () => {
+test("the Ethereum executor reads new blocks in one batch after a delay, and reads a backlog without delays", async () => {
   let height = 1;
   const reads: string[] = [];
   function read(from: number) {
@@ -21,11 +21,11 @@ test("new blocks are read together after a pause, and a backlog is read without 
 });
 
 test.each<[string, (second: number) => readonly [executed: number, tip: number], number]>([
-  ["is level with an idle table", () => [5, 5], 0],
+  ["has caught up with an idle table", () => [5, 5], 0],
   ["trails a fast table by 100 blocks", (second) => [200 * second - 100, 200 * second], 1_000],
   ["trails by 40 s all the time", (second) => [second, second + 40], 40_000],
   ["hangs", () => [5, 6], 89_000],
-])("the lag of an executor that %s", (_, heightsAt, expectedMs) => {
+])("the lag is measured correctly for an Ethereum executor that %s", (_, heightsAt, expectedMs) => {
   const lateMs = createLagClock();
   const looks = Array.from({ length: 90 }, (_, second) => {
     vi.advanceTimersByTime(1_000);

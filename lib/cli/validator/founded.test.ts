@@ -45,36 +45,42 @@ function createSite() {
   return { home, folder, pinned, told, reset, start };
 }
 
-test("P36: a founder may start again and again until the table is founded", () => {
+test("P36: a genesis validator may restart without a refusal or warning while the genesis is not yet signed", () => {
   const { start, told } = createSite();
   expect([start().refusal, start().refusal]).toEqual([null, null]);
   expect(told).toEqual([]);
 });
 
-test.each(PLACES)("P36: the marker in the folder %s alone prevents a second founding", (kept) => {
-  const { start, reset, home } = createSite();
-  start().found();
-  reset(PLACES.filter((place) => place !== kept));
-  expect(start().refusal).toContain(join(home, kept));
-  expect(start().refusal).toMatch(/rejoins by itself.*If none is running.*revive.*--found-again/);
-  expect(start({ foundAgain: true }).refusal).toBeNull();
-});
+test.each(PLACES)(
+  "P36: a marker file in the folder '%s' is enough to stop a validator from signing the same genesis again",
+  (kept) => {
+    const { start, reset, home } = createSite();
+    start().found();
+    reset(PLACES.filter((place) => place !== kept));
+    expect(start().refusal).toContain(join(home, kept));
+    expect(start().refusal).toMatch(/rejoins by itself.*If none is running.*revive.*--found-again/);
+    expect(start({ foundAgain: true }).refusal).toBeNull();
+  },
+);
 
-test.each(["its own", "a restored"])("P36: %s Ethereum state without a marker prevents it too", (kind) => {
-  const { start, folder, pinned } = createSite();
-  const place = kind === "its own" ? folder : join(folder, pinned.genesis.roomCode);
-  mkdirSync(place, { recursive: true });
-  writeFileSync(chainFileIn(place, networkIdOf(pinned.genesis)), "");
-  expect(start().refusal).toContain("evm-");
-});
+test.each(["its own", "a restored"])(
+  "P36: without a marker file, %s Ethereum database also stops a validator from signing the genesis again",
+  (kind) => {
+    const { start, folder, pinned } = createSite();
+    const place = kind === "its own" ? folder : join(folder, pinned.genesis.roomCode);
+    mkdirSync(place, { recursive: true });
+    writeFileSync(chainFileIn(place, networkIdOf(pinned.genesis)), "");
+    expect(start().refusal).toContain("evm-");
+  },
+);
 
-test("P36: the same key founds a new genesis in the same place", () => {
+test("P36: a validator that has signed one genesis may sign a different genesis with the same key and folders", () => {
   const { start, pinned } = createSite();
   start().found();
   expect(start({ genesis: { ...pinned, genesis: { ...pinned.genesis, name: "new" } } }).refusal).toBeNull();
 });
 
-test("P36: a founder that can mark only its data folder asks for a copy, and accepts it", () => {
+test("P36: a validator warns if only its data folder records the genesis signing, and honors a copy of that marker file", () => {
   const { start, told, home, folder, reset } = createSite();
   start({ keyPath: join(home, "pipe"), genesisPath: join(home, "pipe") }).found();
   expect(told).toMatchObject([{ code: "founding-unmarked" }]);
@@ -84,16 +90,19 @@ test("P36: a founder that can mark only its data folder asks for a copy, and acc
 });
 
 // Windows lets only administrators link to a file.
-test.skipIf(process.platform === "win32")("P36: a marker beside a link to the genesis file counts", () => {
-  const { start, home, reset } = createSite();
-  const genesisPath = join(home, "table.json");
-  symlinkSync(join(home, "etc/table.json"), genesisPath);
-  start({ genesisPath }).found();
-  reset(PLACES);
-  expect(start({ genesisPath }).refusal).not.toBeNull();
-});
+test.skipIf(process.platform === "win32")(
+  "P36: a marker file beside a symlink to the genesis file stops a validator from signing that genesis again",
+  () => {
+    const { start, home, reset } = createSite();
+    const genesisPath = join(home, "table.json");
+    symlinkSync(join(home, "etc/table.json"), genesisPath);
+    start({ genesisPath }).found();
+    reset(PLACES);
+    expect(start({ genesisPath }).refusal).not.toBeNull();
+  },
+);
 
-test("P36: a founder signs an old genesis with one warning, and joins its table without any", () => {
+test("P36: a validator warns once when it signs a 40-day-old genesis, but not when it joins that table after the start", () => {
   const { start, pinned, told, reset } = createSite();
   const genesis = { ...pinned, genesis: { ...pinned.genesis, genesisTimeMs: Date.now() - 40.5 * 86_400_000 } };
   start().draft();

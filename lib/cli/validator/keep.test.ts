@@ -15,7 +15,7 @@ test.each([
   [["--keep", "5", "--keep-for", "0"], { entries: 5, ageMs: 0 }],
   [["--keep-for", "1d 12h"], { entries: 0, ageMs: 36 * HOUR_MS }],
   [["--keep-for", "1.5h"], { entries: 0, ageMs: 1.5 * HOUR_MS }],
-])("with %j a validator keeps %j", (args, keep) => {
+])("the options %j set a validator's block retention limit to %j", (args, keep) => {
   expect(read(...args)).toMatchObject({ ok: true, value: { keep } });
 });
 

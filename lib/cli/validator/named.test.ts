@@ -22,7 +22,7 @@ function linesOf(...facts: TraceFact[]): string[] {
   return lines;
 }
 
-test("a change of the set names who left and who joined, and later lines use the new names", () => {
+test("the log of a validator set change names the leaving and joining validators, and later lines use the new names", () => {
   const seated = {
     type: "seated",
     from: 9,
@@ -45,13 +45,16 @@ test.each([
   [[drawn(2), proposed(2)], 2, ""],
   // The voters had Ada's commitment, which only this node has missed.
   [[], 2, ""],
-] as const)("a failed round names the leader whose message did not arrive (%#)", (facts, why, named) => {
-  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
-  const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
-  expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
-});
+] as const)(
+  "the log of a failed round names a leader only if the voters timed out waiting for that leader (case %#)",
+  (facts, why, named) => {
+    const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
+    const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
+    expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
+  },
+);
 
-test("a failed round names the proposer of a rejected block, and the cause if this node knows it", () => {
+test("the log of a failed round names the proposer of a rejected block, and the cause if this node knows it", () => {
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [3] } as const;
   const failed = { type: "certified", certificate } as const;
   const cause = { code: "clock-off", detail: "a clock is wrong", blockId: hexId(0x9f) as BlockId };
@@ -62,7 +65,7 @@ test("a failed round names the proposer of a rejected block, and the cause if th
   ]);
 });
 
-test("a proposal out of turn does not count against the round's proposer, even if it has the same block", () => {
+test("the log does not blame the round's proposer for another validator's out-of-turn proposal of the same block", () => {
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [6] } as const;
   const failed = { type: "certified", certificate } as const;
   const cause = { code: "wrong-proposer", detail: "got a proposal by seat 3", blockId: hexId(0x9f) as BlockId };
@@ -75,7 +78,7 @@ test("a proposal out of turn does not count against the round's proposer, even i
   expect(linesOf(entered(), stray, failed)[0]).toContain("; a proposal was rejected: got a proposal by seat 3");
 });
 
-test("a recovering validator logs each count of reported heights once", () => {
+test("a validator that recovers from a lost disk logs a line only when another peer has reported its height", () => {
   const heard = (count: number): TraceFact => ({ type: "mode", mode: { type: "amnesiac", heard: count, needed: 3 } });
   expect(linesOf(heard(1), heard(2), heard(2), heard(3))).toHaveLength(3);
 });

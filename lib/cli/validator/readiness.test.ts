@@ -27,11 +27,11 @@ test.each<[string, Vitals]>([
   ["a validator that votes", WELL],
   ["a validator that lacks one peer of three", vitalsAfter([], { peers: WELL.view.peers.slice(1) })],
   ["a validator of an idle table", { ...vitalsAfter([IDLE]), roundMs: 62_000, heightMs: 62_000 }],
-  ["a validator beside one wrong clock", withClocks(null, 3_600_000, 5, -5)],
+  ["a validator with one peer whose clock is wrong", withClocks(null, 3_600_000, 5, -5)],
   ["a validator whose executor trails by a second", lagging(1_000)],
   ["a validator whose peers sign no states", executing({ certified: null })],
-  ["a validator that has seemed stuck only while its links opened", { ...STUCK, stuckMs: 1_000 }],
-  ["an observer with one link", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
+  ["a validator whose table has seemed stuck for only a second", { ...STUCK, stuckMs: 1_000 }],
+  ["an observer with one connected peer", { ...observer("asked"), roundMs: 60_000, heightMs: 60_000 }],
   ["a newcomer that waits for a seat", observer("standing-in")],
   ["a validator that waits for the finality of its Layer 1", settling(20 * 60_000)],
 ])("%s is ready", (_, vitals) => expect(whyNotReady(vitals)).toEqual([]));
@@ -44,48 +44,56 @@ const SYNCED = viewOf([
 const SILENT = WELL.view.peers.map((peer) => (peer.seat === 1 ? peer : { ...peer, state: "suspect" as const }));
 
 test.each<[string, Vitals, string]>([
-  ["is in the lobby", NO_VITALS, "not-started"],
+  ["waits for its table to start", NO_VITALS, "not-started"],
   ["is shutting down", { ...WELL, isStopping: true }, "stopped"],
-  ["waits for its disk", inMode({ type: "stopped", code: "storage-quota", detail: "full" }), "stopped"],
-  ["has halted", inMode({ type: "halted" }), "fork"],
-  ["had halted before its restart", { ...WELL, forkFile: "ada/halted" }, "fork"],
-  ["sits at a stuck table", STUCK, "stuck"],
-  ["was replaced", observer("replaced"), "seat-lost"],
+  ["has stopped for lack of disk space", inMode({ type: "stopped", code: "storage-quota", detail: "full" }), "stopped"],
+  ["has halted on a fork", inMode({ type: "halted" }), "fork"],
+  ["had halted on a fork before its restart", { ...WELL, forkFile: "ada/halted" }, "fork"],
+  ["belongs to a table that has lost too many disks for a quorum", STUCK, "stuck"],
+  ["was replaced in the validator set", observer("replaced"), "seat-lost"],
   [
     "was replaced before it lost its folder",
     { ...observer("standing-in"), duties: { ...DUTIES, isReplaced: true } },
     "seat-lost",
   ],
-  ["has found a second signer", inMode({ type: "observing", why: "another-signer" }), "seat-lost"],
-  ["cannot recover", inMode({ type: "observing", why: "memory-lost" }), "seat-lost"],
-  ["wanted a seat and got none", observer("no-seat"), "seat-lost"],
-  ["has links to frozen peers", vitalsAfter([], { peers: SILENT }), "no-quorum"],
+  ["has found another process signing with its key", inMode({ type: "observing", why: "another-signer" }), "seat-lost"],
+  ["cannot recover from the loss of its stored votes", inMode({ type: "observing", why: "memory-lost" }), "seat-lost"],
+  ["was not admitted to the validator set", observer("no-seat"), "seat-lost"],
+  ["has too few responsive peers for a quorum", vitalsAfter([], { peers: SILENT }), "no-quorum"],
   ["is catching up", vitalsAfter([{ type: "behind", by: 9 }]), "behind"],
-  ["is listening", inMode({ type: "listening", heard: 1, needed: 2 }), "not-voting"],
-  ["is below its vote floor", inMode({ type: "amnesiac", heard: 3, needed: 3, votesFrom: 5 }), "not-voting"],
+  ["waits to hear from its peers before voting", inMode({ type: "listening", heard: 1, needed: 2 }), "not-voting"],
+  ["may vote only from a later height", inMode({ type: "amnesiac", heard: 3, needed: 3, votesFrom: 5 }), "not-voting"],
   ["is paused", inMode({ type: "paused" }), "not-voting"],
   ["has a wrong clock", withClocks(null, 90_000, 91_000, null), "clock-off"],
-  ["has only synced blocks", { ...WELL, view: SYNCED }, "no-blocks"],
+  ["has downloaded blocks but seen none finalized live", { ...WELL, view: SYNCED }, "no-blocks"],
   ["is in an overdue round", { ...WELL, roundMs: 17_000 }, "no-blocks"],
   ["sees every round fail", { ...WELL, heightMs: 600_000 }, "no-blocks"],
-  ["observes a table that stands", { ...observer("asked"), heightMs: 600_000 }, "no-blocks"],
+  ["observes a stalled table", { ...observer("asked"), heightMs: 600_000 }, "no-blocks"],
   ["has a full disk", vitalsAfter([{ type: "storage", full: true }]), "disk-full"],
-  ["has a full log", vitalsAfter([], { final: params.maxLogSize }), "log-full"],
-  ["does not answer envelopes", { ...WELL, duties: { ...DUTIES, answersLateBlocks: 33 } }, "answers-late"],
+  ["has reached the table's maxLogSize", vitalsAfter([], { final: params.maxLogSize }), "log-full"],
+  [
+    "is late with its key shares for sealed transactions",
+    { ...WELL, duties: { ...DUTIES, answersLateBlocks: 33 } },
+    "answers-late",
+  ],
   ["has a failed executor", FAILED, "executor-failed"],
   ["has an executor that gave up", executing({ waiting: "it is too large", hasGivenUp: true }), "executor-failed"],
-  ["starts its executor", executing({}, { status: null, height: null }), "executor-loading"],
+  ["is still starting its Ethereum executor", executing({}, { status: null, height: null }), "executor-loading"],
   ["loads a snapshot", LOADING, "executor-loading"],
   ["replays its Ethereum chain", executing({ isReady: false }), "executor-loading"],
   ["has an executor that hangs", lagging(60_000), "executor-behind"],
   ["cannot read its Layer 1", executing({}, { l1Fault: "the endpoint is down" }), "l1-unreadable"],
-  ["has not seen an output on its Layer 1 for an hour", settling(3_600_000), "l1-behind"],
-  ["has not seen an output for half of a short deadline", settling(31_000, { deadlineSeconds: 60 }), "l1-behind"],
-  ["lacks the portal's newest output", IN_CONFLICT, "portal-conflict"],
-  ["has yet to execute the portal's newest output", lateWithOutput(4_000), "executor-behind"],
-  ["has a frozen portal", settling(3_600_000, { isFrozen: true }), "portal-frozen"],
+  ["has waited an hour for a state to be posted to Layer 1", settling(3_600_000), "l1-behind"],
+  [
+    "has waited half of the bridge's deadline for a state to be posted to Layer 1",
+    settling(31_000, { deadlineSeconds: 60 }),
+    "l1-behind",
+  ],
+  ["lacks the newest state posted to Layer 1", IN_CONFLICT, "portal-conflict"],
+  ["has yet to execute up to the newest state posted to Layer 1", lateWithOutput(4_000), "executor-behind"],
+  ["has a frozen bridge contract", settling(3_600_000, { isFrozen: true }), "portal-frozen"],
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
-])("a process that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
+])("a node that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
 
 test("readiness does not wait for blocks that the peers have pruned, until their download resumes", () => {
   const pruned = { type: "missing", blocks: 40, pruned: true } as const;
@@ -114,7 +122,7 @@ test("a locked store passes the liveness check, and a failed store does not", ()
   expect(["storage-blocked", "storage-failed"].map(reasonOf)).toEqual([undefined, "stopped"]);
 });
 
-test("a table that stands makes no validator unhealthy, and names the validators that it waits for", () => {
+test("a validator of a stalled table stays healthy, and names the validators that are disconnected or not voting", () => {
   const votes = [0, 1].map((seat) => ({ ...counted("nullify", seat, { reason: 1 }), height: 2 }) as TraceFact);
   const waiting = vitalsAfter(votes, { peers: WELL.view.peers.slice(0, 2) });
   const [, , third, fourth] = tableOf().validators.map(({ name }) => name);
@@ -129,11 +137,14 @@ test.each([
   [[null, -4_000, -5_000, 9_000], 4_000],
   [[null, 4_000, 5_000, 9_000], -5_000],
   [[null, -4_000, 5_000, null], 0],
-])("with the other clocks ahead by %j, this clock is ahead by %s", (offsMs, aheadMs) => {
-  expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
-});
+])(
+  "if the peers' clocks are ahead by %j ms, a validator estimates that its own clock is ahead by %s ms",
+  (offsMs, aheadMs) => {
+    expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
+  },
+);
 
-test("P43: a restored validator that has too few links for a revival lacks a quorum, and is not stuck", () => {
+test("P43: a restored validator with too few connected peers for a revival reports no-quorum instead of stuck", () => {
   const agenda = { ...STUCK.view.agenda, stuck: { lost: [0], apart: [], absent: [1, 2, 3], isCertain: false } };
   expect(reasonsOf({ ...STUCK, view: { ...STUCK.view, agenda, peers: [] } })).toEqual(["no-quorum"]);
 });

@@ -74,29 +74,33 @@ test("a restored validator votes again without a restart and without a server", 
   expect(told.filter(({ event }) => ["offline", "warning", "failed"].includes(event))).toEqual([]);
 });
 
-test("a founder that has lost its folder and its server founds again only with --found-again", PATIENCE, async () => {
-  const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
-  onTestFinished(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
-  const [identity, genesisPath] = [generateKeyPair(), join(home, "table.json")];
-  const asked = readWanted([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
-  assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
-  const pinned = { genesis: await withOwnCode(asked.value.pinned.genesis), api: false };
-  writeFileSync(genesisPath, "");
-  const table = { roomCode: pinned.genesis.roomCode, networkId: networkIdOf(pinned.genesis), genesis: pinned };
-  const own = { name: "ada", identity, genesisPath, addresses: { isTcpOnly: true }, watch: false };
-  async function outcome(folder: string, foundAgain = false) {
-    const server = await serveSignaling(authorization);
-    const place = { origin: server.url, authorization, folder: join(home, folder) };
-    let last: HeadlessEvent | undefined;
-    const seat = runSeat({ ...table, ...own, ...place, foundAgain, stdin: false, json: true }, null, (event) => {
-      if (!["sealed", "warning", "failed"].includes(event.event)) return;
-      if ("code" in event && event.code === "found-again") return;
-      last ??= event;
-      seat.stop();
-    });
-    await seat.ended.finally(server.stop);
-    return last;
-  }
-  const outcomes = [await outcome("first"), await outcome("second"), await outcome("second", true)];
-  expect(outcomes).toMatchObject([{ event: "sealed" }, { code: "founded-before" }, { event: "sealed" }]);
-});
+test(
+  "a validator that has lost its data folder and its server signs the same genesis again only with --found-again",
+  PATIENCE,
+  async () => {
+    const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
+    onTestFinished(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
+    const [identity, genesisPath] = [generateKeyPair(), join(home, "table.json")];
+    const asked = readWanted([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
+    assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");
+    const pinned = { genesis: await withOwnCode(asked.value.pinned.genesis), api: false };
+    writeFileSync(genesisPath, "");
+    const table = { roomCode: pinned.genesis.roomCode, networkId: networkIdOf(pinned.genesis), genesis: pinned };
+    const own = { name: "ada", identity, genesisPath, addresses: { isTcpOnly: true }, watch: false };
+    async function outcome(folder: string, foundAgain = false) {
+      const server = await serveSignaling(authorization);
+      const place = { origin: server.url, authorization, folder: join(home, folder) };
+      let last: HeadlessEvent | undefined;
+      const seat = runSeat({ ...table, ...own, ...place, foundAgain, stdin: false, json: true }, null, (event) => {
+        if (!["sealed", "warning", "failed"].includes(event.event)) return;
+        if ("code" in event && event.code === "found-again") return;
+        last ??= event;
+        seat.stop();
+      });
+      await seat.ended.finally(server.stop);
+      return last;
+    }
+    const outcomes = [await outcome("first"), await outcome("second"), await outcome("second", true)];
+    expect(outcomes).toMatchObject([{ event: "sealed" }, { code: "founded-before" }, { event: "sealed" }]);
+  },
+);

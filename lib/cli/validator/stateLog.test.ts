@@ -13,7 +13,7 @@ function linesFor(...statuses: readonly Partial<ExecutorStatus>[]): readonly str
   return lines;
 }
 
-test("the log shows a snapshot's progress now and then, and its end only when the chain has opened", () => {
+test("the log reports a snapshot's download progress at intervals, and completion only when the chain has opened", () => {
   const waiting = "it loads a snapshot";
   const steps = [1, 2, 3].map((pieces) => ({
     waiting,
@@ -39,7 +39,7 @@ test("E19: the log names a validator whose state differs, and the node's own div
   ]);
 });
 
-test("certificates have stalled only if a node that has caught up lacks them for a while", () => {
+test("the log warns of stalled state certificates only if a node that has caught up gets none for a while", () => {
   const old = { certified: { ...CERTIFIED, timestampMs: CERTIFIED.timestampMs - 200_000 } };
   expect(linesFor(old, old, {}, ...Array(9).fill({ ...old, isReady: false }))).toEqual([]);
   expect(linesFor(...Array(9).fill(old), {}, {})).toEqual([

@@ -15,7 +15,7 @@ async function* from<T>(items: readonly T[]): AsyncGenerator<T> {
   yield* items;
 }
 
-test("a line that cannot be a transaction is refused with the reason, and the next one is taken", async () => {
+test("an invalid input line is refused with the reason, and later lines are still submitted", async () => {
   const told: HeadlessEvent[] = [];
   const lines = ["one", "", "bad", "two"].map(lineOf);
   await submitLines(from([...lines, { ...lineOf("x".repeat(200)), length: 9e9 }, lineOf("three")]), {
@@ -47,7 +47,7 @@ test("a line that cannot be a transaction is refused with the reason, and the ne
   for (const response of responses) expect(refused).toContainEqual(response);
 });
 
-test("while the pool is full reading waits, and every line is taken in the end, in order", async () => {
+test("a full mempool pauses the reading of stdin, and every line is eventually accepted in order", async () => {
   const names = Array.from({ length: 3_000 }, (_, i) => `${i}`);
   const taken = new Set<string>();
   let room = 100;
@@ -74,7 +74,7 @@ test("while the pool is full reading waits, and every line is taken in the end, 
   expect([...taken]).toEqual(names);
 });
 
-test("a short line does not overtake a long one that the validator has no bytes left for", async () => {
+test("a short input line does not overtake a long line when the mempool's byte limit is tight", async () => {
   const long = new Uint8Array(256 * 1024);
   const lines = Array.from({ length: 300 }, (_, i) => (i % 2 === 0 ? long : long.subarray(0, i)));
   const taken: number[] = [];
@@ -94,7 +94,7 @@ test("a short line does not overtake a long one that the validator has no bytes 
   expect(taken).toEqual(lines.map(({ length }) => length));
 });
 
-test("a line that got no response is retried with the log size from before that attempt", async () => {
+test("an unanswered submission is retried with the log size from before that attempt, so that duplicates can be detected", async () => {
   const attempts: (number | undefined)[] = [];
   const faults = ["pool-full", "not-started", "not-started", "expired"];
   const told: HeadlessEvent[] = [];

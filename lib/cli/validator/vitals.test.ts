@@ -32,7 +32,7 @@ function watched(execution: Vitals["execution"] = null) {
   return { state, lines, watch, reasons: () => whyNotReady(watch.read()).map(({ reason }) => reason) };
 }
 
-test("the log says once that the table stands, whatever the wall clock does, and says when it goes on", async () => {
+test("the log reports a stalled table once and then its recovery, and a jump of the wall clock does not count as a stall", async () => {
   const { state, lines, reasons } = watched();
   await vi.advanceTimersByTimeAsync(1_000);
   vi.setSystemTime(Date.now() + 3_600_000);
@@ -44,14 +44,14 @@ test("the log says once that the table stands, whatever the wall clock does, and
   expect(lines).toEqual(["ready", expect.stringMatching(/^not ready: .* stands at height 1; not voting: /), "ready"]);
 });
 
-test("a newcomer says once that it waits for its executor", async () => {
+test("a node that wants to become a validator logs once that it is waiting for its Ethereum executor", async () => {
   const { state, lines } = watched(executing({ isReady: false }).execution);
   state.view = { ...state.view, seat: null, mode: { type: "observing", why: "standing-in" } };
   await vi.advanceTimersByTimeAsync(20_000);
   expect(lines.filter((line) => line.startsWith("waiting for the Ethereum chain's executor"))).toHaveLength(1);
 });
 
-test("a restart does not hide a fork", async () => {
+test("a validator that has seen a fork still reports the fork after a restart", async () => {
   const first = watched();
   first.watch.noteFork("two final blocks at height 7");
   first.watch.stop();

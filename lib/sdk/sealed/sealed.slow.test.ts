@@ -43,7 +43,7 @@ function watched(client: Client, count: number, seen: Block[] = []): Promise<Blo
 
 const GARBLED = { ...txOf("", 7), payload: Uint8Array.of(...ENVELOPE_TAG, 1, 2, 3) };
 
-test("payloads are opened in log order, and a void envelope is not in the body", async () => {
+test("the client returns sealed payloads decrypted and in order, and lists an undecryptable one under `voided`", async () => {
   const chain = await sealingChain();
   await addAnswered(chain, [txOf("a", 7), GARBLED, envelopeOf(chain, "b", 7), envelopeOf(chain, "x", 8), txOf("c", 7)]);
   const { client, answerReads } = serve(chain);
@@ -63,7 +63,7 @@ test("payloads are opened in log order, and a void envelope is not in the body",
   expect(answerReads()).toBe(reads);
 });
 
-test("a block that waits for answers holds back the later blocks", async () => {
+test("the client delivers no later block while a sealed transaction still waits for the validators' key shares", async () => {
   const chain = await sealingChain();
   for (const tx of [txOf("a", 7), envelopeOf(chain, "b", 7), envelopeOf(chain, "c", 7)]) await chain.add([tx]);
   await chain.add([...(await answersOf(chain, 3)), ...(await answersOf(chain, 2, [3]))]);
@@ -81,7 +81,7 @@ test("a block that waits for answers holds back the later blocks", async () => {
   expect(answerReads()).toBe(reads + 1);
 });
 
-test("a flood of unanswered envelopes delays only its own namespace, and by at most 256 heights", async () => {
+test("a flood of sealed transactions without key shares delays only its own namespace, by at most 256 heights", async () => {
   const chain = await sealingChain();
   const flood = (mark: string) => ["a", "b", "c"].map((text) => envelopeOf(chain, mark + text, 8));
   await chain.add([...flood("first"), txOf("behind the flood", 8), txOf("plain", 7)]);
@@ -103,7 +103,7 @@ test.each<[string, (body: TestResponse[]) => TestResponse[]]>([
   ["omits", (body) => body.slice(1)],
   ["reorders", (body) => body.toReversed()],
   ["forges", (body) => body.map((tx) => ({ ...tx, payload: `${tx.payload}00` }))],
-])("a gateway that %s answers causes an error", async (_, change) => {
+])("the client throws not-proven if a gateway %s the validators' key shares", async (_, change) => {
   const chain = await sealingChain();
   await addAnswered(chain, [envelopeOf(chain, "a", 7)]);
   const { client, gateway } = serve(chain);
@@ -115,7 +115,7 @@ test.each<[string, (body: TestResponse[]) => TestResponse[]]>([
   expect(await codeOf(watched(client, 1))).toBe("not-proven");
 });
 
-test("the client refuses what cannot be sealed, and sends nothing", async () => {
+test("submitSealed sends nothing if sealing is off, the payload is empty or too large, or the namespace is reserved", async () => {
   expect(await codeOf(serve(await growingChain()).client.submitSealed("a"))).toBe("sealing-off");
   const chain = await sealingChain();
   const { client, gateway } = serve(chain);
@@ -125,7 +125,7 @@ test("the client refuses what cannot be sealed, and sends nothing", async () => 
   expect(gateway.pool).toEqual([]);
 });
 
-test("the client seals neither for an old head nor for a set that the head does not name", async () => {
+test("submitSealed refuses to encrypt if the gateway's head is old, or its validator set does not match the head", async () => {
   const old = await sealingChain(Date.now() - 3_600_000);
   await old.add([]);
   expect(await codeOf(serve(old).client.submitSealed("a"))).toBe("stale");
@@ -137,7 +137,7 @@ test("the client seals neither for an old head nor for a set that the head does 
   expect(gateway.pool).toEqual([]);
 });
 
-test("the client seals for a head that is ahead by a proposer's drift, and not for a head from the future", async () => {
+test("submitSealed accepts a head whose timestamp is a minute in the future, but not an hour", async () => {
   const [ahead, future] = [await sealingChain(Date.now() + 60_000), await sealingChain(Date.now() + 3_600_000)];
   expect(await codeOf(serve(future).client.submitSealed("before the first block"))).toBe("stale");
   await Promise.all([ahead.add([]), future.add([])]);
@@ -147,7 +147,7 @@ test("the client seals for a head that is ahead by a proposer's drift, and not f
   expect(await serve(ahead).client.submitSealed("a")).toMatchObject({ duplicate: false });
 });
 
-test("after lost responses, retries and a second call send the same envelope", async () => {
+test("after lost responses, retries and a second submitSealed call send the same ciphertext", async () => {
   const { client, gateway } = serve(await sealingChain());
   gateway.change = (path, answer) => (path === "transactions" ? new Response("", { status: 502 }) : answer);
   expect(await codeOf(client.submitSealed("a", 7))).toBe("unreachable");
@@ -156,7 +156,7 @@ test("after lost responses, retries and a second call send the same envelope", a
   expect(gateway.pool).toHaveLength(1);
 });
 
-test("concurrent failed calls with equal payloads each keep their envelope", async () => {
+test("when two failed submitSealed calls with equal payloads are repeated, each reuses its own ciphertext", async () => {
   const { client, gateway } = serve(await sealingChain());
   const twice = () => [client.submitSealed("a", 7), client.submitSealed("a", 7)];
   gateway.change = (path, answer) => (path.startsWith("transactions") ? new Response("", { status: 502 }) : answer);
@@ -167,7 +167,7 @@ test("concurrent failed calls with equal payloads each keep their envelope", asy
 });
 
 test.each([true, false])(
-  "a retry after a change of the set sends no old envelope (was final: %s)",
+  "after a validator set change, a retry encrypts anew unless the first ciphertext is final (final: %s)",
   async (wasFinal) => {
     const chain = await sealingChain();
     const { client, gateway } = serve(chain);
@@ -185,7 +185,7 @@ test.each([true, false])(
   },
 );
 
-test("a gateway that denies an envelope does not make the client advise a second one", async () => {
+test("if the gateway does not know a sealed transaction, waitForOpening warns that a resubmission may count twice", async () => {
   const { client } = serve(await sealingChain());
   await expect(client.waitForOpening({ id: "ab".repeat(32), timeoutMs: 0 })).rejects.toThrow("count twice");
 });

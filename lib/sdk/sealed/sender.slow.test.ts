@@ -36,7 +36,7 @@ async function until(isMet: () => boolean): Promise<void> {
   while (!isMet()) await vi.advanceTimersByTimeAsync(100);
 }
 
-test("an envelope for a former set is sealed again once, and the receipt proves the payload", async () => {
+test("a payload that was encrypted for a former validator set is sealed again once, and the receipt proves the payload", async () => {
   const { chain, gateway, client, open } = await serve();
   const { networkId } = chain.table;
   const first = await client.submitSealed("a", 7);
@@ -55,7 +55,7 @@ test("an envelope for a former set is sealed again once, and the receipt proves 
   expect(await open().waitForOpening(first)).toMatchObject({ type: "void", reason: "former-set" });
 });
 
-test("the receipt of a void envelope does not keep the client from sealing again", async () => {
+test("the client still reseals a payload for a new validator set after getReceipt was called for the outdated ciphertext", async () => {
   const { chain, gateway, client } = await serve();
   const first = await client.submitSealed("a", 7);
   await chain.replace(3);
@@ -67,7 +67,7 @@ test("the receipt of a void envelope does not keep the client from sealing again
 });
 
 test.each(["the gateway", "the outbox"])(
-  "later payloads do not overtake one that waits in %s while the set changes",
+  "later sealed payloads do not overtake a payload that waits in %s while the validator set changes",
   async (place) => {
     const { chain, gateway, client, fetch } = await serve();
     await client.submitSealed("a", 7);
@@ -99,7 +99,7 @@ test.each(["the gateway", "the outbox"])(
   },
 );
 
-test("a lost envelope for a former set holds later payloads back for timeoutMs, and is not sealed again", async () => {
+test("a lost ciphertext for a former validator set delays later payloads for timeoutMs, and is not sealed again", async () => {
   const { chain, gateway, client } = await serve({ timeoutMs: 10_000 });
   await client.submitSealed("lost", 7);
   const acceptedMs = Date.now();
@@ -115,7 +115,7 @@ test("a lost envelope for a former set holds later payloads back for timeoutMs, 
   await client.getReceipt(await later);
 });
 
-test("a replacement that is refused for good affects no other payload", async () => {
+test("if a resealed payload is permanently refused, other sealed payloads are still decrypted", async () => {
   const { chain, gateway, client, fetch } = await serve();
   const [refused, other] = await Promise.all([client.submitSealed("a", 7), client.submitSealed("b", 8)]);
   await chain.replace(3);
@@ -135,7 +135,7 @@ test("a replacement that is refused for good affects no other payload", async ()
 test.each<readonly [string, (client: Client, submitted: Submitted) => Promise<unknown>]>([
   ["waitForOpening", (client, submitted) => client.waitForOpening(submitted)],
   ["waitForReceipt", (client, submitted) => client.waitForReceipt(submitted)],
-])("after %s for the last envelope, no timer keeps the program alive", async (_name, wait) => {
+])("after %s returns for the last sealed transaction, no timer keeps the program alive", async (_name, wait) => {
   const { chain, gateway, client } = await serve();
   const [first, last] = await Promise.all([client.submitSealed("a", 7), client.submitSealed("b", 7)]);
   await addAnswered(chain, gateway.pool.splice(0));
@@ -145,7 +145,7 @@ test.each<readonly [string, (client: Client, submitted: Submitted) => Promise<un
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("the receipt of the last envelope also ends a poll that is under way", async () => {
+test("the receipt of the last sealed transaction also cancels a background poll in flight", async () => {
   const { chain, gateway, client } = await serve();
   const submitted = await client.submitSealed("a", 7);
   gateway.change = (path, answer) => (path.startsWith("namespaces") ? new Promise(() => {}) : answer);
@@ -157,17 +157,20 @@ test("the receipt of the last envelope also ends a poll that is under way", asyn
 });
 
 test.each<readonly [string, () => Promise<Response>, number]>([
-  ["never orders the envelope", async () => Response.json({ blocks: [], descent: [], certificate: null }), 10],
+  ["never reports it as final", async () => Response.json({ blocks: [], descent: [], certificate: null }), 10],
   ["is down", async () => new Response("", { status: 502 }), 8],
   ["asks for a long wait", async () => new Response("", { status: 429, headers: { "retry-after": "3600" } }), 2],
   ["does not respond", () => new Promise(() => {}), 1],
-])("polling ends after timeoutMs if the gateway %s", async (_what, respond, requestsMax) => {
-  const { client, fetch } = await serve({ timeoutMs: 10_000 });
-  await client.submitSealed("a", 7);
-  fetch.mockClear().mockImplementation(respond);
-  await vi.advanceTimersByTimeAsync(9_000);
-  expect(vi.getTimerCount()).toBe(1);
-  await vi.advanceTimersByTimeAsync(2_000);
-  expect(vi.getTimerCount()).toBe(0);
-  expect(fetch.mock.calls.length).toBeLessThanOrEqual(requestsMax);
-});
+])(
+  "the client stops polling for a sealed transaction after timeoutMs if the gateway %s",
+  async (_what, respond, requestsMax) => {
+    const { client, fetch } = await serve({ timeoutMs: 10_000 });
+    await client.submitSealed("a", 7);
+    fetch.mockClear().mockImplementation(respond);
+    await vi.advanceTimersByTimeAsync(9_000);
+    expect(vi.getTimerCount()).toBe(1);
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect(vi.getTimerCount()).toBe(0);
+    expect(fetch.mock.calls.length).toBeLessThanOrEqual(requestsMax);
+  },
+);

@@ -38,7 +38,7 @@ async function withHistory(...given: Parameters<typeof certifiedChain>) {
 const withoutTableHeight = (value: unknown) =>
   JSON.parse(JSON.stringify(value, (key, each) => (key === "tableHeight" ? undefined : each)));
 
-test("every verified method answers as an honest gateway does, and uses no other transport", async () => {
+test("verifyingTransport returns the same blocks, transactions, receipts and logs as an honest gateway, without a fallback", async () => {
   const { server, certify, clientOf, paid, failed } = await withHistory();
   const fees = { chainId: 4_242, gas: 100_000n, gasPrice: 10n ** 10n, to: STORE, data: setting(3) };
   const older = [
@@ -105,7 +105,7 @@ test("every verified method answers as an honest gateway does, and uses no other
     );
 });
 
-test("a false receipt, block, header or transaction is refused, also with a transport for sending", async () => {
+test("a forged receipt, block, header or transaction is rejected, even with an `unverified` fallback transport", async () => {
   const { server, gateway, clientOf, paid, failed } = await withHistory();
   const client = () => clientOf({ unverified: custom(server.provider) });
   const receipt = (hash: Hex) => () => client().waitForTransactionReceipt({ hash, timeout: 10_000 });
@@ -147,7 +147,7 @@ test("a false receipt, block, header or transaction is refused, also with a tran
   expect(await receipt(paid)()).not.toHaveProperty("l1Fee");
 });
 
-test("blocks whose hashes the state lacks are proven through their descendants, and only matching ones are read", async () => {
+test("getLogs verifies blocks that the history contract lacks through their descendants, and downloads only matching blocks", async () => {
   const { server, gateway, certify, clientOf } = await withHistory();
   for (let value = 10; value < 30; value++) await server.include({ to: STORE, data: setting(value) });
   await certify();
@@ -204,7 +204,7 @@ async function withSending(change = (_method: string, result: TestResponse): unk
   return { ...made, client };
 }
 
-test("viem and ethers send, and get proven receipts", async () => {
+test("viem and ethers send transactions through verifyingTransport, and get verified receipts", async () => {
   const { client } = await withSending();
   const call = { to: STORE, data: setting(20), chain: null } as const;
   expect(await client.sendTransactionSync(call)).toMatchObject({ status: "success", logs: [{ address: STORE }] });
@@ -222,7 +222,7 @@ test("viem and ethers send, and get proven receipts", async () => {
   expect(logs.map(({ topics }) => Number(topics[1]))).toEqual([7, 8, 9, 20, 20, 21]);
 });
 
-test("the transport for sending can neither falsify a receipt nor name another transaction", async () => {
+test("a forged receipt or a wrong transaction hash from the `unverified` sending transport is rejected", async () => {
   const { client } = await withSending((method, result) =>
     method === "eth_sendRawTransaction" ? word(1) : { ...result, status: "0x1" },
   );
@@ -235,7 +235,7 @@ test("the transport for sending can neither falsify a receipt nor name another t
   expect(await failureOf(client.sendRawTransaction(await reverting(1)))).toMatch(/^not-proven.*false hash/);
 });
 
-test("`unverified` with methods gets exactly those, apart from reads of the state", async () => {
+test("an `unverified` fallback with a method list receives only the listed methods, and never a state read", async () => {
   const { clientOf } = await withHistory();
   const request = vi.fn(async (_: { method: string }) => "0x1");
   const methods = ["eth_gasPrice", "eth_getLogs", "eth_getBalance"];
@@ -248,7 +248,7 @@ test("`unverified` with methods gets exactly those, apart from reads of the stat
   expect(await failureOf(transport.subscribe({ params: ["newPendingTransactions"] }))).toMatch(/^unverifiable/);
 });
 
-test("a walk takes several pages, and reaches blocks that are older than the hashes in the state", async () => {
+test("the client verifies over 256 headers in a row, and reaches blocks older than the history contract's hashes", async () => {
   const { server, gateway, certify, clientOf, paid } = await withHistory();
   for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
   await server.include({ to: STORE, data: setting(10) });
@@ -263,7 +263,7 @@ test("a walk takes several pages, and reaches blocks that are older than the has
   expect(gateway.asked.filter((method) => method === "debug_getRawHeader")).toHaveLength(99);
 });
 
-test("too many logs give the error after which programs search a smaller range", async () => {
+test("getLogs with too many results throws LimitExceededRpcError, so that callers can narrow the range", async () => {
   const { server, certify, clientOf } = await withHistory();
   // The constructor makes 3,400 empty logs.
   for (let count = 0; count < 3; count++)
@@ -285,7 +285,7 @@ async function withBothClients(...given: Parameters<typeof certifiedChain>) {
 }
 const ALL = { ...SET, fromBlock: "earliest" } as const;
 
-test("with a plain `unverified`, `earliest` is the first block of a pruned gateway, with a warning", async () => {
+test("with an unrestricted `unverified` fallback, `earliest` means a pruned gateway's first block, with a warning", async () => {
   const { gateway, plain, naming, warn } = await withBothClients();
   expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
   expect(warn).not.toHaveBeenCalled();
@@ -297,7 +297,7 @@ test("with a plain `unverified`, `earliest` is the first block of a pruned gatew
   expect(await failureOf(naming.getLogs(ALL))).toMatch(/^unverifiable/);
 });
 
-test("with a plain `unverified`, the history of a halted table is still proven, with a warning", async () => {
+test("with an unrestricted `unverified` fallback, the history of a halted table is still verified, with a warning", async () => {
   const { gateway, certify, clientOf, server, plain, naming, warn, failed } = await withBothClients(
     undefined,
     Date.now() - 3_600_000,
@@ -313,7 +313,7 @@ test("with a plain `unverified`, the history of a halted table is still proven, 
     expect(failure).toMatch(/^stale/);
 });
 
-test("a plain `unverified` gets the history of a halted chain with the first rules, with a warning", async () => {
+test("an unrestricted `unverified` fallback serves the history of a halted chain without state certificates, with a warning", async () => {
   const { rules: _, ...firstRules } = defaultEvm();
   const { plain, naming, warn, paid } = await withBothClients(firstRules, Date.now() - 3_600_000);
   expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
@@ -323,7 +323,7 @@ test("a plain `unverified` gets the history of a halted chain with the first rul
     expect(failure).toMatch(/^no-certificates/);
 });
 
-test("a plain `unverified` gets what a halted table has not certified, and waits only once", async () => {
+test("an unrestricted `unverified` fallback serves a halted table's uncertified blocks, after one wait for a certificate", async () => {
   const { server, gateway, certify, plain, naming, warn } = await withBothClients();
   const [logs, blocks] = await Promise.all([plain.createEventFilter(ALL), plain.createBlockFilter()]);
   const [hash = "0x"] = await server.include({ to: STORE, data: setting(10) });
@@ -349,7 +349,7 @@ test("a plain `unverified` gets what a halted table has not certified, and waits
   expect(await failureOf(plain.getTransactionReceipt({ hash }))).toMatch(/^not-proven/);
 });
 
-test("a plain `unverified` downloads no proof for a long search, a large block or an old block", async () => {
+test("with an unrestricted `unverified` fallback, no proof is downloaded for a long log search, a large block or an old block", async () => {
   const { server, gateway, certify, plain, paid } = await withBothClients();
   for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
   // An invalid instruction uses all the gas.
@@ -371,16 +371,19 @@ test.each([
   ["debug_getRawBlock", { result: "0x" }, /^unverifiable/],
   ["debug_getRawReceipts", { error: { code: CODES.unknownMethod } }, /^no-certificates/],
   ["debug_getRawHeader", { error: { code: CODES.limit } }, /^rate-limited/],
-])("a gateway that withholds %s is believed only with a plain `unverified`", async (method, response, refusal) => {
-  const { gateway, plain, naming, warn } = await withBothClients();
-  gateway.lies[method] = () => response;
-  const [logs, failure] = await Promise.all([plain.getLogs(ALL), failureOf(naming.getLogs(ALL))]);
-  expect(valuesOf(logs)).toEqual([7, 8, 9]);
-  expect(warn).toHaveBeenCalledOnce();
-  expect(failure).toMatch(refusal);
-});
+])(
+  "if the gateway withholds %s, getLogs succeeds only with an unrestricted `unverified` fallback",
+  async (method, response, refusal) => {
+    const { gateway, plain, naming, warn } = await withBothClients();
+    gateway.lies[method] = () => response;
+    const [logs, failure] = await Promise.all([plain.getLogs(ALL), failureOf(naming.getLogs(ALL))]);
+    expect(valuesOf(logs)).toEqual([7, 8, 9]);
+    expect(warn).toHaveBeenCalledOnce();
+    expect(failure).toMatch(refusal);
+  },
+);
 
-test("a plain `unverified` gets the history of a table that halted before its new validators certified a state", async () => {
+test("an unrestricted `unverified` fallback serves history if a table halted before its new validators certified a state", async () => {
   const { table, gateway, plain, naming, warn, paid } = await withBothClients();
   await table.replace(0);
   expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });

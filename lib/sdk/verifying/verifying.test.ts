@@ -30,7 +30,7 @@ async function setUp(...given: Parameters<typeof certifiedChain>) {
   return made;
 }
 
-test("accounts, slots and code equal the gateway's, whether they exist or not, and need no witness", async () => {
+test("verified reads of accounts, storage and code, present or absent, match the gateway's and need no execution witness", async () => {
   const { server, gateway, certify, clientOf } = await setUp();
   // The hashes of the last two slots share 8 nibbles, so their leaves are embedded in a branch below an extension.
   const slots = [...Array.from({ length: 12 }, (_, i) => i), 40364, 105566];
@@ -54,7 +54,7 @@ test("accounts, slots and code equal the gateway's, whether they exist or not, a
   expect(gateway.asked.filter((method) => method.startsWith("roundtable_"))).toEqual(["roundtable_getCertificate"]);
 });
 
-test("a call has the result or the error of the gateway's eth_call", async () => {
+test("a verified eth_call gives the same result or error as the gateway's eth_call", async () => {
   const { server, certify, clientOf } = await setUp();
   await server.include({ to: STORE, data: setting(8) });
   await certify();
@@ -142,16 +142,16 @@ test.each([
   ["one vote too few", { seats: [0, 1] }, /^not-proven.* 2 valid votes/],
   ["one signer twice", { seats: [0, 1, 1] }, /^not-proven.* 2 valid votes/],
   ["votes for another network", { signedFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
-  ["bindings for another network", { boundFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
+  ["signer keys registered for another network", { boundFor: "ab".repeat(32) }, /^not-proven.* 0 valid votes/],
   ["votes for another state", { altered: { timestampMs: Date.now() } }, /^not-proven.* 0 valid votes/],
   ["an age of ten minutes", { ageMs: 600_000 }, /^stale.* s old/],
-])("E17: a certificate with %s is refused", async (_, fault, error) => {
+])("E17: the client rejects a state certificate with %s", async (_, fault, error) => {
   const { certify, clientOf } = await setUp();
   await certify(fault);
   expect(await failureOf(clientOf(IMPATIENT).getBalance(ALICE))).toMatch(error);
 });
 
-test("the certificate of an idle table is recent enough, unless the caller asks for less", async () => {
+test("the client accepts a 70-second-old state certificate by default, but not with a lower stateAgeMaxMs", async () => {
   const { certify, clientOf } = await setUp();
   await certify({ ageMs: 70_000 });
   expect(await clientOf().readContract(STORED)).toBe(7n);
@@ -170,7 +170,7 @@ test("P34: a former validator's vote does not count, even if the gateway hides t
   expect(await failureOf(linked.getBalance(ALICE))).toMatch(/^diverged/);
 });
 
-test("neither a former set's false height nor a false receipt holds a client back for good", async () => {
+test("a huge false height in former validators' certificate or in an unverified receipt does not block reads permanently", async () => {
   const { table, server, certify, clientOf } = await setUp();
   const transport = custom({ request: async () => ({ blockNumber: "0xffffffff" }) });
   const unverified = { transport, methods: ["eth_getTransactionReceipt"] };
@@ -188,13 +188,13 @@ test("neither a former set's false height nor a false receipt holds a client bac
   expect(await client.readContract(STORED)).toBe(8n);
 });
 
-test("a read ends with its signal, and the client keeps the socket functions of `unverified`", async () => {
+test("a read is cancelled by its AbortSignal, and the transport exposes getRpcClient of an `unverified` WebSocket", async () => {
   const { request, transport } = (await setUp()).clientOf({ unverified: webSocket("ws://127.0.0.1:1") });
   await expect(request({ method: "eth_blockNumber" }, { signal: AbortSignal.abort() })).rejects.toThrow("aborted");
   expect(transport.getRpcClient).toBeTypeOf("function");
 });
 
-test("P34: a link to a change of the set works at a gateway whose archive starts later", async () => {
+test("P34: a checkpoint at a validator set change is verified even if the gateway has pruned that block", async () => {
   const { table, gateway, certify, clientOf } = await setUp();
   await table.replace(0);
   const link = `${table.table.networkId}.2.${table.blocks[1]?.blockId}`;
@@ -213,7 +213,7 @@ test("P34: a link to a change of the set works at a gateway whose archive starts
   expect(await readFrom(forged)).toMatch(/^pruned/);
 });
 
-test("a read waits for the first certificate, for one of a new set, and for one of the newest block", async () => {
+test("a read waits while the state certificate is missing, signed by a former validator set, or behind the newest block", async () => {
   const { table, server, gateway, certify, clientOf } = await setUp();
   const responses = [null, gateway.certificate];
   await table.replace(0);
@@ -226,7 +226,7 @@ test("a read waits for the first certificate, for one of a new set, and for one 
   expect(await clientOf().readContract(STORED)).toBe(8n);
 });
 
-test("a read stops waiting for the certificate of an empty block", async () => {
+test("if the newest block is empty and gets no state certificate, a read uses the last certified block", async () => {
   const { server, clientOf } = await setUp();
   while (server.chain.head().number === 1) server.order([]);
   expect(await clientOf().getBlockNumber()).toBe(1n);
@@ -252,23 +252,26 @@ test("a gateway can neither hide a write whose receipt the client has, nor retur
 test.each([
   ["a revert", { error: { code: 3, message: "execution reverted", data: "0x12345678" } }],
   ["an internal error", { error: { code: -32603, message: "internal error" } }],
-  ["a text", { result: "execution reverted" }],
-  ["nothing", { result: [] }],
-])("if the gateway sends %s for a witness, viem sees no revert and uses no other transport", async (_, response) => {
-  const { gateway, options } = await setUp();
-  gateway.lies.roundtable_getWitness = () => response;
-  const request = vi.fn(async () => word(666));
-  const verifying = verifyingTransport({ ...options, unverified: custom({ request }) });
-  for (const transport of [verifying, fallback([verifying, custom({ request })])]) {
-    const error = await createPublicClient({ transport }).readContract(STORED).catch(Object);
-    expect(causeOf(error)).toMatchObject({ name: "RoundtableError" });
-    for (const revert of [ContractFunctionRevertedError, ExecutionRevertedError])
-      expect(error.walk((each: unknown) => each instanceof revert)).toBeNull();
-  }
-  expect(request).not.toHaveBeenCalled();
-});
+  ["a string", { result: "execution reverted" }],
+  ["an empty list", { result: [] }],
+])(
+  "if the gateway sends %s instead of a call's witness, viem sees no revert and uses no fallback transport",
+  async (_, response) => {
+    const { gateway, options } = await setUp();
+    gateway.lies.roundtable_getWitness = () => response;
+    const request = vi.fn(async () => word(666));
+    const verifying = verifyingTransport({ ...options, unverified: custom({ request }) });
+    for (const transport of [verifying, fallback([verifying, custom({ request })])]) {
+      const error = await createPublicClient({ transport }).readContract(STORED).catch(Object);
+      expect(causeOf(error)).toMatchObject({ name: "RoundtableError" });
+      for (const revert of [ContractFunctionRevertedError, ExecutionRevertedError])
+        expect(error.walk((each: unknown) => each instanceof revert)).toBeNull();
+    }
+    expect(request).not.toHaveBeenCalled();
+  },
+);
 
-test("a method without a proof needs `unverified`, which never gets a read of the state", async () => {
+test("an RPC method without a proof needs the `unverified` fallback, which never serves balances or contract reads", async () => {
   const { server, clientOf } = await setUp();
   const [strict, lenient] = [clientOf(), clientOf({ unverified: custom(server.provider) })];
   const pending = { ...ALICE, blockTag: "pending" } as const;
@@ -290,7 +293,7 @@ test("a method without a proof needs `unverified`, which never gets a read of th
     expect(() => clientOf(Object(option))).toThrow(/^malformed/);
 });
 
-test("a table or a gateway without certificates gets an error that says so", async () => {
+test("a verified read fails with a specific error if the table or the gateway provides no state certificates", async () => {
   const { rules: _, ...firstRules } = defaultEvm();
   expect(await failureOf((await setUp(null)).clientOf().getBalance(ALICE))).toMatch(/^no-ethereum/);
   expect(await failureOf((await setUp(firstRules)).clientOf().getBalance(ALICE))).toMatch(/^no-certificates/);
