@@ -6,17 +6,17 @@ test.each([
   ["ada.example.org:7100", "ada.example.org"],
   ["validator_1:7100", "validator_1"],
   ["[fd00::7]:7100", "fd00::7"],
-])("%s is an address", (text, host) => {
+])("%s is parsed into host and port, and formatted back to the same text", (text, host) => {
   expect(parseAddress(text)).toEqual({ host, port: 7100 });
   expect(formatAddress({ host, port: 7100 })).toBe(text);
 });
 
 test.each(["", "ada", ":7100", "ada:", "ada:65536", "fd00::7:7100", "[ada]:7100", "127.1:7100", "tcp://ada:7100"])(
-  "%j is no address",
+  "%j is refused as a host:port address",
   (text) => expect(parseAddress(text)).toBeNull(),
 );
 
-test("an announcement has the form of release 1.0.0, except for addresses with another port", () => {
+test("a node announces its addresses in the format of release 1.0.0, and adds a port only to an address whose port differs", () => {
   const addresses = [
     { host: "10.0.0.7", port: 7100 },
     { host: "fd00::7", port: 7100 },
@@ -27,12 +27,12 @@ test("an announcement has the form of release 1.0.0, except for addresses with a
 });
 
 test.each([
-  ["a name", "7100 ada.example.org ada.example.org:7100 localhost"],
-  ["a port of the system", "22 10.0.0.7 10.0.0.7:1023"],
-  ["loopback, however it is written", "7100 127.0.0.9 ::1 0:0:0:0:0:0:0:1 ::ffff:127.0.0.1 ::ffff:7f00:1"],
+  ["a host name", "7100 ada.example.org ada.example.org:7100 localhost"],
+  ["a port below 1024", "22 10.0.0.7 10.0.0.7:1023"],
+  ["a loopback address in any notation", "7100 127.0.0.9 ::1 0:0:0:0:0:0:0:1 ::ffff:127.0.0.1 ::ffff:7f00:1"],
   ["an unspecified address", "7100 0.0.0.0 :: ::ffff:0.0.0.0"],
   ["a link-local or multicast address", "7100 169.254.0.7 fe80::7 224.0.0.7 ff02::7"],
-])("a process on a network does not dial %s for a peer", (_, announcement) => {
+])("a node that is not on loopback does not dial %s that a peer announces", (_, announcement) => {
   expect(dialableIn(announcement, false)).toEqual([]);
 });
 

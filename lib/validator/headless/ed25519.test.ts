@@ -11,7 +11,7 @@ describe.each([
   ["libsodium", sodium],
   ["OpenSSL", null],
 ] as const)("with %s", (_name, library) => {
-  test("signs as noble does, and verifies only the signed message", async () => {
+  test("a signature equals that of the noble library, and verifies only for the signed message", async () => {
     const key = await generateSigningKey();
     const signature = await withNodeSigning(key, library).sign(MESSAGE);
     expect(signature).toEqual(await key.sign(MESSAGE));
@@ -24,7 +24,7 @@ describe.each([
     expect(await verify(signature, MESSAGE, key.publicKey.slice(1))).toBe(false);
   });
 
-  test("gives ZIP-215's verdict on points of small order, in canonical and other encodings", async () => {
+  test("verification follows ZIP-215 for points of small order, in canonical and other encodings", async () => {
     const zeros = "00".repeat(30);
     const points = [`01${zeros}00`, `01${zeros}80`, `00${zeros}00`, `ec${"ff".repeat(30)}7f`, `ee${"ff".repeat(30)}7f`];
     const { verify } = createNodeVerifier(library);
@@ -33,7 +33,7 @@ describe.each([
         expect(await verify(signature, MESSAGE, key)).toBe(verifyZip215(signature, MESSAGE, key));
   });
 
-  test("lets the event loop turn before it answers", async () => {
+  test("verification yields to the event loop before it returns its result", async () => {
     const key = await generateSigningKey();
     const { verify } = createNodeVerifier(library);
     const signature = await key.sign(MESSAGE);

@@ -11,9 +11,12 @@ function failedAfter(facts: readonly TraceFact[]) {
   return failedRound({ type: "nullify", ...slot, signers: [0, 1, 2], signatures: [], reasons: [2, 2, 2] }, known);
 }
 
-test.each([0, 2])("P44: a round names its proposer, although the draw of round %i came in between", (other) => {
-  const facts = [drawn(3, 1), drawn(0, other), entered(1, "nullified")];
-  expect(failedAfter(facts)).toMatchObject({ skipped: false, waitedFor: { seat: 3 } });
-  const skip = { type: "skipped", ...slot, seat: 3 } as const;
-  expect(failedAfter([...facts, skip])).toMatchObject({ skipped: true, waitedFor: { seat: 3 } });
-});
+test.each([0, 2])(
+  "P44: a failed round is attributed to its own proposer, even if the proposer of round %i was selected in between",
+  (other) => {
+    const facts = [drawn(3, 1), drawn(0, other), entered(1, "nullified")];
+    expect(failedAfter(facts)).toMatchObject({ skipped: false, waitedFor: { seat: 3 } });
+    const skip = { type: "skipped", ...slot, seat: 3 } as const;
+    expect(failedAfter([...facts, skip])).toMatchObject({ skipped: true, waitedFor: { seat: 3 } });
+  },
+);

@@ -43,7 +43,7 @@ async function identity(roomCode: string): Promise<[Identity, Bytes]> {
   return [{ roomCode, signingKey, vrfSecret: vrfKeygen(), purpose: "seat", createdAtMs: 1 }, key.publicKey];
 }
 
-test("it is one validator's at a time, until that lets go or is gone", async () => {
+test("a data folder cannot be opened while it is locked, but opens if the process that locked it has ended", async () => {
   await expect(openFolder(path)).rejects.toMatchObject({ code: "blocked" });
   await folder.release();
   writeFileSync(join(path, "lock"), `${NO_PROCESS} word`);
@@ -51,18 +51,21 @@ test("it is one validator's at a time, until that lets go or is gone", async () 
   expect(readFileSync(join(path, "lock"), "utf8")).toContain(`${process.pid} `);
 });
 
-test.skipIf(!existsSync("/proc/self"))("where no folder can be made it says so, at once", async () => {
-  await expect(openFolder("/proc/nope/seat")).rejects.toThrow(/mkdir '\/proc\/nope'/);
-});
+test.skipIf(!existsSync("/proc/self"))(
+  "opening a data folder that cannot be created fails with the mkdir error",
+  async () => {
+    await expect(openFolder("/proc/nope/seat")).rejects.toThrow(/mkdir '\/proc\/nope'/);
+  },
+);
 
-test("folders on the way to it are made", async () => {
+test("opening a data folder creates its missing parent folders", async () => {
   const deep = join(path, "..", "a", "b", "c");
   const other = await openFolder(deep);
   expect(existsSync(join(deep, "lock"))).toBe(true);
   await other.release();
 });
 
-test("a process that runs keeps its folder, with a lock that tells its birth and with one that does not", async () => {
+test("the lock of a running process blocks the data folder, whether or not the lock records the process's start time", async () => {
   await folder.release();
   for (const lock of [`${process.ppid} word`, `${process.ppid} word ${PROCESSES.birthOf(process.ppid)}`]) {
     writeFileSync(join(path, "lock"), lock);
@@ -72,7 +75,7 @@ test("a process that runs keeps its folder, with a lock that tells its birth and
   folder = await openFolder(path);
 });
 
-test("after a power cut the folder opens, although another process has the number of the one that was cut off", async () => {
+test("after a power cut the data folder opens, even if another process has reused the PID in the lock file", async () => {
   await folder.release();
   writeFileSync(join(path, "lock"), `${process.ppid} word boot-before/4711`);
   folder = await openFolder(path);
@@ -84,7 +87,7 @@ test("after a power cut the folder opens, although another process has the numbe
   folder = await openFolder(path);
 });
 
-test("a process is distinguished from a later one with the same id", () => {
+test("a process has a stable start time, which distinguishes it from other processes", () => {
   const child = spawnSync(process.execPath, ["-p", "process.pid"], { encoding: "utf8" });
   expect(PROCESSES.isRunning(Number(child.stdout))).toBe(false);
   expect(PROCESSES.birthOf(process.pid)).toBe(PROCESSES.birthOf(process.pid));
@@ -96,7 +99,7 @@ test("a process is distinguished from a later one with the same id", () => {
   if (start !== undefined) expect(Math.abs(Date.parse(`${start} UTC`) - performance.timeOrigin)).toBeLessThan(60_000);
 });
 
-test("seats are listed by their room, and open again after they were closed", async () => {
+test("a data folder lists validator stores by room code, and a closed store reopens with its data", async () => {
   const [mine, key] = await identity("ABCD2345");
   const [other, otherKey] = await identity("ZZZZ2345");
   const store = await folder.seats.create(mine, key);
@@ -125,7 +128,7 @@ test("the session storage outlives the process, and an invalid file counts as em
 });
 
 test.skipIf(process.platform !== "linux")(
-  "a process that was killed has ended, also if nobody looks after it",
+  "a killed process counts as ended, even while it is a zombie that its parent has not reaped",
   async () => {
     // The shell becomes a program that never asks for its children.
     const shell = spawn("sh", ["-c", "sleep 9 & echo $!; exec sleep 9"]);
@@ -142,7 +145,7 @@ const modeOf = (...parts: readonly string[]): string => (statSync(join(...parts)
 const fileModes = (): readonly string[] => readdirSync(path).map((name) => modeOf(path, name));
 
 test.skipIf(process.platform === "win32")(
-  "keys are private to their owner, also those of earlier releases",
+  "only the owner has access to a data folder and its files, and opening tightens the modes of an earlier release",
   async () => {
     const store = await folder.seats.create(...(await identity("ABCD2345")));
     folder.memory.setItem("a", "1");
@@ -166,9 +169,9 @@ test.skipIf(process.platform === "win32")("a folder that also holds other files 
 });
 
 test.each([
-  ["its validator closes late", 60_000],
-  ["no validator closes", 0],
-])("a released folder has no open file of a seat that %s", async (_, graceMs) => {
+  ["the validator closes its store late", 60_000],
+  ["the validator never closes its store", 0],
+])("releasing a data folder leaves no database file open if %s", async (_, graceMs) => {
   const store = await folder.seats.create(...(await identity("7QK4MZ2X")));
   const released = folder.release(graceMs);
   if (graceMs > 0) setTimeout(store.close, 50);

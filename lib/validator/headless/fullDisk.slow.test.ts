@@ -27,13 +27,13 @@ function open(awaitSpace?: () => Promise<boolean>) {
   return { folder, opening: openHeadless({ ...table, ...own }, undefined, async () => ok(null)) };
 }
 
-test("is told to free space rather than to leave its folder, and leaves no file behind", async () => {
+test("a node that starts on a full disk tells the operator to free space, and leaves no store file behind", async () => {
   const { folder, opening } = open();
   expect(await opening).toEqual({ ok: false, error: expect.stringContaining("the disk is full. Free some space.") });
   expect(readdirSync(folder)).toEqual(["lock"]);
 });
 
-test("waits until there is space", async () => {
+test("a node that starts on a full disk can retry until there is space, and then opens its store", async () => {
   let waits = 0;
   const opened = await open(async () => {
     disk.isFull = ++waits < 3;

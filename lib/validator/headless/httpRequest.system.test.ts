@@ -35,7 +35,7 @@ test("a body that is cut off is an error", async () => {
   await expect(response.text()).rejects.toThrow();
 });
 
-test("a signal ends the wait for the headers, and the wait for the body", async () => {
+test("an AbortSignal cancels a request while it waits for the headers, and while it waits for the body", async () => {
   await expect(ask(() => undefined, { signal: AbortSignal.timeout(20) })).rejects.toMatchObject({
     name: "TimeoutError",
   });

@@ -163,7 +163,7 @@ function knock(port: number, ...messages: readonly Uint8Array[]) {
   return { socket, closed: new Promise((closed) => socket.once("close", closed)) };
 }
 
-test("one address is enough to link with all, and each peer remembers the validators but no observer", async () => {
+test("a node that knows one peer's address connects to all peers, and saves the addresses of validators but not of observers", async () => {
   const ada = await start(ADA);
   const ben = await start(BEN, { peers: [ada.port] });
   await expectMesh(ada, ben);
@@ -199,7 +199,7 @@ test("a validator that restarts keeps its port, and links at once although its p
   await expectMesh(ada, again);
 });
 
-test("the address that a validator announces is called only while it has a seat, and proves nothing", async () => {
+test("a validator's saved address is dialled only while it is in the validator set, and a foreign node there is not accepted", async () => {
   const elsewhere = await start(null, { networkId: "22".repeat(32) as NetworkId });
   const ada = await start(ADA);
   const ben = await start(BEN, { peers: [ada.port], advertise: elsewhere.port });
@@ -226,7 +226,7 @@ test("a peer of another network gets no response, and its operator gets one warn
   expect(stranger.warnings).toEqual([expect.stringContaining(`--peer 127.0.0.1:${ada.port}: no peer of this table`)]);
 });
 
-test("a replayed presence and a false claim to a seat are refused", async () => {
+test("a peer is refused if it replays another peer's greeting or claims another validator's key", async () => {
   const ada = await start(ADA);
   const { greeting } = await identify(BEN);
   const frames = [
@@ -245,7 +245,7 @@ test("a replayed presence and a false claim to a seat are refused", async () => 
   expect([ada.introduced, liar.introduced]).toEqual([[], []]);
 });
 
-test("connections without a proof are bounded in number and time, and do not lock a validator out", async () => {
+test("unauthenticated connections are limited in number and duration, and do not lock a validator out", async () => {
   const ada = await start(ADA);
   const message = encodeSignal((await identify(null)).greeting);
   const greeted = [];
@@ -262,7 +262,7 @@ test("connections without a proof are bounded in number and time, and do not loc
   await Promise.all(greeted.map(({ closed }) => closed));
 });
 
-test("a port in use is an error if the operator named it, and is avoided if it was only remembered", async () => {
+test("a port in use is an error if the operator configured it, but a port saved from the last run is replaced by a free one", async () => {
   const ada = await start(ADA);
   const listen = { host: "127.0.0.1", port: ada.port };
   const error = expect.stringContaining(`port ${ada.port} is already in use`);

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { openLocalChannel } from "./localChannel";
 
-test("messages wait for a handler, and arrive later than the call, in order and uncopied", async () => {
+test("messages are queued until a handler is set, and are delivered asynchronously, in order and without copying", async () => {
   const { port1, port2 } = openLocalChannel();
   const [first, second, heard] = [{}, {}, [] as unknown[]];
   port1.postMessage(first, []);

@@ -20,7 +20,7 @@ function folderWith(text?: string) {
 test.each([
   ["as it was written", FIXTURE],
   ["after an editor on Windows has saved it", `\uFEFF${FIXTURE.replaceAll("\n", "\r\n")}`],
-])("version 1 is read %s", (_, text) => {
+])("a peers file of version 1 is read %s", (_, text) => {
   const { open, warnings } = folderWith(text);
   const file = open();
   expect([file.port(), [...file.validators()]]).toEqual([7100, [[KEY, ["10.0.0.7:7100", "[fd00::7]:7100"]]]]);
@@ -33,7 +33,7 @@ test.each([
   ['want "port"', FIXTURE.replace("7100,", "22,")],
   ['want "validators"', FIXTURE.replace("10.0.0.7:7100", "10.0.0.7")],
   ["is larger than", FIXTURE + " ".repeat(200_000)],
-])("a damaged file is ignored with one warning, and replaced: %s", (cause, text) => {
+])("a damaged peers file is ignored and replaced, with one warning that contains: %s", (cause, text) => {
   const { open, warnings } = folderWith(text);
   const file = open();
   expect([file.port(), file.validators().size]).toEqual([null, 0]);
@@ -42,7 +42,7 @@ test.each([
   expect(warnings).toEqual([expect.stringContaining(cause)]);
 });
 
-test("the file keeps the validators that were linked last, and can be read at its largest", () => {
+test("a full peers file keeps the most recently connected validators, and is still readable at its maximum size", () => {
   const { open, folder, warnings } = folderWith();
   const longest = Array.from({ length: 8 }, (_, i) => `[ffff:ffff:ffff:ffff:ffff:ffff:255.255.255.25${i % 6}]:65535`);
   const keys = Array.from({ length: VALIDATORS_MAX + 5 }, (_, i) => `f${String(i).padStart(63, "0")}` as PublicKey);
@@ -51,7 +51,7 @@ test("the file keeps the validators that were linked last, and can be read at it
   expect([readdirSync(folder), warnings]).toEqual([["peers.json"], []]);
 });
 
-test("a file that cannot be written stays whole, and causes one warning", () => {
+test("a peers file that cannot be written keeps its old content, and causes one warning", () => {
   const { open, folder, warnings } = folderWith(FIXTURE);
   mkdirSync(join(folder, "peers.json.new"));
   const file = open();

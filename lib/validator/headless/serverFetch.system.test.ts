@@ -30,26 +30,32 @@ test.each([
   [302, 2],
   [307, 2],
   [308, 1],
-])("a POST stays one after %i, and the password stays with its origin", async (status, redirected) => {
-  const target = await serve(200);
-  const { origin, asked } = await serve(status, (path) => ({ location: `${target.origin}${path}` }));
-  const fetch = createServerFetch({ origin, authorization: "Basic x" });
-  for (const _ of [1, 2]) expect((await fetch(`${origin}/api/a?b`, POST)).status).toBe(200);
-  expect(asked).toEqual(Array(redirected).fill("POST /api/a?b hello Basic x"));
-  expect(target.asked).toEqual(Array(2).fill("POST /api/a?b hello undefined"));
-});
+])(
+  "a POST is repeated as a POST after a %i redirect, and the credentials are not sent to the other origin",
+  async (status, redirected) => {
+    const target = await serve(200);
+    const { origin, asked } = await serve(status, (path) => ({ location: `${target.origin}${path}` }));
+    const fetch = createServerFetch({ origin, authorization: "Basic x" });
+    for (const _ of [1, 2]) expect((await fetch(`${origin}/api/a?b`, POST)).status).toBe(200);
+    expect(asked).toEqual(Array(redirected).fill("POST /api/a?b hello Basic x"));
+    expect(target.asked).toEqual(Array(2).fill("POST /api/a?b hello undefined"));
+  },
+);
 
 test.each<readonly [number, (path: string) => OutgoingHttpHeaders, string]>([
   [401, () => ({}), "put the proxy's credentials in the URL"],
   [302, () => ({ location: "/login" }), "/login; use the server's own URL"],
   [308, (path) => ({ location: path }), "with a redirect to"],
-])("a refusal by %i is reported once", async (status, headersFor, words) => {
-  const { origin } = await serve(status, headersFor);
-  const refusals: string[] = [];
-  const fetch = createServerFetch({ origin, onRefused: (detail) => refusals.push(detail) });
-  for (const _ of [1, 2]) expect(await (await fetch(`${origin}/api/a`)).json()).toMatchObject({ retryable: true });
-  expect(refusals).toEqual([expect.stringContaining(words)]);
-});
+])(
+  "a proxy that refuses requests with status %i is reported once, with an explanation",
+  async (status, headersFor, words) => {
+    const { origin } = await serve(status, headersFor);
+    const refusals: string[] = [];
+    const fetch = createServerFetch({ origin, onRefused: (detail) => refusals.push(detail) });
+    for (const _ of [1, 2]) expect(await (await fetch(`${origin}/api/a`)).json()).toMatchObject({ retryable: true });
+    expect(refusals).toEqual([expect.stringContaining(words)]);
+  },
+);
 
 test.each([
   [429, { "retry-after": "7" }, "rate-limited", 7_000],
@@ -61,14 +67,17 @@ test.each([
   ],
   [503, { "retry-after": "86400" }, "unreachable", 300_000],
   [502, {}, "unreachable", 0],
-])("after %i with %j no request is sent until the wait is over", async (status, headers, code, retryAfterMs) => {
-  const { origin, asked } = await serve(status, () => headers);
-  let nowMs = 0;
-  const fetch = createServerFetch({ origin }, () => nowMs);
-  const problem = { code, retryable: true, retryAfterMs, detail: expect.stringContaining(`got status ${status}`) };
-  expect(await (await fetch(`${origin}/api/a`, POST)).json()).toMatchObject(problem);
-  await fetch(`${origin}/api/events`);
-  nowMs = retryAfterMs;
-  await fetch(`${origin}/api/events`);
-  expect(asked).toHaveLength(retryAfterMs === 0 ? 3 : 2);
-});
+])(
+  "after status %i with the headers %j, no request is sent until any Retry-After delay has passed",
+  async (status, headers, code, retryAfterMs) => {
+    const { origin, asked } = await serve(status, () => headers);
+    let nowMs = 0;
+    const fetch = createServerFetch({ origin }, () => nowMs);
+    const problem = { code, retryable: true, retryAfterMs, detail: expect.stringContaining(`got status ${status}`) };
+    expect(await (await fetch(`${origin}/api/a`, POST)).json()).toMatchObject(problem);
+    await fetch(`${origin}/api/events`);
+    nowMs = retryAfterMs;
+    await fetch(`${origin}/api/events`);
+    expect(asked).toHaveLength(retryAfterMs === 0 ? 3 : 2);
+  },
+);

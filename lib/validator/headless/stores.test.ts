@@ -63,7 +63,7 @@ async function open(wish: Wish, pause = async (): Promise<void> => undefined): P
 
 const stores = (): number => readdirSync(path).filter((name) => name.endsWith(".db")).length;
 
-test("a locked store is waited for, with a warning", async () => {
+test("a node whose store is locked warns and waits until the lock is released", async () => {
   const pool = [samplePoolEntry("accepted")];
   const holder = await openSqliteSeat(await leaveStore("first", { signedGenesis, pool }));
   const { image } = await open(WATCH, async () => {
@@ -74,9 +74,9 @@ test("a locked store is waited for, with a warning", async () => {
 });
 
 test.each([
-  ["no database", "these are no pages of SQLite".repeat(200)],
+  ["not a database", "these are no pages of SQLite".repeat(200)],
   ["empty", ""],
-])("no new store is started beside one that is %s", async (_, content) => {
+])("a node refuses to create a new store if its existing store file is %s", async (_, content) => {
   const file = await leaveStore("first", { signedGenesis });
   writeFileSync(file, content);
   for (const wish of [WATCH, JOIN, { type: "standIn" } as const])
@@ -84,13 +84,13 @@ test.each([
   expect(stores()).toBe(1);
 });
 
-test("a damaged store beside a good one is reported", async () => {
+test("a node with one damaged and one intact store opens the intact store, and warns about the other", async () => {
   writeFileSync(await leaveStore("first", { signedGenesis }), "");
   await leaveStore("second", { signedGenesis });
   expect([(await open(WATCH)).image.signedGenesis, warnings]).toEqual([signedGenesis, ["store-unreadable"]]);
 });
 
-test("pending transactions of the same network are taken over from stores that were left behind", async () => {
+test("a node takes over pending transactions from abandoned stores in its folder, but only from those of the same network", async () => {
   const [final, one, two] = [samplePoolEntry("final"), samplePoolEntry("one"), samplePoolEntry("two")];
   await leaveStore("own", {
     signedGenesis,

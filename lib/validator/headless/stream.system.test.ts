@@ -59,7 +59,7 @@ const streamed = (response: ServerResponse, text: string): void => {
   response.write(text);
 };
 
-test("reports its stream first, and then events as they come", async () => {
+test("the event stream client reports its stream ID first, and then the server's events", async () => {
   answer = (_request, response) => streamed(response, 'id: b:1\ndata: {"type":"hello"}\n\n');
   open();
   expect(told).toEqual([]);
@@ -69,7 +69,7 @@ test("reports its stream first, and then events as they come", async () => {
   expect(requests[0]?.url).toBe(`/api/events?stream=${told[0]?.type === "stream" ? told[0].stream : ""}`);
 });
 
-test("comes back after a break, and says how far it came", async () => {
+test("the event stream client reconnects after a disconnect, and sends Last-Event-ID", async () => {
   answer = (_request, response) => {
     streamed(response, `id: b:${requests.length}\ndata: 1\n\n`);
     response.end();
@@ -80,7 +80,7 @@ test("comes back after a break, and says how far it came", async () => {
   expect(told.slice(1, 5).map(({ type }) => type)).toEqual(["event", "offline", "event", "offline"]);
 });
 
-test("reconnects while the server refuses, and after invalid JSON", async () => {
+test("the event stream client reconnects after status 503, and after invalid JSON", async () => {
   answer = (_request, response) => {
     if (requests.length === 1) response.writeHead(503).end();
     else streamed(response, requests.length === 2 ? "data: {\n\n" : "data: 1\n\n");
@@ -90,7 +90,7 @@ test("reconnects while the server refuses, and after invalid JSON", async () => 
   expect(told.map(({ type }) => type)).toEqual(["stream", "offline", "offline", "event"]);
 });
 
-test("a server that says nothing for three pings is left", async () => {
+test("the event stream client reconnects if the server is silent for three ping intervals", async () => {
   answer = (_request, response) => streamed(response, "event: ping\ndata:\n\n");
   open();
   await expect.poll(() => requests).toHaveLength(1);
@@ -101,21 +101,25 @@ test("a server that says nothing for three pings is left", async () => {
 });
 
 test.each<[string, (response: ServerResponse) => void, FromStream["type"][]]>([
-  ["is known", (response) => void response.end('{"refused":[],"unknown":[]}'), ["stream"]],
   [
-    "has been forgotten",
+    "nothing if the server knows the session",
+    (response) => void response.end('{"refused":[],"unknown":[]}'),
+    ["stream"],
+  ],
+  [
+    "an unknown session if the server has forgotten the session",
     (response) => void response.end(`{"refused":[],"unknown":["${SESSION}"]}`),
     ["stream", "unknown"],
   ],
   [
-    "is in a room that has closed",
+    "an unknown session if the room has closed",
     (response) => {
       const problem = { type: "", title: "", status: 404, code: "unknown-room", detail: "", retryable: false };
       response.writeHead(404).end(JSON.stringify(problem));
     },
     ["stream", "unknown"],
   ],
-])("sends keep-alives, and is told that it %s", async (_what, reply, types) => {
+])("after a keep-alive request, the event stream client reports %s", async (_what, reply, types) => {
   let bodies = 0;
   answer = (request, response) => {
     if (request.method === "GET") return streamed(response, "event: ping\ndata:\n\n");
@@ -134,7 +138,7 @@ test.each<[string, (response: ServerResponse) => void, FromStream["type"][]]>([
   expect(told.map(({ type }) => type)).toEqual(types);
 });
 
-test("tells nothing any more once it is closed", async () => {
+test("the event stream client reports nothing after it is closed", async () => {
   answer = (_request, response) => streamed(response, "data: 1\n\n");
   open();
   port.close();
@@ -142,7 +146,7 @@ test("tells nothing any more once it is closed", async () => {
   expect(told).toEqual([]);
 });
 
-test("polls while its stream is silent, and returns to the stream of a server that was only slow", async () => {
+test("the client falls back to polling while the event stream is silent, and streams again if the server was only slow", async () => {
   const replies = ['id: b:1\ndata: {"type":"hello"}\n\n', "id: b:2\ndata: 2\n\n", "event: ping\ndata:\n\n"];
   answer = ({ url }, response) => {
     if (requests.length === 1) return;

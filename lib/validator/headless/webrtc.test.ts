@@ -10,6 +10,9 @@ test.each([
   ["linux-x64", undefined, true, /has musl, as Alpine does$/],
   ["win32-arm64", undefined, false, /no build for win32-arm64$/],
   ["win32-x64", undefined, false, /is not installed$/],
-])("on %s with glibc %s, installed: %s, the reason is %s", (target, glibc, isInstalled, reason) => {
-  expect(whyNoWebRtc({ target, glibc, isInstalled })).toEqual(reason && expect.stringMatching(reason));
-});
+])(
+  "on %s (glibc: %s, addon installed: %s), the reason why WebRTC is unavailable, if any, is %s",
+  (target, glibc, isInstalled, reason) => {
+    expect(whyNoWebRtc({ target, glibc, isInstalled })).toEqual(reason && expect.stringMatching(reason));
+  },
+);

@@ -97,7 +97,7 @@ test.each([1, 7, 20, 33, 150])("messages arrive whole from a stream in pieces of
   expect(heard).toEqual(sent);
 });
 
-test("a message that is sent just before hanging up still arrives", async () => {
+test("a message that is sent just before the connection is closed still arrives", async () => {
   const heard: number[] = [];
   const wires: Wires = (await openPort()).open({
     message(id, way, [byte = 0]) {
@@ -114,7 +114,7 @@ test("a message that is sent just before hanging up still arrives", async () => 
   expect(heard).toEqual([1, 0, 2, 0]);
 });
 
-describe("a stranger", () => {
+describe("an untrusted TCP peer", () => {
   async function knock(bytes: Uint8Array) {
     const heard: string[] = [];
     const events: WireEvents = { message: (id) => void heard.push(id), lost: () => undefined };
@@ -125,14 +125,14 @@ describe("a stranger", () => {
     return { heard, socket };
   }
 
-  test("who announces more than a frame is cut off", async () => {
+  test("is disconnected if it announces a message larger than the frame limit", async () => {
     const { heard, socket } = await knock(Uint8Array.from([0, 1, 0, 0, ...new Uint8Array(16)]));
     socket.resume();
     await once(socket, "close");
     expect(heard).toEqual([]);
   });
 
-  test("cannot change the link that a connection serves", async () => {
+  test("cannot switch its connection to another link ID: messages with another ID are dropped", async () => {
     const message = (id: number) => [0, 0, 0, 1, ...new Uint8Array(16).fill(id), 7];
     const { heard, socket } = await knock(Uint8Array.from([...message(1), ...message(2), ...message(1)]));
     expect(await until(() => heard.length === 2)).toBe(true);
@@ -140,7 +140,7 @@ describe("a stranger", () => {
     socket.destroy();
   });
 
-  test("an address that is none is not dialled", async () => {
+  test("cannot make the node dial a malformed or forbidden address", async () => {
     const wires = (await openPort()).open({ message: () => undefined, lost: () => undefined });
     const wrong = [
       "",

@@ -39,8 +39,8 @@ function createStage() {
   };
 }
 
-describe("P23: the allowance of a neighbour", () => {
-  test("is a burst at first, then so many messages a second", async () => {
+describe("P23: the rate limit for a peer's messages", () => {
+  test("allows an initial burst, and then a fixed number of messages per second", async () => {
     const { spend, pass } = createStage();
     expect(spend(ADA)).toBe(BURST_MAX);
     await pass(1_000);
@@ -48,7 +48,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(spend(ADA)).toBe(MESSAGES_PER_SECOND - 1);
   });
 
-  test("once used up, a message is judged a moment later, and then a batch with it", async () => {
+  test("delays a message over the limit by 250 ms, and then admits a batch of messages", async () => {
     const { allowances, spend, pass } = createStage();
     while (allowances.take(ADA) === null);
     let judged = false;
@@ -64,7 +64,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(spend(ADA)).toBeGreaterThan(90);
   });
 
-  test("is half of the time where judging takes long, so that timers and others have their turn", async () => {
+  test("gives the peer half of the CPU time if its messages are slow to verify", async () => {
     const { allowances, pass } = createStage();
     allowances.begin(ADA);
     let [judgedMs, restedMs] = [0, 0];
@@ -87,7 +87,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(restedMs).toBeLessThanOrEqual(judgedMs);
   });
 
-  test("is paid back in steps, between which a vote can be judged, also after its check", async () => {
+  test("splits a long wait into short slices, so that a vote can be processed between them", async () => {
     const { allowances, pass } = createStage();
     allowances.begin(ADA);
     await pass(3 * SLICE_MS);
@@ -99,7 +99,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(allowances.rest(ADA)).toBe(null);
   });
 
-  test("is nobody else's, and goes with the link", () => {
+  test("does not affect other peers, and is reset when the peer disconnects", () => {
     const { allowances, spend } = createStage();
     spend(ADA);
     expect(spend(BEN)).toBe(BURST_MAX);
@@ -107,7 +107,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(spend(ADA)).toBe(BURST_MAX);
   });
 
-  test("is told of once for each flood", async () => {
+  test("is reported once for each flood", async () => {
     const { spend, pass, limited } = createStage();
     for (let second = 0; second < 5; second++) {
       spend(ADA);
@@ -119,7 +119,7 @@ describe("P23: the allowance of a neighbour", () => {
     expect(limited).toEqual([ADA, ADA]);
   });
 
-  test("whenever they come, no more are judged than the burst and its time allow", () => {
+  test("never admits more than the burst plus the rate for the elapsed time, whenever the messages arrive", () => {
     const pauses = fc.array(fc.tuple(fc.nat({ max: 3_000 }), fc.nat({ max: 2_500 })), { maxLength: 20 });
     fc.assert(
       fc.asyncProperty(pauses, async (turns) => {
@@ -142,9 +142,9 @@ describe("P23: the allowance of a neighbour", () => {
 });
 
 test.each([
-  ["its standing", (nonce: number) => ({ lostUntil: nonce }), 51],
-  ["its report", (nonce: number) => ({ revival: { report: { nonce } } }), 201],
-])("P23: a peer that keeps changing %s pays for each change", (_, standingOf, cost) => {
+  ["its announced state (standing)", (nonce: number) => ({ lostUntil: nonce }), 51],
+  ["its revival report", (nonce: number) => ({ revival: { report: { nonce } } }), 201],
+])("P23: a peer that keeps changing %s uses up more of its rate limit with each change", (_, standingOf, cost) => {
   const allowance = fullBucket();
   let changes = 0;
   for (let nowMs = takeMessage(allowance, 0); nowMs < 60_000; nowMs += takeMessage(allowance, nowMs))

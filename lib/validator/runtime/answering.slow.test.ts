@@ -103,7 +103,7 @@ function holdAnswers({ keys: { signing } }: TestHost): () => void {
 }
 
 test.each([4, 16, 64])(
-  "P1: with %i seats, the least `maxTxBytes` holds a payload of 1,000 bytes, and an answer",
+  "P1: with %i validators, the smallest `maxTxBytes` fits a sealed payload of 1,000 bytes, and a batch of 32 key shares",
   (seats) => {
     const params = { maxTxBytes: sealedTxBytesMin(seats) };
     expect(sealedPayloadMax(params, seats, 16)).toBeGreaterThanOrEqual(1_000);
@@ -112,8 +112,8 @@ test.each([4, 16, 64])(
   },
 );
 
-describe("P38: whole validators", () => {
-  test("answer a final envelope once each, also with `submitters` and a full disk", async () => {
+describe("P38: with sealed transactions, validators", () => {
+  test("each publish their key share for a final transaction once, even with restricted `submitters` and a full disk", async () => {
     await start({ submitters: [] });
     host(2).runner.storageFull(true);
     const height = await finalize([sealed("buy")]);
@@ -123,7 +123,7 @@ describe("P38: whole validators", () => {
     expect(host(1).notes.filter((note) => note.type === "pooled" && note.own)).toEqual([]);
   });
 
-  test("leave recordings that replay, and that hold no secret key", async () => {
+  test("write recordings that can be replayed and that contain no secret key", async () => {
     await start();
     await answered(await finalize([sealed("buy")]));
     const lines = [...writeRecording(present(host(1).recorder.recording(), "a recording"))];
@@ -135,7 +135,7 @@ describe("P38: whole validators", () => {
       expect(text).not.toContain(form);
   });
 
-  test("put no share of an envelope into a recording or a trace before the envelope is final", async () => {
+  test("put no key share into a recording or a trace before its transaction is final", async () => {
     await start();
     const { runner, recorder, tracer, keys } = host(1);
     // Without its links, the validator holds the envelope but cannot finalize it.
@@ -153,7 +153,7 @@ describe("P38: whole validators", () => {
     expect(exported().includes(toHex(share)), "the search finds a published share").toBe(true);
   });
 
-  test("answer after a restart what they had not answered, and only that, despite a forged answer", async () => {
+  test("publish only their outstanding key shares after a restart, even if a block has a forged answer in their name", async () => {
     await start();
     const first = await finalize([sealed("first")]);
     await answered(first);
@@ -177,7 +177,7 @@ describe("P38: whole validators", () => {
     expect(await seatsThatAnswered(second), "the forged answer and the real one").toEqual([0, 1, 2, 3, 3]);
   });
 
-  test("answer a block that they got by sync", async () => {
+  test("publish their key shares for a block that they received by sync", async () => {
     await start({ roundMs: 250 });
     for (const other of [0, 1, 2]) network.cut(3, other);
     const height = await finalize([sealed("buy")]);
@@ -187,7 +187,7 @@ describe("P38: whole validators", () => {
     expect(await seatsThatAnswered(height)).toEqual([0, 1, 2, 3]);
   });
 
-  test("order a flood of malformed envelopes within the limit, and let another origin pass it", {
+  test("keep a flood of malformed ones within the limit per block, and let another node's transaction overtake the flood", {
     tags: "long",
   }, async () => {
     await start({ sealedMax: 4 });
@@ -205,7 +205,7 @@ describe("P38: whole validators", () => {
     expect((await opened()).toSorted()).toEqual(["buy", ...flood.map(() => "malformed")]);
   });
 
-  test("change the set only after a quorum has answered, and a former validator still answers", async () => {
+  test("change the validator set only after a quorum has published its key shares, and the replaced validator still publishes", async () => {
     await start({ submitters: [], roundMs: 250 }, 1);
     const [releaseOne, releaseLeaver] = [holdAnswers(host(1)), holdAnswers(host(3))];
     const height = await finalize([sealed("buy")]);

@@ -132,8 +132,8 @@ const bare: Alter = (range) => ({ ...range, blocks: range.blocks.map((block) => 
 
 const heightsOf = ({ blocks }: MemoryTables): number[] => blocks.flatMap((block) => block.header.height);
 
-describe("P22: blocks that were left out", () => {
-  test("come while nothing else is to do, the newest first", async () => {
+describe("P22: blocks that a node skipped during sync", () => {
+  test("are backfilled in the background, newest first", async () => {
     const { runner, own, asked, told, wait } = withoutPast();
     runner.begin([]);
     await wait();
@@ -146,7 +146,7 @@ describe("P22: blocks that were left out", () => {
     expect(told).toEqual([577, 321, 65, 0].map((blocks) => ({ type: "missing", blocks })));
   });
 
-  test("come at once when they are read", async () => {
+  test("are fetched on demand when a client reads them", async () => {
     const { runner, own, asked } = withoutPast();
     expect(await runner.whole.block(100)).toMatchObject({ blockId: CHAIN[99]?.blockId, body: CHAIN[99]?.body });
     expect((await runner.whole.blocks(200, 10, 1e9)).map(({ header }) => header.height)).toEqual(
@@ -158,7 +158,7 @@ describe("P22: blocks that were left out", () => {
     expect(asked).toHaveLength(2);
   });
 
-  test("come also if more are left out while some are on their way", async () => {
+  test("are all backfilled, even if the node skips more blocks during the download", async () => {
     const { runner, node, own, others, wait } = withoutPast([
       (range) => {
         if (own.blocks.length < ALL.length) {
@@ -176,7 +176,7 @@ describe("P22: blocks that were left out", () => {
     expect([own.missing, heightsOf(own)]).toEqual([null, ALL.map(({ header }) => header.height)]);
   });
 
-  test("are asked for in smaller numbers where they are large", async () => {
+  test("are requested in smaller batches if the peer's responses hold fewer blocks than requested", async () => {
     const short: Alter = (range) => ({ ...range, blocks: range.blocks.slice(0, 40) });
     const { runner, own, asked, wait } = withoutPast([short]);
     runner.begin([]);
@@ -187,9 +187,9 @@ describe("P22: blocks that were left out", () => {
   });
 
   test.each<readonly [string, (block: RangeBlock) => RangeBlock]>([
-    ["another block", (block) => ({ ...block, header: { ...block.header, timestampMs: 1 } })],
-    ["other transactions", (block) => ({ ...block, body: block.body.map(() => txOf("false")) })],
-  ])("are not taken from a neighbour that sends %s", async (_, lie) => {
+    ["altered headers", (block) => ({ ...block, header: { ...block.header, timestampMs: 1 } })],
+    ["altered transactions", (block) => ({ ...block, body: block.body.map(() => txOf("false")) })],
+  ])("are not accepted from a peer that sends %s", async (_, lie) => {
     const liar: Alter = (range) => ({ ...range, blocks: range.blocks.map(lie) });
     const alone = withoutPast([liar]);
     alone.runner.begin([]);
@@ -204,7 +204,7 @@ describe("P22: blocks that were left out", () => {
     expect(both.own.missing).toBeNull();
   });
 
-  test("come also while a neighbour claims a height that nobody has", async () => {
+  test("are backfilled even while a peer falsely claims a far greater height", async () => {
     const { runner, node, own, wait } = withoutPast();
     node.sync.heads.set(peerOf(2), 1e9);
     runner.begin([]);
@@ -212,7 +212,7 @@ describe("P22: blocks that were left out", () => {
     expect(own.missing).toBeNull();
   });
 
-  test("come also if an outdated read of the missing span finishes last", async () => {
+  test("are backfilled even if a stale store read, which says that none are missing, finishes last", async () => {
     let finish = (_missing: null): void => undefined;
     const reads = [
       new Promise<null>((resolve) => {
@@ -230,14 +230,14 @@ describe("P22: blocks that were left out", () => {
     expect([own.missing, heightsOf(own)]).toEqual([null, BLOCKS.map(({ header }) => header.height)]);
   });
 
-  test("are spoken of at once", async () => {
+  test("are reported as missing as soon as the node starts", async () => {
     const { runner, told } = withoutPast();
     runner.begin([]);
     await new Promise(setImmediate);
     expect(told).toEqual([{ type: "missing", blocks: 577 }]);
   });
 
-  test("come also if nobody has some of them any more", async () => {
+  test("are backfilled as far as possible if the peer no longer has some of them", async () => {
     const lost = (height: number): boolean => height > 300 && height <= 400;
     const partly: Alter = (range) => {
       const end = range.blocks.findIndex(({ header }) => lost(header.height));
@@ -254,13 +254,13 @@ describe("P22: blocks that were left out", () => {
   const empty: Alter = (range) => ({ ...range, blocks: [] });
 
   test.each([
-    ["more than f validators have pruned them", [580, 580, 0], empty, 1],
-    ["an observer's only peer has pruned them", [580], empty, 1],
-    ["one of two validators has pruned them", [580, 0], empty, 0],
-    ["the validators have pruned all but one", [579, 579], empty, 0],
-    ["a third peer serves them", [580, 580, 0], bare, 0],
-    ["there is no peer", [], empty, 0],
-  ])("are reported as pruned once, or never, if %s", async (_, reports, alter, times) => {
+    ["reported as pruned once if more than f validators have pruned them", [580, 580, 0], empty, 1],
+    ["reported as pruned once if an observer's only peer has pruned them", [580], empty, 1],
+    ["not reported as pruned if only one of two validators has pruned them", [580, 0], empty, 0],
+    ["not reported as pruned if the validators still have one of them", [579, 579], empty, 0],
+    ["not reported as pruned if a third peer serves them", [580, 580, 0], bare, 0],
+    ["not reported as pruned if the node has no peer", [], empty, 0],
+  ])("are %s", async (_, reports, alter, times) => {
     const { runner, node, told, wait } = withoutPast(reports.map(() => alter));
     for (const [i, height] of reports.entries()) node.joining.prunedBelow.set(peerOf(i + 2), height);
     runner.begin([]);
@@ -268,7 +268,7 @@ describe("P22: blocks that were left out", () => {
     expect(told.filter((note) => "pruned" in note)).toHaveLength(times);
   });
 
-  test("still come after they were reported as pruned", async () => {
+  test("can still be backfilled after they were reported as pruned", async () => {
     const { runner, node, told, wait } = withoutPast();
     node.joining.prunedBelow.set(peerOf(2), LAST + 1);
     runner.begin([]);
@@ -279,7 +279,7 @@ describe("P22: blocks that were left out", () => {
     expect(told.at(-1)).toEqual({ type: "missing", blocks: 0 });
   });
 
-  test("are taken by who names them, not by an old certificate", async () => {
+  test("are verified by the next block's parent ID, so a stored block with another ID is replaced despite its certificate", async () => {
     const { runner, own, wait } = withoutPast();
     const [true100] = BLOCKS.slice(99);
     const false100 = { ...(true100 as (typeof BLOCKS)[0]), blockId: hashOf<BlockId>("made by former owners") };
@@ -291,7 +291,7 @@ describe("P22: blocks that were left out", () => {
     expect([own.missing, own.blocks[99]?.blockId]).toEqual([null, true100?.blockId]);
   });
 
-  test("are asked first of whom they came from before", async () => {
+  test("are requested first from the peer that delivered the previous batch", async () => {
     const silent: Alter = (range) => ({ ...range, from: 1 });
     const { runner, own, asked, wait } = withoutPast([silent, (range) => range]);
     runner.begin([]);
@@ -300,7 +300,7 @@ describe("P22: blocks that were left out", () => {
     expect(asked.filter((to) => to.startsWith(peerOf(2)))).toHaveLength(1);
   });
 
-  test("are not asked again of a peer that sends one at a time while another one sends all", async () => {
+  test("are not requested again from a peer that sends one block at a time while another peer sends full batches", async () => {
     const { runner, own, asked, wait } = withoutPast([
       (range) => ({ ...range, blocks: range.blocks.slice(0, 1) }),
       (range) => range,
@@ -320,7 +320,7 @@ describe("P22: blocks that were left out", () => {
     expect(proofs).not.toContain("-".repeat(16));
   });
 
-  test("two concurrent reads both get a certificate that was fetched once", async () => {
+  test("need only one request if two concurrent reads lack the same certificate", async () => {
     const { runner, own, asked } = withoutPast();
     const tip = present(BLOCKS.at(-1), "the newest block");
     own.blocks[BLOCKS.length - 1] = { ...tip, certificate: null, certified: false };
@@ -329,7 +329,7 @@ describe("P22: blocks that were left out", () => {
     expect(asked).toHaveLength(1);
   });
 
-  test("P30: do not take the certificate from the block of a change", async () => {
+  test("P30: are backfilled without erasing the certificate of the next block, which changes the validator set", async () => {
     const { runner, node, own } = withoutPast([bare]);
     node.sets.push({ from: LAST + 2, seats: table.validators });
     await runner.whole.blocks(LAST, 1, 1e9);
@@ -337,7 +337,7 @@ describe("P22: blocks that were left out", () => {
     expect(own.blocks[LAST]).toMatchObject({ certificate: BLOCKS[LAST]?.certificate, certified: true });
   });
 
-  test("are read also where there is no room for them", async () => {
+  test("can be read from a peer even if the disk is too full to store them", async () => {
     const full = async () => {
       throw new StorageError("quota", "the disk is full");
     };
@@ -348,7 +348,7 @@ describe("P22: blocks that were left out", () => {
     );
   });
 
-  test("come also where records among them are damaged", async () => {
+  test("are backfilled even if stored records in their range are damaged", async () => {
     const damaged = async () => {
       throw new StorageError("failed", "a record is damaged");
     };
@@ -362,13 +362,16 @@ describe("P22: blocks that were left out", () => {
     expect([own.missing, heightsOf(own)]).toEqual([null, BLOCKS.map(({ header }) => header.height)]);
   });
 
-  test.each(["pause", "stop"] as const)("do not keep a reader waiting after a %s", async (end) => {
-    const { runner, asked } = withoutPast([(range) => ({ ...range, from: 1 })]);
-    const read = runner.whole.block(100);
-    await new Promise(setImmediate);
-    runner[end]();
-    expect([asked.length, await read]).toEqual([1, null]);
-  });
+  test.each(["pause", "stop"] as const)(
+    "are returned as null to a waiting read when the node is told to %s",
+    async (end) => {
+      const { runner, asked } = withoutPast([(range) => ({ ...range, from: 1 })]);
+      const read = runner.whole.block(100);
+      await new Promise(setImmediate);
+      runner[end]();
+      expect([asked.length, await read]).toEqual([1, null]);
+    },
+  );
 
   test("are not fetched in the background while the disk is full", async () => {
     const { runner, asked, wait } = withoutPast();
@@ -378,7 +381,7 @@ describe("P22: blocks that were left out", () => {
     expect(asked).toEqual([]);
   });
 
-  test("are not asked for by a validator that is paused", async () => {
+  test("are not requested while the validator is paused", async () => {
     const { runner, own, asked, wait } = withoutPast();
     runner.begin([]);
     runner.pause();

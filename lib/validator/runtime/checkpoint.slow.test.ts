@@ -71,8 +71,8 @@ const LONG: Forge = async (chain, hosts) => [
   ...(await times(44, () => chain.add(32))),
 ];
 
-describe.concurrent("P34: a node with a checkpoint", TIMEOUT, () => {
-  test("keeps its final blocks when the forger's anchor comes after the real chain", async (context) => {
+describe.concurrent("P34: a node with a trusted checkpoint", TIMEOUT, () => {
+  test("keeps the real chain if a peer offers a forged starting block (anchor) after the node has synced", async (context) => {
     const { network, host, joiner, meetHonest, outcome } = await rotated(context, LONG);
     const late: WireMessage[] = [];
     host(FORGER).alter = (message) => {
@@ -95,16 +95,19 @@ describe.concurrent("P34: a node with a checkpoint", TIMEOUT, () => {
     context.expect(outcome()).toEqual({ isReal: true, stops: [] });
   });
 
-  test.for([1, 5])("reports nothing of a forged chain of %i blocks, which ends below it", async (count, context) => {
-    const { network, joiner, meetHonest, outcome } = await rotated(context, (chain) =>
-      times(count, () => chain.add(1)),
-    );
-    for (const at of [FORGER, JOINER]) network.restart(at);
-    await context.expect.poll(() => isUnserved(joiner)).toBe(true);
-    context.expect([finalHeight(joiner), joiner.tracer.view.behindBy]).toEqual([0, REAL.checkpoint]);
-    await meetHonest();
-    context.expect(outcome()).toEqual({ isReal: true, stops: [] });
-  });
+  test.for([1, 5])(
+    "finalizes no block of a forged chain of length %i that ends below the checkpoint",
+    async (count, context) => {
+      const { network, joiner, meetHonest, outcome } = await rotated(context, (chain) =>
+        times(count, () => chain.add(1)),
+      );
+      for (const at of [FORGER, JOINER]) network.restart(at);
+      await context.expect.poll(() => isUnserved(joiner)).toBe(true);
+      context.expect([finalHeight(joiner), joiner.tracer.view.behindBy]).toEqual([0, REAL.checkpoint]);
+      await meetHonest();
+      context.expect(outcome()).toEqual({ isReal: true, stops: [] });
+    },
+  );
 
   test("blames a forger whose chain passes the checkpoint's height, and stores none of its blocks", async (context) => {
     const { network, joiner, meetHonest, outcome } = await rotated(context, LONG);
@@ -164,12 +167,12 @@ async function besideFalseChanges(context: TestContext) {
   return { network, host, joiner };
 }
 
-describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
+describe.concurrent("P34: a new node with a trusted checkpoint", TIMEOUT, () => {
   test.for([
-    ["a set change below it", 6],
-    ["an ordinary block below it", 10],
-    ["a set change above it", 30],
-  ] as const)("if its checkpoint is %s", async ([, height], context) => {
+    ["a validator set change below the anchor", 6],
+    ["an ordinary block below the anchor", 10],
+    ["a validator set change above the anchor", 30],
+  ] as const)("starts at a recent block (anchor) if the checkpoint is %s", async ([, height], context) => {
     const { network, host, untilVoted } = await aged(context);
     prolongHold(host(4));
     host(4).options = { checkpoint: checkpointOf(host(0), height), retention: MAY_SKIP };
@@ -178,7 +181,7 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
   });
 
-  test("only after it has tried to confirm the set change before its checkpoint", async (context) => {
+  test("skips old blocks only after it has tried to confirm the validator set change before the checkpoint", async (context) => {
     const { network, host, joiner } = await besideFalseChanges(context);
     await context.expect.poll(() => joiner.runner.node.joining.trial, TIMEOUT).not.toBeNull();
     context.expect(joiner.tables.kept.height).toBe(1);
@@ -188,7 +191,7 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([changes(joiner), joiner.tables.unconfirmed]).toEqual([changes(host(0)), undefined]);
   });
 
-  test("if no peer has the headers to that change, but names the change in no link", async (context) => {
+  test("joins even if no peer can confirm an earlier validator set change, but never offers that change as a checkpoint", async (context) => {
     const { network, host, joiner } = await besideFalseChanges(context);
     // The anchor's change stays the newest one.
     const { alter } = host(3);
@@ -205,7 +208,7 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([await named(image.unconfirmed), await named(3)]).toEqual([["kept"], ["kept", "checkpoint"]]);
   });
 
-  test("from pruning peers of an older release", async (context) => {
+  test("starts at a recent block (anchor) if its peers run an older release and have pruned old blocks", async (context) => {
     const { network, host } = await aged(context, CHANGING, WINDOW);
     for (const at of [0, 1]) host(at).alter = (message) => (message.type === "level" ? null : message);
     host(5).options = { checkpoint: checkpointOf(host(0), 30), retention: MAY_SKIP };
@@ -214,7 +217,7 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([host(5).tables.kept.height, host(5).blamed]).toEqual([ANCHOR, []]);
   });
 
-  test("not because a former validator alone reports that it has pruned", async (context) => {
+  test("does not skip old blocks if only a former validator claims to have pruned them", async (context) => {
     const { network, host, fill } = await aged(context);
     const [former, joiner] = [host(3), host(7)];
     fill(3, TIP);
@@ -236,7 +239,7 @@ describe.concurrent("P34: a newcomer adopts an anchor", TIMEOUT, () => {
     context.expect([joiner.runner.node.kept.height, joiner.blamed]).toEqual([1, []]);
   });
 
-  test("of no chain that lacks its checkpoint", async (context) => {
+  test("blames a peer whose chain lacks the checkpoint, and accepts none of its blocks", async (context) => {
     const { network, host } = await aged(context, CHANGING, WINDOW);
     for (const at of [0, 1]) host(at).alter = (message) => (message.type === "headers" ? null : message);
     host(4).options = { checkpoint: { height: 6, blockId: hashOf<BlockId>("another chain") }, retention: MAY_SKIP };

@@ -39,7 +39,7 @@ const flood = (namespace: number, count: number, from = 0): Transaction[] =>
 
 const accepted = (outcomes: readonly string[]): number => outcomes.filter((each) => each === "accepted").length;
 
-test("P38: a flood gets one block of envelopes, and leaves room for other namespaces and for unsealed data", async () => {
+test("P38: one namespace may queue one block's worth of sealed transactions, which leaves room for other transactions", async () => {
   const { outcomes, healUntilFinal } = await start();
   expect(await outcomes(flood(1, 10))).toEqual([...Array(SEALED_MAX).fill("accepted"), "pool-full", "pool-full"]);
   expect(await outcomes(flood(2, 1))).toEqual(["accepted"]);
@@ -60,13 +60,13 @@ test("P38: a client that floods many namespaces leaves room for other clients", 
   expect(accepted(await outcomes(flood(3, 20), MALLORY))).toBe(SEALED_MAX);
 });
 
-test("P38: a client's envelopes count before they are stored", async () => {
+test("P38: a client's concurrent sealed transactions count against its quota even before they are stored", async () => {
   const { outcomes } = await start();
   const requests = Array.from({ length: 20 }, (_, namespace) => outcomes(flood(namespace, 1), MALLORY));
   expect(accepted((await Promise.all(requests)).flat())).toBe(1.5 * SEALED_MAX);
 });
 
-test("P38: a flood by many clients in many namespaces gets two blocks of envelopes", async () => {
+test("P38: all clients and namespaces together may queue at most two blocks' worth of sealed transactions", async () => {
   const { outcomes } = await start();
   const counts = await Promise.all(
     [1, 2, 3, 4, 5, 6].map(async (each) => accepted(await outcomes(flood(each, 20), each))),
@@ -74,7 +74,7 @@ test("P38: a flood by many clients in many namespaces gets two blocks of envelop
   expect(counts).toEqual([8, 4, 2, 1, 1, 0]);
 });
 
-test("P38: envelopes count before they are stored, and only once if they are sent again", async () => {
+test("P38: sealed transactions count against the quota before they are stored, and only once if they are resubmitted", async () => {
   const { runner, outcomes } = await start();
   const concurrent = await Promise.all(flood(1, 20).map((tx) => outcomes([tx])));
   expect(accepted(concurrent.flat())).toBe(SEALED_MAX);
@@ -83,14 +83,14 @@ test("P38: envelopes count before they are stored, and only once if they are sen
   expect(accepted(await outcomes(flood(2, 20)))).toBe(SEALED_MAX / 2);
 });
 
-test("P19: a tab's own envelopes are never refused for their number, also with `sealedMax` 1", async () => {
+test("P19: the quota does not apply to a tab's own sealed transactions, even with `sealedMax` 1", async () => {
   const { runner, healUntilFinal } = await start(1);
   const own = flood(1, 3);
   expect(await Promise.all(own.map((tx) => runner.submit(tx)))).toMatchObject(own.map(() => ({ ok: true })));
   await healUntilFinal(present(own.at(-1), "an envelope"));
 });
 
-test("P38: envelopes that a full disk has refused leave their room to later ones", async () => {
+test("P38: sealed transactions that were refused because the disk was full do not use up the quota", async () => {
   const { runner, outcomes } = await start();
   runner.storageFull(true);
   expect(await outcomes(flood(1, SEALED_MAX))).toEqual(Array(SEALED_MAX).fill("storage-full"));
@@ -98,18 +98,18 @@ test("P38: envelopes that a full disk has refused leave their room to later ones
   expect(accepted(await outcomes(flood(1, SEALED_MAX, 100)))).toBe(SEALED_MAX);
 });
 
-test("P19: no transaction overtakes a refused envelope of its request", async () => {
+test("P19: if the quota refuses a sealed transaction, all later transactions of the same request are refused too", async () => {
   const { outcomes } = await start();
   const request = [...flood(1, SEALED_MAX + 1), txOf("unsealed"), ...flood(2, 1)];
   expect((await outcomes(request)).slice(SEALED_MAX)).toEqual(["pool-full", "pool-full", "pool-full"]);
 });
 
-test("P37: on a table without sealing, the tag has no quota", async () => {
+test("P37: on a table without sealing, no quota applies to payloads that look like sealed transactions", async () => {
   const { outcomes } = await start(0);
   expect(accepted(await outcomes(flood(1, 100)))).toBe(100);
 });
 
-test("P38: an oversize envelope gets its own refusal, and the rest of its request goes on", async () => {
+test("P38: an oversize sealed transaction is refused as `oversize`, and the rest of its request is accepted", async () => {
   const { outcomes } = await start();
   const oversize = { ...txOf(""), payload: new Uint8Array(2 ** 20) };
   oversize.payload.set(ENVELOPE_TAG);

@@ -8,29 +8,33 @@ import { finalHeight } from "./testing/testNetwork";
 
 const params = { ...PARAMS, evm: defaultEvm() };
 
-test("E19: anchors and pruning stop at keepFrom, and a validator skips nothing", TIMEOUT, async (context) => {
-  const { expect } = context;
-  const { network, host } = await aged(context, CHANGING, null, params);
-  const keepFrom = ANCHOR - 10;
-  for (const at of [0, 1]) host(at).runner.executor.report({ keepFrom, isReady: true });
-  for (const [at, first] of [
-    [7, keepFrom],
-    [2, 1],
-  ] as const) {
-    prolongHold(host(at));
-    network.restart(at);
-    await network.until(() => finalHeight(host(at)) >= TIP);
-    const seats = host(0).runner.node.table.validators.map(({ signingKey }) => signingKey);
-    await expect.poll(() => tableFactsOf(host(at).runner.node)).toMatchObject({ seats, first });
-    host(at).runner.stop();
-  }
-  const { runner, tables } = host(0);
-  runner.storageFull(false, true);
-  await network.until(() => tables.kept.height > 1);
-  expect(tables.kept.height).toBe(keepFrom);
-  runner.executor.report({ keepFrom: TIP, isReady: true });
-  await network.until(() => tables.kept.height > keepFrom);
-});
+test(
+  "E19: nodes neither skip nor prune blocks that the EVM executor needs (keepFrom), and a validator syncs from block 1",
+  TIMEOUT,
+  async (context) => {
+    const { expect } = context;
+    const { network, host } = await aged(context, CHANGING, null, params);
+    const keepFrom = ANCHOR - 10;
+    for (const at of [0, 1]) host(at).runner.executor.report({ keepFrom, isReady: true });
+    for (const [at, first] of [
+      [7, keepFrom],
+      [2, 1],
+    ] as const) {
+      prolongHold(host(at));
+      network.restart(at);
+      await network.until(() => finalHeight(host(at)) >= TIP);
+      const seats = host(0).runner.node.table.validators.map(({ signingKey }) => signingKey);
+      await expect.poll(() => tableFactsOf(host(at).runner.node)).toMatchObject({ seats, first });
+      host(at).runner.stop();
+    }
+    const { runner, tables } = host(0);
+    runner.storageFull(false, true);
+    await network.until(() => tables.kept.height > 1);
+    expect(tables.kept.height).toBe(keepFrom);
+    runner.executor.report({ keepFrom: TIP, isReady: true });
+    await network.until(() => tables.kept.height > keepFrom);
+  },
+);
 
 test(
   "P22: a new node skips the bodies of a long log, reads them on demand, and backfills later",

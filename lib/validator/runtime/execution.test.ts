@@ -31,7 +31,7 @@ function pass(it: TestNode, ms: number): NodeEffect[] {
   return it.dispatch({ type: "timer", timer: { type: "retry" }, lateMs: 0 });
 }
 
-describe("P34: the executor learns the seats", () => {
+describe("P34: the EVM executor", () => {
   const knowsSeats = ({ node }: TestNode): boolean => tableFactsOf(node).seats !== null;
   function hear(it: TestNode, seats: readonly number[]): void {
     for (const seat of seats) {
@@ -41,11 +41,21 @@ describe("P34: the executor learns the seats", () => {
   }
 
   test.each<[string, TestNodeOptions, number[], number]>([
-    ["at a table of one", { n: 1, seat: 0 }, [], 0],
-    ["of a new table when more than f validators have reported", {}, [0, 2], 0],
-    ["of a table without a quorum", {}, [0], 1_000],
-    ["if its validator returns alone", { chain: chain.slice(0, 1) }, [], 15_000],
-    ["late if a new node has heard only another new node", { seat: null }, [9], 15_000],
+    ["gets the validator set at once if its node is the only validator", { n: 1, seat: 0 }, [], 0],
+    ["gets the validator set of a new table as soon as more than f validators have sent their status", {}, [0, 2], 0],
+    ["gets the validator set after 1 s if fewer than a quorum of validators are online", {}, [0], 1_000],
+    [
+      "gets the validator set after 15 s if its validator restarts without peers",
+      { chain: chain.slice(0, 1) },
+      [],
+      15_000,
+    ],
+    [
+      "gets the validator set only after 15 s if its node is new and has heard only from another new node",
+      { seat: null },
+      [9],
+      15_000,
+    ],
   ])("%s", (_, options, heard, waitMs) => {
     const it = start(options);
     hear(it, heard);
@@ -57,16 +67,16 @@ describe("P34: the executor learns the seats", () => {
   });
 
   test.each<[string, TestNodeOptions, number[]]>([
-    ["a new node has heard no peer", { seat: null }, []],
+    ["its node is new and has heard from no peer", { seat: null }, []],
     ["the node is below its checkpoint", { checkpoint: { height: 2, blockId: hashOf("two") } }, [0, 2]],
-  ])("never while %s", (_, options, heard) => {
+  ])("does not get the validator set while %s", (_, options, heard) => {
     const it = start(options);
     hear(it, heard);
     for (const ms of [0, 600_000]) pass(it, ms);
     expect(knowsSeats(it)).toBe(false);
   });
 
-  test("not while a certificate proves that the node is behind", () => {
+  test("does not get the validator set while a certificate proves that the node is behind", () => {
     const it = start();
     it.link(3);
     it.hear(3, { type: "certificate", certificate: finalized(hashOf("far"), [0, 2, 3], { height: 99, round: 0 }) });
@@ -75,7 +85,7 @@ describe("P34: the executor learns the seats", () => {
     expect(knowsSeats(it)).toBe(false);
   });
 
-  test("although a peer keeps claiming a later height", () => {
+  test("gets the validator set after 15 s, even if a peer keeps claiming a later height", () => {
     const it = start();
     it.link(3);
     const claim = () => it.dispatch({ type: "ahead", peer: peerOf(3), height: 1e9 });
@@ -88,7 +98,7 @@ describe("P34: the executor learns the seats", () => {
   });
 });
 
-test("E19: a node whose storage is short prunes only below keepFrom, and looks again until that holds nothing back", () => {
+test("E19: a node that is low on storage prunes only below the executor's keepFrom height, and retries as that height rises", () => {
   const it = start({ chain });
   expect(ioOf(it.dispatch({ type: "storageFull", full: false, prune: true }))).toEqual([]);
   expect(ioOf(report(it, 2))).toMatchObject([{ type: "findAnchor", until: 3 }]);
@@ -105,14 +115,17 @@ test.each([
   [false, 120_000, false],
   [null, 119_999, false],
   [null, 120_000, true],
-])("E19: a newcomer whose executor reports isReady %s has asked for a seat after %i ms: %s", (isReady, ms, asks) => {
-  const it = start({ seat: null, chain: chain.slice(0, 1) });
-  Object.assign(it.node, { newcomer: { signingKey: hashOf("key"), vrfKey: hashOf("vrf"), name: "new" } });
-  if (isReady !== null) report(it, 0, isReady);
-  it.wait(ms);
-  if (ms > 0) it.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
-  expect(it.node.seating.own !== null).toBe(asks);
-});
+])(
+  "E19: a newcomer asks for a seat once its executor is ready or silent for 2 minutes (isReady: %s, after %i ms, asks: %s)",
+  (isReady, ms, asks) => {
+    const it = start({ seat: null, chain: chain.slice(0, 1) });
+    Object.assign(it.node, { newcomer: { signingKey: hashOf("key"), vrfKey: hashOf("vrf"), name: "new" } });
+    if (isReady !== null) report(it, 0, isReady);
+    it.wait(ms);
+    if (ms > 0) it.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
+    expect(it.node.seating.own !== null).toBe(asks);
+  },
+);
 
 test("P22: a new node downloads whole blocks while the log is short", () => {
   const it = start({ seat: null });
@@ -122,7 +135,7 @@ test("P22: a new node downloads whole blocks while the log is short", () => {
   expect(sentTo(effects, 0)).toEqual([{ type: "wantRange", from: 17, count: 84 }]);
 });
 
-describe("P22: with skipped blocks", () => {
+describe("P22: after blocks were skipped during sync,", () => {
   function skipping(seat: number | null): TestNode {
     const it = start({ seat, chain });
     it.dispatch({ type: "history", input: { type: "missingRead", read: 0, missing: { from: 2, until: 9 } } });
@@ -151,7 +164,7 @@ describe("P22: with skipped blocks", () => {
     expect(ioOf(pass(skipping(1), 2_000))).toMatchObject([{ type: "survey" }]);
   });
 
-  test("the executor learns that they are lost when more than f validators have pruned them", () => {
+  test("the executor learns that those blocks are unavailable once more than f validators have pruned them", () => {
     const it = skipping(null);
     for (const seat of [0, 1, 2]) it.link(seat);
     const firsts = [99, 5, 99].map((prunedBelow, seat) => {
@@ -162,12 +175,12 @@ describe("P22: with skipped blocks", () => {
   });
 
   test.each([
-    ["all peers have pruned them", {}, true],
-    ["only f validators are linked", { linked: [0] }, false],
-    ["a peer may still have one", { prunedBelow: 8 }, false],
-    ["it keeps everything", { maySkip: false }, false],
-    ["its executor needs one", { keepFrom: 8 }, false],
-  ])("whether a node gives them up if %s", (_, changes, givesUp) => {
+    ["abandons the backfill if all peers have pruned those blocks", {}, true],
+    ["does not abandon the backfill if only f validators are connected", { linked: [0] }, false],
+    ["does not abandon the backfill if a peer may still have one of those blocks", { prunedBelow: 8 }, false],
+    ["does not abandon the backfill if it is configured to keep all blocks", { maySkip: false }, false],
+    ["does not abandon the backfill if its executor needs one of those blocks", { keepFrom: 8 }, false],
+  ])("a node %s", (_, changes, givesUp) => {
     const { linked, prunedBelow, maySkip, keepFrom } = {
       linked: [0, 2],
       prunedBelow: 9,
@@ -189,7 +202,7 @@ describe("P22: with skipped blocks", () => {
     expect(ioOf(effects)).toMatchObject(givesUp ? [{ type: "findAnchor", from: 9, until: 10, logSizeMax: 576 }] : []);
   });
 
-  test("a node looks again what it can prune when some have arrived, because its peers may have pruned the rest", () => {
+  test("a node checks again what it can prune once some of those blocks are backfilled", () => {
     const it = skipping(null);
     report(it, 17);
     it.dispatch({ type: "storageFull", full: false, prune: true });
@@ -199,7 +212,7 @@ describe("P22: with skipped blocks", () => {
     expect(missing(3)).toMatchObject([{ type: "findAnchor", from: 1 }]);
   });
 
-  test("a node that has pruned them asks its store again what is missing", () => {
+  test("a node that has pruned past those blocks asks its store again which blocks are missing", () => {
     const it = skipping(null);
     report(it, 9);
     it.dispatch({ type: "history", input: { type: "anchorFound", header: present(chain[8], "a block").header } });
@@ -210,19 +223,22 @@ describe("P22: with skipped blocks", () => {
 test.each([
   [100, 256, 128],
   [320 * 1024, 25, 25],
-])("P23: of a peer's messages of %i bytes, the executor gets %i at once and %i a second", (size, burst, rate) => {
-  const it = start();
-  for (const seat of [0, 2]) it.link(seat);
-  it.dispatch({ type: "peerUp", peer: peerOf(3), seat: 3 }); // It has sent no hello.
-  const now = { monotonicMs: 0, wallMs: 0 };
-  const posted: ToExecutor[] = [];
-  const port = createExecutorPort(it.node, { now: () => now, schedule: () => () => {} }, (told) => posted.push(told));
-  const bytes = new Uint8Array(size);
-  function flood(seat: number): number {
-    for (let i = 0; i < 1_000; i++) port.receive(peerOf(seat), bytes);
-    return posted.splice(0).length;
-  }
-  expect([0, 0, 2, 3].map(flood)).toEqual([burst, 0, burst, 0]);
-  now.monotonicMs += 1_000;
-  expect(flood(0)).toBe(rate);
-});
+])(
+  "P23: if a peer floods the executor with messages of %i bytes, a burst of %i is delivered, and then %i per second",
+  (size, burst, rate) => {
+    const it = start();
+    for (const seat of [0, 2]) it.link(seat);
+    it.dispatch({ type: "peerUp", peer: peerOf(3), seat: 3 }); // It has sent no hello.
+    const now = { monotonicMs: 0, wallMs: 0 };
+    const posted: ToExecutor[] = [];
+    const port = createExecutorPort(it.node, { now: () => now, schedule: () => () => {} }, (told) => posted.push(told));
+    const bytes = new Uint8Array(size);
+    function flood(seat: number): number {
+      for (let i = 0; i < 1_000; i++) port.receive(peerOf(seat), bytes);
+      return posted.splice(0).length;
+    }
+    expect([0, 0, 2, 3].map(flood)).toEqual([burst, 0, burst, 0]);
+    now.monotonicMs += 1_000;
+    expect(flood(0)).toBe(rate);
+  },
+);

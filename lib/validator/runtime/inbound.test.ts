@@ -25,7 +25,7 @@ const wire = wireOf(createTestNode().table);
 const A = hashOf<BlockId>("a");
 const of = (what: Parameters<typeof carrying>[0]) => carrying(what) as WireMessage;
 
-test("what a runtime has not judged when it ends is judged by nobody, and the neighbour may say more", async () => {
+test("messages that are still unverified when the validator stops are dropped, but acknowledged so that the peer can send more", async () => {
   const inbound = createTestInbound();
   const vote = of(attestation(2, A, { round: 0 }));
   for (let sent = 0; sent < 2; sent++) inbound.send(2, vote);
@@ -36,7 +36,7 @@ test("what a runtime has not judged when it ends is judged by nobody, and the ne
   expect([inbound.observed, inbound.delivered, inbound.blamed, inbound.consumed()]).toEqual([[], [], [], bytes]);
 });
 
-describe("P23: messages of one neighbour", () => {
+describe("P23: messages from one peer", () => {
   test("are verified one at a time, and delivered in order", async () => {
     const inbound = createTestInbound();
     const votes = [0, 1, 2].map((round) => of(attestation(2, A, { round })));
@@ -47,7 +47,7 @@ describe("P23: messages of one neighbour", () => {
     expect(inbound.delivered.map(({ message }) => message)).toEqual(votes);
   });
 
-  test("are judged votes first: what carries transactions waits", async () => {
+  test("are processed in their order of arrival across priorities while the peer is within its CPU limit", async () => {
     const inbound = createTestInbound();
     const [first, late, bodies] = [0, 1, 2].map((round) =>
       wire.encode(of(attestation(2, A, { round }))),
@@ -61,7 +61,7 @@ describe("P23: messages of one neighbour", () => {
     ]);
   });
 
-  test("are judged votes first, also one that comes while transactions wait for their turn", async () => {
+  test("are processed votes first while block data waits for the peer's CPU limit", async () => {
     const inbound = createTestInbound();
     const [bodies, late] = [1, 2].map((round) => wire.encode(of(attestation(2, A, { round })))) as Uint8Array[];
     const steps: (() => void)[] = [];
@@ -78,7 +78,7 @@ describe("P23: messages of one neighbour", () => {
     expect(rounds).toEqual([[2], [2, 1]]);
   });
 
-  test("delay nobody else's", async () => {
+  test("do not delay the messages of another peer", async () => {
     const inbound = createTestInbound();
     inbound.send(2, of(attestation(2, A, { round: 0 })));
     inbound.send(3, of(attestation(3, A, { round: 0 })));
@@ -86,7 +86,7 @@ describe("P23: messages of one neighbour", () => {
     expect(inbound.asked()).toBe(2);
   });
 
-  test("are consumed when they were judged, whatever the judgement, so that the neighbour may send on", async () => {
+  test("are acknowledged after verification, valid or not, so that the peer can send more", async () => {
     const inbound = createTestInbound();
     const late = wire.encode(of(attestation(2, A, { round: 0, height: 0 })));
     const vote = wire.encode(of(attestation(2, A, { round: 0 })));
@@ -97,7 +97,7 @@ describe("P23: messages of one neighbour", () => {
     expect(inbound.consumed()).toBe(late.length + vote.length + 9);
   });
 
-  test("that wait are dropped with the link; the one at work ends", async () => {
+  test("are dropped from the queue when the peer disconnects, except for the message that is being verified", async () => {
     const inbound = createTestInbound();
     for (const round of [0, 1, 2]) inbound.send(2, of(attestation(2, A, { round })));
     await settled();
@@ -109,7 +109,7 @@ describe("P23: messages of one neighbour", () => {
     expect(inbound.asked()).toBe(1);
   });
 
-  test("beyond its allowance wait, are not consumed meanwhile, and delay nobody else's", async () => {
+  test("wait unacknowledged if they exceed the rate limit, and do not delay other peers", async () => {
     const inbound = createTestInbound();
     let open = () => {};
     inbound.limit(new Promise((resolve) => (open = resolve)));
@@ -138,19 +138,19 @@ describe("P23: messages of one neighbour", () => {
   });
 });
 
-describe("P26: a neighbour is blamed", () => {
+describe("P26: a peer", () => {
   test.each<readonly [string, Uint8Array, string]>([
-    ["bytes that are no message", new Uint8Array(9), "malformed"],
+    ["bytes that cannot be decoded", new Uint8Array(9), "malformed"],
     ["a message of another version", Uint8Array.of(9, 5), "malformed"],
-    ["a message over the bound", new Uint8Array(MESSAGE_BYTES_MAX + 1), "oversize"],
-    ["a vote of a seat that is not there", wire.encode(of(attestation(9, A, { round: 0 }))), "unknown-seat"],
+    ["a message over the size limit", new Uint8Array(MESSAGE_BYTES_MAX + 1), "oversize"],
+    ["a vote of an unknown validator", wire.encode(of(attestation(9, A, { round: 0 }))), "unknown-seat"],
     ["a certificate below quorum", wire.encode(of(nullified([0, 2], { round: 0 }))), "bad-certificate"],
     [
-      "P4: a commitment out of turn",
+      "a VRF commitment out of turn (P4)",
       wire.encode(of({ ...commitment(createTestNode().table, 3, { round: 0 }), seat: 3 })),
       "wrong-committer",
     ],
-  ])("for %s", async (_, bytes, code) => {
+  ])("is blamed for %s", async (_, bytes, code) => {
     const inbound = createTestInbound();
     receive(inbound.runtime, peerOf(2), "votes", bytes);
     await settled();
@@ -158,7 +158,7 @@ describe("P26: a neighbour is blamed", () => {
     expect(inbound.delivered).toEqual([]);
   });
 
-  test("for a signature that does not hold, and the message is not delivered", async () => {
+  test("is blamed for an invalid signature, and its message is not delivered", async () => {
     const inbound = createTestInbound();
     inbound.send(2, of(attestation(3, A, { round: 0 })));
     await inbound.response(false);
@@ -166,7 +166,7 @@ describe("P26: a neighbour is blamed", () => {
     expect([inbound.delivered.length, inbound.observed, inbound.handled]).toEqual([0, ["vote false"], [1]]);
   });
 
-  test("P5: for a proof that does not verify, but not in a first commitment, which is made ahead", async () => {
+  test("P5: is blamed for an invalid VRF commitment, except in round 0, whose commitment is made in advance", async () => {
     const inbound = createTestInbound();
     for (const round of [0, 2]) {
       inbound.send(2, of(commitment(inbound.node.table, 3, { round })));
@@ -175,7 +175,7 @@ describe("P26: a neighbour is blamed", () => {
     expect([inbound.blamed, inbound.delivered]).toEqual([[`${peerOf(2)} bad-signature`], []]);
   });
 
-  test("for nothing that is late, early, known or of another table", async () => {
+  test("is not blamed for a late, early or duplicate vote, or for a hello without a genesis", async () => {
     const inbound = createTestInbound();
     const vote = of(attestation(2, A, { round: 0 }));
     inbound.send(2, vote);
@@ -193,7 +193,7 @@ describe("P26: a neighbour is blamed", () => {
     expect(inbound.handled).toEqual(inbound.observed.map((_, i) => i + 1));
   });
 
-  test("and a message that became late while it was checked hurts nobody", async () => {
+  test("is not blamed for a vote that became stale during verification, and the vote has no effect", async () => {
     const inbound = createTestInbound();
     inbound.send(2, of(attestation(2, A, { round: 0 })));
     await settled();
@@ -216,21 +216,21 @@ describe("P24: an old finality certificate", () => {
   const chain = chainOf(createTestNode().table, [[], [], []]);
   const other = finalized(hashOf("another"), [0, 2, 3], { height: 1, round: 0 });
 
-  test("for another block is checked and compared, and not delivered", async () => {
+  test("for a conflicting block is verified and passed to fork detection, not to consensus", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(other));
     await inbound.response();
     expect([inbound.compared, inbound.delivered.length]).toEqual([[other], 0]);
   });
 
-  test("as the tip of a neighbour that is behind is compared too, and its Status delivered", async () => {
+  test("in the status of a lagging peer is passed to fork detection, and the status is still delivered", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(status({ height: 2, tipId: other.blockId, tipCertificate: other })));
     await inbound.response();
     expect([inbound.compared, inbound.delivered.length]).toEqual([[other], 1]);
   });
 
-  test("that does not hold is blamed, not compared", async () => {
+  test("with an invalid signature gets its sender blamed, and is not passed to fork detection", async () => {
     const inbound = createTestInbound({ chain });
     inbound.send(2, of(other));
     await inbound.response(false);
@@ -238,7 +238,7 @@ describe("P24: an old finality certificate", () => {
   });
 });
 
-test("our own mistake while judging a message stops the validator instead of jamming its neighbour", async () => {
+test("an internal error while processing a message stops the validator instead of silently blocking the peer's queue", async () => {
   const inbound = createTestInbound();
   inbound.send(2, { type: "wantBlock", blockId: A });
   await settled();
@@ -249,7 +249,7 @@ test("our own mistake while judging a message stops the validator instead of jam
   expect(inbound.asked()).toBe(1);
 });
 
-test("a message that came too early is judged again without being counted as consumed", async () => {
+test("a message that arrived too early is processed again later, without being acknowledged a second time", async () => {
   const inbound = createTestInbound();
   reconsider(inbound.runtime, peerOf(2), of(attestation(2, A, { round: 0 })));
   await inbound.response();

@@ -33,8 +33,8 @@ const notes = ({ notes }: TestHost, type: string) => notes.filter((note) => note
 const isTrialOver = ({ runner }: TestHost): boolean =>
   performance.now() >= (runner.node.joining.trial?.untilMs ?? Number.POSITIVE_INFINITY);
 
-describe.concurrent("P22: a newcomer", TIMEOUT, () => {
-  test("follows the set changes, starts before the window, votes, and can serve the next newcomer", async (context) => {
+describe.concurrent("P22: a node that joins a long chain", TIMEOUT, () => {
+  test("verifies the validator set changes, starts at a recent block, votes, and can serve the next new node", async (context) => {
     const { expect } = context;
     const { network, host, untilVoted } = await aged(context);
     prolongHold(host(4));
@@ -61,7 +61,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     expect([host(6).tables.kept.height, host(6).tables.sets.length, host(6).blamed]).toEqual([ANCHOR, 3, []]);
   });
 
-  test("reads the set changes that its anchor skipped without asking a peer", async (context) => {
+  test("reads the validator set changes below its first block from its own store, without asking a peer", async (context) => {
     const { network, host, untilVoted } = await aged(context);
     prolongHold(host(4));
     // A durable store returns such a change only from `block`.
@@ -79,7 +79,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     context.expect([steps.length, asked]).toEqual([3, []]);
   });
 
-  test("that keeps everything votes, and gets the history from block 1", async (context) => {
+  test("votes and gets the history from block 1 if it is configured to keep all blocks", async (context) => {
     const { network, host, untilVoted } = await aged(context);
     host(4).options = {};
     network.restart(4);
@@ -88,7 +88,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     context.expect([host(4).tables.kept.height, first[0]?.body?.length]).toEqual([1, 128]);
   });
 
-  test("accepts no transaction before it has the window, and resumes after a crash", async (context) => {
+  test("accepts no transaction before it has synced the deduplication window, and resumes the sync after a crash", async (context) => {
     const { expect } = context;
     const { network, host, untilVoted } = await aged(context);
     for (const at of [0, 1])
@@ -171,7 +171,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
   });
 
-  test("that can adopt only one anchor does not take an old one, whose next blocks are pruned", async (context) => {
+  test("does not start at an old block whose successors are pruned, if it can choose its starting block only once", async (context) => {
     const { network, host, fill } = await aged(context, CHANGING, WINDOW);
     let lateAnchors = 0;
     const hasTakenPart = () => host(4).runner.node.joining.trial?.anchorHeight === ANCHOR;
@@ -192,7 +192,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
     context.expect(host(4).tables.kept.height).toBe(ANCHOR);
   });
 
-  test("joins a log that starts just below 2^32 entries, and proves a transaction beyond that position", async (context) => {
+  test("syncs a log of almost 2^32 transactions, and proves a transaction beyond position 2^32", async (context) => {
     const { expect } = context;
     const past: Past = (chain, hosts) => [
       () => chain.startAt(5_000, 2 ** 32 - 1_291),
@@ -214,7 +214,7 @@ describe.concurrent("P22: a newcomer", TIMEOUT, () => {
   });
 });
 
-describe.concurrent("P22: a validator that was away for longer than the window", TIMEOUT, () => {
+describe.concurrent("P22: a validator that is behind by more than the deduplication window", TIMEOUT, () => {
   const pending = txOf("pending");
 
   /** Host 4 stopped at height 8 with an own pending transaction. */
@@ -226,7 +226,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     return { ...table, id };
   }
 
-  test("keeps its history and its pending transaction if one peer has the blocks, whatever another says", async (context) => {
+  test("keeps its history and its pending transaction if one peer has the missing blocks, although another claims pruning", async (context) => {
     const { network, host, id } = await away(context, null);
     const anchorSent = new Promise<void>((resolve) => {
       host(0).alter = (message) => {
@@ -244,7 +244,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
   });
 
-  test("keeps both if only one validator reports pruned blocks, while another is slow for a whole trial", async (context) => {
+  test("keeps its history and its pending transaction if only one validator claims pruning while another is very slow", async (context) => {
     const { network, host } = await away(context, null);
     const isBlocks = (message: WireMessage) => message.type === "range" || message.type === "outline";
     let lateAnchors = 0;
@@ -264,7 +264,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
   });
 
-  test("keeps blocks that only its own clock takes for older than the minimum age", async (context) => {
+  test("does not discard blocks that exceed the retention age only by its own clock, and not by the chain's timestamps", async (context) => {
     const { network, host, fill } = await aged(context);
     // The timestamps of the whole chain span 32 ms, so the system clock is soon far ahead of them.
     const ageMs = 2 * TIP;
@@ -279,7 +279,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect(host(4).tables.kept.height).toBe(1);
   });
 
-  test("ends a trial when it has synced one full range of large transactions", async (context) => {
+  test("drops its plan to skip ahead once a peer has served one full response of large transactions", async (context) => {
     const large = (at: number) => Array.from({ length: 15 }, (_, i) => txOf(`${at} ${i}`.padEnd(60_000)));
     const past: Past = (chain) => [...blocks(chain, 1), () => chain.add(large(0)), ...blocks(chain, 20)];
     const { network, host, fill } = await aged(context, past);
@@ -297,7 +297,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect(joining.trial).toBeNull();
   });
 
-  test("does not report that it is stuck while a linked validator has reported nothing", async (context) => {
+  test("does not report that it is stuck while a connected validator has not yet said which blocks it has", async (context) => {
     const { network, host } = await away(context, WINDOW);
     host(4).options = { inOrder: true };
     host(1).alter = (message) => (message.type === "hello" ? message : null);
@@ -306,7 +306,7 @@ describe.concurrent("P22: a validator that was away for longer than the window",
     context.expect(notes(host(4), "pruned")).toEqual([]);
   });
 
-  test("adopts an anchor if every peer has pruned the blocks, and its pending transaction expires", async (context) => {
+  test("skips to a recent block if every peer has pruned the missing blocks, and its pending transaction expires", async (context) => {
     const { expect } = context;
     const { network, host, id, untilVoted } = await away(context, WINDOW);
     const { kept } = host(0).tables;
@@ -328,28 +328,31 @@ describe.concurrent("P22: a validator that was away for longer than the window",
   });
 });
 
-describe.concurrent("P20: a synced range with a repeated transaction", TIMEOUT, () => {
+describe.concurrent("P20: a peer that serves blocks with a repeated transaction", TIMEOUT, () => {
   const again = [txOf("again")];
 
   test.for([
     [WINDOW, []],
     [WINDOW - 1, ["duplicate-transaction"]],
-  ] as const)("after %i other entries is blamed for %j", async ([between, codes], context) => {
-    // The first newcomer gets both occurrences in one range. The second has stored the first occurrence already.
-    const past: Past = (chain) => [() => chain.add(again), () => chain.add(between), () => chain.add(again)];
-    const { network, host, fill } = await aged(context, past);
-    fill(5, 1);
-    for (const at of [4, 5]) {
-      host(at).options = { inOrder: true };
-      network.restart(at);
-      await network.until(() => finalHeight(host(at)) === 3 || host(at).blamed.length > 0);
-      context
-        .expect(
-          host(at)
-            .blamed.slice(0, 1)
-            .map(({ code }) => code),
-        )
-        .toEqual(codes);
-    }
-  });
+  ] as const)(
+    "is blamed only within the deduplication window (%i entries in between, faults: %j)",
+    async ([between, codes], context) => {
+      // The first newcomer gets both occurrences in one range. The second has stored the first occurrence already.
+      const past: Past = (chain) => [() => chain.add(again), () => chain.add(between), () => chain.add(again)];
+      const { network, host, fill } = await aged(context, past);
+      fill(5, 1);
+      for (const at of [4, 5]) {
+        host(at).options = { inOrder: true };
+        network.restart(at);
+        await network.until(() => finalHeight(host(at)) === 3 || host(at).blamed.length > 0);
+        context
+          .expect(
+            host(at)
+              .blamed.slice(0, 1)
+              .map(({ code }) => code),
+          )
+          .toEqual(codes);
+      }
+    },
+  );
 });

@@ -48,15 +48,15 @@ async function commitmentOf(
   return { checks: checks.value, beta, mint: (verified) => mintVerified(message, checks.value, verified) };
 }
 
-describe("P5: a commitment", () => {
-  test("that a seat proves and signs holds for every verifier, which learns β from the proof alone", async () => {
+describe("P5: a VRF commitment", () => {
+  test("that a validator has proved and signed is accepted, and the verifier derives the VRF output from the proof", async () => {
     const { checks, beta, mint } = await commitmentOf(await keysOf(1));
     const checked = await messageVerifier.check(checks);
     expect(checked?.beta).toEqual(beta);
     expect(mint(checked?.beta ?? null)).toMatchObject({ commitment: { beta } });
   });
 
-  test("P5: is the same whenever it is made", async () => {
+  test("P5: is deterministic for the same key and round", async () => {
     const keys = await keysOf(1);
     expect((await commitmentOf(keys)).checks).toEqual((await commitmentOf(keys)).checks);
   });
@@ -75,12 +75,12 @@ describe("P5: a commitment", () => {
         signatures: signatures.map((it) => ({ ...it, signature: flipped(it.signature) })),
       }),
     ],
-  ])("with %s does not hold", async (_, change) => {
+  ])("with %s is rejected", async (_, change) => {
     const { checks } = await commitmentOf(await keysOf(1));
     expect(await messageVerifier.check(change(checks))).toBeNull();
   });
 
-  test("of another seat's key does not hold", async () => {
+  test("with a proof made by another validator's key is rejected", async () => {
     const [mine, theirs] = [await commitmentOf(await keysOf(1)), await commitmentOf(await keysOf(2))];
     expect(await messageVerifier.check({ ...mine.checks, vrf: theirs.checks.vrf })).not.toBeNull();
     const proof = vrfProve((await keysOf(2)).vrf, mine.checks.vrf?.alpha ?? new Uint8Array(0));
@@ -93,7 +93,7 @@ describe("P5: a commitment", () => {
 const flipped = (bytes: Bytes): Bytes => bytes.map((byte, i) => (i === 40 ? byte ^ 1 : byte)) as Bytes;
 const withVrf = ({ vrf, ...rest }: Checks, alpha: Bytes): Checks => ({ ...rest, vrf: vrf && { ...vrf, alpha } });
 
-describe("P23: what does not hold costs little", () => {
+describe("P23: to limit the CPU cost of forged messages,", () => {
   /** A verifier that counts, and holds good what is not filled with zeros. */
   function counting() {
     const asked: Bytes[] = [];
@@ -115,7 +115,7 @@ describe("P23: what does not hold costs little", () => {
     expect(asked.length).toBeLessThanOrEqual(8);
   });
 
-  test("every signature of a good one is checked", async () => {
+  test("verification stops early only on failure: a valid certificate has every signature checked", async () => {
     const { messageVerifier, asked } = counting();
     expect(await messageVerifier.verifyAll(checksWith(Array<Bytes>(43).fill(good)))).toBe(true);
     expect(asked).toHaveLength(43);
@@ -123,7 +123,7 @@ describe("P23: what does not hold costs little", () => {
     expect(await messageVerifier.verifyAll([])).toBe(true);
   });
 
-  test("a VRF proof is not looked at under a forged signature", async () => {
+  test("a VRF proof is not verified if the message's signature is forged", async () => {
     const { messageVerifier } = counting();
     const { checks } = await commitmentOf(await keysOf(1));
     const forgedChecks = { ...checks, signatures: checks.signatures.map((check) => ({ ...check, signature: forged })) };
@@ -132,7 +132,7 @@ describe("P23: what does not hold costs little", () => {
   });
 });
 
-test("P16: what a seat signs verifies under its key, and under no other", async () => {
+test("P16: a validator's signature verifies under its own key, and not under another validator's key", async () => {
   const [ada, ben] = [await keysOf(1), await keysOf(2)];
   const bytes = signedBytes(NETWORK, { type: "nullify", height: 1, round: 0, seat: 0, reason: 1 });
   const signature = await ada.signing.sign(bytes);
@@ -140,16 +140,19 @@ test("P16: what a seat signs verifies under its key, and under no other", async 
   expect(await messageVerifier.verifyAll([{ key: ben.signing.publicKey, bytes, signature }])).toBe(false);
 });
 
-test.each([1, 4, 5, 11, 65, 70])("with WebAssembly each of %i signatures counts, wherever it stands", async (count) => {
-  const curve = present(await loadWasmCurve(), "WebAssembly");
-  const { signing } = await keysOf(1);
-  const bytes = Uint8Array.of(1);
-  const good = { key: signing.publicKey, bytes, signature: await signing.sign(bytes) };
-  const checks = Array.from({ length: count }, () => good);
-  for (const shared of [UNSHARED, createSharedChecks()]) {
-    const { verifyAll } = createMessageVerifier(createVerifier(crypto.subtle), curve, shared);
-    expect(await verifyAll(checks)).toBe(true);
-    for (const at of checks.keys())
-      expect(await verifyAll(checks.with(at, { ...good, bytes: Uint8Array.of(2) })), `at ${at}`).toBe(false);
-  }
-});
+test.each([1, 4, 5, 11, 65, 70])(
+  "with WebAssembly, a batch of %i signatures is rejected if any one of them is invalid",
+  async (count) => {
+    const curve = present(await loadWasmCurve(), "WebAssembly");
+    const { signing } = await keysOf(1);
+    const bytes = Uint8Array.of(1);
+    const good = { key: signing.publicKey, bytes, signature: await signing.sign(bytes) };
+    const checks = Array.from({ length: count }, () => good);
+    for (const shared of [UNSHARED, createSharedChecks()]) {
+      const { verifyAll } = createMessageVerifier(createVerifier(crypto.subtle), curve, shared);
+      expect(await verifyAll(checks)).toBe(true);
+      for (const at of checks.keys())
+        expect(await verifyAll(checks.with(at, { ...good, bytes: Uint8Array.of(2) })), `at ${at}`).toBe(false);
+    }
+  },
+);

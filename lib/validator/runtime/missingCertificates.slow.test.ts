@@ -25,7 +25,7 @@ async function start(): Promise<readonly [TestHost, TestHost]> {
   return [present(network.hosts[0], "the validator"), present(network.hosts[1], "the observer")];
 }
 
-test("certificates that a range came without are fetched without waiting for a read", async () => {
+test("if synced blocks arrive without certificates, the node fetches certificates in the background", async () => {
   const [validator, observer] = await start();
   network.cut(0, 1);
   await network.until(() => finalHeight(validator) >= GAP);
@@ -47,19 +47,22 @@ test("certificates that a range came without are fetched without waiting for a r
   expect([observer.stops, observer.blamed]).toEqual([[], []]);
 });
 
-test.each(SPOILS)("a store with certificates that were %s gives receipts once a peer has them", async (_how, spoil) => {
-  const [validator, observer] = await start();
-  const id = present((await validator.runner.submit(txOf("pay ada"))).id, "the id of the transaction");
-  await network.until(() => observer.tables.places.has(id));
-  const { height } = present(observer.tables.places.get(id), "its place");
-  await network.until(() => observer.tables.blocks.length > height + GAP);
-  const { blocks } = observer.tables;
-  for (const [at, block] of blocks.slice(0, height + GAP).entries())
-    blocks[at] = { ...block, certificate: spoil(block.certificate), certified: false };
-  network.restart(1);
-  const { whole, messageVerifier, node } = observer.runner;
-  await network.until(() => [...node.peers.values()].some((peer) => peer.network === "ours"));
-  const receipt = present(await receiptOf(whole, messageVerifier, node, id), "a receipt");
-  expect(receipt.certificate).toEqual(validator.tables.blocks[receipt.certificate.height - 1]?.certificate);
-  expect((await blockDetail(whole, height))?.certificate).toBeNull();
-});
+test.each(SPOILS)(
+  "a node whose stored certificates were %s gets a valid certificate from a peer to build a receipt",
+  async (_how, spoil) => {
+    const [validator, observer] = await start();
+    const id = present((await validator.runner.submit(txOf("pay ada"))).id, "the id of the transaction");
+    await network.until(() => observer.tables.places.has(id));
+    const { height } = present(observer.tables.places.get(id), "its place");
+    await network.until(() => observer.tables.blocks.length > height + GAP);
+    const { blocks } = observer.tables;
+    for (const [at, block] of blocks.slice(0, height + GAP).entries())
+      blocks[at] = { ...block, certificate: spoil(block.certificate), certified: false };
+    network.restart(1);
+    const { whole, messageVerifier, node } = observer.runner;
+    await network.until(() => [...node.peers.values()].some((peer) => peer.network === "ours"));
+    const receipt = present(await receiptOf(whole, messageVerifier, node, id), "a receipt");
+    expect(receipt.certificate).toEqual(validator.tables.blocks[receipt.certificate.height - 1]?.certificate);
+    expect((await blockDetail(whole, height))?.certificate).toBeNull();
+  },
+);

@@ -44,11 +44,11 @@ function farBehind(): { node: TestNode; asked: unknown } {
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 
 describe("P22: a validator that lacks thousands of blocks", () => {
-  test("asks for an outline of all but the newest 256", () => {
+  test("requests only the transaction IDs (an outline) of all but the newest 256 blocks", () => {
     expect(farBehind().asked).toEqual({ type: "wantRange", from: 1, count: 9_744 });
   });
 
-  test("knows the log, leaves the blocks for later, and asks for what follows", () => {
+  test("advances its tip from an outline of transaction IDs, marks the blocks for backfill, and requests the next heights", () => {
     const { node } = farBehind();
     const [own] = ["b"].map((text) => txOf(text));
     all(node, node.dispatch({ type: "submit", request: 1, txs: [present(own, "an own transaction")] }));
@@ -63,7 +63,7 @@ describe("P22: a validator that lacks thousands of blocks", () => {
     expect(sentTo(effects, 3)).toContainEqual({ type: "wantRange", from: 2_501, count: 7_244 });
   });
 
-  test("takes whole blocks from a neighbour that has no outlines, and asks for ranges from then on", () => {
+  test("accepts full blocks from a peer that serves no outline of transaction IDs, and then requests 256 blocks at a time", () => {
     const { node } = farBehind();
     const chain = chainOf(table, [["a"], ["b"]]);
     const response = { type: "range", from: 1, blocks: chain.map(rangeBlock), prunedBelow: 0 } as const;
@@ -72,7 +72,7 @@ describe("P22: a validator that lacks thousands of blocks", () => {
     expect(sentTo(effects, 3)).toContainEqual({ type: "wantRange", from: 3, count: 256 });
   });
 
-  test("asks for an outline of fewer if nobody has the next block whole", () => {
+  test("requests an outline of transaction IDs even for a gap of 1,000 blocks if no peer has the next full block", () => {
     const node = createTestNode();
     node.link(2);
     const near = nextBlock(table, { ...before, tip: { ...before.tip, height: 999 } }, [txOf("e")]);
@@ -86,17 +86,17 @@ describe("P22: a validator that lacks thousands of blocks", () => {
   });
 
   test.each<readonly [string, Partial<Outline>, string]>([
-    ["another log", { skipped: { ...skipped, ids: [...ids.slice(1), ids[0] as (typeof ids)[0]] } }, "bad-log"],
-    ["ids without their blocks", { skipped: { ...skipped, filled: [{ height: 7, count: 1 }] } }, "bad-log"],
-    ["blocks in disorder", { skipped: { ...skipped, filled: skipped.filled.toReversed() } }, "bad-log"],
+    ["reordered IDs", { skipped: { ...skipped, ids: [...ids.slice(1), ids[0] as (typeof ids)[0]] } }, "bad-log"],
+    ["IDs that belong to no block", { skipped: { ...skipped, filled: [{ height: 7, count: 1 }] } }, "bad-log"],
+    ["blocks out of order", { skipped: { ...skipped, filled: skipped.filled.toReversed() } }, "bad-log"],
     [
       "a transaction twice",
       { skipped: { ...skipped, ids: ids.with(3, ids[0] as (typeof ids)[0]) } },
       "duplicate-transaction",
     ],
     ["no certificate", { last: { ...rangeBlock(last), certificate: null } }, "bad-certificate"],
-    ["another body", { last: { ...rangeBlock(last), body: [txOf("f")] } }, "bad-log"],
-  ])("blames a neighbour for an outline with %s, and keeps nothing of it", (_, change, code) => {
+    ["a wrong body in its last block", { last: { ...rangeBlock(last), body: [txOf("f")] } }, "bad-log"],
+  ])("blames a peer whose outline of transaction IDs has %s, and stores none of it", (_, change, code) => {
     const { node } = farBehind();
     const effects = all(node, node.hear(3, { ...OUTLINE, ...change }));
     expect(effectsOf(effects, "blame").map(({ peer, rejection }) => [peer, rejection.code])).toEqual([
@@ -106,7 +106,7 @@ describe("P22: a validator that lacks thousands of blocks", () => {
   });
 });
 
-describe("P22: an outline is made", () => {
+describe("P22: an outline (the transaction IDs of many blocks) that a node serves", () => {
   const CHAIN = chainOf(table, [["a"], ["b", "c"], [], ["d"], ["e"], [], []]);
   const at = (height: number): TestBlock => CHAIN[height - 1] as TestBlock;
   /** Only certificates that were checked before count. */
@@ -127,7 +127,7 @@ describe("P22: an outline is made", () => {
     return runAsync(outlineFor(wrap(createMemoryStore(tables)), NOBODY, anyNode, from, count));
   };
 
-  test("of the blocks from one on, with the last of them whole", async () => {
+  test("starts at the requested height, and includes its last block in full", async () => {
     const filled = [
       { height: 1, count: 1 },
       { height: 2, count: 2 },
@@ -141,12 +141,12 @@ describe("P22: an outline is made", () => {
     expect(await serve(5, 1_000)).toMatchObject({ from: 5, last: rangeBlock(at(7)), skipped: { ids: at(5).txIds } });
   });
 
-  test("up to the last block that can be proven", async () => {
+  test("ends at the last block that has a certificate", async () => {
     expect(await serve(1, 1_000, [6, 7])).toMatchObject({ last: rangeBlock(at(5)) });
     expect(await serve(6, 1_000, [6, 7])).toBeNull();
   });
 
-  test("in order also where a neighbour has said wrongly which transactions are whose", async () => {
+  test("is well-formed even if a peer had reported wrong heights for the stored transactions", async () => {
     const disorder = [7, 2, 3, 1].map((height) => ({ height, count: 1 }));
     const outline = await serve(2, 4, [], (store) => ({
       ...store,
@@ -156,7 +156,7 @@ describe("P22: an outline is made", () => {
     expect(outline && logPartFault(outline.skipped, 2, outline.last.header.height)).toBeUndefined();
   });
 
-  test("of no blocks that are not there", async () => {
+  test("is null if the requested height is above the node's tip", async () => {
     expect(await serve(8, 1_000)).toBeNull();
     expect(await serve(20, 1_000)).toBeNull();
   });

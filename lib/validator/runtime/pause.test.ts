@@ -18,7 +18,7 @@ async function alone(): Promise<[TestNetwork, TestHost]> {
   return [network, network.hosts[0] as TestHost];
 }
 
-test("links that come and go while it is paused are news when it goes on, and leave nothing behind", async () => {
+test("a validator learns of connection changes during a pause only on resume, and ignores peers that came and left meanwhile", async () => {
   const [, { runner, recorder }] = await alone();
   const names = Array.from({ length: 1_000 }, (_, i) => `${i}/9` as PeerId);
   runner.linkUp(names[0] as PeerId, null);
@@ -35,13 +35,13 @@ test("links that come and go while it is paused are news when it goes on, and le
   expect(links?.map(({ input: { type } }) => type)).toEqual(["peerUp", "peerUp", "peerDown"]);
 });
 
-test("P14: it leaves idle mode first, so that the others notice its silence", async () => {
+test("P14: a validator leaves idle mode before it pauses, so that its peers notice its silence", async () => {
   const [, { runner, recorder }] = await alone();
   runner.pause();
   expect(recorder.recording()?.steps.at(-1)?.input).toEqual({ type: "rouse" });
 });
 
-test("what it had not read when it ends is not told of as heard", async () => {
+test("a message that is still queued when a paused validator stops does not appear in the trace", async () => {
   const [{ signedGenesis }, { runner, tracer }] = await alone();
   const name = "9/9" as PeerId;
   const hello = createWire(1).encode({ type: "hello", sealed: signedGenesis });
@@ -54,7 +54,7 @@ test("what it had not read when it ends is not told of as heard", async () => {
   expect(tracer.view.seq).toBe(seq);
 });
 
-test("P16: a vote whose write ends meanwhile is said, and leads on, when it goes on; a recording agrees", async () => {
+test("P16: a vote whose write finishes during a pause is cast only on resume, and the validator's recording still replays", async () => {
   const [one, ada] = await alone();
   const stall = createStall();
   one.restart(0, stall.wrap);

@@ -6,7 +6,7 @@ import { createTestNetwork, finalHeight, type TestHost, type TestNetwork } from 
 let one: TestNetwork;
 afterEach(() => one.stop());
 
-test("P23: one range is read for a neighbour at a time, and two requests wait, however often it asks", async () => {
+test("P23: a validator serves one block request per peer at a time, queues two more, and drops the rest", async () => {
   one = await createTestNetwork(1);
   const [ada] = one.hosts as [TestHost];
   await one.until(() => finalHeight(ada) >= 1);

@@ -46,7 +46,7 @@ function ask({ runner }: TestHost, from: number, name = "9/1"): void {
 
 const notes = ({ notes: all }: TestHost, type: string) => all.filter((note) => note.type === type);
 
-test("P22: a block whose record is damaged is fetched from the neighbours again, and nothing stops", async () => {
+test("P22: a validator fetches a block with a damaged record from its peers again, and keeps running", async () => {
   network = await createTestNetwork(4);
   const [ada] = network.hosts as [TestHost];
   const id = present((await ada.runner.submit(txOf("pay ada"))).id, "the id of the transaction");
@@ -85,7 +85,7 @@ test("P22: a damaged block is also fetched when a client of this validator reads
   expect(await ada.runner.whole.blocks(1, 3, 1e6)).toHaveLength(3);
 });
 
-test("P22: where no neighbour has it, it is said, and the validator goes on without it", async () => {
+test("P22: if no peer has a copy of a damaged block, the validator reports that it is behind, and keeps finalizing blocks", async () => {
   network = await createTestNetwork(1);
   const [ada] = network.hosts as [TestHost];
   await network.until(() => finalHeight(ada) >= 3);

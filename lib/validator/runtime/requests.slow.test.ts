@@ -38,7 +38,7 @@ function restore(seat: number): void {
   network.restart(seat);
 }
 
-test("P40, P41: an amendment needs q standing requests, which survive a restart and can be withdrawn", async () => {
+test("P40, P41: a parameter amendment needs requests from a quorum of operators, which survive a restart and can be withdrawn", async () => {
   const hosts = await start(4);
   for (const seat of [0, 1]) expect(host(seat).runner.request(SMALLER)).toBeUndefined();
   await host(0).runner.requestsStored();
@@ -57,7 +57,7 @@ test("P40, P41: an amendment needs q standing requests, which survive a restart 
   expect(hosts.flatMap(({ blamed, stops }) => [...blamed, ...stops])).toEqual([]);
 });
 
-test("P41: a final amendment ends the requests on its subject, also at a validator that was down, and keeps the others", async () => {
+test("P41: a final amendment clears only the requests for the same parameter, even at a validator that was down", async () => {
   const hosts = await start(4);
   const setting = (name: string, value: number): Motion => ({
     type: "amend",
@@ -76,7 +76,7 @@ test("P41: a final amendment ends the requests on its subject, also at a validat
   expect(agenda(3).requests.map(({ id }) => id)).toEqual([motionIdOf(other)]);
 });
 
-test("P41: a quorum overrides a validator that announces an old level", async () => {
+test("P41: with --ignore-older, a quorum amends the table although one validator announces an older protocol level", async () => {
   const hosts = await start(4);
   host(3).alter = (message) => (message.type === "level" ? { ...message, level: 1 } : message);
   for (const seat of [0, 1, 2]) network.restart(seat);
@@ -91,7 +91,7 @@ test("P41: a quorum overrides a validator that announces an old level", async ()
   await advance(honest);
 });
 
-test("P41: a quorum removes a dead member, and the table keeps its amended parameters", async () => {
+test("P41: a quorum removes a stopped validator, and the table keeps its amended parameters", async () => {
   const living = (await start(5)).slice(0, 4);
   host(4).runner.stop();
   for (const { runner } of living)
@@ -106,7 +106,7 @@ test.each([
   [3, [1], []],
   [4, [2], [3]],
 ])(
-  "P43: %i validators of which %j have lost their stores continue without %j",
+  "P43: a stuck table of %i validators is revived after validators %j have lost their stores (offline and excluded: %j)",
   async (seats, lost, absent: number[]) => {
     const hosts = await start(seats);
     const present = hosts.filter(({ seat }) => !absent.includes(seat));
@@ -126,9 +126,9 @@ test.each([
 );
 
 test.each<readonly [string, Partial<RevivalReport>]>([
-  ["the last round", { round: ROUNDS_MAX - 3 }],
+  ["a round near the maximum", { round: ROUNDS_MAX - 3 }],
   ["a finality vote that it never cast", { vote: { round: 2 ** 32 - 1, blockId: hashOf("none"), hasBlock: true } }],
-])("P43: a participant that reports %s does not keep the others from a revival without it", async (_, lie) => {
+])("P43: if a validator falsely reports %s, the other validators can revive the table without it", async (_, lie) => {
   const hosts = await start(4);
   const honest = hosts.slice(0, 3);
   host(3).alter = (message) =>
@@ -148,7 +148,7 @@ test.each<readonly [string, Partial<RevivalReport>]>([
   expect(honest.flatMap(({ stops }) => stops)).toEqual([]);
 });
 
-test("P23, P41: a validator that changes its standing all the time gets little work out of its peer", async () => {
+test("P23, P41: a validator that floods a peer with changes of its announced state is rate-limited, and the trace stays small", async () => {
   const { runner, tracer, notes } = present((await start(4))[0], "a host");
   const [liar] = present([...runner.node.peers][0], "a peer");
   const motions = Array.from({ length: MOTIONS_MAX }, (_, motion): Motion => {

@@ -40,7 +40,7 @@ async function submit({ runner }: TestHost, text: string) {
 }
 
 describe("four validators in one process", () => {
-  test("P12: make what is submitted to any of them final, once, for all of them, with proofs that hold", async () => {
+  test("P12: all finalize a transaction submitted to any of them exactly once, with valid proofs", async () => {
     const four = await open(4);
     const { hosts, table, messageVerifier } = four;
     const ids = await Promise.all(["a", "b", "c", "d", "e", "a"].map((text, i) => submit(hostAt(four, i % 4), text)));
@@ -65,7 +65,7 @@ describe("four validators in one process", () => {
     await proofsHold(four, ada, ids);
   });
 
-  test("P11: go on without one of them, which catches up when it is back", async () => {
+  test("P11: keep finalizing while one validator is paused, and that validator catches up after it resumes", async () => {
     const four = await open(4, { roundMs: 400 });
     const { hosts } = four;
     const dee = hostAt(four, 3);
@@ -80,7 +80,7 @@ describe("four validators in one process", () => {
     expect(hosts.flatMap(({ stops, blamed }) => [...stops, ...blamed])).toEqual([]);
   });
 
-  test("P16: one whose write fails stops, starts again from its store, and goes on without contradicting itself", async () => {
+  test("P16: see no double signing when one validator stops on a failed write and restarts from its store", async () => {
     const four = await open(4, { roundMs: 400 });
     const cai = hostAt(four, 2);
     await four.until(() => finalHeight(cai) >= 1);
@@ -99,7 +99,7 @@ describe("four validators in one process", () => {
   });
 });
 
-test("P17: one that starts again over links that stay is told what it has to know, and votes", async () => {
+test("P17: a validator that restarts while its connections stay open catches up and votes again", async () => {
   const four = await open(4, { roundMs: 400 });
   const cai = hostAt(four, 2);
   await four.until(() => finalHeight(cai) >= 1);
@@ -162,7 +162,7 @@ describe("one validator alone", () => {
     expect(hostAt(one, 0).stops).toEqual([]);
   });
 
-  test("stops visibly on our own mistake, and answers what was open", async () => {
+  test("stops with a reported error on an internal bug, and rejects the pending submission", async () => {
     const one = await open(1);
     const ada = hostAt(one, 0);
     one.restart(0, (store) => ({ ...store, find: async () => [] }));
@@ -174,7 +174,7 @@ describe("one validator alone", () => {
     expect(ada.stops).toMatchObject([{ type: "assertion" }]);
   });
 
-  test("P19: answers a submission that its full disk refuses, and runs on", async () => {
+  test("P19: rejects submissions with `storage-full` while its disk is full, and keeps finalizing blocks", async () => {
     const one = await open(1);
     const ada = hostAt(one, 0);
     one.restart(0, (store) => ({
@@ -189,7 +189,7 @@ describe("one validator alone", () => {
     expect(ada.stops).toEqual([]);
   });
 
-  test("P23: takes no more submissions than it can wait for while its disk takes nothing in", async () => {
+  test("P23: rejects submissions with `pool-full` once too many are waiting for a stalled disk", async () => {
     const one = await open(1);
     const ada = hostAt(one, 0);
     one.restart(0, (store) => ({ ...store, find: () => new Promise(() => undefined) }));
@@ -197,7 +197,7 @@ describe("one validator alone", () => {
     expect(await ada.runner.submit(txOf("x"))).toMatchObject({ ok: false, rejection: { code: "pool-full" } });
   });
 
-  test("P16: a key that can't sign any more stops it like a disk that fails", async () => {
+  test("P16: stops with a storage error if its key can no longer sign", async () => {
     const one = await open(1);
     const ada = hostAt(one, 0);
     Object.assign(ada.keys.signing, { sign: () => Promise.reject(new Error("the key is gone")) });
@@ -206,7 +206,7 @@ describe("one validator alone", () => {
   });
 });
 
-describe("P24: a finality certificate of an earlier height for another block", () => {
+describe("P24: a finality certificate that conflicts with an earlier final block", () => {
   /** A table of one whose seat has signed the finality of another first block, and a neighbour who shows it. */
   async function shown(wrap: (store: Store) => Store = (store) => store) {
     const one = await open(1);
@@ -227,17 +227,17 @@ describe("P24: a finality certificate of an earlier height for another block", (
     return { one, ada, certificate };
   }
 
-  test("halts the validator, which shows both", async () => {
+  test("halts the validator, which reports both certificates", async () => {
     const { one, ada, certificate } = await shown();
     await one.until(() => ada.stops.length > 0);
     expect(ada.stops).toMatchObject([{ type: "halt", certificates: [ada.tables.blocks[0]?.certificate, certificate] }]);
   });
 
   test.each<readonly [string, "foreign" | "forged" | "none"]>([
-    ["is of another block", "foreign"],
-    ["is not signed by whom it says", "forged"],
-    ["is not there", "none"],
-  ])("accuses nobody where ours came beside a synced block and %s", async (_, kind) => {
+    ["is for another block", "foreign"],
+    ["has a forged signature", "forged"],
+    ["is missing", "none"],
+  ])("does not halt the validator if the unverified certificate that it stored during sync %s", async (_, kind) => {
     let asked = 0;
     const { one, ada } = await shown((store) => ({
       ...store,
@@ -256,7 +256,7 @@ describe("P24: a finality certificate of an earlier height for another block", (
     expect([asked, ada.stops]).toEqual([1, []]);
   });
 
-  test("is the store's trouble when ours can't be read", async () => {
+  test("stops the validator with a storage error if the stored block cannot be read", async () => {
     const { one, ada } = await shown((store) => ({
       ...store,
       block: () => Promise.reject(new StorageError("lost", "closed by the browser")),

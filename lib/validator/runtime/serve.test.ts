@@ -27,8 +27,8 @@ const heights = ({
   readonly blocks: readonly { readonly header: { readonly height: number } }[];
 }): number[] => blocks.map(({ header }) => header.height);
 
-describe("P22: a range is served", () => {
-  test("with bodies and each block's own certificate", () => {
+describe("P22: a response to a request for blocks", () => {
+  test("contains each block's body and certificate", () => {
     const range = rangeOf(1, stored());
     expect(heights(range)).toEqual([1, 2, 3, 4]);
     expect(range).toMatchObject({
@@ -38,7 +38,7 @@ describe("P22: a range is served", () => {
     });
   });
 
-  test("up to the last block whose certificate was checked here", () => {
+  test("ends at the last block whose certificate this node has verified", () => {
     expect(
       heights(
         rangeOf(
@@ -57,7 +57,7 @@ describe("P22: a range is served", () => {
     ).toEqual([]);
   });
 
-  test("up to the first body that was pruned, and says below which height there is none", () => {
+  test("ends before the first pruned body, and reports the height below which bodies are pruned", () => {
     expect(
       heights(
         rangeOf(
@@ -80,12 +80,12 @@ describe("P22: a range is served", () => {
     ).toMatchObject({ blocks: [], prunedBelow: 5 });
   });
 
-  test("of nothing is an empty one", () => {
+  test("is empty if the node has none of the blocks", () => {
     expect(rangeOf(9, [])).toEqual({ type: "range", from: 9, blocks: [], prunedBelow: 0 });
   });
 });
 
-describe("P22: a range out of a store", () => {
+describe("P22: a node that serves blocks from its store", () => {
   /** Holds every signature good but those of `liars`, and counts what it was asked. */
   function verifierWithout(...liars: readonly number[]) {
     const keys = liars.map((seat): string | undefined => table.genesis.validators[seat]?.signingKey);
@@ -109,23 +109,23 @@ describe("P22: a range out of a store", () => {
     return createMemoryStore(tables);
   };
 
-  test("ends where a certificate that came beside a block holds, after checking it", async () => {
+  test("first verifies the last block's certificate if that was stored unverified", async () => {
     const { messageVerifier, asked } = verifierWithout();
     expect(heights(await rangeFor(synced(), messageVerifier, node, 1, 3, onUnreadable))).toEqual([1, 2, 3]);
     expect(asked).toHaveLength(3);
   });
 
-  test("needs no check where the last one was checked before", async () => {
+  test("verifies no signature if the last block's certificate was verified before", async () => {
     const { messageVerifier, asked } = verifierWithout();
     expect(heights(await rangeFor(synced(), messageVerifier, node, 2, 99, onUnreadable))).toEqual([2, 3, 4]);
     expect(asked).toEqual([]);
   });
 
-  test("proves nothing with certificates that do not hold", async () => {
+  test("sends no blocks if their certificates have invalid signatures", async () => {
     expect(heights(await rangeFor(synced(), verifierWithout(0).messageVerifier, node, 1, 3, onUnreadable))).toEqual([]);
   });
 
-  test("does not even ask about one that is out of form, or of another block", async () => {
+  test("skips a certificate that is below quorum or for another block, without verifying its signatures", async () => {
     const { messageVerifier, asked } = verifierWithout();
     const bad = [
       finalized(present(CHAIN[0], "a block").blockId, [0, 1], { round: 0 }),
@@ -139,17 +139,17 @@ describe("P22: a range out of a store", () => {
   });
 
   test.each([
-    ["P23: a count beyond any", 1, 2 ** 32 - 1, [1, 2, 3, 4]],
-    ["a height that is not there", 5, 9, []],
-    ["the largest height there is", Number.MAX_SAFE_INTEGER, 9, []],
-    ["no block", 2, 0, []],
-  ])("is asked for %s", async (_, from, count, expected) => {
+    ["P23: sends the blocks that it has if a peer requests 2^32 - 1 blocks", 1, 2 ** 32 - 1, [1, 2, 3, 4]],
+    ["sends no blocks for a height above its tip", 5, 9, []],
+    ["sends no blocks for the largest possible height", Number.MAX_SAFE_INTEGER, 9, []],
+    ["sends no blocks for a count of 0", 2, 0, []],
+  ])("%s", async (_, from, count, expected) => {
     expect(
       heights(await rangeFor(synced(), verifierWithout().messageVerifier, node, from, count, onUnreadable)),
     ).toEqual(expected);
   });
 
-  test("ends before a damaged record, which is told of when it is the first", async () => {
+  test("stops before a damaged block, and reports the damage if that block is the first one requested", async () => {
     const store = synced();
     const spoiled: Store = {
       ...store,
@@ -167,7 +167,7 @@ describe("P22: a range out of a store", () => {
     expect([await served(3), told]).toEqual([[], [3]]);
   });
 
-  test("P23: stops at about the bound of bytes, and has one block whatever its size", async () => {
+  test("P23: ends the response at about the byte limit", async () => {
     const blocks: TestBlock[] = [];
     for (let i = 0; i < 8; i++) {
       const at = blocks.at(-1);

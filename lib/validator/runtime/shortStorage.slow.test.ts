@@ -7,7 +7,9 @@ import { createTestNetwork } from "./testing/testNetwork";
 
 const WINDOW = 1_024;
 
-test("a validator that keeps everything prunes to its window once it is told to", async ({ onTestFinished }) => {
+test("a validator that keeps all blocks starts pruning when storage runs low, but keeps the deduplication window", async ({
+  onTestFinished,
+}) => {
   const network = await createTestNetwork(1, unboundedParams({ ...PRESETS.fast, dedupWindow: WINDOW }));
   onTestFinished(network.stop);
   const { runner, tables } = present(network.hosts[0], "a host");

@@ -4,7 +4,7 @@ import { present } from "@/lib/base/assert";
 import { RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import { createTestNetwork } from "./testing/testNetwork";
 
-test("the newest block is read without the store, and is the block that the store gets", async () => {
+test("the newest final block is served from memory before it is written, and equals the block that is stored later", async () => {
   const network = await createTestNetwork(4);
   onTestFinished(network.stop);
   const { runner } = present(network.hosts[0], "a validator");

@@ -19,7 +19,7 @@ async function openSmall(): Promise<{ readonly one: TestNetwork; readonly ada: T
 const submitMany = ({ runner }: TestHost, count: number) =>
   Array.from({ length: count }, (_, i) => runner.submit(txOf(`${i}`)));
 
-test("P19: what is more than a few blocks' worth waits for its response, and becomes final in the order it came", async () => {
+test("P19: submissions beyond a few blocks' worth wait before they enter the mempool, and become final in their order", async () => {
   const { one, ada } = await openSmall();
   let most = 0;
   const responses = submitMany(ada, 100);
@@ -31,7 +31,7 @@ test("P19: what is more than a few blocks' worth waits for its response, and bec
   expect((await Promise.all(responses)).map((response) => response.ok && response.id)).toEqual(ada.tables.ids);
 });
 
-test("P19: seats that all submit soon have no more waiting together than one alone, but for what each may always have", {
+test("P19: when all four validators are flooded with submissions, backpressure keeps each mempool small", {
   tags: "long",
 }, async () => {
   network = await createTestNetwork(4, { maxBlockTxs: 5, roundMs: 1_000 });
@@ -49,7 +49,7 @@ test("P19: seats that all submit soon have no more waiting together than one alo
   expect(most).toBeLessThanOrEqual(60);
 });
 
-test("P19: a table with slow rounds takes in thousands at once", async () => {
+test("P19: a table with slow rounds accepts 10,000 transactions without waiting for all of them to be final", async () => {
   const slow = await createTestNetwork(1, PRESETS.lecture);
   network = slow;
   const ada = slow.hosts[0] as TestHost;
@@ -57,7 +57,7 @@ test("P19: a table with slow rounds takes in thousands at once", async () => {
   expect(ada.tables.ids.length).toBeLessThan(10_000);
 });
 
-test("P14: a pause lets nothing in, and what waited follows after it", async () => {
+test("P14: waiting submissions do not enter the mempool of a paused validator, and become final after it resumes", async () => {
   const { one, ada } = await openSmall();
   const responses = submitMany(ada, 60);
   await one.until(() => ada.tables.ids.length > 0);
@@ -70,7 +70,7 @@ test("P14: a pause lets nothing in, and what waited follows after it", async () 
   expect((await Promise.all(responses)).every(({ ok }) => ok)).toBe(true);
 });
 
-test("P23: only so many bytes wait, and a stop answers all of them", async () => {
+test("P23: submissions beyond the queue's byte limit are refused, and stopping the validator answers all that are waiting", async () => {
   const { ada } = await openSmall();
   const waiting = submitMany(ada, 40);
   const large = Math.floor((2 * LANE_LIMITS.own.bytes) / 60_000);
@@ -81,7 +81,7 @@ test("P23: only so many bytes wait, and a stop answers all of them", async () =>
   expect(await Promise.all(waiting)).toHaveLength(40);
 });
 
-test("P19: a stop does not refuse the accepted part of a request", async () => {
+test("P19: if a validator stops during a batch submission, the transactions that it has accepted are still reported as accepted", async () => {
   const { one, ada } = await openSmall();
   const asked = ada.runner.submitAll(Array.from({ length: 1_000 }, (_, i) => txOf(`${i}`)));
   await one.until(() => ada.tables.ids.length > 0);
@@ -90,7 +90,7 @@ test("P19: a stop does not refuse the accepted part of a request", async () => {
   expect([told.length, told.slice(0, 5), told.at(-1)]).toEqual([1_000, ada.tables.ids.slice(0, 5), "not-started"]);
 });
 
-test("P19: a submission that the own lane has no room for waits, and no smaller one overtakes it", async () => {
+test("P19: a submission that does not fit into the mempool waits, and no smaller submission overtakes it", async () => {
   const maxTxBytes = 256 * 1024;
   network = await createTestNetwork(2, { maxTxBytes, maxBlockBytes: 16 * maxTxBytes });
   const { runner, tables } = network.hosts[0] as TestHost;
@@ -105,7 +105,7 @@ test("P19: a submission that the own lane has no room for waits, and no smaller 
   expect(tables.ids).toEqual(responses.map(({ id }) => id));
 });
 
-test("P19: if the own lane stays full, all waiting submissions are refused, and later ones are accepted again", {
+test("P19: if the mempool stays full, all waiting submissions are refused, and new ones are accepted once it has drained", {
   tags: "long",
 }, async () => {
   const maxTxBytes = 256 * 1024;

@@ -44,7 +44,7 @@ function bench() {
 }
 
 describe("P14: a timer", () => {
-  test("comes once, and tells how late it is", () => {
+  test("fires once, and reports how late it is", () => {
     const { timers, pass, fired } = bench();
     timers.set(consensus("deadline"), 100);
     pass(99);
@@ -56,7 +56,7 @@ describe("P14: a timer", () => {
     expect(fired).toEqual(["deadline1 +0", "half1 +4950"]);
   });
 
-  test("replaces the one of its kind, which is stale by then; other kinds stay", () => {
+  test("replaces the pending timer of the same kind, but not timers of other kinds", () => {
     const { timers, pass, fired, pending } = bench();
     timers.set(consensus("deadline", 1), 100);
     timers.set(consensus("half", 1), 100);
@@ -67,7 +67,7 @@ describe("P14: a timer", () => {
     expect(fired.toSorted()).toEqual(["deadline2 +0", "half1 +0", "retry +0"]);
   });
 
-  test("P23: leaves nothing behind when the validator ends", () => {
+  test("P23: is cancelled and never fires once the validator has stopped", () => {
     const { timers, pass, fired, pending } = bench();
     for (const kind of ["deadline", "half", "status"] as const) timers.set(consensus(kind), 100);
     timers.hold();
@@ -78,8 +78,8 @@ describe("P14: a timer", () => {
   });
 });
 
-describe("P14: while timers are held", () => {
-  test("what comes due waits, and comes late when they are let go", () => {
+describe("P14: while timers are suspended,", () => {
+  test("a timer that becomes due waits, and fires late on resume", () => {
     const { timers, pass, fired } = bench();
     timers.set(consensus("deadline"), 100);
     const letGo = timers.hold();
@@ -90,7 +90,7 @@ describe("P14: while timers are held", () => {
     expect(fired).toEqual(["deadline1 +2900"]);
   });
 
-  test("what is not due yet comes in its time", () => {
+  test("a timer that is not yet due keeps its deadline", () => {
     const { timers, pass, fired } = bench();
     timers.set(consensus("deadline"), 100);
     const letGo = timers.hold();
@@ -102,7 +102,7 @@ describe("P14: while timers are held", () => {
     expect(fired).toEqual(["deadline1 +0"]);
   });
 
-  test("of two of a kind that came due the newer one comes: the older is stale", () => {
+  test("if two timers of the same kind become due, only the newer one fires on resume", () => {
     const { timers, pass, fired } = bench();
     timers.set(consensus("deadline", 1), 100);
     const letGo = timers.hold();
@@ -114,7 +114,7 @@ describe("P14: while timers are held", () => {
     expect(fired).toEqual(["deadline2 +0"]);
   });
 
-  test("one that came due does not displace a newer one of its kind", () => {
+  test("a timer that has become due does not displace a newer timer of the same kind", () => {
     const { timers, pass, fired } = bench();
     timers.set(consensus("deadline", 1), 100);
     const letGo = timers.hold();

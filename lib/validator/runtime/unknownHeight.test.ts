@@ -28,8 +28,12 @@ const statusAt = (height: number, tipCertificate: typeof tip | null) => ({
 });
 
 test.each([
-  ["a height without a proof is a fault by any set", null, 1],
-  ["a height with signatures that nobody here can judge is none", tip, 0],
+  ["a peer that claims a far greater height without a certificate is blamed", null, 1],
+  [
+    "a peer that claims a far greater height is not blamed if the validator set of its certificate is still unknown",
+    tip,
+    0,
+  ],
 ])("%s", async (_, tipCertificate, faults) => {
   network = await createTestNetwork(4, { awayMs: 0 });
   const [host] = network.hosts;
@@ -45,8 +49,8 @@ test.each([
 });
 
 test.each([
-  ["is delivered if the set stays", false, 1],
-  ["is verified again if the set changes", true, 0],
+  ["is delivered if the validator set stays the same", false, 1],
+  ["is verified again if the validator set changes", true, 0],
 ])("a certificate of a later height %s during its verification", async (_, changes, delivered) => {
   const inbound = createTestInbound({ params: { awayMs: 0 } });
   const { node } = inbound.node;
@@ -66,11 +70,14 @@ test.each([
   { type: "evidence", evidence: { first: voteAtZero("one"), second: voteAtZero("other") } },
   { type: "certificate", certificate: { ...tip, ...ZERO } },
   { type: "status", status: statusAt(1, { ...tip, ...ZERO }) },
-] as const)("a message of type $type with votes for height 0, which no set decides, is a fault", async (message) => {
-  for (const params of [{}, { awayMs: 0 }]) {
-    const inbound = createTestInbound({ params });
-    inbound.send(3, message);
-    await settled();
-    expect([inbound.failed, inbound.blamed]).toEqual([[], [`${peerOf(3)} malformed`]]);
-  }
-});
+] as const)(
+  "a message of type $type with votes for height 0 is malformed, and its sender is blamed",
+  async (message) => {
+    for (const params of [{}, { awayMs: 0 }]) {
+      const inbound = createTestInbound({ params });
+      inbound.send(3, message);
+      await settled();
+      expect([inbound.failed, inbound.blamed]).toEqual([[], [`${peerOf(3)} malformed`]]);
+    }
+  },
+);

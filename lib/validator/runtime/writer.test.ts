@@ -84,7 +84,7 @@ const result = (...slots: (SlotMessage | null)[]): WriteResult => ({ slots });
 const slots = ({ batch }: { readonly batch: WriteBatch }): Slot[] => (batch.slots ?? []).map(slotOf);
 
 describe("P16: a vote", () => {
-  test("is signed, then written, then told as the store has it", async () => {
+  test("is signed, then written, and the writer reports the vote that the store holds for that round", async () => {
     const { write, signing, disk, written } = createBench();
     write(voteOf(0));
     await settled();
@@ -100,7 +100,7 @@ describe("P16: a vote", () => {
     expect(written).toEqual([[voteOf(0), other]]);
   });
 
-  test("and what comes behind it reach the store in order, although signing takes a moment", async () => {
+  test("and later writes reach the store in order, although signing is asynchronous", async () => {
     const { write, signing, disk, written } = createBench();
     write(voteOf(0));
     write(plain(7));
@@ -117,7 +117,7 @@ describe("P16: a vote", () => {
     expect(written.map(([it]) => it)).toEqual([voteOf(0), plain(7), voteOf(1)]);
   });
 
-  test("whose write failed is followed by none: what comes next may rest on it", async () => {
+  test("whose write fails blocks the next write, which may depend on the vote", async () => {
     const { write, signing, disk, failed, written } = createBench();
     const error = new StorageError("failed", "the disk is gone");
     write(voteOf(0));
@@ -131,7 +131,7 @@ describe("P16: a vote", () => {
     expect([disk.length, written]).toEqual([1, []]);
   });
 
-  test("that can't be signed has failed", async () => {
+  test("that cannot be signed is reported as a failed write", async () => {
     const failed: Write[] = [];
     const { write } = createWriter({
       store: {} as Store,
@@ -147,10 +147,10 @@ describe("P16: a vote", () => {
   });
 });
 
-describe("P12: a final block that nobody waits for", () => {
+describe("P12: a final block whose write is deferred", () => {
   const floors = (disk: readonly { readonly batch: WriteBatch }[]) => disk.map(({ batch }) => batch.voteFloor);
 
-  test("is written with the next vote, before it", async () => {
+  test("is written together with the next vote, ahead of that vote", async () => {
     const { write, signing, disk, written, cancelled } = createBench();
     write(kept(7));
     write(voteOf(0));
@@ -167,7 +167,7 @@ describe("P12: a final block that nobody waits for", () => {
     expect(written.map(([it]) => it)).toEqual([kept(7), voteOf(0)]);
   });
 
-  test("is written alone if no vote comes for a while", async () => {
+  test("is written without a vote if none follows within 100 ms", async () => {
     const { write, alarms, delays, disk } = createBench();
     write(kept(7));
     write(kept(8));
@@ -178,7 +178,7 @@ describe("P12: a final block that nobody waits for", () => {
     expect(floors(disk)).toEqual([7, 8]);
   });
 
-  test("is written at once for whoever reads, who waits for it", async () => {
+  test("is written at once when a read needs it, and the read waits for the write", async () => {
     const { write, stored, disk } = createBench();
     await stored();
     write(kept(7));
@@ -193,7 +193,7 @@ describe("P12: a final block that nobody waits for", () => {
     await stored();
   });
 
-  test("that fails takes the vote beside it along, which is not sent, and is told once", async () => {
+  test("reports a failed write once, and the vote that was written with the block is not sent", async () => {
     const { write, stored, signing, disk, written, failed } = createBench();
     const error = new StorageError("conflict", "another tab was quicker");
     write(kept(7));
@@ -224,7 +224,7 @@ describe("P19: a submission", () => {
     expect(written).toEqual([[submission(1), null]]);
   });
 
-  test("that a full disk refuses has failed, and later writes go on", async () => {
+  test("that a full disk refuses is reported as failed, and later writes continue", async () => {
     const { write, disk, signing, failed } = createBench();
     write(submission(1));
     disk[0]?.reject(new StorageError("quota", "full"));

@@ -9,7 +9,7 @@ const keyOf = keyMaker(bytesOf("index"));
 const keys = (prefix: string, count: number): Key[] =>
   Array.from({ length: count }, (_, i) => keyOf(sampleTxId(sampleTx(`${prefix}/${i}`))));
 
-test("never says no of a member", () => {
+test("a Bloom filter has no false negatives", () => {
   const word = fc.integer({ min: 0, max: 2 ** 32 - 1 });
   fc.assert(
     fc.property(fc.array(fc.tuple(word, word), { minLength: 1, maxLength: 200 }), (members) => {
@@ -23,7 +23,7 @@ test("never says no of a member", () => {
 describe.each([
   [10, 0.012],
   [16, 0.0012],
-])("with %i bits a key", (bitsPerKey, wrongMax) => {
+])("a Bloom filter with %i bits per key", (bitsPerKey, wrongMax) => {
   test(`has fewer than ${100 * wrongMax} % false positives`, () => {
     const filter = emptyFilter(4_096, bitsPerKey);
     for (const [a, b] of keys("member", 4_096)) addTo(filter, a, b);
@@ -53,7 +53,7 @@ function filterBytes(ids: number): number {
   return bytes;
 }
 
-test("the words of an id depend on the secret, and tell ids apart by their first 64 bits", () => {
+test("the filter key of a transaction ID depends on the index's secret, and only on the first 64 bits of the ID", () => {
   const other = keyMaker(bytesOf("another index"));
   const words = new Map<string, TxId>();
   for (let i = 0; i < 5_000; i++) {

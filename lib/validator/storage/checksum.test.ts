@@ -10,7 +10,7 @@ test("the check value of CRC-32 is 0xcbf43926", () => {
 
 const bytes = fc.uint8Array({ maxLength: 200 }).map((array) => new Uint8Array(array));
 
-test("what is guarded comes back", () => {
+test("a record with a checksum is read back unchanged", () => {
   fc.assert(
     fc.property(bytes, (record) => {
       expect(unguard("slots/1", guard("slots/1", record))).toEqual(record);
@@ -18,7 +18,7 @@ test("what is guarded comes back", () => {
   );
 });
 
-test("a flipped bit, a lost end and another place are noticed", () => {
+test("the checksum detects a flipped bit, a truncated record, and a record stored under another key", () => {
   fc.assert(
     fc.property(bytes, fc.nat(), fc.nat({ max: 7 }), (record, at, bit) => {
       const guarded = guard("slots/1", record);
@@ -38,7 +38,7 @@ function withFlipped(guarded: Uint8Array, ...bits: readonly number[]): Uint8Arra
   return flipped;
 }
 
-test("one flipped bit is corrected, and two are never taken for one", () => {
+test("one flipped bit is corrected, and two flipped bits are never miscorrected", () => {
   fc.assert(
     fc.property(bytes, fc.nat(), fc.nat(), (record, first, second) => {
       const guarded = guard("slots/1", record);

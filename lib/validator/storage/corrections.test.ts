@@ -74,7 +74,7 @@ describe.each([
   });
 
   test.each([20, -30, -40])(
-    "is an error where damage at byte %i only looks like one bit to the checksum",
+    "fails to load if heavier damage at byte %i looks like a single flipped bit to the checksum",
     async (at) => {
       const booted = bootWith(`heavy ${at}`, (guarded) => {
         const bytes = guarded.slice(0, -4);

@@ -35,7 +35,7 @@ const codes = (results: readonly PromiseSettledResult<unknown>[]) =>
   results.map((result) => (result.status === "fulfilled" ? result.value : (result.reason as StorageError).code));
 
 describe("group commit", () => {
-  test("takes what was asked for in one turn together", async () => {
+  test("combines the writes of one event loop turn into one commit", async () => {
     const { group, commits, finish } = slowDisk();
     const responses = [1, 2, 3].map((job) => group.submit(job));
     await finish();
@@ -44,7 +44,7 @@ describe("group commit", () => {
     expect(commits).toEqual([[1, 2, 3]]);
   });
 
-  test("takes what was asked for during a commit into the next, in order", async () => {
+  test("puts writes that arrive during a commit into the next commit, in order", async () => {
     const { group, commits, finish, submitAll } = slowDisk();
     const responses = await submitAll(1, 2, 3);
     await finish();
@@ -55,7 +55,7 @@ describe("group commit", () => {
     expect(commits).toEqual([[1], [2, 3], [4, 5]]);
   });
 
-  test("does one by one what is too much together", async () => {
+  test("retries writes one by one if together they exceed the disk quota", async () => {
     const { commits, finish, submitAll } = slowDisk((jobs) =>
       jobs.includes(13) ? new StorageError("quota", "full") : undefined,
     );
@@ -65,7 +65,7 @@ describe("group commit", () => {
     expect(commits).toEqual([[1], [2, 13, 3], [2], [13], [3]]);
   });
 
-  test("tells all of a failed group, and goes on", async () => {
+  test("rejects every write of a failed commit, and still commits later writes", async () => {
     const { finish, submitAll } = slowDisk((jobs) => (jobs.includes(2) ? new StorageError("failed", "?") : undefined));
     const responses = Promise.allSettled(await submitAll(1, 2, 3));
     await finish();
@@ -76,7 +76,7 @@ describe("group commit", () => {
     expect(await later).toBe("4 done");
   });
 
-  test("refuses after close what had not begun", async () => {
+  test("finishes the running commit when it is closed, and rejects the queued writes", async () => {
     const { group, finish, submitAll } = slowDisk();
     const responses = Promise.allSettled(await submitAll(1, 2));
     group.close();
@@ -84,7 +84,7 @@ describe("group commit", () => {
     expect(codes(await responses)).toEqual(["1 done", "lost"]);
   });
 
-  test("does not queue without end", async () => {
+  test("throws if too many writes are queued", async () => {
     const { group } = slowDisk();
     expect(() => {
       for (let job = 0; job < 10_000; job++) group.submit(job).catch(() => {});
@@ -92,7 +92,7 @@ describe("group commit", () => {
   });
 });
 
-test("only a StorageError is one job's own result", () => {
+test("a StorageError fails only its own write in a group, and any other error is rethrown", () => {
   const act = (fault: unknown) => () => {
     throw fault;
   };

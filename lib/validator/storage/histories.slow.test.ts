@@ -38,7 +38,7 @@ const subjects: readonly (readonly [string, Subject, number])[] = [
 ];
 
 describe.each(subjects)("a store %s", (_kind, subject, numRuns) => {
-  test("ends every history where the naive store does", async () => {
+  test("matches the reference model after any random sequence of writes and crashes", async () => {
     let histories = 0;
     await fc.assert(
       fc.asyncProperty(steps, (history) => follow(subject, `history/${histories++}`, history)),

@@ -53,8 +53,8 @@ async function keysIn(table: string): Promise<string[]> {
   return keys;
 }
 
-describe("the index", () => {
-  test("lies on the disk in few runs, larger ones first", async () => {
+describe("the index of transaction IDs", () => {
+  test("is stored in a few segments (runs), with the oldest IDs in the largest", async () => {
     await store.settled();
     // 171 ids: a run of 128, one of 32, one of 8, and three ids in memory.
     expect(ids.length).toBe(171);
@@ -68,13 +68,13 @@ describe("the index", () => {
     await expectAllFound(store);
   });
 
-  test("is whole after a crash at any time", async () => {
+  test("finds every ID after the store is reopened repeatedly, as after crashes", async () => {
     for (let i = 0; i < 5; i++) await expectAllFound(await reopen());
     await store.settled();
     await expectAllFound(await reopen());
   });
 
-  test("is made again where a filter is damaged", async () => {
+  test("is rebuilt if a Bloom filter is damaged", async () => {
     await store.settled();
     for (const key of await keysIn("runs")) {
       await flipBits(database, "runs", key);
@@ -82,7 +82,7 @@ describe("the index", () => {
     }
   });
 
-  test("is made again where buckets are damaged, while it is used", async () => {
+  test("is rebuilt while in use if its buckets are damaged", async () => {
     await store.settled();
     for (const key of (await keysIn("buckets")).filter((_, i) => i % 3 === 0)) {
       if (!(await keysIn("buckets")).includes(key)) continue;
@@ -93,7 +93,7 @@ describe("the index", () => {
     await expectAllFound(await reopen());
   });
 
-  test("is made again where there is none at all", async () => {
+  test("is rebuilt if it is missing entirely", async () => {
     await store.settled();
     const connection = await openDB(database);
     await Promise.all([connection.clear("runs"), connection.clear("buckets")]);
@@ -102,7 +102,7 @@ describe("the index", () => {
     await expectAllFound(await reopen());
   });
 
-  test("survives that another store merged its runs", async () => {
+  test("finds every ID after another connection to the database has merged its segments", async () => {
     await store.settled();
     const other = await reopen();
     const more = [
@@ -118,7 +118,7 @@ describe("the index", () => {
     await expectAllFound(other);
   });
 
-  test("misses nothing while it is made again and blocks come in", async () => {
+  test("finds every ID while it is being rebuilt and new blocks arrive", async () => {
     await store.settled();
     let tip = chain.at(-1) ?? null;
     for (let round = 0; round < 5; round++) {
@@ -144,7 +144,7 @@ describe("the index", () => {
     await expectAllFound(await reopen());
   });
 
-  test("misses no block that becomes final at any moment of its being made again", async () => {
+  test("includes the blocks that become final at any moment during a rebuild", async () => {
     await store.settled();
     // Without the first run all of it is made again, which takes many more transactions than a block.
     const [first = ""] = (await keysIn("buckets")).filter((key) => key.startsWith(runKey({ level: 2, number: 0 })));
@@ -162,7 +162,7 @@ describe("the index", () => {
     await expectAllFound(store);
   });
 
-  test("leaves runs alone that could not be merged when they were four", async () => {
+  test("finds every ID even if a damaged segment could not be merged", async () => {
     await store.settled();
     const spoiled = (await keysIn("buckets")).filter((key) => key.startsWith(runKey({ level: 0, number: 20 })));
     for (const key of spoiled) await flipBits(database, "buckets", key);

@@ -13,7 +13,7 @@ test.each<readonly [string, IdsRecord, string]>([
     { filled: [7, 258].map((height) => ({ height, count: 1 })), ids },
     `01${"00000002"}0000000000000007${"00000001"}0000000000000102${"00000001"}${"00000040"}${ID}${ID}`,
   ],
-])("a record with the ids %s has this form", (_, record, hex) => {
+])("a record with the transaction IDs %s encodes to the expected bytes, and decodes back", (_, record, hex) => {
   expect(toHex(idsRecord.encode(record))).toBe(hex);
   expect(idsRecord.decode(fromHex(hex))).toEqual({ ok: true, value: record });
 });

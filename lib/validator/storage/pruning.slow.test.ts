@@ -49,7 +49,7 @@ async function countRecords(): Promise<Record<string, number>> {
   return Object.fromEntries(counts);
 }
 
-test("every table has as many records after ten times the kept log as after two times", async () => {
+test("with pruning, the number of records in each database table stays constant as the chain grows", async () => {
   const counts = [];
   for (let age = 1; age <= 10; age++) {
     for (let part = 0; part < 4; part++) {
@@ -63,7 +63,7 @@ test("every table has as many records after ten times the kept log as after two 
   expect(counts[9]).toEqual(counts[1]);
 });
 
-test("a store that is closed between two steps opens whole, and a new request finishes the pruning", async () => {
+test("a store that is closed in the middle of pruning reopens consistent, and a new request finishes the pruning", async () => {
   await decide(400, 1);
   await store.write({ pruneBefore: 391 });
   const { height } = await store.kept();
@@ -79,7 +79,7 @@ test("a store that is closed between two steps opens whole, and a new request fi
   expect([await store.kept(), (await countRecords()).blocks]).toEqual([{ height: 391, logIndex: 390 }, 10]);
 });
 
-test("a damaged mark of the kept history is rebuilt", async () => {
+test("a damaged record of the first unpruned height is rebuilt", async () => {
   await decide(1, 2);
   const change = unboundedBlock(lastOf(chain), ["change"]);
   chain.push(change);
@@ -92,7 +92,7 @@ test("a damaged mark of the kept history is rebuilt", async () => {
   expect([kept, (await (await openSeat(database, options)).boot()).kept]).toEqual([{ height: 7, logIndex: 11 }, kept]);
 });
 
-test("one flipped bit in a tile above pruned IDs is corrected, and heavier damage is reported", async () => {
+test("one flipped bit in the Merkle hashes of pruned transactions is corrected, and heavier damage is reported", async () => {
   const names = Array.from({ length: 5 * 256 }, (_, i) => `${i}`);
   const first = unboundedBlock(undefined, names);
   const { range, tiles } = appendToTiles(EMPTY_RANGE, first.txIds.map(leafHashOf), new Map());
@@ -106,7 +106,7 @@ test("one flipped bit in a tile above pruned IDs is corrected, and heavier damag
   await expect(store.tile(1, 0)).rejects.toMatchObject({ code: "failed" });
 });
 
-test("P19: a pool record with a flipped bit keeps its other entries when one entry becomes final", async () => {
+test("P19: a mempool record with a flipped bit keeps its other transactions when one of them becomes final", async () => {
   const networkId = networkIdOf(genesisWithWindow(8).genesis);
   const pool = ["final", "pending"].map(samplePoolEntry).map(({ tx }) => ({ id: txIdOf(networkId, tx), tx }));
   await store.write({ pool });

@@ -89,18 +89,21 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
   return tables.flatMap((table, i) => (keys[i] ?? []).map((key) => [table, String(key)] as const));
 }
 
-test.each([0, 6])("one flipped bit in the log changes no result, where %i blocks are missing", async (skipped) => {
-  const seat = await fill(`one bit ${skipped}`, skipped, false);
-  const before = await resultsOf(seat);
-  for (const [table, key] of await recordsOf(seat, ["ids", "tiles", "bodies", "pool", "runs", "buckets"])) {
-    if (table === "bodies" && numberOf(key) > CHAIN.length) continue; // A vote rests on the body of a candidate.
-    await flipBits(seat, table, key, 0b1000);
-    expect(await resultsOf(seat), `${table}/${key}`).toBe(before);
-  }
-});
+test.each([0, 6])(
+  "one flipped bit in a record of the transaction log changes no read result (%i blocks not yet backfilled)",
+  async (skipped) => {
+    const seat = await fill(`one bit ${skipped}`, skipped, false);
+    const before = await resultsOf(seat);
+    for (const [table, key] of await recordsOf(seat, ["ids", "tiles", "bodies", "pool", "runs", "buckets"])) {
+      if (table === "bodies" && numberOf(key) > CHAIN.length) continue; // A vote rests on the body of a candidate.
+      await flipBits(seat, table, key, 0b1000);
+      expect(await resultsOf(seat), `${table}/${key}`).toBe(before);
+    }
+  },
+);
 
 test.each(["slots", "certificates", "candidates", "marks"] as const)(
-  "P17: one flipped bit in %s is a loss of memory, and is not corrected",
+  "P17: one flipped bit in the database table %s is not corrected, and the store reports that votes may be missing",
   async (table) => {
     const seat = await fill(`lost ${table}`, 0);
     const key = table === "marks" ? "floor" : (await recordsOf(seat, [table]))[0]?.[1];
@@ -111,26 +114,29 @@ test.each(["slots", "certificates", "candidates", "marks"] as const)(
   },
 );
 
-test.each([0, 6])("IDs and tiles are rebuilt after any damage, where %i blocks were backfilled", async (skipped) => {
-  const seat = await fill(`rebuilt ${skipped}`, skipped);
-  const before = await resultsOf(seat);
-  const records = await recordsOf(seat, ["ids", "tiles"]);
-  for (const record of records) {
-    await flipBits(seat, ...record);
-    expect(await resultsOf(seat), record.join("/")).toBe(before);
-  }
-  for (const record of records) await flipBits(seat, ...record);
-  expect(await resultsOf(seat), "all at once").toBe(before);
-});
+test.each([0, 6])(
+  "damaged records of transaction IDs and Merkle hashes are rebuilt (%i blocks backfilled)",
+  async (skipped) => {
+    const seat = await fill(`rebuilt ${skipped}`, skipped);
+    const before = await resultsOf(seat);
+    const records = await recordsOf(seat, ["ids", "tiles"]);
+    for (const record of records) {
+      await flipBits(seat, ...record);
+      expect(await resultsOf(seat), record.join("/")).toBe(before);
+    }
+    for (const record of records) await flipBits(seat, ...record);
+    expect(await resultsOf(seat), "all at once").toBe(before);
+  },
+);
 
-test("IDs whose body is damaged too are an error, not a wrong result", async () => {
+test("if both a record of transaction IDs and its block body are damaged, reads fail instead of returning wrong data", async () => {
   const seat = await fill("both", 0);
   const [ids, body] = [await recordsOf(seat, ["ids"]), await recordsOf(seat, ["bodies"])];
   for (const record of [...ids.slice(0, 1), ...body.slice(0, 1)]) await flipBits(seat, ...record);
   await expect(resultsOf(seat)).rejects.toMatchObject({ code: "failed" });
 });
 
-test("accepted transactions that are lost with their record are reported", async () => {
+test("a store reports that pending transactions were lost if its mempool records are damaged", async () => {
   const seat = await fill("pool", 0);
   for (const record of await recordsOf(seat, ["pool"])) await flipBits(seat, ...record);
   const store = await openSeat(seat, OPTIONS);

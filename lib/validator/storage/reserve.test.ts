@@ -33,7 +33,7 @@ function stage(bytesMax: number) {
 
 const MIB = 2 ** 20;
 
-test("four mebibytes are kept, in writes so small that a vote waits for none of them long", async () => {
+test("a store reserves 4 MiB of disk space for votes, in small writes that do not delay a vote for long", async () => {
   const { engine, writes, used } = stage(100 * MIB);
   expect(await createReserve(engine, 0).keep()).toBe(true);
   expect(used()).toBe(4 * MIB);
@@ -44,7 +44,7 @@ test("four mebibytes are kept, in writes so small that a vote waits for none of 
   expect(writes).toHaveLength(before);
 });
 
-test("what was written only in part is written anew, and the one record of earlier releases counts", async () => {
+test("a partly written disk reserve is completed, and the single-record reserve of an earlier release is kept", async () => {
   const { engine, marks, used } = stage(100 * MIB);
   marks.set("reserve/a/262144", MIB / 4);
   await createReserve(engine, 0).keep();
@@ -55,7 +55,7 @@ test("what was written only in part is written anew, and the one record of earli
   expect([...marks.keys()]).toEqual(["reserve/a"]);
 });
 
-test("a vote that needs it before it is whole gets what is there, and nothing of it stays", async () => {
+test("if a vote needs space while the disk reserve is being written, all of the partial reserve is freed", async () => {
   const { engine, writes, used } = stage(100 * MIB);
   const reserve = createReserve(engine, 50);
   const keeping = reserve.keep();
@@ -65,7 +65,7 @@ test("a vote that needs it before it is whole gets what is there, and nothing of
   expect([await reserve.keep(), reserve.isFull(), used()]).toEqual([true, false, 4 * MIB]);
 });
 
-test("on a full disk nothing of it stays, and it is given once", async () => {
+test("a disk reserve that does not fit leaves no partial records behind, and has no space to free", async () => {
   const { engine, used } = stage(3 * MIB);
   const reserve = createReserve(engine, 0);
   expect(await reserve.keep()).toBe(false);

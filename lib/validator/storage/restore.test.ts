@@ -31,8 +31,8 @@ beforeEach(async ({ task }) => {
   store = await openSeat(database, { shape });
 });
 
-describe("a damaged record of ids", () => {
-  test("is made good by the blocks that they are from", async () => {
+describe("a damaged record of transaction IDs", () => {
+  test("is repaired when its blocks are backfilled", async () => {
     await expect(store.find(IDS)).rejects.toMatchObject({ code: "failed" });
     await store.fill(FINAL.slice(20, 39), { from: 21, until: 40 });
     await store.fill(FINAL.slice(0, 20), { from: 1, until: 21 });
@@ -44,7 +44,7 @@ describe("a damaged record of ids", () => {
     });
   });
 
-  test("is no result until then", async () => {
+  test("fails the lookup of an ID until the block of that ID is restored", async () => {
     await store.restore(FINAL[0] as (typeof FINAL)[0]);
     expect(await store.find(IDS.slice(0, 8))).toEqual(places.slice(0, 8));
     await expect(store.find(IDS.slice(8, 9))).rejects.toMatchObject({ code: "failed" });

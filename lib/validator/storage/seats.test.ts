@@ -28,8 +28,8 @@ afterEach(async () => {
   for (const { name: found } of await indexedDB.databases()) if (found !== undefined) await deleteDB(found);
 });
 
-describe("a seat", () => {
-  test("is found in its room until it is deleted", async () => {
+describe("a validator's IndexedDB store", () => {
+  test("is listed under its room code until it is deleted", async () => {
     const elsewhere: Identity = { ...identity, roomCode: "0THER000" };
     await createSeat(identity, publicKey);
     await createSeat(identity, samplePublicKey("ben"));
@@ -41,7 +41,7 @@ describe("a seat", () => {
     expect((await listSeats("0THER000")).map(({ signingKey }) => signingKey)).toEqual([name.slice(-64)]);
   });
 
-  test("is found without indexedDB.databases as well", async () => {
+  test("is listed even in a browser without indexedDB.databases", async () => {
     const databases = IDBFactory.prototype.databases;
     Reflect.deleteProperty(IDBFactory.prototype, "databases");
     try {
@@ -56,14 +56,14 @@ describe("a seat", () => {
     }
   });
 
-  test("is created once", async () => {
+  test("cannot be created twice", async () => {
     const store = await createSeat(identity, publicKey);
     await store.write({ voteFloor: 3 });
     await expect(createSeat(identity, publicKey)).rejects.toMatchObject({ code: "conflict" });
     expect((await store.boot()).voteFloor).toBe(3);
   });
 
-  test("is not deleted under a tab that does not let go, and is when it does", async () => {
+  test("reports its deletion as `blocked` while another tab keeps it open, and is deleted when that tab closes it", async () => {
     await createSeat(identity, publicKey);
     const stuck = await openDB(name);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
@@ -77,7 +77,7 @@ describe("a seat", () => {
     await expect(openSeat(name)).rejects.toMatchObject({ code: "lost" });
   });
 
-  test("is deleted once a tab that was busy lets go", async () => {
+  test("is deleted without an error if a busy tab closes its connection in time", async () => {
     await createSeat(identity, publicKey);
     const busy = await openDB(name);
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
@@ -89,12 +89,12 @@ describe("a seat", () => {
     expect(await listSeats(identity.roomCode)).toEqual([]);
   });
 
-  test("that was never created is lost, and asking does not create it", async () => {
+  test("that was never created fails to open with `lost`, and the attempt does not create it", async () => {
     await expect(openSeat(name)).rejects.toMatchObject({ code: "lost" });
     expect(await listSeats(identity.roomCode)).toEqual([]);
   });
 
-  test("keeps a key that no script can read", async () => {
+  test("keeps its signing key as a WebCrypto key, which scripts cannot export", async () => {
     const key = await generateSigningKey(crypto.subtle);
     expect(key.stored.type).toBe("webcrypto");
     await createSeat({ ...identity, signingKey: key.stored }, key.publicKey);
@@ -104,14 +104,14 @@ describe("a seat", () => {
     expect(image.intact).toBe(true);
   });
 
-  test("of a later build is left alone", async () => {
+  test("of a newer release fails to open with `newer`", async () => {
     (await createSeat(identity, publicKey)).close();
     (await openDB(name, 2)).close();
     await expect(openSeat(name)).rejects.toMatchObject({ code: "newer" });
   });
 });
 
-describe("memory loss", () => {
+describe("in a validator's store, the loss", () => {
   const meddle = async (table: string, change: (tables: Awaited<ReturnType<typeof openDB>>) => Promise<unknown>) => {
     const connection = await openDB(name);
     await change(connection);
@@ -120,27 +120,27 @@ describe("memory loss", () => {
   };
 
   test.each<readonly [string, (database: Awaited<ReturnType<typeof openDB>>) => Promise<unknown>]>([
-    ["the birth mark", (database) => database.delete("seat", "born")],
+    ["the creation marker", (database) => database.delete("seat", "born")],
     [
-      "the identity it was born with",
+      "the original identity record",
       (database) => database.put("seat", { ...identity, purpose: "practice" }, "identity"),
     ],
-    ["the vote floor", (database) => database.delete("marks", "floor")],
-    ["the promise", (database) => database.delete("marks", "promised")],
-  ])("of %s is noticed", async (what, change) => {
+    ["the vote floor (lowest height to sign)", (database) => database.delete("marks", "floor")],
+    ["the record of the last signed genesis attempt", (database) => database.delete("marks", "promised")],
+  ])("of %s is detected at startup", async (what, change) => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle(what, change);
     expect((await store.boot()).intact).toBe(false);
   });
 
-  test("of the key ends the seat", async () => {
+  test("of the key makes opening fail with `lost`", async () => {
     await createSeat(identity, publicKey);
     await expect(meddle("seat", (database) => database.delete("seat", "identity"))).rejects.toMatchObject({
       code: "lost",
     });
   });
 
-  test("of the vote floor stops all votes until it is raised", async () => {
+  test("of the vote floor (lowest height to sign) blocks all votes until a new floor is written", async () => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle("marks", (database) => database.delete("marks", "floor"));
     await expect(store.write({ slots: [attestation(9, 0, "a")] })).rejects.toMatchObject({ code: "failed" });
@@ -149,7 +149,7 @@ describe("memory loss", () => {
     expect((await (await openSeat(name)).boot()).intact).toBe(true);
   });
 
-  test("of the promise lets no attempt begin", async () => {
+  test("of the record of the last signed genesis attempt blocks all further attempts", async () => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle("marks", (database) => database.delete("marks", "promised"));
     expect((await store.boot()).promisedAttempt).toBeGreaterThan(2 ** 32);
@@ -162,17 +162,20 @@ describe("memory loss", () => {
     candidates: [block],
   };
 
-  test.each(["certificates", "candidates", "bodies"])("of a vote's grounds in %s is noticed", async (table) => {
-    await (await createSeat(identity, publicKey)).write(voted);
-    const connection = await openDB(name);
-    const [key] = (await connection.getAllKeys(table)) as string[];
-    connection.close();
-    await flipBits(name, table, key ?? "");
-    const { intact, slots } = await (await openSeat(name)).boot();
-    expect([intact, slots]).toEqual([false, voted.slots]);
-  });
+  test.each(["certificates", "candidates", "bodies"])(
+    "of a record in %s that a vote depends on is detected at startup",
+    async (table) => {
+      await (await createSeat(identity, publicKey)).write(voted);
+      const connection = await openDB(name);
+      const [key] = (await connection.getAllKeys(table)) as string[];
+      connection.close();
+      await flipBits(name, table, key ?? "");
+      const { intact, slots } = await (await openSeat(name)).boot();
+      expect([intact, slots]).toEqual([false, voted.slots]);
+    },
+  );
 
-  test("of history is an error where it is read, and costs no vote", async () => {
+  test("of a final block's body fails reads of that block, but does not count as lost votes", async () => {
     const store = await createSeat(identity, publicKey);
     await store.write({ pool: [samplePoolEntry("p")], final: { blocks: [finalOf(block)], tiles: [] } });
     const connection = await openDB(name);
@@ -185,8 +188,8 @@ describe("memory loss", () => {
   });
 });
 
-describe("the browser", () => {
-  test("that deletes the database makes the store lost", async () => {
+describe("a store in the browser", () => {
+  test("fails with `lost` after another tab has deleted its database", async () => {
     const whys: string[] = [];
     const store = await createSeat(identity, publicKey, { onLost: (why) => whys.push(why) });
     await deleteSeat(name);
@@ -196,7 +199,7 @@ describe("the browser", () => {
     await expect(openSeat(name)).rejects.toMatchObject({ code: "lost" });
   });
 
-  test("that closes the connection makes the store lost", async () => {
+  test("fails with `lost` after the browser has closed its connection", async () => {
     const opened = vi.spyOn(IDBFactory.prototype, "open");
     const whys: string[] = [];
     const store = await createSeat(identity, publicKey, { onLost: (why) => whys.push(why) });
@@ -209,7 +212,7 @@ describe("the browser", () => {
     });
   });
 
-  test("whose disk is full has written nothing, and what fits goes on", async () => {
+  test("stores no part of a write that exceeds the quota, and still stores the writes that fit", async () => {
     const store = await createSeat(identity, publicKey);
     const refused = new WeakSet<IDBTransaction>();
     const { put } = IDBObjectStore.prototype;
@@ -243,7 +246,7 @@ describe("the browser", () => {
     expect(await store.block(1)).toEqual(finalOf(large));
   });
 
-  test("is asked for strict durability by every write", async () => {
+  test("asks IndexedDB for strict durability when it writes a vote", async () => {
     const store = await createSeat(identity, publicKey);
     const transactions = vi.spyOn(IDBDatabase.prototype, "transaction");
     await store.write({ slots: [attestation(1, 0, "a")] });

@@ -34,13 +34,13 @@ async function bootWith(
   return store.boot().finally(store.close);
 }
 
-test("stored requests, a promised revival and an amended set open whole", async () => {
+test("a store loads its operator's requests, its promise to join a revival, and amended parameters unchanged", async () => {
   const { intact, requests, revival, sets } = await bootWithMarks("whole");
   expect([intact, requests, revival]).toEqual([true, SAMPLE_REQUESTS, SAMPLE_PROMISE]);
   expect(sets).toEqual([{ from: 7, seats: [expect.objectContaining({ name: "ada" })], params: SAMPLE_PARAMS }]);
 });
 
-test("the notes on the requests open, unless release 1.2.0 has stored the requests of a newer set since", async () => {
+test("the --ignore-older flags of requests are loaded, unless release 1.2.0 has since stored requests for a newer validator set", async () => {
   const noted = { ...SAMPLE_REQUESTS, ignoringOlder: ["ab".repeat(32)] };
   expect(toHex(requestNotesRecord.encode(noted))).toBe(`000000000000000700000001${"ab".repeat(32)}`);
   expect((await bootWithMarks("noted", undefined, { requests: noted })).requests).toEqual(noted);
@@ -50,7 +50,7 @@ test("the notes on the requests open, unless release 1.2.0 has stored the reques
   );
 });
 
-test("the corrections that commit 90defbd0 has stored open, and their damage costs no request", async () => {
+test("corrections of amendments in the format of commit 90defbd0 are loaded, and damage to them loses no operator request", async () => {
   const marks = { ...MARKS, ...CORRECTIONS };
   const amendment = { values: [{ name: "roundMs", value: 800 }], keys: [] };
   const corrections = {
@@ -64,7 +64,7 @@ test("the corrections that commit 90defbd0 has stored open, and their damage cos
   expect([damaged.intact, damaged.requests]).toEqual([true, SAMPLE_REQUESTS]);
 });
 
-test("a damaged promise counts as lost memory, and damaged requests are only dropped", async () => {
+test("a damaged revival record means that votes may be missing, but damaged operator requests are only dropped", async () => {
   expect(await bootWithMarks("promise", "revival")).toMatchObject({ intact: false, requests: SAMPLE_REQUESTS });
   const { intact, requests } = await bootWithMarks("requests", "requests");
   expect([intact, requests]).toEqual([true, undefined]);
@@ -73,9 +73,12 @@ test("a damaged promise counts as lost memory, and damaged requests are only dro
 test.each([
   ["revival", { revival: undefined, promisedAttempt: -1 }],
   ["promised", { revival: SAMPLE_PROMISE, promisedAttempt: Number.MAX_SAFE_INTEGER - 1 }],
-])("P17: the damaged mark %s counts as lost memory only until the validator has recovered", async (mark, kept) => {
-  expect((await bootWithMarks(`${mark} noted`, mark, { forgot: true })).intact).toBe(false);
-  const recovery = [{ forgot: true }, { voteFloor: 9, forgot: false }];
-  const { intact, revival, promisedAttempt } = await bootWithMarks(`${mark} recovered`, mark, ...recovery);
-  expect({ intact, revival, promisedAttempt }).toEqual({ intact: true, ...kept });
-});
+])(
+  "P17: a store whose record `%s` is damaged reports possibly missing votes only until the validator has recovered",
+  async (mark, kept) => {
+    expect((await bootWithMarks(`${mark} noted`, mark, { forgot: true })).intact).toBe(false);
+    const recovery = [{ forgot: true }, { voteFloor: 9, forgot: false }];
+    const { intact, revival, promisedAttempt } = await bootWithMarks(`${mark} recovered`, mark, ...recovery);
+    expect({ intact, revival, promisedAttempt }).toEqual({ intact: true, ...kept });
+  },
+);

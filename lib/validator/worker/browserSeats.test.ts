@@ -32,14 +32,14 @@ function refuseKeys(): void {
   });
 }
 
-describe("a seat's key", () => {
-  test("is one that no script can read", async () => {
+describe("a tab's signing key", () => {
+  test("is a WebCrypto key that no script can read", async () => {
     const { isKeyReadable, image, store } = await openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
     expect([image.identity.signingKey.type, isKeyReadable]).toEqual(["webcrypto", false]);
     store.close();
   });
 
-  test("is raw bytes where the browser stores no other, and the seat is found again", async () => {
+  test("is stored as raw bytes if the browser cannot store WebCrypto keys, and is found again on rejoining", async () => {
     refuseKeys();
     const first = await openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
     expect(first).toMatchObject({ durable: true, why: null, isKeyReadable: true });
@@ -52,7 +52,7 @@ describe("a seat's key", () => {
     expect(await listSeats(ROOM)).toHaveLength(1);
   });
 
-  test("of an observer is of no interest to anybody", async () => {
+  test("is not flagged as readable by scripts if the tab is only an observer", async () => {
     refuseKeys();
     const { isKeyReadable, durable, store } = await openIdentity(ROOM, { type: "watch", why: "asked" }, platform);
     expect([isKeyReadable, durable]).toEqual([false, true]);
@@ -60,15 +60,15 @@ describe("a seat's key", () => {
   });
 });
 
-describe("a practice seat", () => {
-  test("is deleted when it is done with", async () => {
+describe("the store of a practice validator (an extra validator inside a page)", () => {
+  test("is deleted by `forget`", async () => {
     const { store, forget } = await openIdentity(ROOM, { type: "new", purpose: "practice" }, platform);
     store.close();
     await forget?.();
     expect(await listSeats(ROOM)).toEqual([]);
   });
 
-  test("is the only kind that can be deleted: other seats and observers' stores cannot", async () => {
+  test("is the only kind with `forget`: the stores of ordinary validators and observers lack it", async () => {
     for (const wish of [
       { type: "new", purpose: "seat" },
       { type: "watch", why: "no-seat" },
@@ -79,7 +79,7 @@ describe("a practice seat", () => {
     }
   });
 
-  test("whose page is gone is deleted by another tab; one in use and all other seats stay", async () => {
+  test("is deleted by another tab once its page is gone, while stores in use and ordinary stores are kept", async () => {
     const opened = [];
     for (const purpose of ["practice", "practice", "seat"] as const)
       opened.push(await openIdentity(ROOM, { type: "new", purpose }, platform));

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { holdByChannel } from "./channelLock";
 
-test("one of several that ask at the same time gets it, the others are refused at once or when their time is up", async () => {
+test("exactly one of several tabs that request a lock together gets it, and the other requests fail at once or time out", async () => {
   const releases = await Promise.all(Array.from({ length: 5 }, () => holdByChannel("crowd", 0)));
   const held = releases.filter((release) => release !== null);
   expect(held).toHaveLength(1);
@@ -23,7 +23,7 @@ test("a waiting tab gets the lock when it is released, and a tab that stalls doe
   release?.();
 });
 
-test("another seat has another lock", async () => {
+test("locks with different names can be held at the same time", async () => {
   const [one, other] = await Promise.all([holdByChannel("one", 0), holdByChannel("other", 0)]);
   expect(one).not.toBeNull();
   expect(other).not.toBeNull();

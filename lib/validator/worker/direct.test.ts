@@ -61,7 +61,7 @@ function open() {
 
 const vote = (chunk: Bytes): Bytes => encodeFrame({ type: "start", lane: "votes", id: 0, total: chunk.length, chunk });
 
-test("a message for two peers goes over the channel to one and over the port to the other, unchanged", () => {
+test("the worker sends a message directly to a peer whose data channel it holds, and through the page to another peer", () => {
   const { mesh, through, up, page } = open();
   const { channel, sent } = createChannel();
   page({ type: "channel", peer: ADA, channel });
@@ -72,7 +72,7 @@ test("a message for two peers goes over the channel to one and over the port to 
   expect(through).toMatchObject([{ type: "send", to: [BEN], bytes: new Uint8Array([1, 2]) }]);
 });
 
-test("messages of the channel are delivered after the link is up, and acknowledged on the channel", () => {
+test("messages on the worker's own data channel are delivered only once the link is up, and are not acknowledged via the page", () => {
   const { mesh, got, through, up, page } = open();
   const { channel, hear } = createChannel();
   page({ type: "channel", peer: ADA, channel });
@@ -85,7 +85,7 @@ test("messages of the channel are delivered after the link is up, and acknowledg
   expect(through).toEqual([{ type: "consumed", peer: BEN, priority: "votes", bytes: 1 }]);
 });
 
-test("a channel that breaks ends the link; a link that ends closes the channel", () => {
+test("invalid data on a data channel breaks the link, and the channel is closed when the page ends the link", () => {
   const { through, up, page } = open();
   const [ada, ben] = [createChannel(), createChannel()];
   page({ type: "channel", peer: ADA, channel: ada.channel });
@@ -99,7 +99,7 @@ test("a channel that breaks ends the link; a link that ends closes the channel",
   expect([ada.channel.isClosed, ben.channel.isClosed]).toEqual([true, true]);
 });
 
-test("a link whose channel was gone before it came up is ended", () => {
+test("a link is reported as broken if its data channel closed before the link came up", () => {
   const { through, up, page } = open();
   const { channel, handlers } = createChannel();
   page({ type: "channel", peer: ADA, channel });
@@ -109,7 +109,7 @@ test("a link whose channel was gone before it came up is ended", () => {
   expect(channel.isClosed).toBe(true);
 });
 
-test("a pulse tells the page which channels have carried something since the last one", () => {
+test("the worker's heartbeat tells the page which data channels have had traffic since the last heartbeat", () => {
   const { mesh, through, up, page } = open();
   const [ada, ben] = [createChannel(), createChannel()];
   page({ type: "channel", peer: ADA, channel: ada.channel });
@@ -130,7 +130,7 @@ test("a pulse tells the page which channels have carried something since the las
   ]);
 });
 
-test("the figures of a link count both its channels", () => {
+test("the statistics of a link add the worker's traffic to the page's traffic", () => {
   const { mesh, got, up, page } = open();
   const { channel } = createChannel();
   page({ type: "channel", peer: ADA, channel });

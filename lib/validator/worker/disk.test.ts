@@ -39,7 +39,7 @@ function watched(usages: (Usage | Error)[]) {
   return { told, short, stop, pass, settle };
 }
 
-test("it is full from nine tenths on, and has room again below", async () => {
+test("the disk counts as full from 90% of the quota, and no longer once usage drops", async () => {
   const disk = watched([
     { usedBytes: 899, quotaBytes: 1_000 },
     { usedBytes: 900, quotaBytes: 1_000 },
@@ -50,13 +50,13 @@ test("it is full from nine tenths on, and has room again below", async () => {
   expect(disk.told).toEqual([false, true, false]);
 });
 
-test("storage is short from three quarters on, before it is full", async () => {
+test("storage counts as low, but not yet full, from 75% of the quota", async () => {
   const disk = watched([749, 750].map((usedBytes) => ({ usedBytes, quotaBytes: 1_000 })));
   await disk.pass();
   expect({ full: disk.told, short: disk.short }).toEqual({ full: [false, false], short: [false, true] });
 });
 
-test("of a large disk a part is kept free that does not grow with it", async () => {
+test("a very large disk counts as full by a fixed margin of free space, not by a percentage", async () => {
   const disk = watched([
     { usedBytes: 10 ** 12 - 2 ** 29, quotaBytes: 10 ** 12 },
     { usedBytes: 10 ** 12 - 2 ** 27, quotaBytes: 10 ** 12 },
@@ -65,7 +65,7 @@ test("of a large disk a part is kept free that does not grow with it", async () 
   expect(disk.told).toEqual([false, true]);
 });
 
-test("without a quota, or without a response, only a failed write can say so", async () => {
+test("the disk does not count as full if the quota is unknown or the usage query fails", async () => {
   const disk = watched([
     { usedBytes: 10 ** 12, quotaBytes: null },
     new Error("denied"),
@@ -76,7 +76,7 @@ test("without a quota, or without a response, only a failed write can say so", a
   expect(disk.told).toEqual([false, false, true]);
 });
 
-test("nothing is told any more after it was stopped", async () => {
+test("the disk monitor reports nothing after it is stopped", async () => {
   const disk = watched([{ usedBytes: 1, quotaBytes: 1 }]);
   disk.stop();
   await disk.pass();

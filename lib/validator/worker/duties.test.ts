@@ -9,7 +9,7 @@ import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { dutiesOf } from "./duties";
 
-test("evidence follows its validator to another seat, and a key that has left the set counts as replaced", () => {
+test("evidence stays with a validator whose seat number changes, and a validator that has left the set counts as replaced", () => {
   const { node } = createTestNode({ params: { awayMs: 0 } });
   const { validators } = node.table;
   for (const seat of [1, 3])
@@ -21,7 +21,7 @@ test("evidence follows its validator to another seat, and a key that has left th
   expect(dutiesOf(node)).toMatchObject({ isReplaced: true, accused: [1] });
 });
 
-test("the oldest block that may lack an answer decides how late the answers are", () => {
+test("a validator's delay in publishing key shares is measured from the oldest block that may still lack them", () => {
   const { node } = createTestNode();
   node.core = { ...node.core, tip: { ...node.core.tip, height: 50 } };
   for (const height of [10, 49]) node.answering.unseen.add(height);
@@ -46,7 +46,7 @@ test("a node that is late with pruning names each feature that keeps old blocks"
   ]);
 });
 
-test("a feature's hold is no news while it keeps only blocks that the node retains anyway", () => {
+test("a node does not report that a feature delays pruning if it would retain those blocks anyway", () => {
   const node = pruningNode();
   node.answering.unseen.add(99);
   expect(dutiesOf(node).waits).toEqual([]);

@@ -28,7 +28,7 @@ async function pair(evm = defaultEvm()) {
   return { hosts, a, b, send };
 }
 
-test("E17: messages arrive unrecorded, unless they are too large, a host is paused or the link is cut", async () => {
+test("E17: messages between EVM executors are never recorded, and are dropped if oversize, during a pause or on a cut link", async () => {
   const { a, b, send } = await pair();
   await send(EXECUTOR_BYTES_MAX);
   await send(EXECUTOR_BYTES_MAX + 1);
@@ -52,7 +52,7 @@ test("E17: messages arrive unrecorded, unless they are too large, a host is paus
     );
 });
 
-test("E17: a seat signs a binding only for a well-formed address", async () => {
+test("E17: a validator signs the binding of its key to an Ethereum address only if the address is well-formed", async () => {
   const { a } = await pair();
   const response = await a.ask({ type: "bind", address: ADDRESS });
   const { signingKey, binding } = present(response.type === "bind" ? response.binding : null, "a binding");
@@ -63,7 +63,7 @@ test("E17: a seat signs a binding only for a well-formed address", async () => {
     expect(await a.ask({ type: "bind", address })).toEqual({ type: "bind", binding: null });
 });
 
-test("the facts end with the last tip, and a restarted validator gets the last report", async () => {
+test("the EVM executor is told the newest tip, and a restarted validator gets the executor's last progress report", async () => {
   const { hosts, a, b } = await pair();
   await a.post({ type: "executed", progress: { keepFrom: 987_654_321, isReady: true } });
   void a.post({ type: "restart" });
@@ -74,7 +74,7 @@ test("the facts end with the last tip, and a restarted validator gets the last r
   expect(JSON.stringify(await a.ask({ type: "recording" }))).toContain("987654321");
 });
 
-test("a table of the first rules has no facts and no bindings", async () => {
+test("under the older EVM rules, a validator sends its executor no consensus state and signs no address binding", async () => {
   const { rules, ...evm } = defaultEvm();
   const { a } = await pair(evm);
   expect([allFacts(a), await a.ask({ type: "bind", address: ADDRESS })]).toEqual([[], { type: "bind", binding: null }]);
@@ -92,7 +92,7 @@ async function finalPayloads({ ask }: TestTab) {
     : [];
 }
 
-test("B1: a seat keeps its bridge key across a restart, records it nowhere, and submits only while it runs", async () => {
+test("B1: a validator keeps its bridge key across a restart, never records it, and submits no bridge message while paused", async () => {
   const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
   const { hosts, a, b } = await pair(evm);
   const key = present(await keyOf(a), "a key");

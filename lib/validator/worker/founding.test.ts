@@ -52,7 +52,7 @@ async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE,
   return { ...lobby, isIntact: async () => (await store.boot()).intact };
 }
 
-test("P36: the store that acknowledged the attempt that succeeded has lost nothing, and signs no later attempt", async () => {
+test("P36: a validator that signed the successful genesis attempt counts as intact, and signs no later attempt", async () => {
   const founder = await startAt(START_MS);
   expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
   expect(await founder.take(await recordOf(FIRST), "page")).toMatchObject({ ok: true });
@@ -60,7 +60,7 @@ test("P36: the store that acknowledged the attempt that succeeded has lost nothi
   expect(await founder.acknowledge(genesis, FIRST + 1)).toMatchObject({ ok: false });
 });
 
-test("P36: a replayed founding does not make a restored key a founder, even a second later", async () => {
+test("P36: a validator with a restored key refuses to sign a genesis attempt older than its store, and assumes lost votes", async () => {
   const restored = await startAt(START_MS + 1_000);
   expect(await restored.acknowledge(genesis, FIRST)).toMatchObject({
     error: { detail: expect.stringContaining("older than this validator's store") },
@@ -69,14 +69,14 @@ test("P36: a replayed founding does not make a restored key a founder, even a se
   expect(await restored.isIntact()).toBe(false);
 });
 
-test("P36: acknowledging one attempt does not vouch for the record of another", async () => {
+test("P36: a validator assumes lost votes if the table started from a genesis attempt other than the one that it signed", async () => {
   const founder = await startAt(START_MS);
   await founder.acknowledge(genesis, FIRST);
   await founder.take(await recordOf(FIRST + 1), "page");
   expect(await founder.isIntact()).toBe(false);
 });
 
-test("P36: a restored founder that has acknowledged a second founding still takes the first, with lost memory", async () => {
+test("P36: a restored validator that has signed a second genesis attempt still accepts the first, and assumes lost votes", async () => {
   const restored = await startAt(START_MS + 60_000);
   expect(await restored.acknowledge(genesis, FIRST + 60)).toMatchObject({ ok: true });
   expect(await restored.take(await recordOf(FIRST), "peer")).toMatchObject({ ok: true });
@@ -84,33 +84,33 @@ test("P36: a restored founder that has acknowledged a second founding still take
 });
 
 test.each<readonly [string, Genesis, number, string]>([
-  ["another genesis", { ...genesis, name: "another" }, FIRST, "of the genesis file"],
-  ["an attempt in the future", genesis, FIRST + 60, "ahead of the local clock"],
-  ["an attempt that opens the table to programs", genesis, FIRST + 2 ** 30, '"api": false'],
-])("P36: %s is not signed", async (_, drafted, attempt, cause) => {
+  ["a genesis that differs from its genesis file", { ...genesis, name: "another" }, FIRST, "of the genesis file"],
+  ["a genesis attempt that is dated in the future", genesis, FIRST + 60, "ahead of the local clock"],
+  ["a genesis attempt that enables the API against its genesis file", genesis, FIRST + 2 ** 30, '"api": false'],
+])("P36: a validator refuses to sign %s", async (_, drafted, attempt, cause) => {
   const founder = await startAt(START_MS);
   expect(await founder.acknowledge(drafted, attempt)).toMatchObject({
     error: { detail: expect.stringContaining(cause) },
   });
 });
 
-test("P36: a key file signs nothing without a genesis file", async () => {
+test("P36: a validator with a key file but no genesis file signs no genesis", async () => {
   const founder = await startAt(WRITTEN_MS, null);
   expect(await founder.acknowledge(genesis, 0)).toMatchObject({ ok: false });
 });
 
-test("P36: a founder waits for an attempt that is a few seconds ahead", () => {
+test("P36: a validator waits before it signs a genesis attempt that is a few seconds ahead of its clock", () => {
   const waits = [FIRST - 1, FIRST + 2, FIRST + 60].map((attempt) => waitBeforeSigningMs(FILE, attempt, START_MS));
   expect(waits).toEqual([0, 3_010, 0]);
 });
 
-test("P36: a store that was created while the clock was a year ahead founds the table once the clock is correct", async () => {
+test("P36: a validator whose store was created with the clock a year ahead can sign the genesis once the clock is correct", async () => {
   const founder = await startAt(START_MS + 365 * 86_400_000, FILE, START_MS);
   expect(await founder.acknowledge(genesis, FIRST - 1)).toMatchObject({ ok: false });
   expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
 });
 
-test("P36: a founder names a genesis file from the future as the cause", async () => {
+test("P36: a validator refuses a genesis file that is dated in the future, and advises writing a new file", async () => {
   const founder = await startAt(WRITTEN_MS - 3_600_000);
   expect(await founder.acknowledge(genesis, 0)).toMatchObject({
     error: { detail: expect.stringContaining("write a new genesis file") },

@@ -22,7 +22,7 @@ function takenLock() {
 }
 
 test.each([
-  ["gets a lock that was released in time, although the timer runs first", true, expect.any(Function)],
+  ["gets a lock that was released in time, even if its timeout callback runs first", true, expect.any(Function)],
   ["does not get a lock that another tab keeps", false, null],
 ])("a busy tab %s", async (_, isReleased, outcome) => {
   vi.useFakeTimers();

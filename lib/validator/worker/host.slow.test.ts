@@ -25,9 +25,9 @@ const submit = (tab: TestTab, count: number): void => {
   }
 };
 
-describe("P17: a validator that restarts from its store while its links stay", () => {
+describe("P17: a validator that restarts from its store while its connections stay open", () => {
   const RESTARTS: readonly (readonly [string, (tab: TestTab) => void])[] = [
-    ["because the page asks for it", (tab) => void tab.post({ type: "restart" })],
+    ["because the page asked for it", (tab) => void tab.post({ type: "restart" })],
     [
       "because a write failed (P16)",
       (tab) => {
@@ -35,7 +35,7 @@ describe("P17: a validator that restarts from its store while its links stay", (
       },
     ],
   ];
-  test.each(RESTARTS)("hears its peers, which have not noticed, and votes: %s", async (_, strike) => {
+  test.each(RESTARTS)("takes part in consensus again if it restarted %s", async (_, strike) => {
     const { tabs, until, pass } = await open(4);
     const [ada, , cai] = tabs as [TestTab, TestTab, TestTab, TestTab];
     await until(() => cai.finalHeight() >= 2);
@@ -50,7 +50,7 @@ describe("P17: a validator that restarts from its store while its links stay", (
     expect(accused).toEqual([]);
   });
 
-  test("hears them also if their hello waited behind a pause when the validator stopped", async () => {
+  test("takes part in consensus again, even if its peers' hello messages were still queued by a pause at the restart", async () => {
     const { tabs, until, pass, linkAnew } = await open(4);
     const cai = tabs[2] as TestTab;
     await until(() => cai.finalHeight() >= 2);
@@ -67,7 +67,7 @@ describe("P17: a validator that restarts from its store while its links stay", (
 });
 
 describe("a validator that is paused", () => {
-  test("P14: ends the write under way, and begins nothing until it is resumed, also alone at its table", async () => {
+  test("P14: finalizes at most the block in progress until it is resumed, even as the only validator", async () => {
     const { tabs, until, pass } = await open(1, { maxBlockTxs: 1 });
     const ada = tabs[0] as TestTab;
     submit(ada, 30);
@@ -98,7 +98,7 @@ describe("a validator that is paused", () => {
     await until(() => ada.finalHeight() >= before + 3);
   });
 
-  test("is paused from the beginning if it was told to while it restarted", async () => {
+  test("in the middle of a restart starts up paused", async () => {
     const { tabs, until, pass } = await open(1);
     const ada = tabs[0] as TestTab;
     await until(() => ada.finalHeight() >= 3);
@@ -112,8 +112,8 @@ describe("a validator that is paused", () => {
   });
 });
 
-describe("P16: a disk that fails", () => {
-  test("now and then does not count as broken, however often it has failed in all", async () => {
+describe("P16: a validator whose disk", () => {
+  test("fails occasionally keeps running, however many failures add up", async () => {
     const { tabs, until } = await open(1);
     const ada = tabs[0] as TestTab;
     for (let hiccup = 0; hiccup < 8; hiccup++) {
@@ -127,7 +127,7 @@ describe("P16: a disk that fails", () => {
     expect(failuresOf(ada)).toEqual([]);
   });
 
-  test("for lack of room stops the validator, which says so and goes on by itself when there is room", async () => {
+  test("is full warns about it, and resumes by itself once there is space", async () => {
     const { tabs, until, pass } = await open(1);
     const ada = tabs[0] as TestTab;
     const warning = () => ada.said.findLast((said) => said.type === "warning")?.warning;
@@ -141,7 +141,7 @@ describe("P16: a disk that fails", () => {
     expect([await ada.mode(), warning(), failuresOf(ada)]).toEqual(["validating", null, []]);
   });
 
-  test("again and again, with no block between, is given up", async () => {
+  test("fails six times with no block in between gives up with a storage error", async () => {
     const { tabs, until, pass } = await open(1);
     const ada = tabs[0] as TestTab;
     await until(() => ada.finalHeight() >= 2);

@@ -10,8 +10,8 @@ import type { Seats } from "./seats";
 
 const ROOM = "R00MC0DE";
 
-describe("a tab that comes back to its seat", () => {
-  test("watches while another tab has it, and is told when that one lets go", async () => {
+describe("a tab that reopens its validator's store", () => {
+  test("becomes an observer while another tab holds the store, and is notified when that tab releases it", async () => {
     const platform = platformOf();
     const first = await openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
     const signingKey = publicKeysOf(first).signingKey as PublicKey;
@@ -33,7 +33,7 @@ describe("a tab that comes back to its seat", () => {
     expect(publicKeysOf(back).signingKey).toBe(signingKey);
   });
 
-  test("waits for nothing if its seat is free", async () => {
+  test("becomes the validator at once if no other tab holds the store", async () => {
     const platform = platformOf();
     const first = await openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
     first.release();

@@ -35,7 +35,7 @@ function open() {
   };
 }
 
-test("statistics are recorded every few seconds, however often they come", () => {
+test("link statistics are recorded only every few seconds, however often they are reported", () => {
   const { tracer, stats } = open();
   for (let ms = 0; ms < 4 * FIGURES_MS; ms += 500) {
     stats({ bytesIn: ms, rttMs: ms % 7 });
@@ -44,7 +44,7 @@ test("statistics are recorded every few seconds, however often they come", () =>
   expect(tracer.events.map(({ type }) => type)).toEqual(["links", "links", "links", "links"]);
 });
 
-test("a link that falls silent, is heard again or is measured first is recorded at once", () => {
+test("link statistics are recorded at once when a peer falls silent, recovers, or gets its first round-trip time", () => {
   const { tracer, stats } = open();
   stats({ rttMs: null });
   stats({});
@@ -86,7 +86,7 @@ test("while the validator is stopped, links that break are recorded, and new one
   ]);
 });
 
-test("P35: a validator learns who is near, also one that begins later", async () => {
+test("P35: a validator learns which peers have low latency, even if that was measured before it started", async () => {
   const { links, tell } = open();
   const network = await createTestNetwork(1);
   const [host] = network.hosts;
@@ -103,8 +103,8 @@ test("P35: a validator learns who is near, also one that begins later", async ()
 });
 
 test.each([
-  ["has greeted", true],
-  ["is of version 1.0.0", false],
+  ["preserves the order of transactions", true],
+  ["runs release 1.0.0", false],
 ])("P19: a restarted validator still knows that a peer on an open link %s", async (_, greets) => {
   const { links, tell } = open();
   const network = await createTestNetwork(1);

@@ -36,9 +36,14 @@ beforeAll(async () => {
 });
 
 const FOLLOWED: readonly (readonly [string, () => Sitter | null, () => SignedGenesis, Introducer])[] = [
-  ["a seat follows its own table, whatever the source", () => ada, () => ours, "peer"],
-  ["without a link the page says which table it is", () => null, () => ours, "page"],
-  ["a seat that was not taken along follows the room's table too", () => eve, () => ours, "page"],
+  ["a validator accepts a genesis that includes its key, even from a peer", () => ada, () => ours, "peer"],
+  ["an observer whose URL names no network accepts the genesis that its page provides", () => null, () => ours, "page"],
+  [
+    "a tab that was left out of the validator set still accepts the room's genesis from its page",
+    () => eve,
+    () => ours,
+    "page",
+  ],
 ];
 
 test.each(FOLLOWED)("%s", async (_, who, record, introducedBy) => {
@@ -46,11 +51,11 @@ test.each(FOLLOWED)("%s", async (_, who, record, introducedBy) => {
   expect(await lobby.take(record(), introducedBy)).toMatchObject({ ok: true });
 });
 
-describe("a peer that brings another table", () => {
+describe("the genesis of another table, sent by a peer,", () => {
   test.each<[string, () => Sitter | null]>([
-    ["a seat", () => ada],
+    ["a validator", () => ada],
     ["an observer", () => null],
-  ])("is not followed by %s", async (_, who) => {
+  ])("is ignored by %s", async (_, who) => {
     const lobby = await lobbyOf(who(), null);
     expect(await lobby.take(eves, "peer")).toMatchObject({
       ok: false,
@@ -58,14 +63,14 @@ describe("a peer that brings another table", () => {
     });
   });
 
-  test("is followed if the link names that table", async () => {
+  test("is accepted if the join URL names that table's network ID", async () => {
     const lobby = await lobbyOf(null, idOf(eves));
     expect(await lobby.take(eves, "peer")).toMatchObject({ ok: true });
   });
 });
 
 test.each(["page", "peer", "store"] as const)(
-  "a link that names a network refuses any other from the %s",
+  "if the join URL names a network ID, a genesis of another network from the %s is refused",
   async (introducedBy) => {
     const lobby = await lobbyOf(ada, idOf(eves));
     expect(await lobby.take(ours, introducedBy)).toMatchObject({
@@ -75,13 +80,13 @@ test.each(["page", "peer", "store"] as const)(
   },
 );
 
-test("a table of another room is refused", async () => {
+test("a genesis with another room code is refused", async () => {
   const lobby = await lobbyOf(ada, null);
   const elsewhere = await signedBy([ada, ben], "0THERR0M");
   expect(await lobby.take(elsewhere, "page")).toMatchObject({ ok: false, error: { code: "wrong-network" } });
 });
 
-test("a table that one of its seats did not sign is refused", async () => {
+test("a genesis with an invalid signature of one validator is refused", async () => {
   const lobby = await lobbyOf(ada, null);
   const [first, second] = ours.acknowledgements as [Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>];
   const forged = {
@@ -91,14 +96,14 @@ test("a table that one of its seats did not sign is refused", async () => {
   expect(await lobby.take(forged, "page")).toMatchObject({ ok: false, error: { code: "bad-signature" } });
 });
 
-test("a seat that has acknowledged an attempt follows no earlier one", async () => {
+test("a validator that has signed a genesis attempt refuses the genesis of an earlier attempt", async () => {
   const lobby = await lobbyOf(ada, null);
   const genesis = genesisOf([ada, ben], ROOM, Date.now());
   expect(await lobby.acknowledge(genesis, 1)).toMatchObject({ ok: true });
   expect(await lobby.take(ours, "page")).toMatchObject({ ok: false, error: { code: "stale" } });
 });
 
-test("a seat does not begin with one table while it still signs the draft of another", async () => {
+test("a validator finishes signing one draft genesis before it accepts another genesis", async () => {
   let signNow = (): void => undefined;
   const isAsked = new Promise<void>((resolve) => {
     signNow = resolve;
@@ -119,10 +124,10 @@ test("a seat does not begin with one table while it still signs the draft of ano
   expect(happened).toEqual(["signed: true", "begun: true"]);
 });
 
-describe("a seat that was killed after its acknowledgement", () => {
+describe("a validator that restarts after signing a draft genesis", () => {
   const at = Date.now();
 
-  test("acknowledges the same draft again, and no other one of that attempt", async () => {
+  test("signs the same draft again, but no other draft of that attempt", async () => {
     const tables = await tablesOf(ada);
     const drafts = [genesisOf([ada, ben], ROOM, at), genesisOf([ada, eve], ROOM, at)] as const;
     const first = await (await lobbyOf(ada, null, tables)).acknowledge(drafts[0], 3);
@@ -133,7 +138,7 @@ describe("a seat that was killed after its acknowledgement", () => {
     expect(first.ok).toBe(true);
   });
 
-  test("does not acknowledge a draft again that a later one has replaced", async () => {
+  test("refuses to sign that draft again if it has since signed a later draft", async () => {
     const tables = await tablesOf(ada);
     const [early, late] = [genesisOf([ada, ben], ROOM, at), genesisOf([ada, eve], ROOM, at)];
     const before = await lobbyOf(ada, null, tables);

@@ -18,14 +18,14 @@ async function seatOf(name: string, ...versions: readonly number[]): Promise<str
   return seat;
 }
 
-test("a store of this release's version opens, and one of a later version does not, whatever was written last", async () => {
+test("a store in this release's format opens, but a store that a newer format has ever written to does not", async () => {
   (await openSeat(await seatOf("own", STORE_FORMAT))).close();
   await expect(openSeat(await seatOf("later", STORE_FORMAT + 1, STORE_FORMAT))).rejects.toMatchObject({
     code: "newer",
   });
 });
 
-test("a process does not advise an empty store in place of a newer one", async () => {
+test("a headless node that finds the store of a newer release tells the operator to keep the file and upgrade", async () => {
   const name = await seatOf("process", STORE_FORMAT + 1);
   const seats: Pick<Seats, "isOfProcess" | "list" | "hold" | "open"> = {
     isOfProcess: true,

@@ -26,7 +26,7 @@ interface Seated {
 let stop: (() => Promise<void>) | null = null;
 afterEach(async () => stop?.());
 
-test("as it goes, after a pause, after a restart, and while a fault is at work", async () => {
+test("replaying a recording reproduces the validator's trace, also after a pause, a restart and an injected fault", async () => {
   const seat = await openSeat();
   await seat.reach(2);
   await expectAlike(seat);
@@ -44,7 +44,7 @@ test("as it goes, after a pause, after a restart, and while a fault is at work",
   await expectAlike(seat);
 });
 
-test("P14: a request and an injected fault leave idle mode", async () => {
+test("P14: a wake-up request from the page and an injected fault each make the validator leave idle mode", async () => {
   const seat = await openSeat();
   await seat.reach(1);
   const roused = async () => {

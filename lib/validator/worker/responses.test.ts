@@ -13,7 +13,7 @@ import { answerTo } from "./responses";
 
 const NO_FAULTS = { inject: () => err({ code: "no-seat", detail: "" } as const), heal: () => 0 };
 
-test("a damaged record fails the response, and the validator goes on", async () => {
+test("a query for a damaged block fails with `storage-failed`, and the validator keeps running", async () => {
   const network = await createTestNetwork(1);
   const [host] = network.hosts as [TestHost];
   await network.until(() => finalHeight(host) >= 1);
@@ -43,7 +43,7 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   expect(response).toEqual({ type: "transaction", status: { type: "unknown" } });
 });
 
-test("P22: a pruned block or proof is the error `pruned`, with the first height that is kept", async () => {
+test("P22: a query for a pruned block or proof fails with `pruned`, and names the first height that is kept", async () => {
   const network = await createTestNetwork(1, unboundedParams({ ...PRESETS.fast, dedupWindow: 1_024 }));
   network.stop();
   const [host] = network.hosts as [TestHost];

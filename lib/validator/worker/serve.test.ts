@@ -11,7 +11,7 @@ test.each<readonly [StorageError["code"], string]>([
   ["lost", "seat-lost"],
   ["failed", "storage"],
   ["blocked", "storage"],
-])("a database that is %s is reported as %s", async (code, reported) => {
+])("if opening the store fails with `%s`, the worker reports `%s` to the page", async (code, reported) => {
   const told: FromNode[] = [];
   const refuse = (): Promise<never> => Promise.reject(new StorageError(code, "as this test wants it"));
   const seats: Seats = {

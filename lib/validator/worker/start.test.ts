@@ -12,9 +12,11 @@ test.each([
   ],
   ["recent", { entries: 0, ageMs: 0, maySkip: true }],
   ["fit", { entries: null, ageMs: 0, maySkip: true }],
-] as const)("P22: a node with keep %j retains %j", (keep, retention) => expect(retentionOf(keep)).toEqual(retention));
+] as const)("P22: the option `keep` with the value %j gives the retention policy %j", (keep, retention) =>
+  expect(retentionOf(keep)).toEqual(retention),
+);
 
-test("P22: only an Ethereum chain with the first rules needs every block", () => {
+test("P22: a node must keep every block only if its Ethereum chain uses the older EVM rules", () => {
   const { rules, ...first } = defaultEvm();
   const needs = (evm?: EvmParams) => needsAllBlocks({ params: { ...PRESETS.fast, evm } });
   expect([needs(), needs(defaultEvm()), needs(first)]).toEqual([false, false, true]);

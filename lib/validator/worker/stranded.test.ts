@@ -40,10 +40,15 @@ function takeOver(own: MemoryTables, other: MemoryTables) {
 const FIRST = unboundedBlock(undefined, ["first"]);
 
 test.each([
-  ["is moved if the window covers the other store's log size", ["a", "b", "c", "d"], [ENTRY], undefined],
-  ["is dropped if it is final in the window", ["pending", "b", "c", "d"], [], undefined],
-  ["expires if it may be final below the window", ["pending", "b", "c", "d", "e"], [], [ENTRY.id]],
-])("a pending transaction %s", async (_, later, pool, expired) => {
+  ["is taken over if the deduplication window shows that it is not final", ["a", "b", "c", "d"], [ENTRY], undefined],
+  ["is dropped if it is final within the deduplication window", ["pending", "b", "c", "d"], [], undefined],
+  [
+    "expires if it may have become final before the deduplication window",
+    ["pending", "b", "c", "d", "e"],
+    [],
+    [ENTRY.id],
+  ],
+])("a pending transaction in an abandoned store %s", async (_, later, pool, expired) => {
   const other = observerWith([FIRST]);
   writeTo(other, { pool: [ENTRY] });
   const image = await takeOver(observerWith([FIRST, unboundedBlock(FIRST, later)]), other);

@@ -63,8 +63,8 @@ async function end(store: SqliteStore): Promise<void> {
   await store.closed();
 }
 
-describe.each(FOLDERS)("a folder %s", (_which, files) => {
-  test("opens whole, never signs twice, and goes on", async () => {
+describe.each(FOLDERS)("a store in the old folder format %s", (_which, files) => {
+  test("is imported into SQLite with all its data, refuses a conflicting vote, and accepts new writes", async () => {
     await restore(files);
     await importFolder(seat);
     const store = await open();
@@ -76,7 +76,7 @@ describe.each(FOLDERS)("a folder %s", (_which, files) => {
     await end(store);
   });
 
-  test("is one seat and no other wherever its import is cut off", async () => {
+  test("ends up as exactly one complete store, at whichever step its import into SQLite is interrupted", async () => {
     await restore(files);
     const cuts: string[] = [];
     /** What a process that is killed now would leave. */
@@ -107,7 +107,7 @@ describe.each(FOLDERS)("a folder %s", (_which, files) => {
   });
 });
 
-describe("a damaged folder", () => {
+describe("a damaged store in the old folder format", () => {
   const VOTE = "slots/00000000000006-00000000000000-attest";
   const LAST = "log2/17";
 
@@ -126,8 +126,12 @@ describe("a damaged folder", () => {
   };
 
   test.each<[string, () => Promise<void>, { readonly intact: boolean; readonly votes: number }]>([
-    ["lost a slot's file", () => fs.rm(join(seat, VOTE)), { intact: true, votes: 2 }],
-    ["kept half a slot's file", () => spoil(VOTE, (bytes) => bytes.subarray(0, 20)), { intact: true, votes: 2 }],
+    ["lost the file of a vote", () => fs.rm(join(seat, VOTE)), { intact: true, votes: 2 }],
+    [
+      "kept only half of a vote's file",
+      () => spoil(VOTE, (bytes) => bytes.subarray(0, 20)),
+      { intact: true, votes: 2 },
+    ],
     ["is damaged in the middle of its log", () => spoil(LAST, flip(frame(1))), { intact: false, votes: 2 }],
     [
       "lost the end of its log",
@@ -143,7 +147,7 @@ describe("a damaged folder", () => {
         ),
       { intact: false, votes: 2 },
     ],
-  ])("that %s costs no vote unseen", async (_what, damage, want) => {
+  ])("that %s is imported with its votes, and reports whether any may be missing", async (_what, damage, want) => {
     await restore(folderWithIndexPages);
     await damage();
     await importFolder(seat);
@@ -154,7 +158,7 @@ describe("a damaged folder", () => {
     await end(store);
   });
 
-  test("without a readable key is left as it is", async () => {
+  test("is not imported if its key is unreadable", async () => {
     await restore(folderWithIndexPages);
     await spoil(
       "identity",

@@ -49,7 +49,7 @@ function valueOfResult<T>(result: Result<T, string>): T {
 }
 
 describe("a key file", () => {
-  test.each([null, "secret"])("is read as it was written, with the passphrase %s", async (passphrase) => {
+  test.each([null, "secret"])("is read back with the keys that were written (passphrase: %s)", async (passphrase) => {
     const path = newPath();
     const keys = valueOfResult(await createKeyFile(path, passphrase));
     expect(await readKeyFile(path, given("secret"))).toEqual(ok(keys));
@@ -77,33 +77,39 @@ describe("a key file", () => {
   });
 
   test.skipIf(IS_WINDOWS).each([
-    ["systemd's credential", 0o440, 0, false, "private"],
+    ["a systemd credential", 0o440, 0, false, "private"],
     ["a read-only file of a group", 0o440, 1000, false, "private"],
-    ["root's file for a service's group", 0o640, 0, false, "private"],
-    ["Kubernetes' default", 0o644, 0, false, "mounted"],
-    ["Docker's default", 0o444, 0, false, "mounted"],
-    ["a user's copy for the group", 0o640, 1000, true, "open"],
-    ["a user's read-only copy", 0o444, 1000, false, "open"],
-    ["root's own copy", 0o644, 0, true, "open"],
+    ["a root-owned file for a service's group", 0o640, 0, false, "private"],
+    ["a default Kubernetes secret", 0o644, 0, false, "mounted"],
+    ["a default Docker secret", 0o444, 0, false, "mounted"],
+    ["a user's group-readable copy", 0o640, 1000, true, "open"],
+    ["a user's world-readable, read-only copy", 0o444, 1000, false, "open"],
+    ["root's own world-readable copy", 0o644, 0, true, "open"],
     ["a file that the group can write", 0o660, 0, false, "open"],
-  ])("as %s has the right exposure", (_, mode, uid, canWrite, exposure) => {
-    expect(exposureOf("", { mode, uid }, () => canWrite)).toBe(exposure);
-  });
+  ])(
+    "with the permissions of %s is classified correctly as private, mounted or open to other users",
+    (_, mode, uid, canWrite, exposure) => {
+      expect(exposureOf("", { mode, uid }, () => canWrite)).toBe(exposure);
+    },
+  );
 
-  test.skipIf(IS_WINDOWS)("is read through Kubernetes' links, and encrypting keeps the link and the mode", async () => {
-    const folder = newPath();
-    const [stored, path] = [join(folder, "..2030_01_31"), join(folder, "ada.key")];
-    mkdirSync(stored, { recursive: true });
-    writeFileSync(join(stored, "ada.key"), PLAIN, { mode: 0o440 });
-    symlinkSync("..2030_01_31", join(folder, "..data"));
-    symlinkSync("..data/ada.key", path);
-    const keys = valueOfResult(await readKeyFile(path, given(""), expect.unreachable));
-    valueOfResult(await encryptKeyFile(path, keys, "green tea\n"));
-    expect(await readKeyFile(path, given("green tea"))).toEqual(ok(keys));
-    expect(readFileSync(path, "utf8")).not.toContain(JSON.parse(PLAIN).secret);
-    expect([lstatSync(path).isSymbolicLink(), statSync(path).mode & 0o777]).toEqual([true, 0o440]);
-    expect(readdirSync(stored)).toEqual(["ada.key"]);
-  });
+  test.skipIf(IS_WINDOWS)(
+    "is read through Kubernetes' symlinks, and encrypting it keeps the symlink and the file mode",
+    async () => {
+      const folder = newPath();
+      const [stored, path] = [join(folder, "..2030_01_31"), join(folder, "ada.key")];
+      mkdirSync(stored, { recursive: true });
+      writeFileSync(join(stored, "ada.key"), PLAIN, { mode: 0o440 });
+      symlinkSync("..2030_01_31", join(folder, "..data"));
+      symlinkSync("..data/ada.key", path);
+      const keys = valueOfResult(await readKeyFile(path, given(""), expect.unreachable));
+      valueOfResult(await encryptKeyFile(path, keys, "green tea\n"));
+      expect(await readKeyFile(path, given("green tea"))).toEqual(ok(keys));
+      expect(readFileSync(path, "utf8")).not.toContain(JSON.parse(PLAIN).secret);
+      expect([lstatSync(path).isSymbolicLink(), statSync(path).mode & 0o777]).toEqual([true, 0o440]);
+      expect(readdirSync(stored)).toEqual(["ada.key"]);
+    },
+  );
 
   test("stays as it was if its replacement cannot be read back", async () => {
     const path = fileWith(PLAIN);
@@ -121,21 +127,25 @@ describe("a key file", () => {
 
   const { secret } = JSON.parse(PLAIN);
   test.each([
-    ["a genesis file", GENESIS, "got a genesis file, want a key file"],
-    ["a cut file", PLAIN.slice(0, -20), "damaged"],
-    ["a missing quote", PLAIN.replace(`"${secret}`, secret), "damaged"],
-    ["a short secret", PLAIN.replace(secret, secret.slice(0, -2)), "secret: want 64 bytes"],
-    ["another secret", PLAIN.replace(secret, `${secret.slice(64)}${secret.slice(0, 64)}`), "do not match"],
-    ["a later version", PLAIN.replace("key/1", "key/2"), 'want "roundtable-key/1"'],
-    ["an excessive cost", ENCRYPTED.replace("131072", "1073741824"), "encrypted.N"],
-  ])("%s is refused with the cause, and without the secret", async (_, content, cause) => {
+    ["is really a genesis file", GENESIS, "got a genesis file, want a key file"],
+    ["is truncated", PLAIN.slice(0, -20), "damaged"],
+    ["lacks a quotation mark", PLAIN.replace(`"${secret}`, secret), "damaged"],
+    ["has too short a secret", PLAIN.replace(secret, secret.slice(0, -2)), "secret: want 64 bytes"],
+    [
+      "has the secret of another public key",
+      PLAIN.replace(secret, `${secret.slice(64)}${secret.slice(0, 64)}`),
+      "do not match",
+    ],
+    ["has a later format version", PLAIN.replace("key/1", "key/2"), 'want "roundtable-key/1"'],
+    ["asks for an excessive key derivation cost", ENCRYPTED.replace("131072", "1073741824"), "encrypted.N"],
+  ])("that %s is refused with an error that names the cause but not the secret", async (_, content, cause) => {
     const error = errorOf(await readKeyFile(fileWith(content), given("")));
     expect(error).toContain(cause);
     expect(error).not.toContain(secret.slice(0, 8));
   });
 });
 
-test("an identity survives wrapping, and every mistyped character is noticed", () => {
+test("a public identity is parsed despite a line break, and is refused if any one character is mistyped", () => {
   const line: string = JSON.parse(PLAIN).identity;
   expect(identityLine(valueOfResult(parseIdentity(`${line.slice(0, 70)}\r\n ${line.slice(70).toUpperCase()}`)))).toBe(
     line,
@@ -148,7 +158,7 @@ test("an identity survives wrapping, and every mistyped character is noticed", (
 });
 
 describe("a genesis file", () => {
-  test("has its network ID, is written again the same, and can be saved on Windows", async () => {
+  test("matches its network ID, is written back unchanged, and is still read after it was saved as UTF-16 with CRLF", async () => {
     const pinned = valueOfResult(readGenesisFile(fileWith(GENESIS)));
     expect(networkIdOf(pinned.genesis)).toBe(JSON.parse(GENESIS).networkId);
     const path = newPath();
@@ -161,7 +171,7 @@ describe("a genesis file", () => {
     expect(readGenesisFile(fileWith(otherTime))).toEqual(ok(pinned));
   });
 
-  test("a genesis with the second portal keeps its network ID", () => {
+  test("that names version 2 of the L1 portal contract keeps its network ID, and version 3 is refused", () => {
     const text = sample("settledGenesis");
     const { genesis } = valueOfResult(readGenesisFile(fileWith(text)));
     expect(networkIdOf(genesis)).toBe(JSON.parse(text).networkId);
@@ -170,13 +180,13 @@ describe("a genesis file", () => {
   });
 
   test.each([
-    ["a key file", PLAIN, "got a key file, want a genesis file"],
+    ["the content of a key file", PLAIN, "got a key file, want a genesis file"],
     ["an unknown parameter", GENESIS.replace('"roundMs"', '"gasLimit": 1, "roundMs"'), 'unknown parameter "gasLimit"'],
     ["an edited parameter", GENESIS.replace("2000", "3000"), "does not match its networkId"],
     ["a parameter out of range", GENESIS.replace("2000", "1"), "got roundMs 1"],
     ["a mistyped identity", GENESIS.replace("rt1b9", "rt19b"), "validator Ben: got an identity with a wrong checksum"],
     ["a time without a zone", GENESIS.replace('Z",\n  "api"', '",\n  "api"'), "got genesisTime"],
-  ])("%s is refused with the cause", (_, content, cause) => {
+  ])("with %s is refused with an error that names the cause", (_, content, cause) => {
     expect(errorOf(readGenesisFile(fileWith(content)))).toContain(cause);
   });
 });

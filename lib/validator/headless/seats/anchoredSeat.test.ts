@@ -13,7 +13,7 @@ const RECORDS: readonly (readonly [table: TableName, key: string, hex: string])[
   readFileSync(new URL("../testing/anchoredSeat.json", import.meta.url), "utf8"),
 );
 
-test("a stored anchor opens with its set change, its log, and its pending and expired transactions", async () => {
+test("a store that starts at an anchor block opens with its validator set change, log, and pending and expired transactions", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-anchored-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, "seat.db");

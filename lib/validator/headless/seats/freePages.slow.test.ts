@@ -53,7 +53,7 @@ async function expectShrunk(engine: SqliteEngine, path: string): Promise<void> {
   expect(bytesOf(kept).equals(bytesOf(RECORDS.slice(152)))).toBe(true);
 }
 
-test("a file shrinks while it is open", async () => {
+test("a SQLite file shrinks after pruning, without being closed", async () => {
   const path = newPath();
   const engine = await openSqliteEngine(path);
   await fill(engine);
@@ -63,7 +63,7 @@ test("a file shrinks while it is open", async () => {
   await end(engine);
 });
 
-test("a file of 1.1.0 shrinks at its next opening, and from then on while it is open", async () => {
+test("a pruned SQLite file of release 1.1.0 shrinks when it is next opened, and from then on shrinks while it is open", async () => {
   const path = oldFile();
   const first = await openSqliteEngine(path);
   await fill(first);
@@ -79,7 +79,7 @@ test("a file of 1.1.0 shrinks at its next opening, and from then on while it is 
   await end(engine);
 });
 
-test("P32: the rewrite of a file leaves no second copy of a key", async () => {
+test("P32: compacting a SQLite file leaves no copy of a secret key that would survive the key's deletion", async () => {
   const path = oldFile();
   const secret = Buffer.from("a secret key of thirty-two bytes");
   const identity = (value: Uint8Array<ArrayBuffer>): Change => ({
@@ -100,7 +100,7 @@ test("P32: the rewrite of a file leaves no second copy of a key", async () => {
   expect(readFileSync(path).includes(secret)).toBe(false);
 });
 
-test("a log of more than 2 GiB, as a kill during a rewrite leaves it, can be checked", async () => {
+test("a write-ahead log over 2 GiB, which a crash during compaction can leave, can be checked for damage", async () => {
   const path = newPath();
   const engine = await openSqliteEngine(path);
   await write(engine, [{ type: "put", table: "slots", key: "vote", value: new Uint8Array(1) }]);

@@ -48,7 +48,7 @@ test("a damaged page fails only the reads of its own records", async () => {
   await end(engine);
 });
 
-test("keys are sorted whatever the order of writing, and no read keeps the log from being reused", async () => {
+test("keys are listed in sorted order, and reads do not make SQLite's write-ahead log grow without limit", async () => {
   const path = await newPath();
   const engine = await openSqliteEngine(path);
   const read = () =>

@@ -53,11 +53,14 @@ async function end(store: SqliteStore): Promise<void> {
 describe("a store in a SQLite file", () => {
   test.each(CONTRACT)("$sentence", (check) => check.run(subject));
 
-  test.each([1, 2, 3, 4, 5, 6, 7, 8])("ends history %i where the naive store does", async (seed) => {
-    await follow(subject, `history/${seed}`, randomHistory(randomFrom(seed)));
-  });
+  test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+    "matches the reference model after a random sequence of writes (seed %i)",
+    async (seed) => {
+      await follow(subject, `history/${seed}`, randomHistory(randomFrom(seed)));
+    },
+  );
 
-  test("is created once, and lost where there is no file or no key in it", async () => {
+  test("cannot be created twice, and fails to open with `lost` if its file or its key is missing", async () => {
     const path = pathFor();
     await expect(openSqliteSeat(path)).rejects.toMatchObject({ code: "lost" });
     await end(await create(path));
@@ -69,7 +72,7 @@ describe("a store in a SQLite file", () => {
     await expect(openSqliteSeat(path)).rejects.toMatchObject({ code: "lost" });
   });
 
-  test("that is full has written nothing, and goes on when there is room", async () => {
+  test("stores no part of a write that does not fit on the disk, and accepts the block once there is space", async () => {
     const path = pathFor();
     await end(await create(path));
     const store = await openSqliteSeat(path, { ...OPTIONS, pagesMax: 30 });
@@ -87,7 +90,7 @@ describe("a store in a SQLite file", () => {
     await end(roomy);
   });
 
-  test("P22: on a full disk has room left for votes, says so, and refuses submissions until there is more", async () => {
+  test("P22: reports a full disk, still stores votes, and refuses new transactions until there is space", async () => {
     const path = pathFor();
     await end(await create(path));
     // 6 MiB, of which 4 are kept free.
@@ -111,7 +114,7 @@ describe("a store in a SQLite file", () => {
     await end(roomy);
   });
 
-  test("P22: says that its disk is full once a submission found no room", async () => {
+  test("P22: reports a full disk once a submitted transaction did not fit", async () => {
     const path = pathFor();
     await end(await create(path));
     const store = await openSqliteSeat(path, { ...OPTIONS, pagesMax: 1_536 });
@@ -127,7 +130,7 @@ describe("a store in a SQLite file", () => {
     await end(store);
   });
 
-  test("knows how much room its disk has, for all that lies there", async () => {
+  test("reports the size of the whole disk as its quota", async () => {
     const store = await create(pathFor());
     const { usedBytes, quotaBytes } = await store.usage();
     const { blocks, bsize } = await fs.statfs(home);
@@ -137,7 +140,7 @@ describe("a store in a SQLite file", () => {
     await end(store);
   });
 
-  test("P17: notices that its log lost votes, but not that a crash tore the last write", async () => {
+  test("P17: reports lost votes if its write-ahead log is damaged, unless only the last write is torn", async () => {
     const path = pathFor();
     const store = await create(path);
     for (const height of [1, 2, 3]) await store.write({ slots: [attestation(height, 0, "a")] });
@@ -167,7 +170,7 @@ describe("a store in a SQLite file", () => {
     expect(isIntact).toBe(false);
   });
 
-  test("P17: still knows that its log lost votes after the disk refused to record that", async () => {
+  test("P17: still reports lost votes after a full disk kept it from recording the loss", async () => {
     const path = pathFor();
     const store = await create(path);
     for (const height of [1, 2, 3]) await store.write({ slots: [attestation(height, 0, "a")] });
@@ -189,7 +192,7 @@ describe("a store in a SQLite file", () => {
     await end(last);
   });
 
-  test("has its key after one bit of the key has flipped", async () => {
+  test("recovers its secret key after one bit of the key has flipped", async () => {
     const path = pathFor();
     await end(await create(path));
     const identity = sampleIdentity("ada");
@@ -202,14 +205,19 @@ describe("a store in a SQLite file", () => {
     await end(store);
   });
 
-  test.skipIf(process.platform !== "linux")("is closed when its store is, so that Windows can rename it", async () => {
-    const path = pathFor();
-    await end(await create(path));
-    const targets = (await fs.readdir("/proc/self/fd")).map((fd) => fs.readlink(`/proc/self/fd/${fd}`).catch(() => ""));
-    expect((await Promise.all(targets)).filter((target) => target.startsWith(path))).toEqual([]);
-  });
+  test.skipIf(process.platform !== "linux")(
+    "leaves no file descriptor open after closing, so that Windows can rename the file",
+    async () => {
+      const path = pathFor();
+      await end(await create(path));
+      const targets = (await fs.readdir("/proc/self/fd")).map((fd) =>
+        fs.readlink(`/proc/self/fd/${fd}`).catch(() => ""),
+      );
+      expect((await Promise.all(targets)).filter((target) => target.startsWith(path))).toEqual([]);
+    },
+  );
 
-  test("is blocked while another store has it open, and opens after that", async () => {
+  test("cannot be opened a second time until it is closed", async () => {
     const path = join(home, "it's mine.db");
     const store = await create(path);
     await expect(openSqliteSeat(path, OPTIONS)).rejects.toMatchObject({ code: "blocked" });
@@ -217,7 +225,7 @@ describe("a store in a SQLite file", () => {
     await end(await openSqliteSeat(path, OPTIONS));
   });
 
-  test("of a later format is refused", async () => {
+  test("refuses to open if a newer release has raised its format version", async () => {
     const path = pathFor();
     await end(await create(path));
     const engine = await openSqliteEngine(path);
@@ -233,7 +241,7 @@ describe("a store in a SQLite file", () => {
     file.close();
   });
 
-  test("P32: given away, its key is on the disk no more", async () => {
+  test("P32: erases the signing key from the file when the validator retires, and reopens as an observer's store", async () => {
     const path = pathFor();
     const store = await create(path);
     const { signingKey } = sampleIdentity("ada");

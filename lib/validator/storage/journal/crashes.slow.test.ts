@@ -27,7 +27,7 @@ const NOTHING: Reader = {
 /** More than one run takes: it opens, writes, rests, and writes again. */
 const STEPS = 24;
 
-test("whichever steps two runs crash at, the next runs have every write", async () => {
+test("no acknowledged write is lost, at whichever disk operations the store crashes repeatedly", async () => {
   for (let first = 0; first < STEPS; first += first < 8 ? 1 : 3)
     for (let second = 0; second < STEPS; second++) {
       const disk: Disk = { rows: createPatch(), files: [createMemoryFile(), createMemoryFile()], acknowledged: [] };
@@ -38,7 +38,7 @@ test("whichever steps two runs crash at, the next runs have every write", async 
 test.each([
   [1_000, 2_000],
   [100, 8_000],
-])("with a write every %i ms, the database has the first after %i ms", async (everyMs, afterMs) => {
+])("with a write every %i ms, the journal is first flushed to the database after %i ms", async (everyMs, afterMs) => {
   const rows = createPatch();
   const engine = await openJournaled(
     databaseOn(rows, () => {}),

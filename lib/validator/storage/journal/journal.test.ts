@@ -39,7 +39,7 @@ describe("a journal", () => {
     expect(numbersIn(crashed(files), 2)).toEqual([3]);
   });
 
-  test("of version 1 opens", () => {
+  test("in format version 1 can be read", () => {
     const version1 = fromHex(
       "000000200000000000000005fdd659cc00000002000100000003312f30000000030102030108000000016100000001625682b20d",
     );
@@ -50,7 +50,7 @@ describe("a journal", () => {
     ]);
   });
 
-  test("writes over what the database has, and never over its newest record", () => {
+  test("reuses the space of records that were flushed to the database, but never overwrites its newest record", () => {
     const files = [createMemoryFile(), createMemoryFile()] as const;
     const journal = continueJournal(files, SECRET, EMPTY);
     for (let round = 0; round < 5; round++) {
@@ -66,7 +66,7 @@ describe("a journal", () => {
     expect(numbersIn(files, 9)).toEqual([10, 11]);
   });
 
-  test("does without a record that was torn, and finds those behind a damaged one", () => {
+  test("ignores a torn last record, and still finds the records after a damaged one", () => {
     const files = [createMemoryFile(), createMemoryFile()] as const;
     const journal = continueJournal(files, SECRET, EMPTY);
     for (const key of ["a", "b", "c"]) journal.append([put(key, 200)]);
@@ -79,7 +79,7 @@ describe("a journal", () => {
     expect(numbersIn(crashed(files))).toEqual([1, 3]);
   });
 
-  test("takes no transaction for a record of its own, whatever is in it", () => {
+  test("does not mistake data that imitates a journal record for a real record", () => {
     const forged = [createMemoryFile(), createMemoryFile()] as const;
     continueJournal(forged, SECRET + 1, { number: 5, file: 1 }).append([put("forged")]);
     const files = [createMemoryFile(), createMemoryFile()] as const;
@@ -88,7 +88,7 @@ describe("a journal", () => {
     expect(readJournal(files, SECRET + 1, 0)).toHaveLength(1);
   });
 
-  test("on a full disk has written nothing, and goes on when there is room", () => {
+  test("stores no part of a record on a full disk, and appends again once there is space", () => {
     const files = [createMemoryFile(), createMemoryFile()] as const;
     const journal = continueJournal(files, SECRET, EMPTY);
     journal.append([put("a")]);

@@ -42,8 +42,8 @@ afterEach(async () => {
   await deleteDB(name);
 });
 
-describe("a seat with a journal", () => {
-  test("has its votes, blocks and submissions after a crash, before the database had any", async () => {
+describe("a validator's store with a write-ahead journal", () => {
+  test("recovers votes, blocks and submissions after a crash, even if none had reached the database", async () => {
     const transactions = vi.spyOn(IDBDatabase.prototype, "transaction");
     const store = await open();
     const entry = samplePoolEntry("p");
@@ -60,7 +60,7 @@ describe("a seat with a journal", () => {
     expect(image.tip?.blockId).toBe(first.blockId);
   });
 
-  test("gives them to the database soon, which is whole without the journal when the table rests", async () => {
+  test("flushes its writes to the database, which is complete without the journal once the store is idle", async () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a"), attestation(2, 0, "a")] });
     await store.write({ final: { blocks: [finalOf(first)], tiles: [] }, voteFloor: 2 });
@@ -81,7 +81,7 @@ describe("a seat with a journal", () => {
     expect(image.tip?.blockId).toBe(first.blockId);
   });
 
-  test("says that the disk is full when the database has no room, and goes on when it has", async () => {
+  test("reports a full disk when the database is out of space, and accepts writes again once there is space", async () => {
     const store = await open();
     await store.write({ pool: [samplePoolEntry("p")] });
     const { commit } = IDBTransaction.prototype;
@@ -104,7 +104,7 @@ describe("a seat with a journal", () => {
     expect(pool).toEqual([samplePoolEntry("p"), samplePoolEntry("r")]);
   });
 
-  test("casts no vote after its journal was lost until that is safe", async () => {
+  test("reports that votes may be missing after the journal is lost, until the validator has recovered", async () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")] });
     store.close();
@@ -119,7 +119,7 @@ describe("a seat with a journal", () => {
     expect(await (await open()).boot()).toMatchObject({ intact: true, voteFloor: 4 });
   });
 
-  test("casts none where it is opened without the journal, and has both when it comes back", async () => {
+  test("reports that votes may be missing if it is opened without the journal, and has them again with the journal", async () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")] });
     store.close();
@@ -129,7 +129,7 @@ describe("a seat with a journal", () => {
     expect(await (await open()).boot()).toMatchObject({ intact: true, slots: [attestation(1, 0, "a")] });
   });
 
-  test("that went on without the journal keeps what it said there, and loses no submission", async () => {
+  test("keeps the writes that it made while the journal was unavailable, and recovers the journal's submissions later", async () => {
     const entry = samplePoolEntry("p");
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")], pool: [entry] });
@@ -145,7 +145,7 @@ describe("a seat with a journal", () => {
     expect((await again.write({ slots: [attestation(4, 0, "a")] })).slots).toEqual([attestation(4, 0, "a")]);
   });
 
-  test("whose mark of the journal is damaged goes on: the database says whether votes are missing", async () => {
+  test("still opens if the database's record of the journal is damaged, and reports whether votes may be missing", async () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")] });
     store.close();
@@ -166,7 +166,7 @@ describe("a seat with a journal", () => {
     expect((await last.write({ slots: [attestation(4, 0, "a")] })).slots).toEqual([attestation(4, 0, "a")]);
   });
 
-  test("stops when somebody else writes to its database", async () => {
+  test("fails with `conflict` after another connection has written to its database", async () => {
     const store = await open();
     const without = await openWithout();
     await without.write({ final: { blocks: [finalOf(first)], tiles: [] }, voteFloor: 2 });

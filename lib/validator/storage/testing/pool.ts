@@ -34,22 +34,22 @@ export const poolChecks = [
     );
   }),
 
-  check("shows no submission that was final before", async ({ store, crash }) => {
-    await store.write({ final: { blocks: [finalOf(sampleBlock(null, ["a"]))], tiles: [] } });
-    await store.write({ pool: [samplePoolEntry("a"), samplePoolEntry("b")] });
-    same((await (await crash()).boot()).pool, [samplePoolEntry("b")], "the pool");
-  }),
-
   check(
-    "keeps the latest evidence of a seat and height, for any number of the seat's owners",
+    "does not load a submission as pending if it was already final when it was written",
     async ({ store, crash }) => {
-      await store.write({ evidence: [evidence(1, 5, "b"), evidence(1, 5, "c")] });
-      await store.write({ evidence: [evidence(1, 5, "d"), evidence(2, 5)] });
-      same((await store.boot()).evidence, [evidence(1, 5, "d"), evidence(2, 5)], "one a height");
-      const many = Array.from({ length: 20 }, (_, height) => evidence(3, height));
-      for (const pair of many) await store.write({ evidence: [pair] });
-      const kept = (await (await crash()).boot()).evidence.filter(({ first }) => first.seat === 3);
-      same(kept, many, "all heights");
+      await store.write({ final: { blocks: [finalOf(sampleBlock(null, ["a"]))], tiles: [] } });
+      await store.write({ pool: [samplePoolEntry("a"), samplePoolEntry("b")] });
+      same((await (await crash()).boot()).pool, [samplePoolEntry("b")], "the pool");
     },
   ),
+
+  check("keeps the latest evidence of double signing for each seat and height", async ({ store, crash }) => {
+    await store.write({ evidence: [evidence(1, 5, "b"), evidence(1, 5, "c")] });
+    await store.write({ evidence: [evidence(1, 5, "d"), evidence(2, 5)] });
+    same((await store.boot()).evidence, [evidence(1, 5, "d"), evidence(2, 5)], "one a height");
+    const many = Array.from({ length: 20 }, (_, height) => evidence(3, height));
+    for (const pair of many) await store.write({ evidence: [pair] });
+    const kept = (await (await crash()).boot()).evidence.filter(({ first }) => first.seat === 3);
+    same(kept, many, "all heights");
+  }),
 ];

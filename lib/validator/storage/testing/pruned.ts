@@ -103,19 +103,22 @@ async function followPruned({ store: first, crash }: Place, seed: number): Promi
 /** Random histories. A third of them cross log position 2³². */
 const prunedHistories = (count: number) =>
   Array.from({ length: count }, (_, seed) =>
-    check(`ends history ${seed} of anchors and pruning where the naive store does`, (place) =>
+    check(`matches the reference model after random skipping and pruning of blocks (seed ${seed})`, (place) =>
       followPruned(place, seed),
     ),
   );
 
 export const prunedChecks = [
-  check("prunes nothing and takes no anchor before version 3", async ({ store }) => {
-    const chain = sampleChain(9, (i) => [`${i}`]).map(finalOf);
-    await store.write({ final: final(...chain.slice(0, 5)), pruneBefore: 4 });
-    await rejects(store.write({ final: { ...final(lastOf(chain)), anchor: true } }), "conflict", "the anchor");
-    await pruned(store);
-    same([await store.kept(), await store.blocks(1, 9, 1e9)], [ALL_KEPT, chain.slice(0, 5)], "the history");
-  }),
+  check(
+    "neither prunes nor skips ahead to an anchor block on a chain older than format version 3",
+    async ({ store }) => {
+      const chain = sampleChain(9, (i) => [`${i}`]).map(finalOf);
+      await store.write({ final: final(...chain.slice(0, 5)), pruneBefore: 4 });
+      await rejects(store.write({ final: { ...final(lastOf(chain)), anchor: true } }), "conflict", "the anchor");
+      await pruned(store);
+      same([await store.kept(), await store.blocks(1, 9, 1e9)], [ALL_KEPT, chain.slice(0, 5)], "the history");
+    },
+  ),
 
   check("prunes up to an empty block that follows skipped blocks", async ({ store, crash }) => {
     const first = unboundedBlock(undefined, ["a"]);
@@ -135,7 +138,7 @@ export const prunedChecks = [
     );
   }),
 
-  check("refuses an anchor that is not above its tip", async ({ store }) => {
+  check("refuses to skip ahead to an anchor block that is not above its tip", async ({ store }) => {
     const tip = unboundedBlock(undefined, ["a", "b"]);
     await store.write({ final: final(tip), pool: [samplePoolEntry("c")] });
     for (const gap of [
@@ -146,14 +149,17 @@ export const prunedChecks = [
     same([await store.block(1), (await store.boot()).pool], [tip, [samplePoolEntry("c")]], "what is stored");
   }),
 
-  check("keeps the heights of an anchor and of an unconfirmed change over a crash", async ({ store, crash }) => {
-    const tip = unboundedBlock(undefined, ["a"]);
-    await store.write({ final: final(tip) });
-    const block = unboundedBlock(tip, [], { heights: 5, entries: 0 });
-    await store.write({ final: { ...final(block), anchor: true, unconfirmed: 3 } });
-    const { anchor, unconfirmed } = await (await crash()).boot();
-    same([anchor, unconfirmed], [block.header.height, 3], "the heights");
-  }),
+  check(
+    "keeps the heights of its anchor block and of an unconfirmed validator set change after a crash",
+    async ({ store, crash }) => {
+      const tip = unboundedBlock(undefined, ["a"]);
+      await store.write({ final: final(tip) });
+      const block = unboundedBlock(tip, [], { heights: 5, entries: 0 });
+      await store.write({ final: { ...final(block), anchor: true, unconfirmed: 3 } });
+      const { anchor, unconfirmed } = await (await crash()).boot();
+      same([anchor, unconfirmed], [block.header.height, 3], "the heights");
+    },
+  ),
 
   check("keeps the newest list of expired transactions over a crash", async ({ store, crash }) => {
     const [a, b] = [samplePoolEntry("a").id, samplePoolEntry("b").id];
@@ -165,7 +171,7 @@ export const prunedChecks = [
     same((await again.boot()).expired ?? null, null, "the emptied list");
   }),
 
-  check("brings back no final submission after its ID was pruned", async ({ store, crash }) => {
+  check("does not load a final transaction as pending after its ID was pruned", async ({ store, crash }) => {
     const [early, late, pending] = [samplePoolEntry("early"), samplePoolEntry("late"), samplePoolEntry("pending")];
     const first = unboundedBlock(undefined, ["early", "late"]);
     const second = unboundedBlock(first, [..."abcdefgh"]);
@@ -179,15 +185,20 @@ export const prunedChecks = [
     );
   }),
 
-  check("keeps a submission whose ID is in the log only below the window", async ({ store, crash }) => {
-    const [outside, inside] = [samplePoolEntry("a"), samplePoolEntry("b")];
-    await store.write({
-      signedGenesis: genesisWithWindow(WINDOW),
-      final: final(unboundedBlock(undefined, [..."abcdefghi"])),
-    });
-    await store.write({ pool: [outside, inside] });
-    await beforeAndAfterCrash(store, crash, async (reader) => same((await reader.boot()).pool, [outside], "the pool"));
-  }),
+  check(
+    "keeps a resubmitted transaction pending if its final copy is older than the deduplication window",
+    async ({ store, crash }) => {
+      const [outside, inside] = [samplePoolEntry("a"), samplePoolEntry("b")];
+      await store.write({
+        signedGenesis: genesisWithWindow(WINDOW),
+        final: final(unboundedBlock(undefined, [..."abcdefghi"])),
+      });
+      await store.write({ pool: [outside, inside] });
+      await beforeAndAfterCrash(store, crash, async (reader) =>
+        same((await reader.boot()).pool, [outside], "the pool"),
+      );
+    },
+  ),
 
   ...prunedHistories(6),
 ];

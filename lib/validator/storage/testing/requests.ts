@@ -42,7 +42,7 @@ const OPENED = { ...SAMPLE_PROMISE, isOpen: true };
 export const SAMPLE_PARAMS = { ...genesisWithWindow(1_024).genesis.params, maxBlockTxs: 77, readers: [key] };
 
 export const requestChecks = [
-  check("keeps the newest requests", async ({ store, crash }) => {
+  check("keeps the operator's most recently written requests", async ({ store, crash }) => {
     await store.write({ requests: { setFrom: 1, items: [] } });
     await store.write({ requests: SAMPLE_REQUESTS });
     const reopened = await beforeAndAfterCrash(store, crash, async (reader) =>
@@ -52,7 +52,7 @@ export const requestChecks = [
     same((await (await crash()).boot()).requests?.items, [], "the requests after a withdrawal");
   }),
 
-  check("keeps its floor and its mark of lost memory under the promise of a revival", async ({ store, crash }) => {
+  check("that may have lost votes still refuses to vote while a revival is only promised", async ({ store, crash }) => {
     await store.write({ voteFloor: 4, forgot: true });
     await store.write({ revival: SAMPLE_PROMISE, requests: SAMPLE_REQUESTS });
     await beforeAndAfterCrash(store, crash, async (reader) => {
@@ -63,7 +63,7 @@ export const requestChecks = [
   }),
 
   ...["after", "in the same turn as"].map((when) =>
-    check(`takes a vote below its former floor ${when} an opened revival`, async ({ store, crash }) => {
+    check(`accepts a vote at a formerly blocked height ${when} the start of a revival`, async ({ store, crash }) => {
       const vote = attestation(1, 3, "a");
       const writes = [{ voteFloor: 4, forgot: true }, { revival: OPENED }, { slots: [vote] }];
       if (when === "after") for (const batch of writes) await store.write(batch);
@@ -76,14 +76,14 @@ export const requestChecks = [
     }),
   ),
 
-  check("keeps the votes of a survivor through a revival", async ({ store, crash }) => {
+  check("keeps its earlier votes when the table is revived", async ({ store, crash }) => {
     const vote = finalityVote(1, 0, "a");
     await store.write({ slots: [vote] });
     await store.write({ revival: OPENED });
     same((await (await crash()).boot()).slots, [vote], "the slots");
   }),
 
-  check("does not lower its floor for the revival of a height that is final", async ({ store, crash }) => {
+  check("does not unblock voting for the revival of a height that is already final", async ({ store, crash }) => {
     await store.write({
       final: { blocks: [finalOf(sampleBlock(null, ["a"]))], tiles: [] },
       voteFloor: 9,
@@ -94,7 +94,7 @@ export const requestChecks = [
     same([voteFloor, intact], [9, false], "floor and mark");
   }),
 
-  check("keeps the parameters of amended sets, also of one that an anchor skips", async ({ store, crash }) => {
+  check("keeps amended parameters, even those of an amendment in blocks that it skipped", async ({ store, crash }) => {
     const first = unboundedBlock(undefined, ["a"]);
     const skipped = unboundedBlock(first, [], { heights: 2, entries: 0 });
     const anchor = unboundedBlock(skipped, [], { heights: 2, entries: 0 });

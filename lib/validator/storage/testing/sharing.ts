@@ -7,7 +7,7 @@ import { attestation, finalOf, sampleBlock, signedGenesisOf } from "./samples";
 const RACES = 1_000;
 
 export const sharingChecks = [
-  check("answers writes that were asked for at once in their order, each with its own", async ({ store }) => {
+  check("applies concurrent writes in their order, and returns to each write its own result", async ({ store }) => {
     const asked = Array.from({ length: 60 }, (_, i) => attestation(1 + (i % 20), 0, `${i}`));
     const responses = await Promise.all(asked.map((message) => store.write({ slots: [message] })));
     same(
@@ -39,7 +39,7 @@ export const sharingChecks = [
     same([image.tip?.header.height, image.signedGenesis?.genesis.name], [2, "one"], "tip and network");
   }),
 
-  check("gives each slot to one of two rivals and tells both the same", async ({ store, second }, { exclusive }) => {
+  check("never lets two connections store conflicting votes", async ({ store, second }, { exclusive }) => {
     if (exclusive) return rejects(second(), "blocked", "a second store");
     const rivals = [store, await second()];
     const race = (name: string, rival: (typeof rivals)[number] | undefined): Promise<(SlotMessage | null)[]> =>
@@ -61,18 +61,21 @@ export const sharingChecks = [
     for (const rival of rivals) rival.close();
   }),
 
-  check("refuses blocks of a second store that would fork the chain", async ({ store, second }, { exclusive }) => {
-    if (exclusive) return rejects(second(), "blocked", "a second store");
-    const late = await second();
-    await store.write({ final: { blocks: [finalOf(sampleBlock(null, ["a"]))], tiles: [] } });
-    const sibling = { blocks: [finalOf(sampleBlock(null, ["b"]))], tiles: [] };
-    await rejects(late.write({ final: sibling }), "conflict", "a sibling of the tip");
-    await store.write({ voteFloor: 2 });
-    same((await late.write({ slots: [attestation(1, 0, "a")] })).slots, [null], "the floor another store raised");
-    late.close();
-  }),
+  check(
+    "does not let a second connection write blocks that would fork the chain",
+    async ({ store, second }, { exclusive }) => {
+      if (exclusive) return rejects(second(), "blocked", "a second store");
+      const late = await second();
+      await store.write({ final: { blocks: [finalOf(sampleBlock(null, ["a"]))], tiles: [] } });
+      const sibling = { blocks: [finalOf(sampleBlock(null, ["b"]))], tiles: [] };
+      await rejects(late.write({ final: sibling }), "conflict", "a sibling of the tip");
+      await store.write({ voteFloor: 2 });
+      same((await late.write({ slots: [attestation(1, 0, "a")] })).slots, [null], "the floor another store raised");
+      late.close();
+    },
+  ),
 
-  check("that was closed answers nothing", async ({ store }) => {
+  check("rejects reads and writes with `lost` after it is closed", async ({ store }) => {
     store.close();
     await rejects(store.boot(), "lost", "boot");
     await rejects(store.write({ voteFloor: 1 }), "lost", "write");

@@ -33,51 +33,57 @@ const places = FINAL.flatMap(({ header, txIds }) =>
 );
 
 export const skippedChecks = [
-  check("knows the log of blocks that were skipped, and not the blocks", async ({ store, crash }) => {
-    const [own, other] = [samplePoolEntry("8/0"), samplePoolEntry("other")];
-    same(places[IDS.indexOf(own.id)]?.height, 9, "the block of an own transaction");
-    await store.write({ pool: [own, other] });
-    await writeMost(store);
-    await beforeAndAfterCrash(store, crash, async (reader) => {
-      same(await reader.missing(), { from: 3, until: 31 }, "what is missing");
-      same(await reader.find(IDS), places, "the place of each transaction");
-      same(await reader.log(0, IDS.length), logOf(CHAIN), "the log");
-      same(await reader.log(1_300, 1_500), logBetween(1_300, 1_500), "a stretch over two records");
+  check(
+    "has the transaction IDs of skipped blocks, and reports the blocks themselves as missing",
+    async ({ store, crash }) => {
+      const [own, other] = [samplePoolEntry("8/0"), samplePoolEntry("other")];
+      same(places[IDS.indexOf(own.id)]?.height, 9, "the block of an own transaction");
+      await store.write({ pool: [own, other] });
+      await writeMost(store);
+      await beforeAndAfterCrash(store, crash, async (reader) => {
+        same(await reader.missing(), { from: 3, until: 31 }, "what is missing");
+        same(await reader.find(IDS), places, "the place of each transaction");
+        same(await reader.log(0, IDS.length), logOf(CHAIN), "the log");
+        same(await reader.log(1_300, 1_500), logBetween(1_300, 1_500), "a stretch over two records");
+        same(
+          [await reader.block(3), await reader.block(30), await reader.blocks(7, 9, 1e9)],
+          [null, null, []],
+          "missing",
+        );
+        same(await reader.blocks(1, 9, 1e9), blocks(1, 3), "the blocks before");
+        same(await reader.blocks(31, 40, 1e9), blocks(31, 41), "the blocks after");
+        const image = await reader.boot();
+        same([image.tip?.blockId, image.pool], [CHAIN[39]?.blockId, [other]], "tip and pool");
+      });
+    },
+  ),
+
+  check(
+    "accepts backfilled blocks, and corrects transaction heights that a peer had reported wrongly",
+    async ({ store, crash }) => {
+      // Whoever sent the log has said that all are of block 3.
+      const all = logOf(blocks(3, 31));
+      await writeMost(store, { ...all, filled: [{ height: 3, count: all.ids.length }] });
+      await store.fill(blocks(10, 15), null);
       same(
-        [await reader.block(3), await reader.block(30), await reader.blocks(7, 9, 1e9)],
-        [null, null, []],
-        "missing",
+        [await store.missing(), await store.blocks(10, 9, 1e9)],
+        [{ from: 3, until: 31 }, blocks(10, 15)],
+        "an island",
       );
-      same(await reader.blocks(1, 9, 1e9), blocks(1, 3), "the blocks before");
-      same(await reader.blocks(31, 40, 1e9), blocks(31, 41), "the blocks after");
-      const image = await reader.boot();
-      same([image.tip?.blockId, image.pool], [CHAIN[39]?.blockId, [other]], "tip and pool");
-    });
-  }),
+      await store.fill(blocks(20, 31), { from: 20, until: 31 });
+      same(await store.missing(), { from: 3, until: 20 }, "fewer are missing");
+      await store.restore(FINAL[22] as FinalBlock);
+      await store.fill(blocks(3, 20), { from: 3, until: 20 });
+      await beforeAndAfterCrash(store, crash, async (reader) => {
+        same(await reader.missing(), null, "nothing is missing");
+        same(await reader.blocks(1, 40, 1e9), FINAL, "all blocks");
+        same(await reader.log(0, IDS.length), logOf(CHAIN), "the log");
+        same(await reader.find(IDS), places, "the place of each transaction");
+      });
+    },
+  ),
 
-  check("takes the blocks later, and knows whose transactions are whose", async ({ store, crash }) => {
-    // Whoever sent the log has said that all are of block 3.
-    const all = logOf(blocks(3, 31));
-    await writeMost(store, { ...all, filled: [{ height: 3, count: all.ids.length }] });
-    await store.fill(blocks(10, 15), null);
-    same(
-      [await store.missing(), await store.blocks(10, 9, 1e9)],
-      [{ from: 3, until: 31 }, blocks(10, 15)],
-      "an island",
-    );
-    await store.fill(blocks(20, 31), { from: 20, until: 31 });
-    same(await store.missing(), { from: 3, until: 20 }, "fewer are missing");
-    await store.restore(FINAL[22] as FinalBlock);
-    await store.fill(blocks(3, 20), { from: 3, until: 20 });
-    await beforeAndAfterCrash(store, crash, async (reader) => {
-      same(await reader.missing(), null, "nothing is missing");
-      same(await reader.blocks(1, 40, 1e9), FINAL, "all blocks");
-      same(await reader.log(0, IDS.length), logOf(CHAIN), "the log");
-      same(await reader.find(IDS), places, "the place of each transaction");
-    });
-  }),
-
-  check("forgets no blocks that were skipped while others came", async ({ store }) => {
+  check("still reports blocks as missing that were skipped while a backfill was in progress", async ({ store }) => {
     const skip = (from: number, until: number) =>
       store.write({ final: { skipped: logOf(blocks(from, until)), blocks: blocks(until, until + 1), tiles: [] } });
     await skip(1, 20);
@@ -89,7 +95,7 @@ export const skippedChecks = [
     same([await store.missing(), await store.blocks(1, 35, 1e9)], [null, blocks(1, 36)], "all have come");
   }),
 
-  check("writes a large block again whose transactions lie in several records", async ({ store }) => {
+  check("rewrites a large block whose transaction IDs span several records", async ({ store }) => {
     const chain = sampleChain(4, (i) => Array.from({ length: i === 1 ? 3_000 : 1 }, (_, at) => `${i}/${at}`));
     const final = chain.map(finalOf);
     await store.write({ final: { blocks: final.slice(0, 1), tiles: [] } });
@@ -99,19 +105,22 @@ export const skippedChecks = [
     same(await store.blocks(1, 9, 1e9), final, "all blocks");
   }),
 
-  check("skips again before the first blocks have come", async ({ store, crash }) => {
-    const write = (from: number, until: number) =>
-      store.write({ final: { skipped: logOf(blocks(from, until)), blocks: blocks(until, until + 1), tiles: [] } });
-    await write(1, 10);
-    await write(11, 30);
-    const reader = await crash();
-    same(await reader.missing(), { from: 1, until: 30 }, "one span");
-    same(await reader.blocks(10, 9, 1e9), blocks(10, 11), "a block in it that is here");
-    const logSize = CHAIN[29]?.header.logSize ?? 0;
-    same((await reader.log(0, logSize)).ids, IDS.slice(0, logSize), "the log");
-  }),
+  check(
+    "reports one missing range if it skips more blocks before the first gap is backfilled",
+    async ({ store, crash }) => {
+      const write = (from: number, until: number) =>
+        store.write({ final: { skipped: logOf(blocks(from, until)), blocks: blocks(until, until + 1), tiles: [] } });
+      await write(1, 10);
+      await write(11, 30);
+      const reader = await crash();
+      same(await reader.missing(), { from: 1, until: 30 }, "one span");
+      same(await reader.blocks(10, 9, 1e9), blocks(10, 11), "a block in it that is here");
+      const logSize = CHAIN[29]?.header.logSize ?? 0;
+      same((await reader.log(0, logSize)).ids, IDS.slice(0, logSize), "the log");
+    },
+  ),
 
-  check("finds the last block with a log of a given size", async ({ store }) => {
+  check("finds the last stored block whose log size is at most a given size", async ({ store }) => {
     await writeMost(store);
     const last = async (from: number, until: number, size: number) =>
       (await store.lastBlock({ from, until }, size))?.header.height ?? null;
@@ -133,14 +142,17 @@ export const skippedChecks = [
     same([await store.headers({ from: 1, until: 20 }), await store.headers({ from: 35, until: 42 })], [[], []], "none");
   }),
 
-  check("refuses skipped blocks that do not lead to the next one", async ({ store }) => {
-    await store.write({ final: { blocks: blocks(1, 3), tiles: [] } });
-    const write = (skipped: LogPart, next: readonly FinalBlock[]) =>
-      store.write({ final: { skipped, blocks: next, tiles: [] } });
-    await rejects(write(logOf(blocks(3, 10)), blocks(11, 12)), "conflict", "a log that is too short");
-    await rejects(write(logOf([]), blocks(3, 4)), "conflict", "no block between");
-    same([await store.missing(), (await store.boot()).tip?.header.height], [null, 2], "what is left of them");
-  }),
+  check(
+    "refuses the transaction IDs of skipped blocks if they do not fit the block that follows",
+    async ({ store }) => {
+      await store.write({ final: { blocks: blocks(1, 3), tiles: [] } });
+      const write = (skipped: LogPart, next: readonly FinalBlock[]) =>
+        store.write({ final: { skipped, blocks: next, tiles: [] } });
+      await rejects(write(logOf(blocks(3, 10)), blocks(11, 12)), "conflict", "a log that is too short");
+      await rejects(write(logOf([]), blocks(3, 4)), "conflict", "no block between");
+      same([await store.missing(), (await store.boot()).tip?.header.height], [null, 2], "what is left of them");
+    },
+  ),
 ];
 
 function logBetween(from: number, until: number): LogPart {

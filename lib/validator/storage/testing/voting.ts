@@ -18,7 +18,7 @@ import {
 } from "./samples";
 
 export const votingChecks = [
-  check("that is new is intact, empty and knows whose it is", async ({ store }) => {
+  check("starts intact and empty, with the identity that it was created with", async ({ store }) => {
     same(
       await store.boot(),
       {
@@ -44,46 +44,62 @@ export const votingChecks = [
     same([identity.roomCode, identity.purpose, identity.createdAtMs], [roomCode, purpose, createdAtMs], "the identity");
   }),
 
-  check("keeps the first message of a slot for ever, and tells the second writer", async ({ store, crash }) => {
-    const [first, second] = [attestation(1, 0, "a"), attestation(1, 0, "b")];
-    same(await store.write({ slots: [first] }), { slots: [first] }, "the first write");
-    same(await store.write({ slots: [second] }), { slots: [first] }, "the second");
-    const after = await crash();
-    same((await after.boot()).slots, [first], "the slots after a crash");
-    same(await after.write({ slots: [second, first] }), { slots: [first, first] }, "a write after the crash");
-  }),
+  check(
+    "keeps the first vote of a height, round and kind, and returns that vote to a conflicting write, even after a crash",
+    async ({ store, crash }) => {
+      const [first, second] = [attestation(1, 0, "a"), attestation(1, 0, "b")];
+      same(await store.write({ slots: [first] }), { slots: [first] }, "the first write");
+      same(await store.write({ slots: [second] }), { slots: [first] }, "the second");
+      const after = await crash();
+      same((await after.boot()).slots, [first], "the slots after a crash");
+      same(await after.write({ slots: [second, first] }), { slots: [first, first] }, "a write after the crash");
+    },
+  ),
 
-  check("has one slot for nullify and finality, others for propose and attest", async ({ store, crash }) => {
-    const slots = [proposal(3, 1, "a"), attestation(3, 1, "a"), finalityVote(3, 1, "a")];
-    same(await store.write({ slots }), { slots }, "three kinds");
-    same(await store.write({ slots: [nullifyVote(3, 1)] }), { slots: [finalityVote(3, 1, "a")] }, "the second resolve");
-    same(await store.write({ slots: [nullifyVote(3, 2)] }), { slots: [nullifyVote(3, 2)] }, "another round");
-    same(new Set((await (await crash()).boot()).slots.map(({ type }) => type)).size, 4, "kinds after a crash");
-  }),
+  check(
+    "accepts a proposal, an attestation and a finality vote in one round, but then no nullify vote",
+    async ({ store, crash }) => {
+      const slots = [proposal(3, 1, "a"), attestation(3, 1, "a"), finalityVote(3, 1, "a")];
+      same(await store.write({ slots }), { slots }, "three kinds");
+      same(
+        await store.write({ slots: [nullifyVote(3, 1)] }),
+        { slots: [finalityVote(3, 1, "a")] },
+        "the second resolve",
+      );
+      same(await store.write({ slots: [nullifyVote(3, 2)] }), { slots: [nullifyVote(3, 2)] }, "another round");
+      same(new Set((await (await crash()).boot()).slots.map(({ type }) => type)).size, 4, "kinds after a crash");
+    },
+  ),
 
-  check("gives a slot to the first of two in one batch", async ({ store }) => {
+  check("keeps the first of two conflicting votes in one batch", async ({ store }) => {
     const [first, second] = [attestation(1, 0, "a"), attestation(1, 0, "b")];
     same(await store.write({ slots: [first, second] }), { slots: [first, first] }, "the responses");
   }),
 
-  check("says nothing below the vote floor, and drops what was said there", async ({ store, crash }) => {
-    await store.write({ slots: [1, 2, 3].map((height) => attestation(height, 0, "a")) });
-    const response = await store.write({ voteFloor: 3, slots: [attestation(2, 5, "b"), attestation(3, 5, "b")] });
-    same(response.slots, [null, attestation(3, 5, "b")], "a batch that raises the floor is judged by the new one");
-    same((await store.write({ slots: [attestation(1, 0, "a")] })).slots, [null], "a slot that was dropped");
-    const image = await (await crash()).boot();
-    same(image.voteFloor, 3, "the floor after a crash");
-    same(image.slots, [attestation(3, 0, "a"), attestation(3, 5, "b")], "the slots after a crash");
-  }),
+  check(
+    "refuses votes below the vote floor (lowest height to sign), and deletes the stored votes below it",
+    async ({ store, crash }) => {
+      await store.write({ slots: [1, 2, 3].map((height) => attestation(height, 0, "a")) });
+      const response = await store.write({ voteFloor: 3, slots: [attestation(2, 5, "b"), attestation(3, 5, "b")] });
+      same(response.slots, [null, attestation(3, 5, "b")], "a batch that raises the floor is judged by the new one");
+      same((await store.write({ slots: [attestation(1, 0, "a")] })).slots, [null], "a slot that was dropped");
+      const image = await (await crash()).boot();
+      same(image.voteFloor, 3, "the floor after a crash");
+      same(image.slots, [attestation(3, 0, "a"), attestation(3, 5, "b")], "the slots after a crash");
+    },
+  ),
 
-  check("never lowers the vote floor or the promised attempt", async ({ store, crash }) => {
-    await store.write({ voteFloor: 7, promisedAttempt: 4 });
-    await store.write({ voteFloor: 5, promisedAttempt: 3 });
-    const { voteFloor, promisedAttempt } = await (await crash()).boot();
-    same([voteFloor, promisedAttempt], [7, 4], "floor and promise");
-  }),
+  check(
+    "never lowers the vote floor (lowest height to sign) or the number of the last signed genesis attempt",
+    async ({ store, crash }) => {
+      await store.write({ voteFloor: 7, promisedAttempt: 4 });
+      await store.write({ voteFloor: 5, promisedAttempt: 3 });
+      const { voteFloor, promisedAttempt } = await (await crash()).boot();
+      same([voteFloor, promisedAttempt], [7, 4], "floor and promise");
+    },
+  ),
 
-  check("knows what was promised with the attempt: the first of each", async ({ store, crash }) => {
+  check("remembers the first network ID that was signed for the latest genesis attempt", async ({ store, crash }) => {
     const [one, two] = [sampleNetworkId("one"), sampleNetworkId("two")];
     await store.write({ promisedAttempt: 4, promisedNetwork: one });
     await store.write({ promisedAttempt: 4, promisedNetwork: two });
@@ -97,21 +113,24 @@ export const votingChecks = [
     same((await reopened.boot()).promisedNetwork, two, "the next one");
   }),
 
-  check("keeps what votes rest on until their height is final", async ({ store, crash }) => {
-    const block = sampleBlock(null, ["a"]);
-    const certificates = [attestationCertificate(1, 0, "a"), nullification(1, 1), nullification(2, 0)];
-    await store.write({ slots: [attestation(1, 0, "a")], certificates, candidates: [block] });
-    const reopened = await crash();
-    const before = await reopened.boot();
-    same([before.certificates, before.candidates], [certificates, [block]], "before the decision");
-    await reopened.write({ final: { blocks: [finalOf(block)], tiles: [] } });
-    const after = await reopened.boot();
-    same([after.certificates, after.candidates], [[nullification(2, 0)], []], "after the decision");
-    same(after.slots, [attestation(1, 0, "a")], "the slots, which only the floor drops");
-  }),
+  check(
+    "keeps the certificates and proposed blocks that votes depend on until their height is final",
+    async ({ store, crash }) => {
+      const block = sampleBlock(null, ["a"]);
+      const certificates = [attestationCertificate(1, 0, "a"), nullification(1, 1), nullification(2, 0)];
+      await store.write({ slots: [attestation(1, 0, "a")], certificates, candidates: [block] });
+      const reopened = await crash();
+      const before = await reopened.boot();
+      same([before.certificates, before.candidates], [certificates, [block]], "before the decision");
+      await reopened.write({ final: { blocks: [finalOf(block)], tiles: [] } });
+      const after = await reopened.boot();
+      same([after.certificates, after.candidates], [[nullification(2, 0)], []], "after the decision");
+      same(after.slots, [attestation(1, 0, "a")], "the slots, which only the floor drops");
+    },
+  ),
 
   check(
-    "keeps the first of two certificates that say the same, and both if they name two blocks",
+    "keeps only the first of two certificates for the same block, and both if they are for different blocks",
     async ({ store }) => {
       const first = attestationCertificate(1, 0, "a");
       const again = { ...first, signers: [0, 1, 2] };
@@ -127,7 +146,7 @@ export const votingChecks = [
     },
   ),
 
-  check("takes no working data of a decided height", async ({ store }) => {
+  check("ignores certificates and proposed blocks for a height that is already final", async ({ store }) => {
     const [block, sibling] = [sampleBlock(null, ["a"]), sampleBlock(null, ["b"])];
     await store.write({ final: { blocks: [finalOf(block)], tiles: [] } });
     await store.write({ certificates: [nullification(1, 0)], candidates: [sibling] });
@@ -135,7 +154,7 @@ export const votingChecks = [
     same([certificates, candidates], [[], []], "late ones");
   }),
 
-  check("begins one network for good", async ({ store, crash }) => {
+  check("keeps its first signed genesis, and refuses the genesis of another network", async ({ store, crash }) => {
     const record = signedGenesisOf("one", 2);
     await store.write({ promisedAttempt: 2, signedGenesis: record });
     await store.write({ signedGenesis: { ...record, acknowledgements: [...record.acknowledgements].reverse() } });
@@ -145,7 +164,7 @@ export const votingChecks = [
     same([image.signedGenesis, image.slots], [record, []], "what is left of a refused batch");
   }),
 
-  check("begins no attempt below the promised one", async ({ store }) => {
+  check("refuses a genesis from an earlier attempt than the last one that the validator signed", async ({ store }) => {
     await store.write({ promisedAttempt: 5 });
     await rejects(store.write({ signedGenesis: signedGenesisOf("one", 4) }), "conflict", "an attempt given up before");
     const both = store.write({ promisedAttempt: 7, signedGenesis: signedGenesisOf("one", 6) });
@@ -155,20 +174,23 @@ export const votingChecks = [
     same((await store.boot()).signedGenesis, signedGenesisOf("one", 5), "the promised attempt");
   }),
 
-  check("notices a damaged slot, and is whole again above it", async ({ store, damage, crash }) => {
-    const lost = attestation(4, 0, "a");
-    await store.write({ slots: [lost, attestation(5, 0, "a")] });
-    const damaged = await damage(slotOf(lost));
-    const image = await damaged.boot();
-    same([image.intact, image.slots], [false, [attestation(5, 0, "a")]], "the image");
-    await rejects(damaged.write({ slots: [attestation(4, 0, "b")] }), "failed", "a second message");
-    same((await damaged.write({ slots: [nullifyVote(4, 0)] })).slots, [nullifyVote(4, 0)], "another slot");
-    const above: Height = 5;
-    await damaged.write({ voteFloor: above });
-    same((await (await crash()).boot()).intact, true, "intact above the damage");
-  }),
+  check(
+    "detects a damaged vote, refuses to replace it, and is intact again once voting has moved past its height",
+    async ({ store, damage, crash }) => {
+      const lost = attestation(4, 0, "a");
+      await store.write({ slots: [lost, attestation(5, 0, "a")] });
+      const damaged = await damage(slotOf(lost));
+      const image = await damaged.boot();
+      same([image.intact, image.slots], [false, [attestation(5, 0, "a")]], "the image");
+      await rejects(damaged.write({ slots: [attestation(4, 0, "b")] }), "failed", "a second message");
+      same((await damaged.write({ slots: [nullifyVote(4, 0)] })).slots, [nullifyVote(4, 0)], "another slot");
+      const above: Height = 5;
+      await damaged.write({ voteFloor: above });
+      same((await (await crash()).boot()).intact, true, "intact above the damage");
+    },
+  ),
 
-  check("remembers that votes may be missing until it is told otherwise", async ({ store, crash }) => {
+  check("remembers across a crash that votes may be missing, until that flag is cleared", async ({ store, crash }) => {
     await store.write({ forgot: true });
     await store.write({ voteFloor: 3, slots: [attestation(3, 0, "a")] });
     const after = await crash();
