@@ -34,7 +34,7 @@ function pageOf(height: number) {
   };
 }
 
-test("a block that a link names is asked for when it is final, not before, and shown then", async () => {
+test("the page requests and shows a linked block only once the block is final", async () => {
   const { asked, draw } = pageOf(5);
   expect((await draw(3)).type).toBe("loading");
   expect(asked).toEqual([]);
@@ -43,14 +43,14 @@ test("a block that a link names is asked for when it is final, not before, and s
   expect(asked).toEqual([5]);
 });
 
-test("a picture of the past asks for no block that comes after it, though the validator has it", async () => {
+test("a view of a past moment does not request a later block, although the validator has that block", async () => {
   const { asked, draw } = pageOf(5);
   await draw(3, 9);
   expect(asked).toEqual([]);
   expect((await draw(9)).type).toBe("ready");
 });
 
-test("a block that was not to be had is asked for again where a life begins anew and reaches it", async () => {
+test("a missing block is requested again when the view restarts from height 0 and reaches the block's height", async () => {
   const { asked, draw } = pageOf(5);
   expect((await draw(5, 4)).type).toBe("absent");
   await draw(0);

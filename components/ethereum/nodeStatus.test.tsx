@@ -19,16 +19,28 @@ const LIVE: EthereumState = {
 };
 
 test.each<readonly [string, Partial<EthereumState>, readonly string[]]>([
-  ["equal roots", {}, []],
-  ["a different root", { peers: [{ ...PEER, verdict: "different" }] }, ["The tabs disagree"]],
-  ["a failed node", { status: "failed", detail: "The node has stopped.", head: null }, ["The node has stopped."]],
-  ["a seat with another state", { differing: ["Ben"] }, ["Ben (seat 1) has signed another state"]],
-  ["more such seats than the table tolerates", { differing: ["Ada", "Ben"] }, ["Do not rely"]],
-  ["a former seat with another state", { differing: ["Eve"] }, []],
-  ["the tab's own wrong state", { divergedAt: 7 }, ["at table block #7"]],
-  ["a frozen portal", { hasEnded: true }, ["This chain has ended"]],
-  ["a restart", { status: "starting", detail: "The tab is restarting it." }, []],
-])("the alerts for %s", (_, changes, alerts) => {
+  ["shows no alert if the peers have the same state root", {}, []],
+  [
+    "shows an alert if a peer has a different state root",
+    { peers: [{ ...PEER, verdict: "different" }] },
+    ["The tabs disagree"],
+  ],
+  [
+    "shows an alert if the node has failed",
+    { status: "failed", detail: "The node has stopped.", head: null },
+    ["The node has stopped."],
+  ],
+  [
+    "names a validator that has signed a different state",
+    { differing: ["Ben"] },
+    ["Ben (seat 1) has signed another state"],
+  ],
+  ["warns if two of four validators have signed a different state", { differing: ["Ada", "Ben"] }, ["Do not rely"]],
+  ["ignores a former validator that signed a different state", { differing: ["Eve"] }, []],
+  ["names the block at which the tab's own state diverged", { divergedAt: 7 }, ["at table block #7"]],
+  ["shows an alert if the chain has ended", { hasEnded: true }, ["This chain has ended"]],
+  ["shows no alert while the node restarts", { status: "starting", detail: "The tab is restarting it." }, []],
+])("the status line of the Ethereum node %s", (_, changes, alerts) => {
   const html = renderToStaticMarkup(
     <StateLine {...LIVE} {...changes} hasCertificates={!changes.peers} table={TABLE} />,
   );

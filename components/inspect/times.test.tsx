@@ -27,7 +27,7 @@ const timesIn = (html: string): readonly string[] =>
 /** 22:13:20 UTC; it is winter. */
 const CLOCK = "17:13:20.000";
 
-test("an event has one time of day, in the list and in its details, and says what that is in UTC", () => {
+test("an event shows the same local time in the list and in its details, with UTC in a tooltip", () => {
   vi.stubEnv("TZ", "America/New_York");
   const [event] = EVENTS as [TraceEvent];
   const place = { topPx: 0, rowPx: 28, isSelected: false, isActive: false, isHeld: false, hidden: [] };
@@ -37,7 +37,7 @@ test("an event has one time of day, in the list and in its details, and says wha
   expect(details).toContain('dateTime="2023-11-14T22:13:20.000Z" title="2023-11-14 22:13:20.000 UTC"');
 });
 
-test("a block has the day too, by the same clock", () => {
+test("a block's details show its date and time in the local time zone", () => {
   vi.stubEnv("TZ", "America/New_York");
   expect(timesIn(htmlOf(<BlockDetails height={1} />, MOMENT))).toEqual([`2023-11-14 ${CLOCK}`]);
 });

@@ -25,7 +25,7 @@ function classesOf(seat: number, isSelected: boolean, property: RegExp): readonl
 }
 
 // Of two classes that set one property the style sheet chooses, whatever their order here.
-test("a seat has one colour for its edge, by what it does in the round, and one ground", () => {
+test("a validator's button has exactly one border colour, which shows its role in the round, and one background colour", () => {
   const edge = /^border-(?!\d|dashed|solid|dotted)/;
   expect([0, 1, 2].map((seat) => classesOf(seat, false, edge))).toEqual([
     ["border-commit"],

@@ -4,7 +4,7 @@ import { createLoad } from "@/lib/page/state/lab/load";
 import { viewOf } from "@/lib/trace/testing/samples";
 import { LoadPanel } from "./loadPanel";
 
-test("the load generator counts down by its own clock, whatever time its table has", () => {
+test("the load generator counts down to its automatic stop by its own clock, not by the table's clock", () => {
   let nowMs = 5_000;
   const load = createLoad({ submit: async () => undefined, nowMs: () => nowMs, every: () => () => undefined });
   load.start();

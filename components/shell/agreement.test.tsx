@@ -15,33 +15,36 @@ import { PeersChip } from "./chips";
 import { PhasePill } from "./phasePill";
 import { wordsOf } from "./testPage";
 
-describe("one moment", () => {
+describe("the page", () => {
   test.each<[Mode, boolean]>([
     [{ type: "validating" }, true],
     [{ type: "paused" }, false],
     [{ type: "listening", heard: 0, needed: 2 }, false],
     [{ type: "amnesiac", heard: 0, needed: 2 }, false],
     [{ type: "halted" }, false],
-  ])("has a quorum in the bar if it has one among the validators: with a seat that is %j", (mode, isQuorum) => {
-    const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "mode", mode }]);
-    const health = healthOf(
-      view,
-      votingOf({ view, members: [], online: true }),
-      rosterOf(view, { members: [], online: true }, null),
-      null,
-    );
-    expect(!wordsOf(<PeersChip />, { view }).includes("no quorum")).toBe(isQuorum);
-    expect(!wordsOf(<HealthLine health={health} hasServer />, { view }).includes("rounds will fail")).toBe(isQuorum);
-  });
+  ])(
+    "shows the same quorum status in the top bar and in the health line when its validator's mode is %j",
+    (mode, isQuorum) => {
+      const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "mode", mode }]);
+      const health = healthOf(
+        view,
+        votingOf({ view, members: [], online: true }),
+        rosterOf(view, { members: [], online: true }, null),
+        null,
+      );
+      expect(!wordsOf(<PeersChip />, { view }).includes("no quorum")).toBe(isQuorum);
+      expect(!wordsOf(<HealthLine health={health} hasServer />, { view }).includes("rounds will fail")).toBe(isQuorum);
+    },
+  );
 
-  test("says nothing of a round to an observer who has no link yet, though time passes", () => {
+  test("shows no round status to an observer that is still connecting, even after ten minutes", () => {
     const view = { ...viewOf([entered()], { seat: null }), at: STARTED_MS + 600_000 };
     expect(wordsOf(<PhasePill />, { view })).toBe("");
     expect(wordsOf(<Centre />, { view })).toMatch(/^connecting/);
     expect(wordsOf(<TallyCaption kind="attest" />, { view })).not.toContain("none expected");
   });
 
-  test("shows the finished round everywhere during the next clearing phase", () => {
+  test("shows the finalized round in every panel during the pause before the next round", () => {
     const view = viewOf([
       entered(),
       drawn(2),
@@ -57,7 +60,7 @@ describe("one moment", () => {
     expect(wordsOf(<SeatTable />, { view })).toContain("round 0 of block 1");
   });
 
-  test("calls a paused validator paused in every list", () => {
+  test("shows a paused validator as paused in every list", () => {
     const pause = { id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: Number.MAX_SAFE_INTEGER } as const;
     const view = { ...viewOf([entered(), peerUp(0), peerUp(2), peerUp(3)], { seat: 1 }), faults: [pause] };
     for (const moment of [{ view }, { view: { ...view, faults: [] }, now: view }]) {
@@ -67,7 +70,7 @@ describe("one moment", () => {
     }
   });
 
-  test("has one current round, also if votes of a later one are here", () => {
+  test("keeps showing the current round when a vote for a later round arrives", () => {
     const view = viewOf([entered(), counted("attest", 2, { round: 1 })]);
     expect(wordsOf(<SeatTable />, { view })).toContain("Validators in round 0 of block 1");
     expect(wordsOf(<PhasePill />, { view })).toContain("round 0");

@@ -22,7 +22,7 @@ const Titles = () => useCommands().map(({ title }) => title);
 const running = viewOf([entered()]);
 const paused = viewOf([entered(), { type: "mode", mode: { type: "paused" } }]);
 
-describe("a transaction that is final by now, at a moment at which it only waited", () => {
+describe("in a view of a past moment, a transaction that was pending then and is final now", () => {
   const id = txId(7);
   const pooled: TraceFact = { type: "tx", id, status: { type: "pooled", own: true } };
   const status = { type: "final", height: 1, index: 0 } as const;
@@ -31,13 +31,13 @@ describe("a transaction that is final by now, at a moment at which it only waite
   const doneAt = { stored: STARTED_MS, final: now.at + 900 };
   const submissions = [{ id, text: "seven", submittedAt: STARTED_MS, status, doneAt, sentTo: [] }];
 
-  test("is not final in the tracker", () => {
+  test("is not shown as final in the transaction tracker", () => {
     const isDone = (moment: Parameters<typeof wordsOf>[1]) => wordsOf(<Tracker />, moment).includes("Final in #1");
     expect(isDone({ view, now, submissions })).toBe(false);
     expect(isDone({ view: now, submissions })).toBe(true);
   });
 
-  test("is not final in its details", () => {
+  test("is not shown as final in the transaction details", () => {
     expect(wordsOf(<TransactionDetails id={id} />, { view, now, submissions })).toContain("waiting, submitted here");
     expect(wordsOf(<TransactionDetails id={id} />, { view: now, submissions })).toContain("final, position 0");
     const before = viewOf([entered()]);
@@ -45,13 +45,13 @@ describe("a transaction that is final by now, at a moment at which it only waite
   });
 });
 
-test("a frozen picture says that the validator goes on, unless it is paused by now", () => {
+test("a frozen view says that the validator keeps running, unless the validator is paused now", () => {
   expect(wordsOf(<HeldBar />, { view: paused, now: running })).toContain("behind. Your validator keeps running.");
   expect(wordsOf(<HeldBar />, { view: running, now: paused })).toMatch(/events? behind\. Go live$/);
 });
 
-describe("what can be done while a moment of the past is drawn", () => {
-  test("is submitting, also at a moment at which the validator was paused", () => {
+describe("while the page shows a past moment,", () => {
+  test("submitting is disabled only if the validator is paused now, whatever its state was then", () => {
     const refuses = (moment: Parameters<typeof htmlOf>[1]) =>
       [<Composer key="live" id="c" />, <Compose key="pool" />].map((it) =>
         htmlOf(it, moment).includes("Your validator is not accepting transactions"),
@@ -63,7 +63,7 @@ describe("what can be done while a moment of the past is drawn", () => {
     expect(htmlOf(<LoadPanel />, { view: running, now: paused })).toMatch(start);
   });
 
-  test("is resuming a validator that is paused now, and pausing one that is not", () => {
+  test("the controls offer Resume if the validator is paused now, and Pause otherwise", () => {
     for (const it of [
       <TooltipProvider key="bar">
         <PauseButton />
@@ -75,7 +75,7 @@ describe("what can be done while a moment of the past is drawn", () => {
     }
   });
 
-  test("is ending a fault that is at work now; one that is over is only shown", () => {
+  test("an injected fault of that moment is listed, but has an End button only if the fault is still active", () => {
     const fault = { type: "fault", id: 1, seat: 0, fault: { type: "pause" }, sinceMs: 0, untilMs: 9 } as const;
     const faulty = viewOf([entered(), fault]);
     const healed = viewOf([entered(), fault, { type: "healed", id: 1, seat: 0, why: "asked" }]);

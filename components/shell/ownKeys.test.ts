@@ -8,8 +8,8 @@ const COMMANDS = [
   { id: "theme", title: "Theme" },
 ];
 
-describe("own keys", () => {
-  test("replace the usual ones, except those with a modifier", () => {
+describe("custom keyboard shortcuts", () => {
+  test("replace the default shortcuts, except those with a modifier key", () => {
     const keys = withOwnKeys(COMMANDS, { share: "x", palette: "y", theme: "z", gone: "w" }).map((it) => it.keys);
     expect(keys).toEqual(["x", "Shift+?", "$mod+k", undefined]);
   });
@@ -22,5 +22,7 @@ describe("own keys", () => {
     ["Enter", "Press a letter, digit or symbol."],
     [" ", "Press a letter, digit or symbol."],
     ["X", "Press a letter, digit or symbol."],
-  ])("%j for sharing: %s", (key, fault) => expect(keyFault(COMMANDS, "share", key)).toBe(fault));
+  ])("accept the key %j only if it is a free lowercase letter, digit or symbol", (key, fault) =>
+    expect(keyFault(COMMANDS, "share", key)).toBe(fault),
+  );
 });

@@ -18,31 +18,31 @@ function pressed(target: unknown, { keys = "o", repeats = false, times = 1, defa
   return { runs, prevented };
 }
 
-describe("a press of a shortcut's keys", () => {
+describe("a keyboard shortcut", () => {
   test.each([
-    ["on the page itself", ["body"], "o", 1],
-    ["on a button", ["button"], "o", 1],
-    ["in a field", ["input"], "o", 0],
-    ["in a dialog or a popover", ["button", "[role=dialog]"], "o", 0],
-    ["in an open menu", ["[role=menuitem]", "[role=menu]"], "h", 0],
-    ["in an open list", ["[role=option]", "[role=listbox]"], "1", 0],
-    ["with Control in a field", ["input"], "$mod+k", 1],
-    ["of Space on the page itself", ["body"], "Space", 1],
-    ["of Space on a button", ["button"], "Space", 0],
-  ] as const)("%s (%j, %s) runs it %d times, and is the browser's unless it does", (_, around, keys, runs) => {
+    ["runs its command if the page body has the focus", ["body"], "o", 1],
+    ["runs its command if a button has the focus", ["button"], "o", 1],
+    ["is left to the browser in an input field", ["input"], "o", 0],
+    ["is left to the browser in a dialog or a popover", ["button", "[role=dialog]"], "o", 0],
+    ["is left to the browser in an open menu", ["[role=menuitem]", "[role=menu]"], "h", 0],
+    ["is left to the browser in an open list", ["[role=option]", "[role=listbox]"], "1", 0],
+    ["with the Control key runs its command even in an input field", ["input"], "$mod+k", 1],
+    ["on the Space key runs its command if the page body has the focus", ["body"], "Space", 1],
+    ["on the Space key is left to the browser if a button has the focus", ["button"], "Space", 0],
+  ] as const)("%s", (_, around, keys, runs) => {
     expect(pressed(within(...around), { keys })).toEqual({ runs, prevented: runs });
   });
 
-  test("that somebody has taken already, or that nothing has the focus for, is left alone", () => {
+  test("is ignored if the key event is already handled or has no target", () => {
     expect(pressed(within("body"), { defaultPrevented: true })).toEqual({ runs: 0, prevented: 0 });
     expect(pressed(null)).toEqual({ runs: 0, prevented: 0 });
   });
 
-  test("that lasts runs it once: it does not answer the question that it has asked", () => {
+  test("runs its command only once while the key is held down", () => {
     expect(pressed(within("body"), { times: 20 })).toEqual({ runs: 1, prevented: 20 });
   });
 
-  test("that lasts steps on and on where that is wanted", () => {
+  test("runs a repeatable command on every key repeat while the key is held down", () => {
     expect(pressed(within("body"), { keys: "ArrowRight", repeats: true, times: 20 }).runs).toBe(20);
   });
 });

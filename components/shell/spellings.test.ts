@@ -10,7 +10,9 @@ test.each([
   ["$mod+k", ["$mod+k"]],
   ["Shift+ArrowLeft", ["Shift+ArrowLeft"]],
   ["Space", ["Space"]],
-])("%s is written as %j", (keys, expected) => expect(spellings(keys)).toEqual(expected));
+])("the shortcut %s is bound to the key combinations %j", (keys, expected) =>
+  expect(spellings(keys)).toEqual(expected),
+);
 
 test.each([
   ["English", "g", "KeyG", "", "g"],
@@ -24,7 +26,7 @@ test.each([
   ["Russian", "х", "BracketLeft", "", "["],
   ["Greek", "γ", "KeyG", "", "g"],
   ["Hebrew", "ע", "KeyG", "", "g"],
-  ["Hebrew, where another key writes it", "/", "KeyQ", "", "/"],
+  ["Hebrew, which has the slash on another key", "/", "KeyQ", "", "/"],
   ["Arabic", "ل", "KeyG", "", "g"],
   ["Arabic", "ظ", "Slash", "", "/"],
   ["Arabic with Shift", "؟", "Slash", "Shift", "?"],
@@ -32,14 +34,17 @@ test.each([
   ["Korean", "ㅎ", "KeyG", "", "g"],
   ["any", "ArrowLeft", "ArrowLeft", "", "ArrowLeft"],
   ["any", "Shift", "ShiftLeft", "Shift", "Shift"],
-])("%s: %s at %s %s is %s", (_, key, code, held, sign) => {
-  const getModifierState = (modifier: string) => modifier === held;
-  expect(signOf({ key, code, shiftKey: held === "Shift", getModifierState })).toBe(sign);
-});
+])(
+  "with the keyboard layout '%s', typing %s on the key %s with the modifiers [%s] counts as %s",
+  (_, key, code, held, sign) => {
+    const getModifierState = (modifier: string) => modifier === held;
+    expect(signOf({ key, code, shiftKey: held === "Shift", getModifierState })).toBe(sign);
+  },
+);
 
 test.each([
   ["MacIntel", "⌘"],
   ["iPhone", "⌘"],
   ["Win32", "Ctrl"],
   ["Linux x86_64", "Ctrl"],
-])("on %s one holds %s", (platform, key) => expect(modKey(platform)).toBe(key));
+])("on the platform %s, the modifier key for shortcuts is %s", (platform, key) => expect(modKey(platform)).toBe(key));

@@ -48,7 +48,7 @@ function tintOf(name: string): number {
 describe.each([
   ["light", ":root"],
   ["dark", '[data-theme="dark"]'],
-])("contrast, %s", (_, selector) => {
+])("in the %s theme,", (_, selector) => {
   const token = tokens(selector);
   const hues = Array.from({ length: 360 }, (_, hue) => `oklch(${token.get("hash-lightness")} 0.13 ${hue})`);
   const over = (surface: string, tint: string, alpha: number) =>
@@ -59,17 +59,23 @@ describe.each([
       .map((ink) => ({ ink, ratio: wcagContrast(colour(token.get(ink) ?? ink), ground) }))
       .filter(({ ratio }) => !(ratio >= 4.5));
 
-  test.each(SURFACES)("every ink and every hash can be read on %s, hovered over and chosen", (surface) => {
-    for (const alpha of [0, tintOf("hover"), tintOf("chosen")])
-      expect(faintOn(over(surface, "ink", alpha), [...INKS, ...hues]), `${alpha}`).toEqual([]);
-  });
+  test.each(SURFACES)(
+    "all text and hash colours have a contrast of at least 4.5:1 on the %s background, also if hovered or selected",
+    (surface) => {
+      for (const alpha of [0, tintOf("hover"), tintOf("chosen")])
+        expect(faintOn(over(surface, "ink", alpha), [...INKS, ...hues]), `${alpha}`).toEqual([]);
+    },
+  );
 
-  test.each(["fail", "warn", "fault", "frozen", "final"])("text and hashes can be read on a tint of %s", (role) => {
-    for (const surface of ["page", "panel"])
-      expect(faintOn(over(surface, role, ROLE_TINT), ["ink", "muted", role, ...hues]), surface).toEqual([]);
-  });
+  test.each(["fail", "warn", "fault", "frozen", "final"])(
+    "text and hash colours have a contrast of at least 4.5:1 on a background tinted with the colour '%s'",
+    (role) => {
+      for (const surface of ["page", "panel"])
+        expect(faintOn(over(surface, role, ROLE_TINT), ["ink", "muted", role, ...hues]), surface).toEqual([]);
+    },
+  );
 
-  test("an outline of a control stands out from every surface", () => {
+  test("the outline of a control has a contrast of at least 3:1 on every background", () => {
     for (const surface of SURFACES)
       expect(wcagContrast(colour(token.get("edge")), colour(token.get(surface)))).toBeGreaterThanOrEqual(3);
   });

@@ -15,7 +15,11 @@ const test = base.extend<{ appUrl: string }>({
   },
 });
 
-test("the page reports a late payment, and still sees it become final", async ({ roundtable, page, appUrl }) => {
+test("the app reports a delayed payment during a sequencer fault, and shows it as paid after the fault ends", async ({
+  roundtable,
+  page,
+  appUrl,
+}) => {
   test.slow();
   const net = await roundtable.devnet({ evm: true });
   const [alfa, bravo, charlie, delta] = net.validators;

@@ -7,6 +7,6 @@ test.each([
   ["https://token@table.example", "https://table.example"],
   ["got url ada:lemons@table.example", "got url table.example"],
   ["ask ada@table.example at http://table.example:3000", "ask ada@table.example at http://table.example:3000"],
-])("%s is printed as %s", (text, printed) => {
+])("with any URL credentials removed, '%s' is printed as '%s'", (text, printed) => {
   expect(withoutPassword(text)).toBe(printed);
 });

@@ -9,13 +9,13 @@ test("a delay doubles with each failure until it reaches the longest delay", () 
 });
 
 test.each([30_000, Number.POSITIVE_INFINITY])(
-  "doubling the last delay equals counting failures, up to %d",
+  "doubling the previous retry delay gives the same delay as computing it from the failure count, with a cap of %d ms",
   (longest) => {
     for (let failures = 0, last = 900; failures < 64; failures++, last = doubled(last, longest))
       expect(last).toBe(doubled(900, longest, failures));
   },
 );
 
-test("a count of failures that overflows the power still gives the longest delay", () => {
+test("the retry delay stays at its cap when 2 to the power of the failure count overflows", () => {
   expect(doubled(500, 30_000, 5_000)).toBe(30_000);
 });

@@ -3,7 +3,7 @@ import { createListeners } from "./listeners";
 
 const neverThrows = (mistake: unknown) => expect.unreachable(String(mistake));
 
-test("all are told, in their order, until they are removed", () => {
+test("listeners receive each event in the order of registration, until they are removed", () => {
   const told: string[] = [];
   const listeners = createListeners<number>(neverThrows);
   const remove = listeners.add((event) => told.push(`a${event}`));
@@ -18,7 +18,7 @@ test("all are told, in their order, until they are removed", () => {
   expect(told).toEqual(["a1", "b1", "b2"]);
 });
 
-test("one that throws is reported, and silences no other", () => {
+test("if a listener throws, the error is reported and the other listeners still receive the event", () => {
   const [reported, told]: [unknown[], string[]] = [[], []];
   const listeners = createListeners<string>((mistake) => reported.push(mistake));
   const mistake = new Error("ours");
@@ -32,7 +32,7 @@ test("one that throws is reported, and silences no other", () => {
   expect(told).toEqual(["one", "two"]);
 });
 
-test("one that is added while others are told hears of the next event", () => {
+test("a listener that is added during an event receives only later events", () => {
   const told: number[] = [];
   const listeners = createListeners<number>(neverThrows);
   const remove = listeners.add(() => {

@@ -18,7 +18,7 @@ test.each([
   ["7QK4MZ2U", null],
   ["7QK4.MZ2X", null],
   ["", null],
-])("the code in %j is %j", (text, code) => expect(codeIn(text)).toBe(code));
+])("parsing the pasted text %j as a room code gives %j", (text, code) => expect(codeIn(text)).toBe(code));
 
 test.each([
   [ID, ID],
@@ -34,7 +34,7 @@ test.each([
   ["pay ada 5", null],
   ["0x", null],
   ["", null],
-])("the hexadecimal in %j is %j", (text, hex) => expect(hexIn(text)).toBe(hex));
+])("parsing the pasted text %j as hex gives %j", (text, hex) => expect(hexIn(text)).toBe(hex));
 
 test.each([
   ["7", 7],
@@ -61,9 +61,9 @@ test.each([
   ["99999999999999999", null],
   ["ten", null],
   ["", null],
-])("the whole number in %j is %j", (text, number) => expect(numberIn(text)).toBe(number));
+])("parsing the pasted text %j as a whole number gives %j", (text, number) => expect(numberIn(text)).toBe(number));
 
-describe("the table that a text leads to", () => {
+describe("the parser of pasted table links", () => {
   const link = "http://localhost:3000/r/7QK4MZ2X";
   test.each([
     [link, "", ""],
@@ -84,13 +84,15 @@ describe("the table that a text leads to", () => {
     [`${link}#elsewhere`, "", "elsewhere"],
     ["7qk4 mz2x", "", ""],
     ["Our table is 7QK4 MZ2X, come in", "", ""],
-  ])("%j", (text, query, identity) => expect(tableLinkIn(text)).toEqual({ code: "7QK4MZ2X", query, identity }));
+  ])("extracts the room code, and any query and network ID, from %j", (text, query, identity) =>
+    expect(tableLinkIn(text)).toEqual({ code: "7QK4MZ2X", query, identity }),
+  );
 
   test.each([
     [`${link}/block/14#${ID}`, "block/14"],
     [`${link}/tx/${ID}, look!`, `tx/${ID}`],
     [`<${link}/block/14>`, "block/14"],
-  ])("%j names what is there", (text, place) => {
+  ])("extracts the path of the block or transaction from %j", (text, place) => {
     expect(tableLinkIn(text)).toMatchObject({ code: "7QK4MZ2X", place });
   });
 
@@ -100,7 +102,7 @@ describe("the table that a text leads to", () => {
     "http://localhost:3000/sandbox",
     "http://localhost:3000/r/7QK4",
     "Wait for us STANDING",
-  ])("%j leads to none", (text) => expect(tableLinkIn(text)).toBeNull());
+  ])("finds no table link in %j", (text) => expect(tableLinkIn(text)).toBeNull());
 });
 
 test.each([
@@ -110,9 +112,11 @@ test.each([
   [`${ID}0`, `${ID}0`],
   [`${ID.toUpperCase()}.140.${ID}, see`, `${ID}.140.${ID}`],
   ["%zz", "zz"],
-])("the identity after # in %j is %j", (fragment, identity) => expect(identityIn(fragment)).toBe(identity));
+])("parsing the URL fragment %j as a network ID gives %j", (fragment, identity) =>
+  expect(identityIn(fragment)).toBe(identity),
+);
 
-test("a whole book is read quickly, and is none of them", () => {
+test("a million pasted spaces and punctuation marks are not parsed as a room code, hex, number or link", () => {
   const book = `${" ,".repeat(500_000)}.`;
   expect([codeIn(book), hexIn(book), numberIn(book), tableLinkIn(`/r/${book}`)]).toEqual([null, null, null, null]);
 });

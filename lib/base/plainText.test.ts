@@ -17,8 +17,8 @@ const someValue = fc.letrec((tie) => ({
   ),
 })).value;
 
-describe("structured values as text", () => {
-  test("come back as they were", () => {
+describe("the text encoding of structured values", () => {
+  test("decodes every encoded value to an equal value", () => {
     fc.assert(
       fc.property(someValue, (value) => {
         const back = fromText(toText(value));
@@ -28,7 +28,7 @@ describe("structured values as text", () => {
     );
   });
 
-  test("what two places refer to stays one thing", () => {
+  test("decodes several references to one object as one shared object", () => {
     const block = { txIds: ["a"] };
     const back = fromText(toText({ blocks: new Map([["b", block]]), lastFinal: block, others: [block] }));
     if (!back.ok) throw new Error(back.error);
@@ -41,7 +41,7 @@ describe("structured values as text", () => {
     expect(others[0]).toBe(lastFinal);
   });
 
-  test("what is referred to is found whatever the order in which a program has put the fields since", () => {
+  test("resolves a reference that precedes its target, and rejects a value that refers to itself", () => {
     const block = { txIds: ["a"] };
     const { late, early } = JSON.parse(toText({ late: block, early: block })) as Record<string, unknown>;
     const back = fromText(JSON.stringify({ early, late }));
@@ -52,7 +52,7 @@ describe("structured values as text", () => {
     expect(fromText('{"$id":0,"$is":[{"$ref":0}]}').ok).toBe(false);
   });
 
-  test("the canonical text does not know in which order fields were written", () => {
+  test("has a canonical form that ignores the order of object fields, but not the order of map entries", () => {
     expect(canonicalText({ a: 1, b: 2 })).toBe(canonicalText({ b: 2, a: 1 }));
     expect(
       canonicalText(
@@ -81,7 +81,7 @@ describe("structured values as text", () => {
       `${"[".repeat(DEPTH_MAX + 2)}${"]".repeat(DEPTH_MAX + 2)}`,
       `got values nested more than ${DEPTH_MAX} levels deep`,
     ],
-  ])("%s is refused", (text, error) => {
+  ])("rejects the invalid input %s", (text, error) => {
     expect(fromText(text)).toEqual({ ok: false, error });
   });
 });

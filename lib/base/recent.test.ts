@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { dropOldest, remember } from "./recent";
 
-test("the oldest entries of a map or a set go until it is within its bound", () => {
+test("dropOldest removes the oldest entries of a map or a set until the size is within the limit", () => {
   const map = new Map([1, 2, 3, 4].map((key) => [key, `${key}`]));
   dropOldest(map, 2);
   expect([...map]).toEqual([
@@ -19,7 +19,7 @@ test("the oldest entries of a map or a set go until it is within its bound", () 
   expect(set.size).toBe(0);
 });
 
-test("law: a map holds the last distinct keys that were remembered, each with its last value", () => {
+test("property: a bounded map holds the most recently written keys, each with its latest value", () => {
   fc.assert(
     fc.property(fc.array(fc.nat(12), { maxLength: 60 }), fc.integer({ min: 1, max: 8 }), (keys, sizeMax) => {
       const map = new Map<number, number>();
@@ -30,7 +30,7 @@ test("law: a map holds the last distinct keys that were remembered, each with it
   );
 });
 
-test("law: a map that others change too, or empty, loses its oldest entries all the same", () => {
+test("property: a bounded map still evicts its oldest entries after other code deletes entries or clears the map", () => {
   const change = fc.oneof(
     { weight: 8, arbitrary: fc.record({ type: fc.constant("remember" as const), key: fc.nat(12) }) },
     { weight: 3, arbitrary: fc.record({ type: fc.constant("delete" as const), key: fc.nat(12) }) },
@@ -56,7 +56,7 @@ test("law: a map that others change too, or empty, loses its oldest entries all 
   );
 });
 
-test("the oldest entry is looked for only where there are too many, and never from the beginning again", () => {
+test("a bounded map creates no iterator until it exceeds its limit, and then reuses one iterator for all evictions", () => {
   let searches = 0;
   class Watched extends Map<number, number> {
     override keys() {
@@ -71,7 +71,7 @@ test("the oldest entry is looked for only where there are too many, and never fr
   expect(searches).toBe(1);
 });
 
-test("a map that only renews its entries keeps no iterator, which would hold on to its former hash tables", async () => {
+test("a bounded map that only overwrites existing keys releases its iterator for garbage collection", async () => {
   setFlagsFromString("--expose-gc");
   const collectGarbage = runInNewContext("gc") as () => void;
   const iterators: WeakRef<object>[] = [];

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createSerialQueue } from "./serialQueue";
 
-test("law: tasks run in their order and never overlap, and each caller gets its own task's result", async () => {
+test("property: queued tasks run in order and never overlap, and each caller gets its own task's result", async () => {
   const tasks = fc.array(fc.record({ turns: fc.nat(5), fails: fc.boolean() }), { maxLength: 20 });
   await fc.assert(
     fc.asyncProperty(tasks, async (list) => {
@@ -27,7 +27,7 @@ test("law: tasks run in their order and never overlap, and each caller gets its 
   );
 });
 
-test("a task begins after the call that hands it in", async () => {
+test("a task starts only after the call that queues it has returned", async () => {
   const steps: string[] = [];
   const done = createSerialQueue()(async () => void steps.push("task"));
   steps.push("caller");

@@ -20,30 +20,30 @@ async function read(text: string, cuts: readonly number[] = []): Promise<readonl
   return events;
 }
 
-describe("an event", () => {
+describe("the parser of server-sent events", () => {
   test.each<[string, string, readonly ServerSentEvent[]]>([
-    ["has an id and data", "id: a:1\ndata: x\n\n", [{ id: "a:1", data: "x" }]],
+    ["reads an event's ID and data", "id: a:1\ndata: x\n\n", [{ id: "a:1", data: "x" }]],
     [
-      "keeps the id named before",
+      "gives an event without an ID the previous ID",
       "id: 7\ndata: x\n\ndata: y\n\n",
       [
         { id: "7", data: "x" },
         { id: "7", data: "y" },
       ],
     ],
-    ["may have several lines of data", "data: x\ndata:\ndata:  y\n\n", [{ id: "", data: "x\n\n y" }]],
-    ["without data is none, but its id counts", "id: 3\n\ndata: x\n\n", [{ id: "3", data: "x" }]],
-    ["ends lines with CR, LF or both", "data: x\r\ndata: y\rdata: z\r\n\r\n", [{ id: "", data: "x\ny\nz" }]],
+    ["joins several data lines into one event", "data: x\ndata:\ndata:  y\n\n", [{ id: "", data: "x\n\n y" }]],
+    ["skips an event without data, but keeps its ID", "id: 3\n\ndata: x\n\n", [{ id: "3", data: "x" }]],
+    ["accepts CR and CRLF as line endings", "data: x\r\ndata: y\rdata: z\r\n\r\n", [{ id: "", data: "x\ny\nz" }]],
     ["ignores comments and unknown fields", ": ping\n\nretry: 5\nwhat: e\ndata: x\n\n", [{ id: "", data: "x" }]],
-    ["with a type of its own is none of ours", "event: ping\ndata:\n\ndata: x\n\n", [{ id: "", data: "x" }]],
+    ["skips an event with a custom type", "event: ping\ndata:\n\ndata: x\n\n", [{ id: "", data: "x" }]],
     ["needs no space after the colon", "data:x\n\n", [{ id: "", data: "x" }]],
-    ["that broke off is none", "data: x\n\ndata: y\n", [{ id: "", data: "x" }]],
-    ["may follow a byte-order mark", "\ufeffdata: x\n\n", [{ id: "", data: "x" }]],
+    ["drops an incomplete event at the end of the stream", "data: x\n\ndata: y\n", [{ id: "", data: "x" }]],
+    ["ignores a leading byte-order mark", "\ufeffdata: x\n\n", [{ id: "", data: "x" }]],
   ])("%s", async (_what, text, events) => {
     expect(await read(text)).toEqual(events);
   });
 
-  test("is the same wherever the bytes are cut, within a character too", async () => {
+  test("yields the same events wherever the stream is split into chunks, even inside a character", async () => {
     const line = fc.constantFrom("id: é:1", "data: ∑x", "data: y", ": ping", "", "", "data", "id");
     const text = fc.array(fc.tuple(line, fc.constantFrom("\n", "\r\n")), { maxLength: 30 });
     await fc.assert(
@@ -54,7 +54,7 @@ describe("an event", () => {
     );
   });
 
-  test("without an end is refused before it fills the memory", async () => {
+  test("throws on an endless event before the event fills the memory", async () => {
     async function* endless(): AsyncGenerator<Uint8Array> {
       for (;;) yield encoder.encode("x".repeat(1_000_000));
     }
@@ -65,7 +65,7 @@ describe("an event", () => {
   });
 });
 
-test("every block shows that the server is alive, also a ping or a comment", async () => {
+test("the parser of server-sent events calls onBlock for every message, including pings and comments", async () => {
   let blocks = 0;
   const text = "event: ping\ndata:\n\n: ping\n\ndata: x\n\n";
   const options = { charsMax: CHARS_MAX, onBlock: () => blocks++ };

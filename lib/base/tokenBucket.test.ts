@@ -5,7 +5,7 @@ import { fullBucket, spend, type TokenRate, tokensAt } from "./tokenBucket";
 const RATE: TokenRate = { burst: 10, perSecond: 4 };
 
 describe("a token bucket", () => {
-  test("is full at first, and fills again to its burst", () => {
+  test("starts full, and refills up to its burst size", () => {
     const bucket = fullBucket();
     expect(tokensAt(bucket, RATE, 0)).toBe(10);
     expect(spend(bucket, RATE, 10, 0)).toBe(0);
@@ -13,13 +13,13 @@ describe("a token bucket", () => {
     expect(tokensAt(bucket, RATE, 3_600_000)).toBe(10);
   });
 
-  test("owes what was spent beyond what it held", () => {
+  test("has a negative balance after overspending, until the refill covers the debt", () => {
     const bucket = fullBucket();
     expect(spend(bucket, RATE, 12, 0)).toBe(-2);
     expect(tokensAt(bucket, RATE, 500)).toBe(0);
   });
 
-  test("loses nothing when the clock is set back, and fills from there", () => {
+  test("loses no tokens when the clock is set back, and refills from the new time", () => {
     const bucket = fullBucket();
     spend(bucket, RATE, 5, 3_600_000);
     expect(spend(bucket, RATE, 1, 1_000)).toBe(4);
@@ -29,7 +29,7 @@ describe("a token bucket", () => {
 
 const rates = fc.record({ burst: fc.integer({ min: 1, max: 50 }), perSecond: fc.integer({ min: 1, max: 50 }) });
 
-test("law: who spends only what is there gets at most burst + rate × time", () => {
+test("property: a caller that spends only available tokens gets at most burst + rate × time", () => {
   const asks = fc.array(fc.record({ waitMs: fc.nat(2_000), cost: fc.integer({ min: 1, max: 5 }) }), { maxLength: 60 });
   fc.assert(
     fc.property(rates, asks, (rate, list) => {
@@ -46,7 +46,7 @@ test("law: who spends only what is there gets at most burst + rate × time", () 
   );
 });
 
-test("law: looking in between changes nothing", () => {
+test("property: spending zero tokens at any time does not change how the bucket refills", () => {
   fc.assert(
     fc.property(rates, fc.nat(60), fc.array(fc.nat(2_000), { maxLength: 20 }), (rate, cost, pauses) => {
       const [watched, left] = [fullBucket(), fullBucket()];

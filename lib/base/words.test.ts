@@ -7,4 +7,4 @@ test.each([
   ["seat 2", "seat 2"],
   ["Ada (seat 2)", "Ada (seat 2)"],
   ["seat 1", "seat 1 (seat 2)"],
-])("%s in seat 2 is called %s", (name, called) => expect(withSeat(name, 2)).toBe(called));
+])("a validator named '%s' in seat 2 is displayed as '%s'", (name, called) => expect(withSeat(name, 2)).toBe(called));

@@ -6,7 +6,7 @@ import { sandwichAround, sandwichAt } from "./sandwich";
 const BUY: Swap = { market: "m", trader: "ada", direction: "buy", amount: 1_000 };
 const read = (text: string, namespace = MARKET_NAMESPACE) => swapIn({ namespace, payload: Buffer.from(text) });
 
-test("a swap survives its text, and other text is no swap", () => {
+test("a swap round-trips through its text payload, and an invalid amount or another namespace is not parsed as a swap", () => {
   const longest: Swap = { market: "m".repeat(32), trader: "t".repeat(32), direction: "sell", amount: 999_999_999 };
   for (const swap of [BUY, longest])
     expect(swapIn({ namespace: MARKET_NAMESPACE, payload: swapPayload(swap) })).toEqual(swap);
@@ -15,7 +15,7 @@ test("a swap survives its text, and other text is no swap", () => {
   for (const amount of ["0", "-1", "1.5", "1000000000"]) expect(read(`swap ada buy ${amount} in m`)).toBeNull();
 });
 
-test("each market has its own price, and `all` pays only what the previous swap brought", () => {
+test("each market has its own price, and the amount `all` spends exactly what the trader's previous swap received", () => {
   const sellAll: Swap = { ...BUY, direction: "sell", amount: "all" };
   const trades = tradesOf([BUY, { ...BUY, market: "other" }, sellAll, sellAll]);
   expect(trades.map(({ paid }) => paid)).toEqual([1_000, 1_000, 909, 0]);

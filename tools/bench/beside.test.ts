@@ -22,7 +22,7 @@ const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
   ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
 });
 
-test("results without tabs are stored apart from the whole comparison", () => {
+test("CometBFT comparisons without browser tabs are saved in other files than the full comparison", () => {
   expect([fileOf(["tabs", "api"]), fileOf(["sites", "api"]), fileOf(["far"])]).toEqual([
     "beside",
     "headless",
@@ -30,7 +30,7 @@ test("results without tabs are stored apart from the whole comparison", () => {
   ]);
 });
 
-test("each way has its own row, and a ratio is the ratio of the two medians beside it", () => {
+test("the CometBFT comparison has one row for each setup, with the medians of both systems and their ratio", () => {
   const runs = [apiRun(50, 20), run(50, 100, 400), run(50, 100, 50), run(50, 300, 600)];
   expect(besideTable({ runs }).replace(/ +/g, " ").split("\n").slice(2)).toEqual([
     "| browser tabs, no delay | 50 | 100 / 400 (0.25) | 200 / 400 (0.50) | 50 / 100 (0.50) | 100–300 |",
@@ -38,7 +38,7 @@ test("each way has its own row, and a ratio is the ratio of the two medians besi
   ]);
 });
 
-test("a stored run without a way is a run of the tabs, and a row shows its lost transactions", () => {
+test("a stored run that names no setup counts as a run in browser tabs, and its row shows the lost transactions", () => {
   const old = run(50, 1, 1);
   const lossy: BesideRun = {
     ...old,
@@ -56,27 +56,27 @@ test("a stored run without a way is a run of the tabs, and a row shows its lost 
 
 const headlineRows = (...runs: BesideRun[]) => headlineTable({ runs }).replace(/ +/g, " ").split("\n").slice(2);
 
-test("the README's headline gives latency for every sustained load, and throughput for the highest overload", () => {
+test("the README's performance table gives latency for every sustained load, and throughput for the highest overload", () => {
   const sustained = [apiRun(50, 20), apiRun(200, 90), apiRun(500, 30, 450)];
   expect(headlineRows(apiRun(8_000, 900, 1_500), apiRun(4_000, 700, 1_600), ...sustained)).toEqual([
     "| Node processes, no delay | 50–500 | 20–90 / 40 | 8,000 | 1,500 / 16,000 |",
   ]);
 });
 
-test("the README's headline gives no latency for a load that only Roundtable sustains", () => {
+test("the README's performance table gives no latency for a load that only Roundtable sustains", () => {
   const load = apiRun(500, 10);
   expect(headlineRows({ ...load, theirs: { ...load.theirs, tps: 449 } })).toEqual([
     "| Node processes, no delay | none | – | 500 | 500 / 449 |",
   ]);
 });
 
-test("the README's headline gives no throughput without an overload, and omits runs with all tabs visible", () => {
+test("the README's performance table gives no throughput without an overload, and omits runs with all tabs visible", () => {
   expect(headlineRows(run(50, 60, 40), run(50, 1, 40, true))).toEqual([
     "| browser tabs, no delay | 50 | 60 / 40 | none | – |",
   ]);
 });
 
-test("the comparison across sites is the first row of the README's headline", () => {
+test("the comparison with validators 50 ms apart is the first row of the README's performance table", () => {
   const far: BesideRun = {
     ...run(50, 1, 400),
     way: "sites",
@@ -86,13 +86,13 @@ test("the comparison across sites is the first row of the README's headline", ()
   expect(first).toMatch(/^\| Node processes, 50 ms apart +\| +50 \| +300 \/ 400 /);
 });
 
-test("an override of a CometBFT setting is a name and a value, and the name includes the section", () => {
+test("a CometBFT setting is parsed as name=value, and its name includes the TOML section", () => {
   expect(parseSettings(["a.b=1", "c=x=y"])).toEqual({ ok: true, value: { "a.b": "1", c: "x=y" } });
   expect(parseSettings(["a.b"]).ok).toBe(false);
   expect(settingNamesIn('c = "x"\n# d = 1\n[a]\nb = 2\n')).toEqual(["c", "a.b"]);
 });
 
-test("a node's report of a block names the transactions in it, its responses name none", () => {
+test("transaction keys are extracted from CometBFT's NewBlock events, but not from its RPC responses", () => {
   const tx = Buffer.from("000000000000000a=xxxx").toString("base64");
   const report = { result: { data: { type: "NewBlock", value: { block: { data: { txs: [tx] } } } } } };
   expect(keysIn(JSON.stringify(report))).toEqual(["000000000000000a"]);

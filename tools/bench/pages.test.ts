@@ -11,7 +11,7 @@ const read = (path: string): string => readFileSync(resolve(ROOT, path), "utf8")
 const cellsOf = (line: string): readonly string[] => line.split("|").map((cell) => cell.trim());
 const rowsOf = (path: string): readonly (readonly string[])[] => read(path).split("\n").map(cellsOf);
 
-test.each(Object.entries(tablesOfPages()))("%s shows the stored results", (path, tables) => {
+test.each(Object.entries(tablesOfPages()))("%s shows the stored benchmark results", (path, tables) => {
   const page = read(path);
   // If this fails, run `npm run bench -- --tables`.
   expect(withTables(page, tables)).toBe(page);
@@ -29,11 +29,11 @@ test.each(Object.entries(tablesOfPages()))("%s shows the stored results", (path,
 const mapped = (tables: Readonly<Record<string, string>>, to: () => string): Record<string, string> =>
   Object.fromEntries(Object.keys(tables).map((name) => [name, to()]));
 
-test("a page without the markers of a table is refused", () => {
+test("inserting a results table throws if the page lacks that table's markers", () => {
   expect(() => withTables("# A page", { demo: "|" })).toThrow('the markers of the table "demo"');
 });
 
-describe("a row says what the file says:", () => {
+describe("the rows in the docs match the stored results of", () => {
   test("npm run demo", () => {
     const { runs } = readFigures("demo");
     expect(runs.length).toBeGreaterThan(0);
@@ -59,7 +59,7 @@ describe("a row says what the file says:", () => {
   });
 });
 
-test("a table is followed by each release that it has figures of, and by the machine unless it was simulated", () => {
+test("the caption of a results table names each measured release, and the machine unless the run was simulated", () => {
   const source = (release: string) => ({ commit: "1234567", release, rulesVersion: 1 });
   const runs = ["1.0.0", "1.0.0", "1.1.0"].map(source);
   expect(captioned(() => "|", source("1.0.0"))).toBe("|\n\nRelease 1.0.0.");

@@ -21,25 +21,25 @@ const results = (change: Partial<Measured>): PartResults => ({
   benches: [line(change)],
 });
 
-test("a part is a row with its median, its range and what is required", () => {
+test("a benchmark's row shows its median, its range and its target", () => {
   expect(partsTable(results({}))).toMatch(
     /^\| a thing +\| +1,234,567 1\/s \| +900 … 2,000,000 \| +≥ 1,000,000 \| +\|$/m,
   );
 });
 
-describe("a bound", () => {
+describe("a benchmark's target", () => {
   test.each([
-    ["of a rate is reached from above", "1/s", 10, 10, true],
-    ["of a rate is missed from below", "MB/s", 9, 10, false],
-    ["of a time is reached from below", "ms", 1, 1, true],
-    ["of a time is missed from above", "s", 1.1, 1, false],
+    ["is met by a rate that equals the target", "1/s", 10, 10, true],
+    ["is missed by a lower rate", "MB/s", 9, 10, false],
+    ["is met by a duration that equals the target", "ms", 1, 1, true],
+    ["is missed by a longer duration", "s", 1.1, 1, false],
   ] as const)("%s", (_, unit, median, bound, reached) => {
     expect(reaches({ unit, median }, bound)).toBe(reached);
     expect(missed(results({ unit, median, target: bound }))).toHaveLength(reached ? 0 : 1);
   });
 });
 
-test("the figure of a bench is the median of its repetitions, without those that warm it up", async () => {
+test("a benchmark's result is the median of its repetitions, excluding the warm-up", async () => {
   const figures = [900, 800, 5, 1, 3];
   const bench = {
     name: "it",

@@ -11,13 +11,13 @@ import { isOutdated, releaseLabel } from "./results";
 import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
 import { BENCHMARKS, commandsOf, SUITE } from "./suite";
 
-test.each(BENCHMARKS)("every stored result of %s has a commit and a release", (name) => {
+test.each(BENCHMARKS)("every stored result of the benchmark '%s' records a commit and a release", (name) => {
   expect(sourcesOf(name).length).toBeGreaterThan(0);
   for (const { commit, release } of sourcesOf(name))
     expect(`${commit} ${release}`).toMatch(/^[0-9a-f]{7}\S* \d+\.\d+\.\d+$/);
 });
 
-test("every test run has a commit and a rules version that exists", () => {
+test("every stored result of the test campaign records a commit and an existing version of the protocol rules", () => {
   const versions = Array.from({ length: RULES_VERSION }, (_, i) => i + 1);
   for (const { name, commit, rulesVersion } of readFigures("campaign").runs) {
     expect(commit, name).toMatch(/^[0-9a-f]{7}/);
@@ -25,7 +25,7 @@ test("every test run has a commit and a rules version that exists", () => {
   }
 });
 
-test("a new run shares its table only with runs of the same release and machine", () => {
+test("a new benchmark run is listed only with stored runs of the same release, machine and Node version", () => {
   const [current, old] = [originNow(), { ...originNow(), release: "1.0.0" }];
   const stored = { ...machineNow(), runs: [old, current] };
   expect(comparableRuns(stored)).toEqual([current]);
@@ -33,13 +33,13 @@ test("a new run shares its table only with runs of the same release and machine"
   expect(comparableRuns({ ...stored, node: "1.0.0" })).toEqual([]);
 });
 
-test("a full run saves every result and is planned for less than 50 minutes, and a smoke test saves nothing", () => {
+test("the full benchmark suite saves every result and is planned for less than 50 minutes, and its smoke test saves nothing", () => {
   for (const smoke of [false, true])
     for (const command of commandsOf(BENCHMARKS, { smoke })) expect(command.includes("--save"), command).toBe(!smoke);
   expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(50);
 });
 
-test("the suite's commands exist and take their flags", async () => {
+test("every command of the benchmark suite lists the flags that the suite passes in its --help", async () => {
   const help = await readHelp();
   for (const command of [false, true].flatMap((smoke) => commandsOf(BENCHMARKS, { smoke }))) {
     const taken = flagsIn(help.get(command.split(" ")[0] as CommandName) ?? "");
@@ -51,10 +51,13 @@ test.each([
   [VERSION, RULES_VERSION, false, VERSION],
   [VERSION, RULES_VERSION - 1, true, `${VERSION} (outdated)`],
   ["1.0.0", RULES_VERSION, true, "1.0.0 (outdated)"],
-])("a test run of release %s with rules version %s is stale: %s", (release, rulesVersion, stale, label) => {
-  const run = { commit: "1234567", release, rulesVersion };
-  expect([isOutdated(run), releaseLabel(run)]).toEqual([stale, label]);
-});
+])(
+  "a stored result of release %s with rules version %s is marked as outdated only if either version is old",
+  (release, rulesVersion, stale, label) => {
+    const run = { commit: "1234567", release, rulesVersion };
+    expect([isOutdated(run), releaseLabel(run)]).toEqual([stale, label]);
+  },
+);
 
 test("a new result has the current release and rules version", () => {
   expect(originNow()).toMatchObject({ release: VERSION, rulesVersion: RULES_VERSION });

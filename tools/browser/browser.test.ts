@@ -39,46 +39,56 @@ function machine({ started = [], reachable = false, root = false, debian = false
 }
 
 const FOUND: readonly (readonly [string, Machine, string, readonly string[]])[] = [
-  ["prefers Playwright's own", { started: ["/usr/bin/chromium", "/cache/chrome"] }, "/cache/chrome", []],
-  ["takes one of the machine", { started: ["/usr/bin/chromium"], reachable: true }, "/usr/bin/chromium", []],
   [
-    "downloads when none is there",
+    "prefers Playwright's Chromium to a system browser",
+    { started: ["/usr/bin/chromium", "/cache/chrome"] },
+    "/cache/chrome",
+    [],
+  ],
+  [
+    "uses a system browser instead of downloading Chromium",
+    { started: ["/usr/bin/chromium"], reachable: true },
+    "/usr/bin/chromium",
+    [],
+  ],
+  [
+    "downloads Chromium if no browser is installed",
     { reachable: true, brings: { download: "/cache/chrome" } },
     "/cache/chrome",
     ["download"],
   ],
   [
-    "turns to apt when nothing can be downloaded",
+    "falls back to apt if the download server is unreachable",
     { root: true, debian: true, brings: { apt: "/usr/bin/chromium" } },
     "/usr/bin/chromium",
     ["apt"],
   ],
   [
-    "turns to apt when what was downloaded does not start",
+    "falls back to apt if the downloaded browser does not start",
     { reachable: true, root: true, debian: true, brings: { download: "/elsewhere", apt: "/usr/bin/chromium" } },
     "/usr/bin/chromium",
     ["download", "apt"],
   ],
 ];
 
-test.each(FOUND)("%s", async (_story, given, executablePath, installers) => {
+test.each(FOUND)("findBrowser %s", async (_story, given, executablePath, installers) => {
   const { world, installers: ran } = machine(given);
   expect((await findBrowser(world)).executablePath).toBe(executablePath);
   expect(ran).toEqual(installers);
 });
 
 const NONE: readonly (readonly [string, Machine])[] = [
-  ["no network and no apt", {}],
-  ["a download that fails", { reachable: true }],
-  ["an apt that fails", { root: true, debian: true }],
-  ["a stub that is installed but does not start", { root: true, debian: true, brings: { apt: "/elsewhere" } }],
+  ["there is no network and no apt", {}],
+  ["the download fails", { reachable: true }],
+  ["apt fails", { root: true, debian: true }],
+  ["the installed browser does not start", { root: true, debian: true, brings: { apt: "/elsewhere" } }],
 ];
 
-test.each(NONE)("says what to do after %s", async (_story, given) => {
+test.each(NONE)("findBrowser throws with installation instructions if %s", async (_story, given) => {
   await expect(findBrowser(machine(given).world)).rejects.toThrow("npx playwright install --with-deps chromium");
 });
 
-test("announces each installation before it begins", async () => {
+test("findBrowser announces each installation before starting it", async () => {
   const { world, events } = machine({
     reachable: true,
     root: true,
@@ -94,7 +104,7 @@ test("announces each installation before it begins", async () => {
   ]);
 });
 
-test("switches the sandbox off for root only", async () => {
+test("findBrowser passes --no-sandbox only for the root user", async () => {
   const started = ["/usr/bin/chromium"];
   expect((await findBrowser(machine({ started, root: true }).world)).args).toContain("--no-sandbox");
   expect((await findBrowser(machine({ started }).world)).args).not.toContain("--no-sandbox");

@@ -11,6 +11,6 @@ test.each([
   ["darwin", "/Applications/Microsoft Edge.app/Contents/MacOS/Microsoft Edge"],
   ["darwin", "/ada/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"],
   ["linux", "/bin/chromium"],
-] as const)("on %s, the search includes %s", (platform, path) => {
+] as const)("on %s, the search for an installed browser includes %s", (platform, path) => {
   expect(browserPaths(platform, ENV, "/ada")).toContain(normalize(path));
 });

@@ -6,7 +6,7 @@ test.each([
   [{ NO_PROXY: ".example, localhost" }, ".example,localhost,127.0.0.1"],
   [{ no_proxy: "a.example", NO_PROXY: "b.example" }, "a.example,localhost,127.0.0.1"],
   [{ no_proxy: "*" }, "*"],
-])("with %j, the proxy is bypassed for %s", (env, hosts) => {
+])("with the environment %j, the proxy is bypassed for %s", (env, hosts) => {
   bypassProxyForLoopback(env);
   expect(env).toHaveProperty("no_proxy", hosts);
 });
@@ -15,6 +15,6 @@ test.each([
   ["HTTPS_PROXY", true],
   ["all_proxy", true],
   ["HTTP_PROXY", false],
-])("%s applies to a download over HTTPS: %s", (name, applies) => {
+])("the variable %s counts as a proxy for HTTPS downloads only if it covers HTTPS", (name, applies) => {
   expect(hasProxyFor("https://cdn.example", { [name]: "http://proxy.example" })).toBe(applies);
 });

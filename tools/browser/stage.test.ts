@@ -22,7 +22,7 @@ function server() {
   };
 }
 
-test("without a browser nothing is served, and the reason is all that is said", async () => {
+test("if no browser is found, a command starts no server, prints only the reason, and fails", async () => {
   const { steps, serve } = server();
   const run = vi.fn(async () => 0);
   expect(await onStage(run, { find: without("browser"), serve })).toBe(EXIT_UNAVAILABLE);
@@ -31,12 +31,12 @@ test("without a browser nothing is served, and the reason is all that is said", 
   expect(run).not.toHaveBeenCalled();
 });
 
-test("without a server the reason is all that is said", async () => {
+test("if the server cannot start, a command prints only the reason, and fails", async () => {
   expect(await onServer(async () => 0, without("server"))).toBe(EXIT_UNAVAILABLE);
   expect(said.mock.calls).toEqual([["no server here"]]);
 });
 
-test("the exit code is the run's, and the server is stopped also after a run that throws", async () => {
+test("a command returns its task's exit code, and stops the server even if the task throws", async () => {
   const { steps, serve } = server();
   expect(
     await onStage(async ({ url }, { executablePath }) => (url && executablePath ? 3 : 0), {

@@ -104,23 +104,26 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(tree, { recursive: true }));
 
-describe("a planted violation is refused, and nothing else is", () => {
-  test.each(PLANTS)("%s", (path, _text, rule) => {
-    const rules = refused.get(path) ?? [];
-    if (rule === undefined) expect(rules).toEqual([]);
-    else expect(rules).toContain(rule);
-  });
+describe("the Biome configuration", () => {
+  test.each(PLANTS)(
+    "rejects the sample file %s if, and only if, the file breaks an import or lint rule",
+    (path, _text, rule) => {
+      const rules = refused.get(path) ?? [];
+      if (rule === undefined) expect(rules).toEqual([]);
+      else expect(rules).toContain(rule);
+    },
+  );
 });
 
-describe("the table", () => {
+describe("the list of allowed imports (LAYERS)", () => {
   const layers: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 
-  test("names only folders that exist in it", () => {
+  test("refers only to folders that have their own entry", () => {
     const named = layers.flatMap(([, layer]) => layer.folders.filter((name) => name !== "lib"));
     expect(named.filter((name) => !(name in LAYERS || `lib/${name}` in LAYERS))).toEqual([]);
   });
 
-  test("points one way: every folder is listed after the folders it imports", () => {
+  test("has every folder after the folders that it imports", () => {
     const at = (name: string): number => layers.findIndex(([folder]) => folder === name || folder === `lib/${name}`);
     const upward = layers.flatMap(([folder, { folders }], i) =>
       folders.filter((name) => at(name) >= i).map((name) => `${folder} → ${name}`),
@@ -138,7 +141,7 @@ describe("the table", () => {
   /** The packages that several folders may import: the schema library, three for SQL, two for Ethereum, WebSockets, and Vitest for test support. */
   const SHARED = ["zod", "kysely", "pg", "libsql", "ox", "viem", "ws", "vitest"];
 
-  test("gives each package one home among the folders", () => {
+  test("allows each npm package in only one folder of lib, apart from the listed exceptions", () => {
     const homes = layers
       .filter(([folder]) => folder.startsWith("lib/") && folder !== "lib/cli")
       .flatMap(([, layer]) => layer.packages.filter((name) => !name.startsWith("node:") && !SHARED.includes(name)));

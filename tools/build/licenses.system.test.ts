@@ -6,7 +6,7 @@ import { licensesOf, pageFiles } from "./licenses";
 
 const namesIn = (text: string) => Array.from(text.matchAll(/^===== (\S+) \d/gm), ([, name]) => name);
 
-test("the page's list has the libraries of its components and workers, their crates, and no development tool", async () => {
+test("the web app's license list covers its bundled libraries and Rust crates, but not the test runner", async () => {
   const text = licensesOf(await pageFiles());
   const expected = ["lucide-react", "geist", "idb", "simple-peer", "readable-stream", "revm", "curve25519-dalek"];
   expect(namesIn(text)).toEqual(expect.arrayContaining(expected));
@@ -16,13 +16,13 @@ test("the page's list has the libraries of its components and workers, their cra
   expect(text).toMatch(/^===== @sqlite\.org\/sqlite-wasm \d.*Apache-2\.0.*Emscripten.*disclaims copyright/ms);
 });
 
-test("a bundle gets only its own libraries, also one whose license is in its README", () => {
+test("a bundle's license list covers only the bundled libraries, including a library whose license is in its README", () => {
   const text = licensesOf(["lib/base/bytes.ts", "node_modules/pg-types/index.js", "node_modules/pg-types/lib/a.js"]);
   expect(namesIn(text)).toEqual(["pg-types"]);
   expect(text).toMatch(/Copyright.*Carlson/);
 });
 
-test("a package that ships as one file brings the licenses of the packages in that file", () => {
+test("the license list of a pre-bundled package includes the packages bundled inside it", () => {
   const names = namesIn(licensesOf(["node_modules/tar/dist/esm/index.min.js"]));
   expect(names).toEqual(expect.arrayContaining(["tar", "minipass", "minizlib", "yallist"]));
 });

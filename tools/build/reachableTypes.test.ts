@@ -24,7 +24,7 @@ export type Unused = Schema;
 };
 const read = (module: string): string => FILES[module] ?? expect.fail(module);
 
-test("keeps what the exports need, and makes the imports relative", () => {
+test("the published type declarations keep only the types that the exports need, with relative imports", () => {
   const kept = reachableTypes(["lib/a/index"], read, ["peer"]);
   expect(kept.get("lib/a/index")).toContain('import { type Old as Renamed } from "./../b/types.js";');
   expect(kept.get("lib/a/index")).toContain("/** Mentions Unused. */");
@@ -32,6 +32,6 @@ test("keeps what the exports need, and makes the imports relative", () => {
   expect(kept.get("lib/b/types")).toMatch(/^declare const brand.*Used.*Old = .*1;\nexport \{\};\n$/s);
 });
 
-test("refuses a type of a package that the user may not have", () => {
+test("building the type declarations throws if an export needs a type from a package that is not a peer dependency", () => {
   expect(() => reachableTypes(["lib/b/types"], read, ["peer"])).toThrow("got Schema of zod in lib/b/types");
 });

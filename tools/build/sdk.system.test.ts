@@ -67,7 +67,7 @@ async function ledger(name: string, ...args: readonly string[]): Promise<Readonl
   return Object.fromEntries(stdout.split("\n").map((line) => line.split(/ +/) as [string, string]));
 }
 
-test("two machines reach one state hash, from wherever each of them went on", async () => {
+test("two installations of the ledger example reach the same state hash, whether they resume or start from scratch", async () => {
   const ben = await ledger("ben");
   const paid = await ledger("ada", ben.account ?? "", "30");
   expect(paid).toMatchObject({ height: "2", balance: "70" });
@@ -80,7 +80,7 @@ test("two machines reach one state hash, from wherever each of them went on", as
   expect((await ledger("ben")).state).toBe(same.state);
 });
 
-test("the example says how it is called, and what was wrong", async () => {
+test("the ledger example prints its usage for wrong arguments, and an error for a malformed table link", async () => {
   const folder = join(home, "ada", "ledger");
   const said = (...args: readonly string[]) =>
     run(process.execPath, ["ledger.mjs", ...args], { cwd: folder }).then(
@@ -117,7 +117,7 @@ const PRINTS: Readonly<Record<string, RegExp>> = {
   Checkpoints: /^verified up to block \d+\n$/,
 };
 
-test("every program of the SDK's reference runs as it is printed", async () => {
+test("every example in the SDK reference runs and prints the expected output", async () => {
   const programs = readFileSync(resolve(ROOT, "docs/reference/sdk.md"), "utf8")
     .split(/^#+ /m)
     .flatMap((section) => blocksIn(section, "js").map((code) => [section.split("\n", 1).join(), code] as const));
@@ -150,7 +150,7 @@ function programOf(page: string, table = link): (...args: readonly string[]) => 
   return async (...args) => (await run(process.execPath, ["guide.mjs", table, ...args], { cwd })).stdout;
 }
 
-test("the program of the first transaction saves a receipt that the command verifies", async () => {
+test("the example in first-transaction.md saves a receipt that `roundtable verify` accepts", async () => {
   const printed = await programOf("docs/getting-started/first-transaction.md")();
   expect(printed).toMatch(new RegExp(`^accepted \\w{64}\\nfinal in block ${chain.blocks.length} at index \\d+\\n$`));
   const receipt = join(home, "ben", "ledger", "receipt.json");
@@ -158,7 +158,7 @@ test("the program of the first transaction saves a receipt that the command veri
   expect((await run(process.execPath, verify, { cwd: ROOT })).stdout).toContain("my first transaction");
 });
 
-test("the program for sealed transactions saves a receipt that proves the opened payload", async () => {
+test("the example in sealed-transactions.md saves a receipt that proves the decrypted payload", async () => {
   const sealingLink = await newSealingTable();
   expect(await programOf("docs/guides/sealed-transactions.md", sealingLink)()).toBe("opened buy 5 at 101\n");
   const receipt = join(home, "ben", "ledger", "receipt.json");
@@ -176,7 +176,7 @@ test("the rollup of the guide skips an invalid command, and derives the same sta
   expect(await store()).toBe(printed);
 });
 
-test("the package is small, and its types are whole by themselves", async () => {
+test("the SDK's entry file is under 64 KiB gzipped, and its type declarations compile without other packages", async () => {
   const installed = join(home, "ada", "ledger", "node_modules", "roundtable-sdk");
   expect(gzipSync(readFileSync(join(installed, "index.mjs"))).length).toBeLessThan(64 * 1024);
   expect(readFileSync(join(installed, "LICENSES.txt"), "utf8")).toMatch(

@@ -6,7 +6,7 @@ import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { writeTemplates } from "./templates";
 
-test("the package has every template, and builds its image without the sources", () => {
+test("the package has every deployment template, and its Dockerfile copies only the tarball, not the sources", () => {
   const folder = temporaryFolder();
   expect(writeTemplates(ROOT, folder), "update HASHES in tools/build/templates.ts").toEqual([]);
   const read = (name: string): string => readFileSync(join(folder, "compose", name), "utf8");
@@ -15,7 +15,7 @@ test("the package has every template, and builds its image without the sources",
   expect(read("Dockerfile")).toContain("from=package,source=/package,");
 });
 
-test("the package has neither an edited template nor an operator's own file", () => {
+test("the package omits a locally edited deployment template, and an operator's own files such as .env", () => {
   const [root, folder] = [temporaryFolder(), temporaryFolder()];
   for (const path of ["Dockerfile", "examples/compose", "examples/systemd"])
     copyTree(join(ROOT, path), join(root, path));

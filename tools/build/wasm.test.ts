@@ -5,22 +5,22 @@ import { FILE_POLICY } from "@/lib/network/http/policy";
 import built from "@/lib/protocol/crypto/wasm/module.json" with { type: "json" };
 import { WASM_MODULES, wasmSourcesFingerprint } from "./wasm";
 
-test("the committed WebAssembly was made of today's sources; else run `npm run wasm`", () => {
+test("the committed WebAssembly was built from the current sources (if not, run `npm run wasm`)", () => {
   expect(built.sources).toBe(wasmSourcesFingerprint(WASM_MODULES.curve.folder));
   expect(evm.sources).toBe(wasmSourcesFingerprint(WASM_MODULES.evm.folder));
 });
 
-test("the EVM's module can only read the state, fail and be stopped, so it has no clock and no random bytes", () => {
+test("the EVM's WebAssembly imports only functions to read state, fail and be stopped, so it has no clock and no randomness", () => {
   const module = new WebAssembly.Module(gunzipSync(Buffer.from(evm.base64, "base64")));
   const names = WebAssembly.Module.imports(module).map(({ name }) => name);
   expect(names.toSorted()).toEqual(["copy", "fail", "find", "watch"]);
 });
 
-test("the curve's module can call nothing but the source of random bytes", () => {
+test("the elliptic curve's WebAssembly imports only a source of random bytes", () => {
   const module = new WebAssembly.Module(Buffer.from(built.base64, "base64"));
   expect(WebAssembly.Module.imports(module)).toMatchObject([{ module: "host", name: "random" }]);
 });
 
-test("workers may compile it, and still no JavaScript from a string", () => {
+test("the Content Security Policy lets workers compile WebAssembly, but not evaluate JavaScript strings", () => {
   expect(FILE_POLICY.split("; ")).toContain("script-src 'self' 'wasm-unsafe-eval'");
 });

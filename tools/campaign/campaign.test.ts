@@ -43,7 +43,7 @@ function createCheckout() {
   return checkout;
 }
 
-test("a finished campaign runs nothing again, but publishes again", async () => {
+test("restarting a finished test campaign runs no step again, but publishes the saved results again", async () => {
   const { start, published } = createCheckout();
   expect(await start()).toEqual({ passed: true, ran: ALL });
   published.clear();
@@ -53,7 +53,7 @@ test("a finished campaign runs nothing again, but publishes again", async () => 
   expect(published.get("first")).toEqual({ ...source, ...run, machine: "One, Node 20.1.0" });
 });
 
-test("an interrupted step does not count although it exits with 0, and the next campaign begins with it", async () => {
+test("an interrupted step counts as unfinished even with exit code 0, and the test campaign resumes at that step", async () => {
   const { start, published } = createCheckout();
   const interrupted = await start((id, interrupt) => (id === "first-2" ? void interrupt() : undefined));
   expect(interrupted).toEqual({ passed: false, ran: ["build", "first-1", "first-2"] });
@@ -65,22 +65,25 @@ test.each([
   [{ exitCode: 2 }, "first-1 first-2"],
   [{ exitCode: 1, output: null }, "1 of 2 steps ended without a result; first-2"],
   [{ exitCode: 0, output: null }, "1 of 2 steps ended without a result; first-2"],
-])("a step that ends with %j stops no other, is published as failed, and stays failed", async (ended, result) => {
-  const { start, published } = createCheckout();
-  expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
-  expect(published.get("first")).toMatchObject({ passed: false, result });
-  expect(await start()).toEqual({ passed: false, ran: [] });
-  expect(published.get("first")).toMatchObject({ passed: false, result });
-});
+])(
+  "a step that ends with %j is published as failed, does not stop other steps, and is not retried",
+  async (ended, result) => {
+    const { start, published } = createCheckout();
+    expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
+    expect(published.get("first")).toMatchObject({ passed: false, result });
+    expect(await start()).toEqual({ passed: false, ran: [] });
+    expect(published.get("first")).toMatchObject({ passed: false, result });
+  },
+);
 
-test("the results of other code are not kept", async () => {
+test("the test campaign runs every step again after the code has changed", async () => {
   const checkout = createCheckout();
   await checkout.start();
   checkout.code = "b";
   expect(await checkout.start()).toEqual({ passed: true, ran: ALL });
 });
 
-test("a change of the code during a step stops the campaign, and that step does not count", async () => {
+test("a code change during a step stops the test campaign, and discards that step's result", async () => {
   const checkout = createCheckout();
   const changed = await checkout.start(() => {
     checkout.code = "b";
@@ -97,14 +100,14 @@ test("each step prints the command that repeats it", async () => {
   expect(said).toContain("back-1 started: npm run back");
 });
 
-test("the simulator must reach the required situations, and runs seeds that depend only on the release", () => {
+test("the test campaign runs the simulator with --situations, and with seeds that depend only on the release", () => {
   const commands = KINDS.flatMap((each) => each.commands).join("\n");
   expect(commands).toContain("sim --situations ");
   expect(commands).toContain(`--from ${firstSeedOf(VERSION)} `);
   expect(new Set(["1.0.0", "1.0.1", "1.1.0", "1.0.0"].map(firstSeedOf)).size).toBe(3);
 });
 
-test("the plan takes at most 80 minutes, in steps of at most 12, and each kind has a stored run", () => {
+test("the test campaign is planned for at most 80 minutes, at most 12 per step, and each kind of run has a stored result", () => {
   expect(minutesOf(KINDS)).toBeLessThanOrEqual(80);
   for (const { name, minutes, commands } of KINDS) expect(minutes / commands.length, name).toBeLessThanOrEqual(12);
   expect(readFigures("campaign").runs.map(({ name }) => name)).toEqual(KINDS.map(({ name }) => name));
@@ -115,6 +118,6 @@ test.each([
   [`{"level":30}\n[WebServer] ready\n${JSON.stringify([{ a: [1] }], null, 1)}\ndone\n`, [{ a: [1] }]],
   ['{\n "a": 1,\n', null],
   ["{no JSON}\n", null],
-])("the result in the output %j is %j", (text, value) => {
+])("the last complete JSON value in the step output %j is %j", (text, value) => {
   expect(lastJsonIn(text)).toEqual(value);
 });

@@ -63,7 +63,7 @@ test.each<[string, readonly unknown[], string]>([
   ["soak", [soak], `${SOAK}; no fast leak`],
   ["soak", [{ ...soak, exited: ["seat 1"], leaks: ["gateway's heap"] }], `${SOAK}; seat 1 exited; gateway's heap rose`],
   ["soak", [{ ...soak, leaks: null }], `${SOAK}; too few samples to find a leak`],
-])("the line of %s states its outputs (%#)", (name, outputs, line) => {
+])("the test campaign summarizes the outputs of its '%s' steps in one line (case %#)", (name, outputs, line) => {
   expect(
     present(
       KINDS.find((kind) => kind.name === name),

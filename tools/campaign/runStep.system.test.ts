@@ -14,7 +14,7 @@ const textIn = (path: string): string => (existsSync(path) ? readFileSync(path, 
 const CHILD = `process.on("SIGINT", () => { console.log("interrupted"); process.exit() }); console.log("started"); setTimeout(() => {}, 120e3)`;
 const PARENT = ["-e", `child_process.spawn(process.execPath, ["-e", ${JSON.stringify(CHILD)}], { stdio: "inherit" })`];
 
-test("a failing step has its exit code, its JSON and its log, and a background step has the lowest priority", () =>
+test("runStep records a failing step's exit code, JSON output and log, and runs a background step at the lowest priority", () =>
   withWorkspace("campaign", async ({ folder }) => {
     const args = [
       "-e",
@@ -26,7 +26,7 @@ test("a failing step has its exit code, its JSON and its log, and a background s
     expect(textIn(`${logs}.err`)).toContain("why");
   }));
 
-test("an interrupt reaches the children of a step", () =>
+test("aborting a step sends SIGINT to the step's child processes", () =>
   withWorkspace("campaign", async ({ folder }) => {
     const [logs, stopped] = [join(folder, "step"), new AbortController()];
     const ended = runStep({ args: PARENT, logs, isBackground: false, signal: stopped.signal });
@@ -36,7 +36,7 @@ test("an interrupt reaches the children of a step", () =>
     await expect.poll(() => textIn(`${logs}.out`), POLL).toContain("interrupted");
   }));
 
-test("the children of a step are also interrupted if the campaign is killed", () =>
+test("a step's child processes get SIGINT even if the campaign process is killed", () =>
   withWorkspace("campaign", async (workspace) => {
     const logs = join(workspace.folder, "step");
     const launch = JSON.stringify({ args: PARENT, logs, isBackground: false });
@@ -47,7 +47,7 @@ test("the children of a step are also interrupted if the campaign is killed", ()
     await expect.poll(() => textIn(`${logs}.out`), POLL).toContain("interrupted");
   }));
 
-test("an outcome outlasts the process, unless it is damaged or forgotten", () =>
+test("a step's saved result is read back from disk, and reads as null if it was deleted or corrupted", () =>
   withWorkspace("campaign", async ({ folder }) => {
     const step = { id: "a-1", command: "a", lane: "alone" } as const;
     const outcome = { exitCode: 0, output: {}, code: "a", origin: originNow(), minutes: 1 };

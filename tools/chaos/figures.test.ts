@@ -18,8 +18,8 @@ const outcome = (about: Partial<Outcome> = {}): Outcome => ({
   ...about,
 });
 
-describe("the figures of a chaotic hour", () => {
-  test("count every blow once", () => {
+describe("the report of a chaos run", () => {
+  test("counts each injected fault and each transaction once, and passes a correct run", () => {
     expect(judge(outcome())).toMatchObject({
       killed: 3,
       frozen: 4,
@@ -53,14 +53,18 @@ describe("the figures of a chaotic hour", () => {
       { lost: 1, sameTip: false },
     ],
     ["a transaction twice in a log", { logs: [{ tip: "t", txIds: ["a", "b", "a"] }] }, { doubled: 1 }],
-    ["an envelope that is void in one tab", { openings: [["bid"], [null]] }, { unopened: 1 }],
-    ["an envelope that opens to another text", { openings: [["ask"], ["ask"]] }, { unopened: 1 }],
-    ["two votes in a slot", { verdict: { ...NOTHING, doubleVotes: ["seat 1"] } }, { doubleVotes: 1 }],
-    ["a halt", { verdict: { ...NOTHING, halts: 1 } }, { haltsWithQuorum: 1 }],
-    ["two final blocks of a height", { verdict: { ...NOTHING, forks: [3] } }, { forks: 1 }],
-    ["blame among honest tabs", { verdict: { ...NOTHING, scandals: ["blamed"] } }, { scandals: ["blamed"] }],
+    ["a sealed transaction that one tab cannot decrypt", { openings: [["bid"], [null]] }, { unopened: 1 }],
+    ["a sealed transaction that decrypts to the wrong text", { openings: [["ask"], ["ask"]] }, { unopened: 1 }],
+    ["a double vote", { verdict: { ...NOTHING, doubleVotes: ["seat 1"] } }, { doubleVotes: 1 }],
+    ["a chain halt while a quorum is online", { verdict: { ...NOTHING, halts: 1 } }, { haltsWithQuorum: 1 }],
+    ["two final blocks at one height", { verdict: { ...NOTHING, forks: [3] } }, { forks: 1 }],
     [
-      "another tip",
+      "an honest tab that accuses another honest tab",
+      { verdict: { ...NOTHING, scandals: ["blamed"] } },
+      { scandals: ["blamed"] },
+    ],
+    [
+      "tabs that end on different blocks",
       {
         logs: [
           { tip: "t", txIds: ["a", "b"] },
@@ -70,12 +74,12 @@ describe("the figures of a chaotic hour", () => {
       { sameTip: false },
     ],
     [
-      "an hour in which no tab took a transaction",
+      "having no accepted transaction",
       { tally: { ...outcome().tally, accepted: new Set() }, height: 0, logs: [{ tip: "", txIds: [] }] },
       { submitted: 0, lost: 0, sameTip: true },
     ],
-    ["a tab that stays away", { tally: { ...outcome().tally, stuck: ["seat 1"] } }, { stuck: ["seat 1"] }],
-  ])("do not forgive %s", (_story, about, figures) => {
+    ["a tab that does not recover", { tally: { ...outcome().tally, stuck: ["seat 1"] } }, { stuck: ["seat 1"] }],
+  ])("fails the run for %s", (_story, about, figures) => {
     const judged = judge(outcome(about));
     expect(judged).toMatchObject(figures);
     expect(isAsPromised(judged)).toBe(false);

@@ -45,7 +45,7 @@ test("a planted leak of native memory counts as off-heap memory, and not as mapp
   if (process.platform === "linux") expect(after.mappedBytes).toBeGreaterThan(0);
 });
 
-test("finds a steady and a stepwise leak, and passes a process whose rise ends", async () => {
+test("the leak detector finds a steady and a stepwise leak in real processes, and passes a process that stops growing", async () => {
   const processes = Object.entries({
     steady: (count: number) => count % 4 === 0,
     stepwise: (count: number) => count % 7 === 0,

@@ -38,25 +38,25 @@ async function soak(
 const [OFF_HEAP, HEAP] = ["seat's off-heap memory", "seat's heap"];
 
 test.each<[string, Rise, Rise, number, string[]]>([
-  ["a level process", level, level, 120, []],
-  ["one step of the heap", level, step(90, 54), 240, []],
-  ["steps that end at 25 MB", merges, level, 480, []],
-  ["those steps, and a late step of the heap", merges, step(400, 33), 480, []],
-  ["a leak of 3 MB an hour", (minute) => minute / 20, level, 480, [OFF_HEAP]],
-  ["steps of 8 MB that go on", stairs(44, 8), level, 480, [OFF_HEAP]],
-  ["a step of the heap every 100 minutes", level, stairs(100, 33), 480, [HEAP]],
-  ["a leak behind steps that end", (minute) => merges(minute) + minute / 30, level, 480, [OFF_HEAP]],
-  ["a leak behind one large step", level, (minute) => step(90, 54)(minute) + minute / 30, 480, [HEAP]],
-])("%s", async (_what, offHeap, heap, minutes, leaks) => {
+  ["passes a process with constant memory", level, level, 120, []],
+  ["passes a single jump in heap size", level, step(90, 54), 240, []],
+  ["passes off-heap growth that stops at 25 MB", merges, level, 480, []],
+  ["passes bounded off-heap growth plus one late jump in heap size", merges, step(400, 33), 480, []],
+  ["reports a leak of 3 MB an hour", (minute) => minute / 20, level, 480, [OFF_HEAP]],
+  ["reports off-heap memory that keeps growing in jumps of 8 MB", stairs(44, 8), level, 480, [OFF_HEAP]],
+  ["reports a heap that grows every 100 minutes", level, stairs(100, 33), 480, [HEAP]],
+  ["reports a slow leak masked by bounded growth", (minute) => merges(minute) + minute / 30, level, 480, [OFF_HEAP]],
+  ["reports a slow leak masked by one large jump", level, (minute) => step(90, 54)(minute) + minute / 30, 480, [HEAP]],
+])("the leak detector %s", async (_what, offHeap, heap, minutes, leaks) => {
   for (let seed = 0; seed < 3; seed++)
     expect(await soak(seed, offHeap, heap), `seed ${seed}`).toEqual({ minutes, leaks });
 });
 
-test("a rise that an interrupted run has not seen end counts as a leak", async () => {
+test("memory growth counts as a leak if the soak test is interrupted before it can confirm that the growth has stopped", async () => {
   expect(await soak(1, merges, level, { lastMinute: 150 })).toEqual({ minutes: 150, leaks: [OFF_HEAP] });
 });
 
-test("a run that may not double ends as planned, and counts every rise as a leak", async () => {
+test("a soak test that may not extend its duration ends on time, and counts memory growth as a leak", async () => {
   expect(await soak(1, merges, level, { doublingsMax: 0 })).toEqual({ minutes: 120, leaks: [OFF_HEAP] });
 });
 
@@ -73,15 +73,15 @@ function shortSoak(offHeap: Rise, heap: Rise, files: Rise, length = 48) {
 }
 
 test.each<[string, Rise, Rise, Rise, string[]]>([
-  ["caches that fill by 60 MB an hour", (minute) => minute, (minute) => minute, level, []],
-  ["a warm-up that slows down", (minute) => 60 * (1 - Math.exp(-minute / 3)), level, level, []],
-  ["single steps", step(5, 25), step(8, 54), step(7, 6), []],
-  ["a leak of 1 kB for each transaction", (minute) => 6 * minute, (minute) => 6 * minute, level, [OFF_HEAP, HEAP]],
-  ["a file that stays open after each visit", level, level, stairs(50 / 60, 1), ["seat's open files"]],
-])("a short run with %s", (_what, offHeap, heap, files, leaks) => {
+  ["passes caches that grow by 60 MB an hour", (minute) => minute, (minute) => minute, level, []],
+  ["passes memory growth that levels off", (minute) => 60 * (1 - Math.exp(-minute / 3)), level, level, []],
+  ["passes single jumps in memory and open files", step(5, 25), step(8, 54), step(7, 6), []],
+  ["reports a leak of 1 kB per transaction", (minute) => 6 * minute, (minute) => 6 * minute, level, [OFF_HEAP, HEAP]],
+  ["reports a growing number of open files", level, level, stairs(50 / 60, 1), ["seat's open files"]],
+])("a 12-minute soak test %s", (_what, offHeap, heap, files, leaks) => {
   expect(shortSoak(offHeap, heap, files).rising).toEqual(leaks);
 });
 
-test("a short run with too few samples has no verdict", () => {
+test("a short soak test with too few samples gives no verdict on leaks", () => {
   expect(shortSoak(level, level, level, 19).lines).toEqual([]);
 });

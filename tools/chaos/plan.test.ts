@@ -1,20 +1,20 @@
 import { describe, expect, test } from "vitest";
 import { BLOWS, createPlan, type Strike } from "./plan";
 
-describe("a plan of chaos", () => {
-  test("is the same for the same seed, and another for another", () => {
+describe("the fault schedule of a chaos run", () => {
+  test("is the same for the same seed, and differs for a different seed", () => {
     expect(strikes(7)).toEqual(strikes(7));
     expect(strikes(7)).not.toEqual(strikes(8));
   });
 
-  test("strikes every seat in every way", () => {
+  test("targets every validator and uses every kind of fault", () => {
     const all = strikes(1);
     expect(new Set(all.map(({ seat }) => seat))).toEqual(new Set([0, 1, 2, 3, 4, 5, 6, 7]));
     expect(new Set(all.map(({ blow }) => blow))).toEqual(new Set(BLOWS));
     for (const { blow, forMs } of all) expect(forMs === 0).toBe(blow === "reload");
   });
 
-  test("leaves alone who is away, and everybody when no more may be", () => {
+  test("skips validators that are already down, and injects no fault once the maximum number is down", () => {
     const plan = createPlan(3, 4, 3);
     for (let i = 0; i < 50; i++) expect(plan.strike(new Set([0, 2]))?.seat).toBeOneOf([1, 3]);
     expect(plan.strike(new Set([0, 1, 2]))).toBe(null);

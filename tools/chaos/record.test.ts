@@ -16,14 +16,22 @@ const seen = (...votes: readonly SeenVote[]): ChaosRecord => {
   return record;
 };
 
-describe("the record of a chaotic hour", () => {
+describe("the monitor of a chaos run", () => {
   // P16.
   test.each<readonly [string, readonly SeenVote[], readonly string[]]>([
-    ["one vote seen by many", [vote("attest"), vote("attest")], []],
-    ["the phases of one round", [vote("propose"), vote("attest"), vote("finality")], []],
-    ["an attestation, then giving the round up", [vote("attest"), vote("nullify", "")], []],
+    ["no double vote if the same vote is seen twice", [vote("attest"), vote("attest")], []],
     [
-      "other seats, rounds and heights",
+      "no double vote for a proposal, an attestation and a finality vote in one round",
+      [vote("propose"), vote("attest"), vote("finality")],
+      [],
+    ],
+    [
+      "no double vote for an attestation followed by a vote to skip the round",
+      [vote("attest"), vote("nullify", "")],
+      [],
+    ],
+    [
+      "no double vote for attestations of different validators, rounds or heights",
       [
         vote("attest"),
         vote("attest", "b", { seat: 3 }),
@@ -32,18 +40,26 @@ describe("the record of a chaotic hour", () => {
       ],
       [],
     ],
-    ["two attestations", [vote("attest"), vote("attest", "b")], ["seat 2 at 5/1, attest: attest a, attest b"]],
-    ["two proposals", [vote("propose"), vote("propose", "b")], ["seat 2 at 5/1, propose: propose a, propose b"]],
     [
-      "finality and nullify of one round",
+      "a double vote if a validator attests two blocks in one round",
+      [vote("attest"), vote("attest", "b")],
+      ["seat 2 at 5/1, attest: attest a, attest b"],
+    ],
+    [
+      "a double vote if a validator proposes two blocks in one round",
+      [vote("propose"), vote("propose", "b")],
+      ["seat 2 at 5/1, propose: propose a, propose b"],
+    ],
+    [
+      "a double vote if a validator votes both to finalize and to skip a round",
       [vote("finality"), vote("nullify", "")],
       ["seat 2 at 5/1, resolve: finality a, nullify "],
     ],
-  ])("judges %s", (_story, votes, doubleVotes) => {
+  ])("reports %s", (_story, votes, doubleVotes) => {
     expect(seen(...votes).verdict().doubleVotes).toEqual(doubleVotes);
   });
 
-  test("finds two final blocks of one height, whoever told of them", () => {
+  test("reports a fork if it sees two different final blocks at one height", () => {
     const record = createRecord();
     for (const [height, id] of [
       [1, "a"],
@@ -56,7 +72,7 @@ describe("the record of a chaotic hour", () => {
     expect(record.height).toBe(2);
   });
 
-  test("counts a halt once, and only while the chain could go on", () => {
+  test("counts a chain halt once, and ignores time without a quorum or without pending transactions", () => {
     const record = createRecord();
     const blockAt = (height: number): void => record.see({ votes: [], blocks: [{ height, id: "x" }], scandals: [] });
     blockAt(1);

@@ -76,7 +76,7 @@ function expectLike(real: unknown, shown: unknown, at: string): void {
 const jsonIn = (text: string) => JSON.parse(/^id: 1\ndata: (.*)\n/.exec(text)?.[1] ?? text);
 
 test.skipIf(spawnSync("curl", ["--version"]).status !== 0)(
-  "every curl command responds as the page shows",
+  "every curl command in the HTTP API reference gets a response of the documented shape",
   async () => {
     expect(EXAMPLES).toHaveLength(page.match(/^curl /gm)?.length ?? 0);
     const transaction = { id: "", height: "" };
@@ -92,7 +92,7 @@ test.skipIf(spawnSync("curl", ["--version"]).status !== 0)(
   },
 );
 
-test("the rollup counts each payment once, through a broken stream and a gateway that is down", async () => {
+test("the rollup example in the HTTP API reference counts each payment once, even across a gateway outage", async () => {
   const [rollup = "", ...others] = blocksIn(page, "js", "ts");
   expect(others, "programs that this test does not run").toEqual([]);
   const pay = (text: string) => gateway.tell("/transactions", { text, namespace: 7 });

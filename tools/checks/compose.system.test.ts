@@ -10,7 +10,7 @@ const services = readServices();
 /** Version 1 of the program, which some distributions still ship, cannot read the file. */
 const hasCompose = String(spawnSync("docker-compose", ["config", "--help"]).stdout).includes("--format");
 
-test("the network has a server, four validators and a gateway, whose options exist", () => {
+test("the Compose file runs a server, four validators and a gateway, and uses only options that their commands have", () => {
   const used = Object.values(services).flatMap(({ command, environment }) => {
     const [, name, args = ""] = /roundtable (\w+)(.*)/.exec(command.join(" ")) ?? [];
     return name === undefined
@@ -25,7 +25,7 @@ test("the network has a server, four validators and a gateway, whose options exi
   }
 });
 
-test.skipIf(!hasCompose)("docker-compose accepts the file (skipped without version 2 of that program)", () => {
+test.skipIf(!hasCompose)("docker-compose accepts the Compose file (skipped without docker-compose version 2)", () => {
   const config = JSON.parse(String(execFileSync("docker-compose", ["-f", COMPOSE_FILE, "config", "--format", "json"])));
   expect(Object.keys(config.services).toSorted()).toEqual(Object.keys(services).toSorted());
   for (const [name, { command, environment }] of Object.entries(services)) {

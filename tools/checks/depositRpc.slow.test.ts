@@ -66,7 +66,7 @@ test("viem and ethers read a deposit, its receipt and its block", async () => {
   ethers.destroy();
 });
 
-test("the raw transactions and receipts are those of the header's roots", async () => {
+test("a raw deposit matches its transaction hash, and the raw receipts of its block match the header's receipts root", async () => {
   const { call, chain } = await setUp();
   const raw: Hex = await call("eth_getRawTransactionByHash", depositHash(PAID));
   expect(parseTransaction(raw)).toMatchObject({ type: "deposit", mint: PAID.mint });
@@ -75,7 +75,7 @@ test("the raw transactions and receipts are those of the header's roots", async 
   expect(await call("debug_getRawBlock", "latest")).toHaveLength(2 + 2 * chain.head().size);
 });
 
-test("the fee history leaves deposits out, and the pool refuses them", async () => {
+test("eth_feeHistory ignores deposits, and eth_sendRawTransaction refuses a deposit", async () => {
   const { call, table } = await setUp();
   expect((await call("eth_feeHistory", 1, "latest", [0, 50, 100])).reward).toEqual([["0x3", "0x3", "0x3"]]);
   const sent = call("eth_sendRawTransaction", hexOf(encodeDeposit(depositAt(2))));
@@ -83,7 +83,7 @@ test("the fee history leaves deposits out, and the pool refuses them", async () 
   expect(table.mempool).toEqual([]);
 });
 
-test("traces and the devnet's log tell what a deposit has done", async () => {
+test("debug traces and the devnet's log show that a failed deposit has failed but still minted its ether", async () => {
   const { call, derived } = await setUp();
   const traces = await call("debug_traceBlockByNumber", "latest", { tracer: "callTracer" });
   expect(traces.map(({ result }: { result: { error?: string } }) => result.error)).toEqual([
@@ -98,14 +98,14 @@ test("traces and the devnet's log tell what a deposit has done", async () => {
   expect(entriesOf(derived, () => [])[1]?.msg).toContain("deposit of 5 wei, 100000 gas, failed");
 });
 
-test("viem estimates a deposit for an account without ether", async () => {
+test("viem estimates the gas of a deposit for an account without ether", async () => {
   const { client } = await setUp();
   const { address } = ACCOUNTS[2];
   const { request } = await client.buildDepositTransaction({ account: address, to: address, mint: parseEther("5") });
   expect(request.gas).toBe(21_000n);
 });
 
-test("viem withdraws, and the passer's proof belongs to the output's root", async () => {
+test("viem initiates a withdrawal, and the message passer's storage proof matches the L2 output root", async () => {
   const { client, table, bridge, order } = await setUp();
   order(SEATS.map((name) => bridge.vote(name)));
   table.automatic = true;
@@ -120,7 +120,7 @@ test("viem withdraws, and the passer's proof belongs to the output's root", asyn
   expect(bridge.view().open?.output.outputRoot).toBe(hashOfWords(0, block.stateRoot, proof.storageHash, block.hash));
 });
 
-test("the verifying transport rebuilds a block with deposits as the gateway has it", async () => {
+test("the verifying transport rebuilds the same block and receipts as the gateway serves, for a block with deposits", async () => {
   const { call, chain } = await setUp();
   const block = await proveBlock((_form, ...request) => call(...request), chain.head());
   expect(formatReceipts(block)).toEqual(await call("eth_getBlockReceipts", "latest"));
@@ -130,7 +130,7 @@ test("the verifying transport rebuilds a block with deposits as the gateway has 
   });
 });
 
-test("E14: the control that sets a balance mints nothing, even on a development chain", async () => {
+test("E14: a chain with a bridge refuses setBalance and mints nothing, even in development mode", async () => {
   const bridge = await createTestBridge({ development: true });
   const control = controlPayload({ type: "setBalance", address: BOB.address, balance: 5n, tag: "00".repeat(8) });
   expect(bridge.order([control]).controls).toMatchObject([{ refusal: expect.stringContaining("does not allow") }]);

@@ -15,14 +15,14 @@ const RUNNERS = [
 /** The runners would miss a program that is marked with one of these languages. */
 const OTHER_NAMES = ["javascript", "mjs", "cjs", "jsx", "ts", "typescript", "mts", "tsx"];
 
-test("every page with a program has a test that reads the page", () => {
+test("every docs page with a JavaScript example is named in a test that runs examples", () => {
   const runners = RUNNERS.map(read);
   const withPrograms = PAGES.filter((path) => blocksIn(read(path), "js").length > 0);
   expect(withPrograms).not.toEqual([]);
   expect(withPrograms.filter((path) => !runners.some((runner) => runner.includes(`"${path}"`)))).toEqual([]);
 });
 
-test.each(PAGES)("%s has no program that those tests would miss", (path) => {
+test.each(PAGES)("%s has no JavaScript or TypeScript block in a form that the tests of examples would skip", (path) => {
   expect(blocksIn(read(path), ...OTHER_NAMES)).toEqual([]);
   expect(read(path)).not.toMatch(/^ +```js|^ *~~~|^```js[^\no]/m);
 });

@@ -44,7 +44,7 @@ describe.each(PAGES)("%s", (path) => {
     expect(broken).toEqual([]);
   });
 
-  test("names commands that exist, with flags that they take", () => {
+  test("mentions only commands and flags that exist", () => {
     const all = new Set([...help.values()].flatMap(flagsIn));
     const wrong = code.flatMap((text) => {
       const commands = commandsIn(text);
@@ -62,24 +62,24 @@ describe.each(PAGES)("%s", (path) => {
     expect(wrong).toEqual([]);
   });
 
-  test("has no command that would fetch a package of our name from the registry", () => {
+  test("has no command that would fetch roundtable or roundtable-sdk from the npm registry", () => {
     const byName = /\b(?:npx|npm (?:exec|i|install))(?: +--?[\w=-]+)* +roundtable(?:-sdk)?(?=[\s@]|$)/;
     expect(code.filter((text) => byName.test(text))).toEqual([]);
   });
 
-  test("names environment variables that are read", () => {
+  test("sets only environment variables that the code reads", () => {
     const assigned = code.flatMap((text) =>
       Array.from(text.matchAll(/(?<![\w$.-])([A-Z][A-Z0-9_]{2,})=/g), ([, name]) => name as string),
     );
     expect(assigned.filter((name) => !environment.has(name) && !FOREIGN.test(name))).toEqual([]);
   });
 
-  test("names constants and variables that stand in the sources", () => {
+  test("mentions only constants and variables that exist in the source code", () => {
     const capital = code.filter((text) => /^[A-Z][A-Z0-9]*_[A-Z0-9_]+$/.test(text) && !FOREIGN.test(text));
     expect(capital.filter((name) => !sources.some(({ text }) => text.includes(name)))).toEqual([]);
   });
 
-  test("names files that exist", () => {
+  test("mentions only files that exist", () => {
     const files = code.filter((text) =>
       /^(app|bench|components|docs|e2e|examples|lib|public|tools)\/[\w./[\]-]*$/.test(text),
     );

@@ -13,7 +13,7 @@ import { startEvmDevnet } from "@/tools/harness/devnet";
 const [ALICE, BOB] = DEVELOPMENT_ACCOUNTS;
 const DEADLINE_SECONDS = 600;
 
-test("B5: a user forces a payment, and escapes with the rest when the table stalls", async () => {
+test("B5: a user forces a payment through L1, and withdraws the remaining balance on L1 after the table stalls", async () => {
   const args = ["--evm", "--l1", "--l1-deadline", `${DEADLINE_SECONDS}`, "--no-webrtc"];
   const child = startEvmDevnet(args, { LOG_LEVEL: "warn" });
   onTestFinished(async () => void (await child.stop()));

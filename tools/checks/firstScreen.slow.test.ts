@@ -35,21 +35,24 @@ function run(story: Story, untilMs: number, isOver: () => boolean): void {
 /** Until somebody is silenced all stories are one. */
 const calm: Story = { sandbox: createSandbox(LIVING_SETTINGS), atMs: 0 };
 
-test.each(MOMENTS_MS)("after %i ms", (beganMs) => {
-  run(calm, beganMs, () => false);
-  const story = { ...calm, sandbox: copyOf(calm.sandbox) };
-  const { sandbox } = story;
-  const view = () => present(sandbox.views[0], "the view of seat 0");
-  const seat = present(nextToSilence(view()), "a seat to silence");
-  const silence = silenceOf(view(), seat);
-  for (const fault of SILENT) perform(sandbox, { type: "inject", seat, fault });
-  const stage = () => silenceStage(view(), silence);
-  run(story, beganMs + STORY_MS, () => hasFailed(stage()));
-  expect(stage()).toMatchObject({ type: "failed", why: `seat ${seat} was paused` });
-  perform(sandbox, { type: "heal", seat, fault: null });
-  const { round } = present(view().rounds.at(-1), "a round");
-  run(story, beganMs + STORY_MS, () => stage().type === "decided");
-  const decided = stage();
-  if (decided.type !== "decided") return expect.fail(`the story stands at ${decided.type}`);
-  expect(view().blocks.find(({ height }) => height === decided.height)?.finalRound).toBe(round);
-});
+test.each(MOMENTS_MS)(
+  "in the start page's demo, silencing a validator at %i ms makes a round fail, and the next round finalizes a block",
+  (beganMs) => {
+    run(calm, beganMs, () => false);
+    const story = { ...calm, sandbox: copyOf(calm.sandbox) };
+    const { sandbox } = story;
+    const view = () => present(sandbox.views[0], "the view of seat 0");
+    const seat = present(nextToSilence(view()), "a seat to silence");
+    const silence = silenceOf(view(), seat);
+    for (const fault of SILENT) perform(sandbox, { type: "inject", seat, fault });
+    const stage = () => silenceStage(view(), silence);
+    run(story, beganMs + STORY_MS, () => hasFailed(stage()));
+    expect(stage()).toMatchObject({ type: "failed", why: `seat ${seat} was paused` });
+    perform(sandbox, { type: "heal", seat, fault: null });
+    const { round } = present(view().rounds.at(-1), "a round");
+    run(story, beganMs + STORY_MS, () => stage().type === "decided");
+    const decided = stage();
+    if (decided.type !== "decided") return expect.fail(`the story stands at ${decided.type}`);
+    expect(view().blocks.find(({ height }) => height === decided.height)?.finalRound).toBe(round);
+  },
+);

@@ -31,7 +31,7 @@ test("the glossary has every term that a page introduces", () => {
   expect(introduced.filter((text) => !NOT_TERMS.has(text) && !isDefined(text))).toEqual([]);
 });
 
-test("every exception is still in use", () => {
+test("every bold phrase that is exempt from the glossary still appears in the docs", () => {
   expect([...NOT_TERMS].filter((text) => !introduced.includes(text))).toEqual([]);
 });
 
@@ -39,7 +39,7 @@ test("the glossary defines each term once", () => {
   expect(terms.filter((term, at) => terms.indexOf(term) !== at)).toEqual([]);
 });
 
-test("another page uses each term of the glossary", () => {
+test("every glossary term is used on another page of the docs", () => {
   const text = pages.map(read).join(" ").replace(/\s+/g, " ").toLowerCase();
   expect(terms.filter((term) => !text.includes(stemOf(term)))).toEqual([]);
 });

@@ -290,22 +290,25 @@ async function gather(seats: number, observers: number, withinMs: number, isHeld
 /** The times in these tests are virtual. A busy machine may take this long to compute them. */
 const WALL_MS = 120_000;
 
-test("fifteen seats that come within eight seconds are linked two seconds later", async () => {
+test("15 validators that join from one IP address within 8 seconds are all connected 2 seconds later", async () => {
   expect(await linkedWithinMs(15, 0, 120_000)).toBeLessThan(COMING_MS + 2_000);
 });
 
-test("forty-five observers beside them all find a link within half a minute", {
+test("45 observers that join with 15 validators from one IP address each connect to a peer within 30 seconds", {
   tags: "long",
   timeout: WALL_MS,
 }, async () => {
   expect(await linkedWithinMs(15, 45, 180_000)).toBeLessThan(30_000);
 });
 
-test("forty seats, with 780 links, are linked within half a minute", { tags: "long", timeout: WALL_MS }, async () => {
+test("40 validators behind one IP address open all 780 peer connections within 30 seconds", {
+  tags: "long",
+  timeout: WALL_MS,
+}, async () => {
   expect(await linkedWithinMs(40, 0, 120_000)).toBeLessThan(30_000);
 });
 
-test("thirty seats behind a tunnel that holds streams back are linked, and stay online within the rate limit", {
+test("30 validators behind a tunnel that buffers event streams connect, and stay online without hitting the rate limit", {
   timeout: WALL_MS,
 }, async () => {
   const { time, server, tabs, tookMs } = await gather(30, 0, 120_000, true);

@@ -77,7 +77,7 @@ const CASES = [
 ] as const;
 
 test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, at, seats: at < 3 ? 4 : 8 }))))(
-  "$id, pressed in second $at of a round with $seats seats, is held within two blocks and a timeout",
+  "the scenario $id, started $at s into a round of $seats validators, freezes the view on the failed round and explains each step",
   async ({ id, texts, at, seats }) => {
     const { lab, pass, held, read } = createPage(seats);
     await pass(2 * idleMs + 1_000 * at);
@@ -95,7 +95,7 @@ test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, 
   },
 );
 
-test("a failure that nobody ordered neither moves the view nor replaces a held round", async () => {
+test("a round that fails outside a scenario neither freezes the live view nor replaces the round that the user is inspecting", async () => {
   const { walk, player, order, pass, held, read } = createPage();
   await pass(3 * idleMs);
   order({ type: "inject", seat: 3, fault: { type: "withhold", what: "commitment", rounds: null } });
@@ -114,7 +114,7 @@ test("a failure that nobody ordered neither moves the view nor replaces a held r
   expect(walk.store.getState().missing).toEqual({ height: 99, round: 0 });
 });
 
-test("the presenter's button steps through the held round, and then goes live", async () => {
+test("the presenter's button steps through the explanation of a failed round, and then returns to the live view", async () => {
   const { lab, walk, player, pass, held } = createPage();
   await pass(idleMs);
   lab.setAuto(false);

@@ -10,18 +10,21 @@ test.each([
   ["steady", false],
   ["lecture", false],
   ["live", true],
-] as const)("P14: a watched table at the pace %s becomes idle: %s", (preset, becomesIdle) => {
-  const sandbox = createSandbox({ ...SETTINGS, preset });
-  watch(sandbox, 0);
-  const phases = new Set<string>();
-  let last: ReturnType<typeof wakingOccasion> = null;
-  for (let atMs = 500; atMs < 150_000; atMs += 500) {
-    advance(sandbox, atMs);
-    const view = present(sandbox.views[0], "the view of seat 0");
-    const occasion = wakingOccasion(view);
-    if (occasion !== null && occasion !== last) perform(sandbox, { type: "rouse" });
-    last = occasion;
-    phases.add(phaseOf(view, view.at + 2_000));
-  }
-  expect(phases.has("rest")).toBe(becomesIdle);
-});
+] as const)(
+  "P14: an open Live view prevents idle mode only with the timing presets 'steady' and 'lecture' (preset: %s)",
+  (preset, becomesIdle) => {
+    const sandbox = createSandbox({ ...SETTINGS, preset });
+    watch(sandbox, 0);
+    const phases = new Set<string>();
+    let last: ReturnType<typeof wakingOccasion> = null;
+    for (let atMs = 500; atMs < 150_000; atMs += 500) {
+      advance(sandbox, atMs);
+      const view = present(sandbox.views[0], "the view of seat 0");
+      const occasion = wakingOccasion(view);
+      if (occasion !== null && occasion !== last) perform(sandbox, { type: "rouse" });
+      last = occasion;
+      phases.add(phaseOf(view, view.at + 2_000));
+    }
+    expect(phases.has("rest")).toBe(becomesIdle);
+  },
+);

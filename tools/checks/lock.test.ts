@@ -29,11 +29,11 @@ test("every platform's binaries are in the lock file", () => {
 });
 
 // A container often has NODE_ENV=production, and npm takes it for a wish to leave out what only developers need.
-test("npm is told to install what the commands are run by and the page is built with, whatever NODE_ENV is", () => {
+test(".npmrc makes npm install devDependencies, whatever NODE_ENV is", () => {
   expect(readFileSync(resolve(ROOT, ".npmrc"), "utf8")).toMatch(/^include=dev$/m);
 });
 
-test("the Node that we promise is one for which every package is made", () => {
+test("every required dependency supports the minimum Node version that package.json and the README state", () => {
   const wanted = Object.entries(packages).flatMap(([path, { optional = false, engines = {} }]) =>
     path === "" || optional || !("node" in engines) ? [] : [[path, leastOf20(engines.node ?? "")] as const],
   );
@@ -51,7 +51,7 @@ test.each([
   ["20 || >=22", 0],
   [">=18.14.0", 0],
   [">=22.1", Number.POSITIVE_INFINITY],
-])("of Node 20, %s wants minor version %d at least", (range, minor) => {
+])("the lowest minor version of Node 20 that satisfies the range %s is %d", (range, minor) => {
   expect(leastOf20(range)).toBe(minor);
 });
 

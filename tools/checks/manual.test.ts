@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { PAGES, read } from "./docPages";
 
-describe("releases and genesis versions", () => {
+describe("release numbers and genesis versions", () => {
   const COMPATIBILITY = "docs/operating/upgrading.md";
   /** These pages must be complete, so they describe every version that the code accepts. */
   const COMPLETE = /^docs\/(reference|specification)\//;
@@ -19,7 +19,7 @@ describe("releases and genesis versions", () => {
     ["Release 1.0 lacks the marker, and so does 0.1.0.", ["Release 1.0", "0.1.0"]],
     ["Foundry 1.7.1 and Node 20.19 reach 127.0.0.1 and 10.0.0.0.", []],
     ["<!-- figures: demo -->\nRelease 1.1.0, 2 CPUs.\n<!-- /figures -->", []],
-  ])("in %j are %j", (page, names) => {
+  ])("that the docs check finds in the text %j are %j", (page, names) => {
     expect(versionsIn(page)).toEqual(names);
   });
 });

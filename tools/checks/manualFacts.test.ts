@@ -18,18 +18,18 @@ const READMES = ["lib", "tools"].flatMap((folder) =>
     .map((name) => `${folder}/${name.replaceAll("\\", "/")}`),
 );
 
-describe("the folders in the architecture", () => {
+describe("the folders listed in architecture.md", () => {
   const order = firstCellsIn(sectionOf(read("docs/internals/architecture.md"), "Folders")).flatMap(codeIn);
   const topOf = (path: string): string => path.split("/", path.startsWith("lib/") ? 2 : 1).join("/");
   const isTestCode = (path: string): boolean => /\.test\.tsx?$|\/testing(\/|\.ts$|$)/.test(path);
   const upward = (from: string, imported: readonly string[]): readonly string[] =>
     imported.filter((to) => order.indexOf(topOf(to)) > order.indexOf(topOf(from))).map((to) => `${from}: ${to}`);
 
-  test("are the top folders of the table of layers", () => {
+  test("are exactly the top-level folders of the import rules (LAYERS)", () => {
     expect(order.toSorted()).toEqual([...new Set(Object.keys(LAYERS).map(topOf))].sort());
   });
 
-  test("may import only earlier folders", () => {
+  test("are allowed to import only folders that are listed earlier", () => {
     const found = Object.entries(LAYERS).flatMap(([from, { folders }]) => {
       const allowed = folders.map((name) => (name in LAYERS ? name : `lib/${name}`));
       return isTestCode(from) ? [] : upward(from, allowed);
@@ -37,7 +37,7 @@ describe("the folders in the architecture", () => {
     expect(found).toEqual([]);
   });
 
-  test("begin with the core, which therefore imports neither Ethereum nor the bridge", () => {
+  test("begin with the core folders, which come before lib/evm and lib/bridge", () => {
     const rows: string[] = read("docs/internals/architecture.md").match(/^\|[^|\n]+(?=\| core +\|)/gm) ?? [];
     const firstOptional = Math.min(order.indexOf("lib/evm"), order.indexOf("lib/bridge"));
     expect(rows.flatMap(codeIn)).toEqual(order.slice(0, firstOptional));
@@ -51,7 +51,7 @@ describe("the folders in the architecture", () => {
   ];
 
   // The table allows some folders all of lib, so only their sources show where they belong.
-  test("import files and start workers only from earlier folders", () => {
+  test("import files and start workers only from folders that are listed earlier", () => {
     expect(product.flatMap((source) => upward(source.path, usedBy(source)))).toEqual([]);
   });
 });
@@ -103,7 +103,7 @@ describe("the reference of the table parameters", () => {
   });
 });
 
-describe("rule IDs", () => {
+describe("the IDs of specification rules", () => {
   const ID = /\b[PEBSL]\d{1,2}\b/g;
   const specification = PAGES.filter((path) => path.startsWith("docs/specification/")).map(read);
   const defined = new Set(specification.join("\n").match(/(?<=^(?:#+|\|) )[PEBSL]\d+\b/gm));
@@ -111,7 +111,7 @@ describe("rule IDs", () => {
     Math.max(...[...defined].flatMap((id) => (id.startsWith(letter) ? [Number(id.slice(1))] : [])));
 
   // L1 and L2 are also the layers of the bridge.
-  test("in the READMEs and the manual exist", () => {
+  test("that the READMEs and the manual cite are all defined", () => {
     const unknown = [...READMES, ...PAGES].flatMap((path) =>
       (read(path).match(ID) ?? []).filter((id) => id !== "L2" && !defined.has(id)).map((id) => `${path}: ${id}`),
     );
@@ -119,7 +119,7 @@ describe("rule IDs", () => {
   });
 
   test.each([...READMES, "docs/specification/README.md"])(
-    "in %s reach the last rule if they start at the first",
+    "in %s include the last rule of a series wherever a range such as 'P1 to …' is cited",
     (path) => {
       const text = read(path).replace(/\s+/g, " ");
       const lasts = (text.match(/\b[PEBS](?=1 to )/g) ?? []).map((letter) => `${letter}${lastOf(letter)}`);

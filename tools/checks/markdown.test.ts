@@ -13,7 +13,7 @@ PORT=1 npm start \\
 \`\`\`
 `;
 
-test("links lead to files and headings; other addresses are left out", () => {
+test("linksIn returns a page's links to files and headings, and omits external URLs", () => {
   expect(linksIn(PAGE)).toEqual(["docs/rules.md#p1", "#again-1", "public/a.webp"]);
 });
 
@@ -21,7 +21,7 @@ test("headings have the anchors that GitHub gives them", () => {
   expect([...headingsIn(PAGE)]).toEqual(["npm-test-and-more", "again", "again-1"]);
 });
 
-test("code is each line of a block and each span", () => {
+test("codeIn returns each line of a code block and each inline code span", () => {
   expect(codeIn(PAGE)).toEqual(["# no heading", "PORT=1 npm start    --x", "", "npm test", "one span"]);
 });
 
@@ -34,6 +34,6 @@ test.each([
   ["roundtable.submit(x)", []],
   ["docker build -t roundtable .", []],
   ["npm pack", []],
-])("commands in %j", (line, commands) => {
+])("commandsIn extracts only npm scripts and roundtable commands, if any, from the line %j", (line, commands) => {
   expect(commandsIn(line).map(({ program, name, args }) => [program, name, args])).toEqual(commands);
 });

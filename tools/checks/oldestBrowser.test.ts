@@ -17,7 +17,7 @@ test.each([
   /\b((show|hide|toggle)Popover\(|popoverTarget|onScrollEnd|searchParams\.size)/,
   /\b(response|blob|file)\.bytes\(\)/,
   /for await \(.* of .*\.(body|readable|stream\(\))\)/,
-])("code for browsers does not use %s", (api) => {
+])("browser code uses none of these APIs, which are too new for Safari 16.4: %s", (api) => {
   expect(sources.filter(({ text }) => api.test(text)).map(({ path }) => path)).toEqual([]);
 });
 

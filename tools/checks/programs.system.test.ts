@@ -43,14 +43,17 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(tree, { recursive: true }));
 
-test.each(PLANTS)("%s: %s → refused: %s", (path, _text, expected) => {
-  expect(refused.has(path)).toBe(expected);
-});
+test.each(PLANTS)(
+  "the type checker accepts %s only if the folder's tsconfig allows the code `%s` (rejected: %s)",
+  (path, _text, expected) => {
+    expect(refused.has(path)).toBe(expected);
+  },
+);
 
-describe("the table of layers", () => {
+describe("the list of layers (LAYERS)", () => {
   const layers: readonly (readonly [string, Layer])[] = Object.entries(LAYERS);
 
-  test.each(Object.entries(PROGRAMS))("agrees about the folders of the %s program", (program, file) => {
+  test.each(Object.entries(PROGRAMS))("has the same folders for %s code as %s includes", (program, file) => {
     const { include } = JSON.parse(readFileSync(resolve(ROOT, file), "utf8")) as { include: string[] };
     const listed = include.filter((glob) => glob.endsWith("/**/*")).map((glob) => glob.slice(0, -"/**/*".length));
     const folders = layers.filter(([, layer]) => layer.program === program).map(([folder]) => folder);

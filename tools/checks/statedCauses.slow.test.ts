@@ -81,19 +81,22 @@ const MUST_FAIL = [
   "fork",
 ];
 
-test.each(LISTED_SCENARIOS)("$id", async (scenario) => {
-  const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);
-  expect(play.state).toBe("passed");
-  const truths = play.told.flatMap(truthsOf);
-  const { history, events, table } = historyOf(sandbox);
-  const causes: string[] = [];
-  for (const mark of history.marks()) {
-    const { failure, steps } = present((await explainRound(history, mark)) ?? undefined, "an explanation");
-    if (failure === null) continue;
-    const ending = steps.findLastIndex(({ round }) => round === mark.round);
-    causes.push(steps[ending - 1]?.text ?? "");
-    expect(whyFailed(events, mark.height, mark.round, table)?.words ?? failure).toBe(failure);
-  }
-  expect(causes.filter((cause) => !truths.some((truth) => truth.test(cause)))).toEqual([]);
-  if (MUST_FAIL.includes(scenario.id)) expect(causes).not.toEqual([]);
-});
+test.each(LISTED_SCENARIOS)(
+  "in the scenario $id, the UI's explanation of any failed round matches an injected fault",
+  async (scenario) => {
+    const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);
+    expect(play.state).toBe("passed");
+    const truths = play.told.flatMap(truthsOf);
+    const { history, events, table } = historyOf(sandbox);
+    const causes: string[] = [];
+    for (const mark of history.marks()) {
+      const { failure, steps } = present((await explainRound(history, mark)) ?? undefined, "an explanation");
+      if (failure === null) continue;
+      const ending = steps.findLastIndex(({ round }) => round === mark.round);
+      causes.push(steps[ending - 1]?.text ?? "");
+      expect(whyFailed(events, mark.height, mark.round, table)?.words ?? failure).toBe(failure);
+    }
+    expect(causes.filter((cause) => !truths.some((truth) => truth.test(cause)))).toEqual([]);
+    if (MUST_FAIL.includes(scenario.id)) expect(causes).not.toEqual([]);
+  },
+);

@@ -66,41 +66,45 @@ const OPERANDS: Readonly<Partial<Record<CommandName, string>>> = {
 const ENVIRONMENT = words(`PORT HOSTNAME ICE_SERVERS TRUST_PROXY PLAYWRIGHT_DOWNLOAD_HOST ROUNDTABLE_E2E_PORT
   ROUNDTABLE_SCENARIOS ROUNDTABLE_SCENARIO_TIMES ROUNDTABLE_VECTORS UPDATE_LOOKS`);
 
-describe("the command line", () => {
+describe("the command line stays backward compatible:", () => {
   let help: Awaited<ReturnType<typeof readHelp>>;
   beforeAll(async () => {
     help = await readHelp();
   });
 
-  test.each(NPM_RUN)("npm run %s", (name) => expect(SCRIPTS).toHaveProperty([name]));
+  test.each(NPM_RUN)("npm run %s still exists", (name) => expect(SCRIPTS).toHaveProperty([name]));
 
-  test.each(Object.entries(FLAGS))("npm run %s takes --%s", (name, flags) => {
+  test.each(Object.entries(FLAGS))("the help of npm run %s still lists the flags: %s", (name, flags) => {
     expect(flagsIn(help.get(name as CommandName) ?? "")).toEqual(expect.arrayContaining([...words(flags)]));
   });
 
-  test.each(Object.entries(OPERANDS))("npm run %s knows %s", (name, operands) => {
+  test.each(Object.entries(OPERANDS))("the help of npm run %s still lists the arguments: %s", (name, operands) => {
     const known = (help.get(name as CommandName) ?? "").split(/[^\w-]+/);
     expect(known).toEqual(expect.arrayContaining([...words(operands)]));
   });
 
   // Its help is written by hand.
-  test("npm run sim reads the options that it names", () => {
+  test("npm run sim still parses all its options of release 0.1.0", () => {
     const args = words(FLAGS.sim ?? "").flatMap((flag) => (flag === "json" ? ["--json"] : [`--${flag}`, "1"]));
     expect(parseSimArgs(args)).toMatchObject({ ok: true, value: { seeds: 1, seats: 1, json: true, replay: "1" } });
   });
 
-  test("environment variables", () => {
+  test("every environment variable of release 0.1.0 is still read", () => {
     expect([...environmentIn(sources)]).toEqual(expect.arrayContaining([...ENVIRONMENT]));
   });
 });
 
-describe("window.roundtable", () => {
+describe("window.roundtable stays backward compatible:", () => {
   const store = createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view: viewOf([]) });
   // The members are looked at; of those that are called, none asks the session for more.
   const api = createApi({ store, onEvent: () => () => undefined } as Partial<Session> as Session);
 
   test.each([
-    ["itself", api, "status view submit transaction block proof pause resume rouse leave rejoin faults trace on"],
+    [
+      "the object itself",
+      api,
+      "status view submit transaction block proof pause resume rouse leave rejoin faults trace on",
+    ],
     ["status()", api.status(), "networkId room seat role why height round phase tip final pool peers online trouble"],
     [
       "view()",
@@ -109,40 +113,40 @@ describe("window.roundtable", () => {
        unserved storageFull faults halt`,
     ],
     ["faults", api.faults, "list seats practiceSeats inject heal healAll"],
-  ])("%s", (_what, object, members) => {
+  ])("%s still has every member of release 0.1.0", (_what, object, members) => {
     for (const member of words(members)) expect(object).toHaveProperty(member);
   });
 
   test.each(
     words(`accused began behind blamed certified counted drawn entered fault final halted healed limited links message mode
       peerDown peerUp pool pooled proposed refused storage tx unserved`),
-  )("on(%j)", (type) => {
+  )("on() still accepts the event type %j", (type) => {
     // A program gives any text; an unknown one is a TypeError.
     expect(() => api.on(type as Parameters<typeof api.on>[0], () => undefined)).not.toThrow();
   });
 });
 
-describe("addresses", () => {
+describe("URLs stay backward compatible:", () => {
   test.each(
     words(`page.tsx r/[code]/page.tsx replay/page.tsx sandbox/page.tsx icon.svg api/events/route.ts api/health/route.ts
       api/rooms/route.ts api/rooms/[code]/route.ts api/rooms/[code]/join/route.ts api/rooms/[code]/signal/route.ts`),
-  )("app/%s", (path) => expect(existsSync(resolve(ROOT, "app", path))).toBe(true));
+  )("the route app/%s still exists", (path) => expect(existsSync(resolve(ROOT, "app", path))).toBe(true));
 
-  test("/r/<code>?watch and ?new", () => {
+  test("/r/<code> still accepts ?watch and ?new", () => {
     expect([askedFor("?watch"), askedFor("?new")]).toMatchObject([{ watch: true }, { another: true }]);
   });
 
   // What they may say is tested where they are read.
-  test.each(["v", "sel", "at", "q"])("/r/<code>?%s=…", (name) => {
+  test.each(["v", "sel", "at", "q"])("/r/<code> still reads the query parameter '%s'", (name) => {
     expect(sources.some(({ text }) => text.includes(`useQueryState("${name}"`))).toBe(true);
   });
 
-  test("/api/events?stream=…&after=…", () => {
+  test("/api/events still reads the query parameters 'stream' and 'after'", () => {
     for (const name of ["stream", "after"])
       expect(sources.some(({ text }) => text.includes(`query.get("${name}")`))).toBe(true);
   });
 
-  test("a link to a sandbox leads to the same moment", () => {
+  test("a sandbox URL of an older release still parses to the same settings and commands, with a warning", () => {
     const settings = { seats: 5, seed: 3, preset: "fast", delegation: "whitepaper", delayMs: 9, lossPercent: 2 };
     const commands = [
       { type: "network", delayMs: 5, lossPercent: 1 },

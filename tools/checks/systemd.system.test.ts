@@ -19,7 +19,7 @@ describe.each(readdirSync(FOLDER))("%s", (name) => {
     expect(String(help).match(/(?<=^ +)\S+/gm)).toEqual(expect.arrayContaining(used));
   });
 
-  test.runIf(hasSystemd)("passes systemd-analyze verify without a remark", () => {
+  test.runIf(hasSystemd)("passes systemd-analyze verify without a warning", () => {
     const home = mkdtempSync(join(tmpdir(), "roundtable-systemd-"));
     onTestFinished(() => rmSync(home, { recursive: true }));
     // The check needs an executable, and the command is not installed here.

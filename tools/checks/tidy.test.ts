@@ -17,7 +17,7 @@ const specification = readdirSync(SPECIFICATION).map(readPage).join("\n");
 
 describe("this repository", () => {
   // The commands cite rules as examples.
-  test("cites every rule of the protocol in code and in a test, and no other", () => {
+  test("cites every protocol rule in the code and in a test, and cites no undefined rule", () => {
     const citing = files.filter(({ path }) => !/^(lib\/cli|tools)\//.test(path));
     expect(citationFindings(specification, citing)).toEqual([]);
   });
@@ -41,7 +41,7 @@ describe("this repository", () => {
     expect(files.filter(({ text }) => /\bcpSync\(/.test(text)).map(({ path }) => path)).toEqual([]);
   });
 
-  test("counts nothing on screen in the plural alone: countOf knows that there may be one", () => {
+  test("has no UI text with a fixed plural after a variable count, which could print '1 blocks'", () => {
     const things =
       "blocks|transactions|signatures|rounds|events|validators|messages|seats|links|times|steps|attestations";
     // A constant is never 1.
@@ -74,7 +74,7 @@ describe("this repository", () => {
       /^lib\/(base|gateway|network\/(http|postgres|server))\/(?!evm\/feed)|http-api\.md$/,
       /\b(an|the|no|its) answer\b|\b(type|interface) \w*Answer\b/gi,
     ],
-  ])('gives the term "%s" one meaning', (_term, where, misuse) => {
+  ])("uses the term '%s' only with its glossary meaning", (_term, where, misuse) => {
     const texts = [...files, ...PAGES.map((path) => ({ path, text: read(path) }))].filter(({ path }) =>
       where.test(path),
     );
@@ -83,13 +83,13 @@ describe("this repository", () => {
     );
   });
 
-  test("has no folder that the table of layers does not know", () => {
+  test("has no source folder that is missing from the import rules (LAYERS)", () => {
     const folders = new Set(files.map(({ path }) => folderOf(path)));
     expect([...folders].filter((folder) => folder !== "" && !(folder in LAYERS))).toEqual([]);
   });
 });
 
-describe("a citation", () => {
+describe("the check of protocol rule citations", () => {
   const protocol = "# The protocol\n## P1 Genesis\n### P2 Quorum\nP3 is mentioned here only.\n";
   const both: readonly SourceFile[] = [
     { path: "lib/protocol/chain/a.ts", text: "// P1 and P2.\n" },
@@ -97,16 +97,16 @@ describe("a citation", () => {
   ];
 
   test.each<readonly [string, readonly SourceFile[], readonly string[]]>([
-    ["of every rule in source and test satisfies", both, []],
-    ["in a test alone does not", both.slice(1), ["P1 is cited by no source", "P2 is cited by no source"]],
-    ["in a source alone does not", both.slice(0, 1), ["P1 is cited by no test", "P2 is cited by no test"]],
+    ["passes if every rule is cited in a source file and in a test", both, []],
+    ["reports a rule that only a test cites", both.slice(1), ["P1 is cited by no source", "P2 is cited by no source"]],
+    ["reports a rule that no test cites", both.slice(0, 1), ["P1 is cited by no test", "P2 is cited by no test"]],
     [
-      "of no rule is found",
+      "reports a citation of an undefined rule",
       [...both, { path: "e2e/x.spec.ts", text: "// P3" }],
       ["e2e/x.spec.ts cites P3, which is no rule of the protocol"],
     ],
     [
-      "is not seen in P-256, SHAP1, P1x, P01 or P100",
+      "does not mistake P-256, SHAP1, P1x, P01 or P100 for a citation",
       [...both, { path: "b.ts", text: "P-256 SHAP1 P1x P01 P100" }],
       [],
     ],

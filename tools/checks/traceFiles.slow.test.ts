@@ -48,18 +48,18 @@ function sandboxEvents(): TraceEvent[] {
   return seen.flatMap(({ host, event }) => (host === 0 ? [event] : []));
 }
 
-describe("opens in Replay:", () => {
-  test("a table that a tab has exported", async () => {
+describe("the Replay page's file reader opens", () => {
+  test("a trace that a tab has exported", async () => {
     const file = await opened(readFileSync(resolve(ROOT, "e2e/looks/table.ndjson"), "utf8"));
     for (const type of ["began", "links", "message", "final"]) expect(typesOf(file)).toContain(type);
   });
 
-  test("a trace of release 1.4.0, whose first view has a decided round", async () => {
+  test("a trace of release 1.4.0 whose initial state has a finalized round", async () => {
     const file = await opened(readFileSync(resolve(ROOT, "lib/trace/testing/decided.ndjson"), "utf8"));
     expect(file.perspectives[0]?.base.decided).toMatchObject([{ height: 1, round: 0, committer: 0 }]);
   });
 
-  test("a trace whose first view has votes for two blocks, a refused commitment and a validator that signed twice", async () => {
+  test("a trace whose initial state has votes for two blocks, a refused VRF commitment and a validator that signed twice", async () => {
     const file = await opened(readFileSync(resolve(ROOT, "lib/trace/testing/lies.ndjson"), "utf8"));
     const [{ base, events } = {}] = file.perspectives;
     expect(base?.rounds).toMatchObject([{ unverified: ["commitment"] }, { signedTwice: [2] }]);
@@ -68,7 +68,7 @@ describe("opens in Replay:", () => {
   });
 
   // Its virtual minutes take real time, and more on a busy machine.
-  test("a sandbox in which every fault was tried", async () => {
+  test("the trace of a sandbox in which every kind of fault was injected", async () => {
     const seen = sandboxEvents();
     // Events from before the sandbox was created are in its first view.
     const events = seen.map((event, i) => ({ ...event, seq: i + 1 }));
@@ -85,7 +85,7 @@ describe("opens in Replay:", () => {
       expect(typesOf(file)).toContain(type);
   });
 
-  test("a run of the simulator that failed", async () => {
+  test("the trace of a failed simulator run", async () => {
     const [seed, dials] = [3, forkOf(4, 3)];
     const invariant = run(seed, dials).violation?.invariant ?? "none";
     const file = await opened(traceOfFailure(seed, dials, invariant).text);

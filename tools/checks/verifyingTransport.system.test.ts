@@ -109,7 +109,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     rmSync(folder, { recursive: true });
   });
 
-  test("reads its own writes, plain and sealed, and the states before them", async () => {
+  test("reads the contract state after and before its own transactions, both unsealed and sealed", async () => {
     const plain = await clientOf();
     const get = { address, abi, functionName: "get" } as const;
     for (const client of [plain, await clientOf({ unverified: sdk.sealedTransport(optionsOf()) })]) {
@@ -147,7 +147,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
       forging(({ state, votes }) => ({ state: { ...state, blockHash: state.stateRoot }, votes })),
       "0 valid votes",
     ],
-  ])("throws if the proxy falsifies %s", async (_, told, detail) => {
+  ])("throws if a proxy in front of the gateway falsifies %s", async (_, told, detail) => {
     lies = told;
     const client = await clientOf();
     const read = client.getBalance({ address }).then(() => client.readContract({ address, abi, functionName: "get" }));
@@ -156,7 +156,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     expect(cause).toBeInstanceOf((await import(pathToFileURL(installed("index.mjs")).href)).RoundtableError);
   });
 
-  test("blocks, receipts and logs equal the gateway's, and a false status or table height is not passed on", async () => {
+  test("returns the same blocks, receipts and logs as the gateway, but never a forged receipt status or table height", async () => {
     const [client, direct] = [
       await clientOf(),
       createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions),
@@ -176,7 +176,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     expect(await client.waitForTransactionReceipt({ hash }).catch((error) => error.walk().code)).toBe("not-proven");
   });
 
-  test("the program of the guide runs, and throws if its link is cut", async () => {
+  test("works in the guide's example, which throws if the table's URL lacks the network ID", async () => {
     const programs = blocksIn(readFileSync(join(ROOT, "docs/guides/ethereum.md"), "utf8"), "js");
     writeFileSync(join(folder, "guide.mjs"), programs.find((code) => code.includes("verifyingTransport")) ?? "");
     const env = { ...process.env, TABLE_URL: devnet.link };
@@ -186,7 +186,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     await expect(promisify(execFile)(process.execPath, ["guide.mjs"], cut)).rejects.toThrow("network ID after its #");
   });
 
-  test("a page loads the verifier with its first read and the engine with its first call, and refuses a lie", async () => {
+  test("loads its verifier on a browser's first read and its EVM on the first contract call, and rejects a forged balance", async () => {
     const program = `import { verifyingTransport } from "roundtable-sdk/viem";
       import { createPublicClient } from "viem";
       window.client = createPublicClient({ transport: verifyingTransport(${JSON.stringify(optionsOf())}) });`;
@@ -209,7 +209,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     expect(await ask("getBalance", { address })).toMatch(/^not-proven/);
   });
 
-  test("other programs bundle none of it, and its files are small and have their licenses", async () => {
+  test("is left out of bundles that do not import it, stays within its size limits, and ships its licenses", async () => {
     const { metafile } = await bundle('export { getChain, sealedTransport } from "roundtable-sdk/viem";', {
       external: ["viem"],
     });

@@ -13,7 +13,7 @@ import { VERSION_3_DECODERS } from "@/tools/fuzz/version3";
 
 const ALL = [...SIGNED, ...SEALED, ...SERVED, ...DECODERS, ...VERSION_3_DECODERS, ...PROOFS, DERIVATION];
 
-test("2 000 changed inputs: nothing throws, nothing that was changed is taken", async () => {
+test("no fuzz target throws or wrongly accepts an input in 2,000 mutated cases", async () => {
   const { cases, failures } = await fuzz(ALL, { seed: 0, count: 2_000 });
   expect(failures).toEqual([]);
   expect(new Set(Object.keys(cases))).toEqual(new Set(ALL.map(({ name }) => name)));
@@ -22,7 +22,7 @@ test("2 000 changed inputs: nothing throws, nothing that was changed is taken", 
 describe("the fuzzer", () => {
   const target = (attack: Target["attack"]): Target => ({ name: "a target", every: 1, attack });
 
-  test("finds what throws, and says which case it was", async () => {
+  test("reports a target that throws, with a seed that reproduces the failure", async () => {
     const throws = target((draw) => {
       if (draw(99) === 7) throw new TypeError("x is undefined");
       return undefined;
@@ -34,7 +34,7 @@ describe("the fuzzer", () => {
     expect(again.failures).toMatchObject([{ seed: first?.seed, detail: expect.stringContaining("x is undefined") }]);
   });
 
-  test("finds a decoder that takes two spellings of one value", async () => {
+  test("reports a decoder that accepts two encodings of one value", async () => {
     const lax = target((draw) => {
       const bytes = mutate(Uint8Array.of(1, 2, 3), draw);
       return bytes.length >= 3 && bytes[0] === 1 && bytes.length > 3
@@ -44,14 +44,14 @@ describe("the fuzzer", () => {
     expect((await fuzz([lax], { seed: 0, count: 200 })).failures).not.toEqual([]);
   });
 
-  test("gives each case to the same target whatever was done before", () => {
+  test("always maps a seed to the same target, and reaches every target within 500 seeds", () => {
     const names = Array.from({ length: 500 }, (_, seed) => targetOf(ALL, seed).name);
     expect(Array.from({ length: 500 }, (_, seed) => targetOf(ALL, seed).name)).toEqual(names);
     expect(new Set(names).size).toBe(ALL.length);
   });
 
   test.each(REQUESTS.map((prepare, i) => [i, prepare] as const))(
-    "changes requests that a server takes as they stand: %d",
+    "starts from a valid request, which the server accepts before mutation (request %d)",
     async (_, prepare) => {
       const { server, code, request } = await openRoom(() => prepare);
       const response = await server.ask(request.endpoint, request.body, { code });
@@ -60,7 +60,7 @@ describe("the fuzzer", () => {
     },
   );
 
-  test("changes what it is given, and never the original", () => {
+  test("produces varied mutations of an input without modifying the original bytes", () => {
     const original = Uint8Array.from({ length: 40 }, (_, i) => i);
     const copy = original.slice();
     const changed = Array.from({ length: 300 }, (_, seed) => mutate(original, seededDraw(seed)).join());

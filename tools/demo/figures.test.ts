@@ -26,8 +26,8 @@ const report = (about: Partial<PageReport> = {}): PageReport => ({
 
 const IDLE = { submitted: 0, accepted: [], finalityMs: [], lastFinalAtMs: 0 };
 
-describe("the figures of a demo", () => {
-  test("are those of all tabs together", () => {
+describe("the report of npm run demo", () => {
+  test("combines the measurements of all tabs", () => {
     const figures = judge([report(), report({ ...IDLE, navigatedAtMs: 2_000, validatingAtMs: 2_500 })], 1, 2);
     expect(figures).toMatchObject({
       validators: 2,
@@ -47,19 +47,22 @@ describe("the figures of a demo", () => {
 
   test.each<readonly [string, readonly PageReport[]]>([
     ["an accepted transaction that is missing", [report({ final: 1, missing: 1 })]],
-    ["one that another tab does not have", [report(), report({ ...IDLE, final: 1, order: "a" })]],
-    ["one that stands in a log twice", [report({ final: 3, repeated: 1 })]],
+    ["a final transaction that one tab lacks", [report(), report({ ...IDLE, final: 1, order: "a" })]],
+    ["a transaction that appears twice in a log", [report({ final: 3, repeated: 1 })]],
     ["tabs whose blocks differ", [report(), report({ ...IDLE, tip: "u" })]],
-    ["tabs that refused everything", [report({ accepted: [], refused: { "pool-full": 2 }, final: 0, order: "" })]],
-  ])("do not forgive %s", (_, reports) => {
+    [
+      "tabs that refused every transaction",
+      [report({ accepted: [], refused: { "pool-full": 2 }, final: 0, order: "" })],
+    ],
+  ])("fails the run for %s", (_, reports) => {
     expect(isAsPromised(judge(reports, 1, 2))).toBe(false);
   });
 
-  test("leave the warm-up out of the throughput", () => {
+  test("excludes the warm-up from the throughput", () => {
     expect(judge([report({ untimed: 1, finalityMs: [100] })], 1, 2)).toMatchObject({ tps: 1, final: 2, lost: 0 });
   });
 
-  test("of a table without load promise nothing about transactions", () => {
+  test("passes a run in which no transaction was submitted", () => {
     expect(isAsPromised(judge([report({ ...IDLE, final: 0, order: "" })], 1, 2))).toBe(true);
   });
 });

@@ -11,13 +11,13 @@ beforeAll(async () => {
 /** The lines of a page, without the padding that the formatter adds to tables. */
 const linesOf = (page: string): readonly string[] => page.replace(/ +/g, " ").replace(/-{3,}/g, "---").split(/\n+/);
 
-test("no generated block is stale", () => {
+test("every generated section of the reference docs matches the current code", () => {
   expect(pages.filter(({ stored }) => !stored.includes("<!-- generated: ")).map(({ path }) => path)).toEqual([]);
   for (const { path, stored, fresh } of pages)
     expect(linesOf(stored), `${path} is stale: run \`npm run docs\``).toEqual(linesOf(fresh));
 });
 
-test("every endpoint has an entry", async () => {
+test("every gateway endpoint has an entry in the reference docs", async () => {
   const { operations } = await readGateway();
   const hasEntry = (id: string): boolean => pages.some(({ stored }) => stored.includes(`generated: endpoint ${id} `));
   expect(operations.map(({ operationId }) => operationId).filter((id) => !hasEntry(id))).toEqual([]);

@@ -6,7 +6,7 @@ import { withWorkspace } from "./workspace";
 
 const writing = (name: string) => async (draft: string) => writeFileSync(join(draft, name), "");
 
-test("a failed build leaves nothing, and a complete one is not repeated", () =>
+test("a failed build leaves no files in the cache, and a successful build is not repeated", () =>
   withWorkspace("cache", async ({ folder: root }) => {
     const folder = join(root, "tool-1");
     const failing = (draft: string) => writing("half")(draft).then(() => Promise.reject(new Error("no network")));

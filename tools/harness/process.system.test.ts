@@ -22,7 +22,7 @@ test("a request by IPC gets the program's response, or an error if the program e
   for (let i = 0; i < 2; i++) await expect(program.ask(0)).rejects.toThrow("ended with code 3 before it responded");
 });
 
-test("an isolated program gets only the variables that it is given", async () => {
+test("an isolated child process gets only the environment variables that are passed to it", async () => {
   const args = ["-p", "[process.env.GIVEN, process.env.HOME]+''"];
   const program = startProcess(process.execPath, args, { isolated: true, env: { GIVEN: "yes" } });
   expect([await program.ended, program.out]).toEqual([0, ["yes,"]]);

@@ -10,7 +10,7 @@ import { playRounds, type Tally } from "./rounds";
 const ROUNDS = 3;
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
-  "nothing is lost that a server has acknowledged, when a server or the database is killed",
+  "no acknowledged data is lost when a server or the database is killed",
   { tags: "long", timeout: 300_000 },
   async () => {
     const tally: Tally = { rounds: 0, tables: 0, members: 0, envelopes: 0, slowestMs: 0 };

@@ -23,7 +23,7 @@ afterEach(async () => {
 
 const say = (body: string) => post({ port: portOf(), path: "/api/alive", address: ADDRESS }, body);
 
-test("each of many requests has its own response, in one piece or in a chunk, over few connections", async () => {
+test("the load generator matches 500 requests to their responses, chunked or not, over at most 64 connections", async () => {
   let connections = 0;
   server.on("connection", () => {
     connections += 1;
@@ -39,7 +39,7 @@ test("each of many requests has its own response, in one piece or in a chunk, ov
   expect(connections).toBeLessThanOrEqual(64);
 });
 
-test("it says what a page says: where it is from, and its address as a balancer would", async () => {
+test("the load generator sends a browser's Origin and Sec-Fetch-Site headers, and a load balancer's X-Forwarded-For", async () => {
   answer = ({ headers }, response) => response.end(JSON.stringify(headers));
   expect(JSON.parse((await say("{}")).text)).toMatchObject({
     origin: `http://127.0.0.1:${portOf()}`,
@@ -48,14 +48,14 @@ test("it says what a page says: where it is from, and its address as a balancer 
   });
 });
 
-test("a connection that breaks fails its request alone", async () => {
+test("a broken connection fails only its own request, and the next request succeeds", async () => {
   answer = (request, response) => void (request.url === "/broken" ? request.socket.destroy() : response.end("{}"));
   const broken = post({ port: portOf(), path: "/broken", address: ADDRESS }, "{}");
   await expect(broken).rejects.toThrow("the server has closed the connection");
   expect(await say("{}")).toEqual({ status: 200, text: "{}" });
 });
 
-test("a stream is heard until the server closes it", async () => {
+test("the load generator receives an event stream until the server closes the stream", async () => {
   answer = (_, response) => {
     response.write("data: 1\n\n");
     response.end("data: 2\n\n");

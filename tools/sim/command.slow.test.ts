@@ -14,14 +14,14 @@ function planOf(...args: string[]): SimPlan {
   return plan.value;
 }
 
-test("a campaign of seeds brings forks, foundings and crashes along; a few seeds come alone", () => {
+test("npm run sim adds fork, genesis and crash runs to --seeds 300, but not to --seeds 3", () => {
   const campaign = { from: 7, seeds: 300, twins: 0, forks: 40, sealings: 30, everyEffect: 1, effect: null };
   expect(planOf("--seeds", "300", "--from", "7")).toMatchObject(campaign);
   expect(planOf("--seeds", "3")).toMatchObject({ seeds: 3, forks: 0, sealings: 0, everyEffect: 0 });
   expect(planOf("--seeds", "3", "--nodes", "7", "--json")).toMatchObject({ seats: 7, json: true });
 });
 
-test("without arguments, the plan has a few runs of every kind", () => {
+test("npm run sim without arguments plans some runs of each basic kind", () => {
   const { seeds, changes, twins, forks, sealings, everyEffect } = planOf();
   for (const some of [seeds, changes, twins, forks, sealings, everyEffect]) expect(some).toBeGreaterThan(0);
 });
@@ -45,11 +45,11 @@ test.each([
   ["--from", "9007199254740991"],
   ["--speed", "9"],
   ["seeds"],
-])("refuses %s %s", (...args) => {
+])("npm run sim refuses an invalid argument list that starts with %s (case %#)", (...args) => {
   expect(parseSimArgs(args).ok).toBe(false);
 });
 
-test("says which number it does not take, and its bounds", () => {
+test("the error for an out-of-range --effect states the given value and the allowed range", () => {
   const effects = effectsToCrashAt();
   expect(parseSimArgs(["--effect", String(effects)])).toEqual({
     ok: false,
@@ -58,7 +58,7 @@ test("says which number it does not take, and its bounds", () => {
   expect(planOf("--effect", String(effects - 1))).toMatchObject({ effect: effects - 1, seeds: 0 });
 });
 
-test("a planted bug is asked for by words of its name; a word that no name has is refused with the names", () => {
+test("sim:mutants selects planted bugs by part of their name, and lists the names if a word matches no bug", () => {
   const names = (...args: string[]) => {
     const hunt = parseMutantArgs(args);
     return hunt.ok ? hunt.value.chosen.map(({ name }) => name) : hunt.error;
@@ -68,7 +68,7 @@ test("a planted bug is asked for by words of its name; a word that no name has i
   for (const word of ["quroum", "--bogus", ""]) expect(names("quorum", word)).toContain("  quorum q − 1\n");
 });
 
-test("the slices of the planted bugs contain each bug once, and a slice that does not exist is refused", () => {
+test("sim:mutants --slice puts each planted bug in exactly one slice, and refuses an invalid slice", () => {
   const sliced = ["1/3", "2/3", "3/3"].flatMap((slice) => {
     const hunt = parseMutantArgs(["--slice", slice, "--json"]);
     return hunt.ok ? hunt.value.chosen.map(({ name }) => name) : [];
@@ -77,7 +77,7 @@ test("the slices of the planted bugs contain each bug once, and a slice that doe
   for (const slice of ["0/3", "4/3", "3", "--json"]) expect(parseMutantArgs(["--slice", slice]).ok).toBe(false);
 });
 
-test("parts cover the campaign, each run once", () => {
+test("splitting a simulation plan into parts includes each seed exactly once", () => {
   const parts = partsOf(planOf("--seeds", "95", "--from", "5", "--twins", "250", "--nodes", "4"));
   const seedsOf = (kind: string) =>
     parts
@@ -111,7 +111,7 @@ test.each([
   failure("fork", 10),
   failure("founding"),
   failure("effect"),
-])("one command repeats a $kind of $seats seats, and nothing else", (it) => {
+])("the command printed for a failed $kind run repeats exactly that run (fixed validator count: $seats)", (it) => {
   const [program, ...args] = commandOf(it).split(" -- ").join(" ").split(" ").slice(1);
   expect([program, args.shift()]).toEqual(["run", "sim"]);
   expect(partsOf(planOf(...args))).toEqual([{ kind: it.kind, from: it.seed, count: 1, seats: it.seats }]);
@@ -127,6 +127,6 @@ test.each([
   [["L1", "S12", "assertion", "S5"], EXIT.safety],
   [["L1", "S12", "assertion"], EXIT.assertion],
   [["L1", "S12"], EXIT.nondeterminism],
-])("violations %j end with code %i", (invariants, code) => {
+])("with the violations %j, npm run sim exits with code %i", (invariants, code) => {
   expect(exitCodeOf(invariants.map((invariant) => ({ invariant })))).toBe(code);
 });

@@ -9,20 +9,23 @@ import { MUTANTS } from "./mutantList";
 /** Raised when bugs are added, so that none is removed by mistake. */
 const MUTANTS_MIN = 163;
 
-test("every planned bug is in the list, once", () => {
+test("the list of planted bugs has not shrunk, and has no duplicate name", () => {
   expect(MUTANTS.length).toBeGreaterThanOrEqual(MUTANTS_MIN);
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
 });
 
-test.each([...MUTANTS, ...PROMISES])("$name: what it changes stands exactly once in the sources", ({ edits }) => {
-  const texts = new Map<string, string>();
-  for (const { file, find, replace } of edits) {
-    const before = texts.get(file) ?? readFileSync(resolve(ROOT, file), "utf8");
-    expect(before.split(find), `${file}: ${find}`).toHaveLength(2);
-    texts.set(
-      file,
-      before.replace(find, () => replace),
-    );
-    expect(texts.get(file)).not.toBe(before);
-  }
-});
+test.each([...MUTANTS, ...PROMISES])(
+  "the code that the mutation $name replaces occurs exactly once in its source file",
+  ({ edits }) => {
+    const texts = new Map<string, string>();
+    for (const { file, find, replace } of edits) {
+      const before = texts.get(file) ?? readFileSync(resolve(ROOT, file), "utf8");
+      expect(before.split(find), `${file}: ${find}`).toHaveLength(2);
+      texts.set(
+        file,
+        before.replace(find, () => replace),
+      );
+      expect(texts.get(file)).not.toBe(before);
+    }
+  },
+);

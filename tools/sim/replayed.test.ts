@@ -21,23 +21,48 @@ const MISTAKE: Broken = {
 };
 
 test.each([
-  ["the recorded run", replayed(true, null), EXIT.ok, /^No violation: \d+ blocks in [\d.]+ virtual seconds\.$/],
-  ["a run that fails again", replayed(true, null, FORK), EXIT.safety, /^S1: two blocks at height 3$/],
   [
-    "our own mistake, with where it happened",
+    "succeeds if the run matches the trace and has no violation",
+    replayed(true, null),
+    EXIT.ok,
+    /^No violation: \d+ blocks in [\d.]+ virtual seconds\.$/,
+  ],
+  [
+    "fails and prints a safety violation that occurs again",
+    replayed(true, null, FORK),
+    EXIT.safety,
+    /^S1: two blocks at height 3$/,
+  ],
+  [
+    "fails and prints the stack trace of a failed assertion",
     replayed(true, null, MISTAKE),
     EXIT.assertion,
     /^Error: .*\n {2}at x\.ts$/,
   ],
-  ["a line that somebody changed", replayed(true, 7), EXIT.nondeterminism, /\nThe trace was altered: .* line 7\.$/],
-  ["a line changed in a run that fails", replayed(true, 7, FORK), EXIT.nondeterminism, /^S1.*\n.*altered.* line 7\.$/],
-  ["a run of other code", replayed(false, 2, FORK), EXIT.safety, /^S1.*\nIt is no longer the recorded run/],
-])("%s", (_what, it, code, text) => {
+  [
+    "fails and names the altered line of a trace",
+    replayed(true, 7),
+    EXIT.nondeterminism,
+    /\nThe trace was altered: .* line 7\.$/,
+  ],
+  [
+    "prints both the violation and the altered line of a failed run's trace",
+    replayed(true, 7, FORK),
+    EXIT.nondeterminism,
+    /^S1.*\n.*altered.* line 7\.$/,
+  ],
+  [
+    "prints the violation and a warning if the run differs from the recording",
+    replayed(false, 2, FORK),
+    EXIT.safety,
+    /^S1.*\nIt is no longer the recorded run/,
+  ],
+])("sim --replay %s", (_what, it, code, text) => {
   expect(replayExitCodeOf(it)).toBe(code);
   expect(replayTextOf(it)).toMatch(text);
 });
 
-test("a program is told the same", () => {
+test("the JSON output of sim --replay has the seed, the digest, the violation and the first differing line", () => {
   expect(replayJsonOf(replayed(true, 7, FORK))).toMatchObject({ seed: 1, equal: true, differsAt: 7, violation: FORK });
   expect(replayJsonOf(replayed(true, null))).toMatchObject({ differsAt: null, violation: null, digest: calm.digest });
 });

@@ -4,11 +4,11 @@ import { MARKS } from "@/lib/lab/simulator/oracle/marks";
 import { EXIT, exitCodeOf, unreachedOf } from "./report";
 import { situationSeeds } from "./situations";
 
-test("bench/situationSeeds.json lists exactly the required situations", () => {
+test("bench/situationSeeds.json lists exactly the situations that the simulator must cover", () => {
   expect(Object.keys(situationSeeds()).sort()).toEqual(MARKS.toSorted());
 });
 
-test("one unreached situation is named and fails the command, but does not hide a violation", () => {
+test("npm run sim reports a required situation that no run covered and fails, but a violation's exit code takes precedence", () => {
   const [missed, ...others] = MARKS;
   const unreached = unreachedOf({ ...emptyTally(), marks: Object.fromEntries(others.map((mark) => [mark, 1])) });
   expect(unreached).toEqual([missed]);

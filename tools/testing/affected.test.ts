@@ -13,7 +13,7 @@ test.each([
   ["lib/a/low.ts", ["lib/a/high.ts", "lib/b/index.ts", "lib/c/c.test.ts"]],
   ["lib/c/stored.json", ["lib/d/d.test.ts"]],
   ["lib/d/d.test.ts", []],
-])("a change to %s reaches %j", (changed, others) => {
+])("a change to %s affects that file and its dependents %j", (changed, others) => {
   expect([...reachedBy([changed], SOURCES)]).toEqual([changed, ...others]);
 });
 
@@ -33,7 +33,7 @@ test.each([
   ["lib/a/high.ts", ["lib/a/high.model.slow.test.ts"]],
   ["lib/a/low.slow.test.ts", ["lib/a/low.slow.test.ts"]],
   ["package.json", []],
-])("of the slower tests, a change to %s selects %j", (changed, selected) => {
+])("a change to %s selects only these slow tests: %j", (changed, selected) => {
   const slower = ["lib/a/low.slow.test.ts", "lib/a/low.system.test.ts", "lib/a/high.model.slow.test.ts"];
   expect(affectedBy([changed], slower, SOURCES)).toEqual(selected);
 });

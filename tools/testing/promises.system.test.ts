@@ -15,17 +15,23 @@ const copy = (path: string): void => copyTree(join(ROOT, path), join(root, path)
 for (const path of ["app", "components", "docs", "e2e", "examples", "public", "vitest.config.ts"]) copy(path);
 afterAll(remove);
 
-test("the files pass without a bug", { timeout: 900_000 }, async () => {
+test("the tests that guard the guarantees of README.md and SECURITY.md pass if no bug is planted", {
+  timeout: 900_000,
+}, async () => {
   expect(await failuresOf(PROMISES.map((promise) => promise.test))).toEqual([]);
 });
 
-test.for(PROMISES.map((promise) => [promise.name, promise] as const))("%s", { retry: 0 }, async ([, promise]) => {
-  onTestFinished(() => {
-    for (const { file } of promise.edits) copy(file);
-  });
-  applyEdits(root, promise);
-  expect(await failuresOf([promise.test])).not.toEqual([]);
-});
+test.for(PROMISES.map((promise) => [promise.name, promise] as const))(
+  "a test fails if a planted bug breaks the documented guarantee '%s'",
+  { retry: 0 },
+  async ([, promise]) => {
+    onTestFinished(() => {
+      for (const { file } of promise.edits) copy(file);
+    });
+    applyEdits(root, promise);
+    expect(await failuresOf([promise.test])).not.toEqual([]);
+  },
+);
 
 /** The names of the failed tests. A file that does not compile has none. */
 async function failuresOf(files: readonly string[]): Promise<readonly string[]> {

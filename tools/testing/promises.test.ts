@@ -5,7 +5,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { PROMISES } from "./promises";
 import { tierOf } from "./tiers";
 
-test.each(PROMISES)("npm test runs the test of the promise $name", (promise) => {
+test.each(PROMISES)("npm test includes the test file for the documented guarantee $name", (promise) => {
   expect(existsSync(resolve(ROOT, promise.test)), promise.test).toBe(true);
   expect(tierOf(promise.test)).toBeOneOf(["fast", "story"]);
 });

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
 import { RELEASE_FILES } from "./release";
 
-test("every file of the release tier exists, and is in one part", () => {
+test("every file in the list of release tests exists, and is listed only once", () => {
   const files = Object.values(RELEASE_FILES).flat();
   expect(files.filter((file) => !existsSync(resolve(ROOT, file)))).toEqual([]);
   expect(files).toEqual([...new Set(files)]);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { countsIn, openStepLog } from "./stepLog";
 
-test("a step's log has both streams of all its programs, and its summary only the runners' counts", async () => {
+test("a test step's log has the stdout and stderr of all its programs, and its summary has only the test counts", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-log-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const log = openStepLog("stories", join(folder, "stories.log"));

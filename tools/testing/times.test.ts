@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { linesOfTimes } from "./times";
 
-test("adds up the tests of each file, and lists the slowest file first", () => {
+test("the timing report sums the test durations of each file, and lists the slowest file first", () => {
   const lines = linesOfTimes([
     ["a.ts", 9_000],
     ["b.ts", 6_000],

@@ -7,7 +7,7 @@ test.each([
   ["a container with two of many CPUs", 64, "200000 100000\n", 256, [2, 2, false, 2, 1]],
   ["many CPUs and little memory", 16, "", 6, [4, 4, false, 4, 2]],
   ["a large machine", 16, "", 64, [16, 4, true, 8, 4]],
-])("the workers fit %s", (_, cpus, cpuMax, gibibytes, wanted) => {
+])("the number of test workers fits the CPU and memory limits, given %s", (_, cpus, cpuMax, gibibytes, wanted) => {
   const { vitest, playwright, stories } = workersFor({ cpus, cpuMax, bytes: gibibytes * 1024 ** 3 });
   expect([vitest, playwright, stories.isSideBySide, stories.vitest, stories.playwright]).toEqual(wanted);
 });

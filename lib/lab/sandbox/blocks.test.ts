@@ -12,7 +12,7 @@ const host = present(sandbox.world.hosts[0], "a host");
 const view = () => present(sandbox.views[0], "a view");
 const blockAt = async (height: number) => present(await detailIn(host, height), "a final block");
 
-test("a block verifies from the moment at which it is final, with the value that drew its proposer", async () => {
+test("a sandbox block verifies as soon as it is final, and yields the VRF output that selected its proposer", async () => {
   const next = view().tip.height + 1;
   while (view().tip.height < next) step(sandbox);
   for (const height of [1, next - 1, next]) {
@@ -28,7 +28,7 @@ test.each([
   ["vrf proof", "vrf proof"],
   ["signature", "signatures"],
   ["transaction", "log root"],
-] as const)("a changed %s fails at the step %s", async (what, name) => {
+] as const)("a block that was tampered with (%s) fails verification at the step '%s'", async (what, name) => {
   const { height } = present(
     view().blocks.find(({ txCount }) => txCount > 0),
     "a block with a payment",

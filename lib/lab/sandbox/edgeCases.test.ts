@@ -8,7 +8,7 @@ const CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
 const ROUND_SLACK_MS = 300;
 
 test.each(SCENARIOS.filter(({ id }) => CASES.includes(id)))(
-  "$id: a failed round costs little more than its deadline",
+  "in the scenario $id, a failed round ends at most 300 ms after its timeout, and no transaction is lost",
   (scenario) => {
     const { play, sandbox } = playScenario(scenario, 7);
     expect(play.state).toBe("passed");

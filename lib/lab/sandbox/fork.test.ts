@@ -10,7 +10,7 @@ import { openInstant } from "./timeline";
 
 const { play, sandbox } = playScenario(fork, 1);
 
-test("the honest validators have different final blocks, halt, and name the two liars", () => {
+test("if two of four validators lie, the honest validators finalize different blocks, halt, and identify both liars", () => {
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
   const [far, near] = [2, 3].map((seat) => sandbox.world.hosts[seat]?.disk.blocks ?? []);
   const shared = play.chains?.shared.height ?? 0;
@@ -23,7 +23,7 @@ test("the honest validators have different final blocks, halt, and name the two 
     expect(sandbox.views[seat]).toMatchObject({ mode: { type: "halted" }, halt: { liars: [0, 1] } });
 });
 
-test("a link replays the fork event by event", () => {
+test("a sandbox URL replays the fork scenario event by event", () => {
   const { settings, commands, world } = sandbox;
   const { instant, problems } = parseInstant(
     new URLSearchParams(formatInstant({ settings, commands, events: world.events }) ?? ""),
@@ -33,14 +33,14 @@ test("a link replays the fork event by event", () => {
 });
 
 test.each([[[]], [[1, 1]], [[3]], [[4]], [[0, 1, 2]], ["01"]])(
-  "a link cannot split off seat 3 with the liars %j",
+  "a command in a sandbox URL that partitions off seat 3 is dropped if it has the invalid list of liars %j",
   (liars) => {
     const deeds = JSON.stringify([[0, 0, { type: "split", apart: 3, liars }]]);
     expect(parseInstant(new URLSearchParams({ deeds })).instant.commands).toEqual([]);
   },
 );
 
-test("the Lab lists every scenario once, and real tabs do not play the fork", () => {
+test("the lab lists every scenario once, and does not offer the fork scenario on real tabs", () => {
   const ids = GROUPS.flatMap(({ scenarios }) => scenarios.map(({ id }) => id));
   expect(ids.toSorted()).toEqual(LISTED_SCENARIOS.map(({ id }) => id).toSorted());
   expect(LIVE_SCENARIOS).not.toContain(fork);

@@ -31,7 +31,7 @@ function served(tookMs = 1) {
   };
 }
 
-test("a table that runs accepts a command in the middle of a millisecond", () => {
+test("a running sandbox accepts a command when the browser's clock has a fractional millisecond", () => {
   const { serve, beat, told, standing } = served();
   serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 1 });
   serve({ type: "run", speed: 1 });
@@ -47,7 +47,7 @@ test("a table that runs accepts a command in the middle of a millisecond", () =>
   expect(told.filter((it) => it.type === "batch")[0]).toMatchObject({ events: [] });
 });
 
-test("the views of all seats are sent only while the page asks for them", () => {
+test("the sandbox worker sends the views of all validators only while the page requests them", () => {
   const { serve, told, standing } = served();
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 500 }, seat: 2 });
   expect(standing()?.views).toBeNull();
@@ -65,18 +65,21 @@ test.each([
   [2, 20],
   [60, 7],
   [5_000, 3],
-])("a page that takes %i ms to draw is told no more than %i times in two seconds", (tookMs, timesMax) => {
-  const { serve, told, beat } = served(tookMs);
-  serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 0 });
-  serve({ type: "run", speed: 1 });
-  beat(1);
-  const before = told.length;
-  beat(60);
-  expect(told.length - before).toBeLessThanOrEqual(timesMax);
-  expect(told.length - before).toBeGreaterThan(0);
-});
+])(
+  "a page that takes %i ms to render gets at most %i updates from the sandbox worker in two seconds",
+  (tookMs, timesMax) => {
+    const { serve, told, beat } = served(tookMs);
+    serve({ type: "open", instant: { settings: { ...SETTINGS, preset: "fast" }, commands: [], events: 0 }, seat: 0 });
+    serve({ type: "run", speed: 1 });
+    beat(1);
+    const before = told.length;
+    beat(60);
+    expect(told.length - before).toBeLessThanOrEqual(timesMax);
+    expect(told.length - before).toBeGreaterThan(0);
+  },
+);
 
-test("a transaction that a paused seat refused is in no link, and is no duplicate later", () => {
+test("a transaction that a paused validator refused is not recorded for replay, and is not a duplicate when resubmitted", () => {
   const { serve, told, standing } = served();
   const submitted = (id: number, seat: number) => {
     serve({ type: "command", id, command: { type: "submit", seat, text: "x" } });
@@ -90,7 +93,7 @@ test("a transaction that a paused seat refused is in no link, and is no duplicat
   expect(submitted(4, 3)).toMatchObject({ submitted: { duplicate: true } });
 });
 
-test("a table that is frozen or unseen sets no timer, and goes on from the same moment", () => {
+test("a stopped or hidden sandbox sets no timer, and a hidden sandbox later resumes at the same virtual time", () => {
   const { serve, beat, timers, standing } = served();
   serve({ type: "open", instant: { settings: SETTINGS, commands: [], events: 0 }, seat: 0 });
   expect(timers()).toBe(0);

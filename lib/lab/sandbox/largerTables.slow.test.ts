@@ -11,7 +11,7 @@ const EDGE_CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
 test.each([
   ...HONEST.map((id) => [id, 7] as const),
   ...EDGE_CASES.flatMap((id) => [[id, 5] as const, [id, 12] as const]),
-])("%s passes with %i seats", (id, seats) => {
+])("the scenario %s passes with %i validators", (id, seats) => {
   const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats });
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
 });
@@ -30,7 +30,7 @@ test.each([
   ["late-joiner", 4, [3], "to press Pause."],
   ["proposer-silent", 4, [], "Ask seat 0 to press Pause."],
 ] as const)(
-  "%s with %i seats and the cast %j says who must press Pause, and waits for that",
+  "the scenario %s, with %i validators and control of the seats %j only, asks other users to press Pause and then passes",
   (id, seats, cast, asked) => {
     const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats, cast, onSaid: obey });
     expect(play.said[0]).toContain(asked);
@@ -38,7 +38,10 @@ test.each([
   },
 );
 
-test.each(EDGE_CASES)("a host with one seat of eight can show %s", (id) => {
-  const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats: 8, cast: [7], onSaid: obey });
-  expect(play).toMatchObject({ state: "passed", failed: { height: expect.any(Number) } });
-});
+test.each(EDGE_CASES)(
+  "a user who controls only one of eight validators can play the scenario %s if the other users follow its prompts",
+  (id) => {
+    const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats: 8, cast: [7], onSaid: obey });
+    expect(play).toMatchObject({ state: "passed", failed: { height: expect.any(Number) } });
+  },
+);

@@ -12,7 +12,7 @@ import { advance, createSandbox, perform } from "./table";
 const LIAR = 0;
 const SWAPS = 30;
 
-describe.each([{}, { sealing: true }] as const)("with the settings %o", (settings) => {
+describe.each([{}, { sealing: true }] as const)("in a sandbox with the extra settings %o,", (settings) => {
   /** Seat 1 submits swaps, and seat 2 payloads of type 2 with twenty bytes 0x77 in namespace 0. No round may fail. */
   function run(...faults: readonly Fault[]) {
     const sandbox = createSandbox({ ...SETTINGS, ...settings, preset: "fast", delayMs: 10 });
@@ -36,7 +36,7 @@ describe.each([{}, { sealing: true }] as const)("with the settings %o", (setting
     return { swaps, namespaces, collected: victims.filter(({ proposer }) => proposer === LIAR) };
   }
 
-  test("front-run sandwiches each swap in its blocks, and proposing late brings it more of them", () => {
+  test("a front-running proposer sandwiches every swap in its blocks, and captures more swaps by proposing late", () => {
     const frontRun: Fault = { type: "lie", how: "front-run" };
     const [prompt, late] = [run(frontRun), run(frontRun, { type: "lie", how: "propose late" })];
     for (const { swaps, collected } of [prompt, late]) {
@@ -47,12 +47,12 @@ describe.each([{}, { sealing: true }] as const)("with the settings %o", (setting
     expect(late.collected.length).toBeGreaterThan(prompt.collected.length);
   });
 
-  test("censor omits the transactions of other validators, or one namespace", () => {
+  test("a censoring proposer omits all transactions of other validators, or only those of a given namespace", () => {
     expect(run({ type: "lie", how: "censor" }).namespaces).toEqual(new Set());
     expect(run({ type: "lie", how: "censor", namespace: MARKET_NAMESPACE }).namespaces).toEqual(new Set([0]));
   });
 
-  test("censor with an address omits only the Ethereum transactions that name it", () => {
+  test("a proposer that censors an address omits only the Ethereum transactions that contain the address", () => {
     const left = (byte: string) => run({ type: "lie", how: "censor", namespace: 0, address: `0x${byte.repeat(20)}` });
     expect(left("77").namespaces).toEqual(new Set([MARKET_NAMESPACE]));
     expect(left("88").namespaces).toEqual(new Set([0, MARKET_NAMESPACE]));

@@ -7,13 +7,13 @@ import { openInstant, seek } from "./timeline";
 
 const { settings } = parseInstant(new URLSearchParams()).instant;
 
-test("the default sandbox orders one payment in each block, at a pace that a person can read", () => {
+test("the default sandbox finalizes five blocks in 15 seconds, each with one automatic payment", () => {
   const sandbox = createSandbox(settings);
   advance(sandbox, 15_000);
   expect(sandbox.views[0]?.blocks.map(({ txCount }) => txCount)).toEqual([1, 1, 1, 1, 1]);
 });
 
-test("a link and a rewind repeat the payments and their switch", () => {
+test("a sandbox URL and a rewind reproduce the same blocks after automatic payments were switched off and on", () => {
   const sandbox = createSandbox(settings);
   advance(sandbox, 4_000);
   perform(sandbox, { type: "payments", isOn: false });

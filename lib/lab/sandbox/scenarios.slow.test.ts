@@ -12,7 +12,7 @@ import { carryOut, playScenario } from "./testing/playScenario";
 const SEEDS = [1, 2];
 
 // The folder `ethereum` plays the remaining scenario.
-describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("%s", (_, scenario) => {
+describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("the scenario %s", (_, scenario) => {
   const digests = new Map<number, string>();
 
   test.each(SEEDS)("passes with seed %i", (seed) => {
@@ -28,7 +28,7 @@ describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const)
     );
   });
 
-  test("is the same run every time (S12)", () => {
+  test("runs identically twice with the same seed (S12)", () => {
     const digest = () => digestOf(playScenario(scenario, 1).sandbox.world);
     expect(digest()).toBe(digests.get(1) ?? digest());
   });
@@ -37,23 +37,26 @@ describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const)
 test.each([
   ["committer-silent", "commitment"],
   ["proposer-silent", "proposal"],
-] as const)("%s: who is silent by himself, first, is not taken for the seat that was told to be", (id, what) => {
-  const chosen = playScenario(scenarioOf(id) as Scenario, 3).play.told.find(({ type }) => type === "inject");
-  const told = chosen?.type === "inject" ? chosen.seat : null;
-  const mishaps = [0, 1, 2, 3]
-    .filter((seat) => seat !== told)
-    .map((seat) => ({ type: "inject", seat, fault: { type: "withhold", what, rounds: 1 } }) as const);
-  const { play } = playScenario(scenarioOf(id) as Scenario, 3, mishaps);
-  expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
-  expect(play.said[1]).toContain(`no ${what} from seat ${told}`);
-});
+] as const)(
+  "the scenario %s names the validator that it silenced, even if other validators withhold a message too",
+  (id, what) => {
+    const chosen = playScenario(scenarioOf(id) as Scenario, 3).play.told.find(({ type }) => type === "inject");
+    const told = chosen?.type === "inject" ? chosen.seat : null;
+    const mishaps = [0, 1, 2, 3]
+      .filter((seat) => seat !== told)
+      .map((seat) => ({ type: "inject", seat, fault: { type: "withhold", what, rounds: 1 } }) as const);
+    const { play } = playScenario(scenarioOf(id) as Scenario, 3, mishaps);
+    expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
+    expect(play.said[1]).toContain(`no ${what} from seat ${told}`);
+  },
+);
 
-test("there are seventeen, each with a name of its own", () => {
+test("there are 17 distinct scenario IDs, and an unknown ID finds no scenario", () => {
   expect(new Set(SCENARIOS.map(({ id }) => id)).size).toBe(17);
   expect(scenarioOf("no such thing")).toBeUndefined();
 });
 
-describe("a play whose events do not occur does not pass", () => {
+describe("a scenario does not pass without its expected events:", () => {
   const without = (scenario: Scenario, type: Act["type"]): Scenario => ({
     ...scenario,
     steps: scenario.steps.map((step) => ({
@@ -69,7 +72,7 @@ describe("a play whose events do not occur does not pass", () => {
     ["reload", "restart", "It has restarted from its stored state"],
     ["bad-network", "inject", "3 blocks are final under these conditions"],
     ["load", "submit", "All of them are final, each at its own position"],
-  ] as const)("%s without its %s", { tags: "long" }, (id, type, text) => {
+  ] as const)("'%s' times out if its '%s' actions are removed", { tags: "long" }, (id, type, text) => {
     const { play } = playScenario(without(scenarioOf(id) as Scenario, type), 1);
     expect({ state: play.state, why: play.why }).toEqual({ state: "failed", why: `not seen in time: ${text}` });
   });
@@ -87,7 +90,7 @@ describe("a play whose events do not occur does not pass", () => {
     views: new Map(sandbox.views.entries()),
   });
 
-  test("load: transactions of others do not count as its own", () => {
+  test("'load' does not count final transactions that it did not submit", () => {
     const sandbox = begun();
     const sight = sightOf(sandbox);
     let play: Play = advancePlay(beginPlay(scenarioOf("load") as Scenario, sight), sight).play;
@@ -97,7 +100,7 @@ describe("a play whose events do not occur does not pass", () => {
     expect({ state: play.state, verdicts: play.verdicts }).toEqual({ state: "running", verdicts: ["open", "open"] });
   });
 
-  test("reload: no later step passes until the seat has restarted, however long that takes", () => {
+  test("'reload' passes no further step until the validator has restarted", () => {
     const sandbox = begun();
     let play = beginPlay(scenarioOf("reload") as Scenario, sightOf(sandbox));
     const goOn = (looks: number, isDone: () => boolean): void => {

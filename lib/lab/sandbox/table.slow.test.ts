@@ -14,7 +14,7 @@ const heights = ({ views }: Sandbox) => [1, 0].map((seat) => views[seat]?.tip.he
 test.each([
   ["before it restarts", [PAUSE, RESTART]],
   ["while it is down", [RESTART, PAUSE]],
-])("a seat that was paused %s is still paused after a restart, until that is healed", (_, commands) => {
+])("a validator that is paused %s stays paused after the restart, until the fault is removed", (_, commands) => {
   const sandbox = createSandbox({ ...SETTINGS, preset: "fast" });
   advance(sandbox, 2_000);
   for (const command of commands) perform(sandbox, command);
@@ -55,9 +55,9 @@ test("P14: a table without transactions enters idle mode after a minute, on ever
 
 test.each([
   ["a transaction", { type: "submit", seat: 2, text: "hello" }],
-  ["a seat that is paused", PAUSE],
-  ["who asks for it", { type: "rouse" }],
-] as const)("P14: %s leaves idle mode at once, for a minute", (_, command) => {
+  ["pausing a validator", PAUSE],
+  ["a wake-up command", { type: "rouse" }],
+] as const)("P14: %s ends idle mode within a second, and the table later becomes idle again", (_, command) => {
   const sandbox = createSandbox({ ...SETTINGS });
   advance(sandbox, 90_000);
   perform(sandbox, command);
@@ -74,7 +74,7 @@ test.each([
 const cutOff = (seat: number, seats: readonly number[]) =>
   ({ type: "inject", seat, fault: { type: "cut", seats } }) as const;
 
-test("P14: the table leaves idle mode also where one seat is cut off from all others", () => {
+test("P14: a wake-up command ends idle mode even if one validator is disconnected from all peers", () => {
   const sandbox = createSandbox({ ...SETTINGS });
   perform(sandbox, cutOff(0, [1, 2, 3]));
   advance(sandbox, 200_000);
@@ -85,7 +85,7 @@ test("P14: the table leaves idle mode also where one seat is cut off from all ot
 });
 
 test.each([1, 2, 3])(
-  "P14: a seat that returns to an idle table gets all blocks at once, and ends idle mode, seed %i",
+  "P14: a validator that reconnects to an idle table catches up within 5 seconds, and ends idle mode (seed %i)",
   (seed) => {
     const sandbox = createSandbox({ ...SETTINGS, seed });
     advance(sandbox, 5_000);

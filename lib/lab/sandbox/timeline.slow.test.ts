@@ -26,7 +26,7 @@ function lived(ms = 12_000): Timeline {
 
 const digest = ({ sandbox }: Timeline): string => `${digestOf(structuredClone(sandbox.world))} ${sandbox.world.events}`;
 
-test("the same link gives the same table, commands included (S12)", () => {
+test("replaying the same settings and commands gives the same sandbox state (S12)", () => {
   const timeline = lived();
   const { settings, commands, world } = timeline.sandbox;
   const again = openInstant({ settings, commands: structuredClone(commands), events: world.events });
@@ -35,7 +35,7 @@ test("the same link gives the same table, commands included (S12)", () => {
   expect(timeline.sandbox.views[0]?.tip.height).toBeGreaterThan(3);
 });
 
-test("going back gives the same moment, and running on from there gives the same events", () => {
+test("rewinding to an event gives the same state as running from the start to that event", () => {
   const timeline = lived();
   const end = timeline.sandbox.world.events;
   const views: unknown[] = [];
@@ -57,7 +57,7 @@ function farthest({ copies, sandbox }: Timeline, latest: number): number {
   return Math.max(...gaps);
 }
 
-test("the latest 20 000 events are a short replay away, and earlier ones in proportion to their distance", {
+test("the timeline keeps at most 64 snapshots, which are dense over the latest 20,000 events and sparser before", {
   tags: "long",
 }, () => {
   const timeline = createTimeline({ ...SETTINGS, preset: "fast" });
@@ -76,7 +76,7 @@ test("the latest 20 000 events are a short replay away, and earlier ones in prop
   expect(back.copies.at(-1)?.events).toBe(copies.at(-1)?.events);
 });
 
-test("copies after the present are kept after going back, until another command", () => {
+test("a rewind keeps the later snapshots, unless it undoes a command or a new command follows", () => {
   const timeline = lived();
   const end = timeline.sandbox.world.events;
   const lastCommand = timeline.sandbox.commands.at(-1)?.afterEvents ?? 0;
@@ -94,7 +94,7 @@ test("copies after the present are kept after going back, until another command"
   expect(back.copies.every(({ events }) => events <= lastCommand + 1)).toBe(true);
 });
 
-test("two continuations of one moment differ only by their commands", () => {
+test("two sandboxes opened at the same moment share their earlier blocks, and a fault in one does not stall the other", () => {
   const trunk = lived(4_000);
   const fork = (): Timeline => openInstant({ ...trunk.sandbox, events: trunk.sandbox.world.events });
   const [calm, lame] = [fork(), fork()];
@@ -108,7 +108,7 @@ test("two continuations of one moment differ only by their commands", () => {
     expect(sandbox.views[3]?.blocks.find(({ height }) => height === common?.height)?.id).toBe(common?.id);
 });
 
-test("a fault stays until it is healed, however much virtual time passes", () => {
+test("an injected fault does not expire, and ends with a heal command", () => {
   const { sandbox } = createTimeline({ ...SETTINGS, seats: 1, preset: "lecture" });
   advance(sandbox, 1_000);
   perform(sandbox, { type: "inject", seat: 0, fault: { type: "delay", delayMs: 5 } });
@@ -118,7 +118,7 @@ test("a fault stays until it is healed, however much virtual time passes", () =>
   expect(sandbox.views[0]?.faults).toEqual([]);
 });
 
-test("a changed network applies to all links from then on", () => {
+test("setting 90% packet loss in a running sandbox nearly stops the chain", () => {
   const { sandbox } = createTimeline(SETTINGS);
   advance(sandbox, 5_000);
   const before = sandbox.views[0]?.tip.height ?? 0;

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 
-test("a few runs amend a table, remove a member and revive the table without a violation", async () => {
+test("simulated runs amend a table, remove a validator and revive the table without violating an invariant", async () => {
   const { failures, marks } = await runPart({ kind: "amendment", from: 1, count: 2, seats: 4 });
   expect(failures).toEqual([]);
   expect(Object.keys(marks)).toEqual(
@@ -10,10 +10,10 @@ test("a few runs amend a table, remove a member and revive the table without a v
   );
 });
 
-test("S5: a removed member does not take a vote in its anchor's certificate for its own", async () => {
+test("S5: a removed validator does not mistake a vote in the certificate of its sync starting block for its own vote", async () => {
   expect((await runPart({ kind: "amendment", from: 959_240_452, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("S19: a liar cannot omit the amendment before an anchor that is an amendment too", async () => {
+test("S19: a lying peer cannot hide an earlier amendment from a node that starts syncing at a block with another amendment", async () => {
   expect((await runPart({ kind: "amendment", from: 1_502, count: 1, seats: null })).failures).toEqual([]);
 });

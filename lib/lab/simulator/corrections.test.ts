@@ -54,41 +54,47 @@ function startTable() {
 
 test.each([
   ["another value", [CORRECTION], false],
-  ["the value from before", [params.maxBlockTxs], false],
+  ["the original value", [params.maxBlockTxs], false],
   ["one value and then another", [5_000, CORRECTION], false],
-  ["another value after a withdrawal", [CORRECTION], true],
-])("P41: a correction of a proposed amendment to %s takes effect", (_, values, withdraws) => {
-  const { world, ask, proposed, reach, held } = startTable();
-  ask(setting(MISTAKE));
-  proposed();
-  if (withdraws)
-    for (const host of world.hosts) dispatch(world, host, { type: "retract", id: motionIdOf(setting(MISTAKE)) });
-  for (const value of values) ask(setting(value));
-  reach(MISTAKE);
-  reach(present(values.at(-1), "a value"));
-  expect(held()).toEqual([]);
-});
+  ["another value after retracting their request", [CORRECTION], true],
+])(
+  "P41: if operators correct an already proposed amendment to %s, the correction takes effect",
+  (_, values, withdraws) => {
+    const { world, ask, proposed, reach, held } = startTable();
+    ask(setting(MISTAKE));
+    proposed();
+    if (withdraws)
+      for (const host of world.hosts) dispatch(world, host, { type: "retract", id: motionIdOf(setting(MISTAKE)) });
+    for (const value of values) ask(setting(value));
+    reach(MISTAKE);
+    reach(present(values.at(-1), "a value"));
+    expect(held()).toEqual([]);
+  },
+);
 
 test.each([
   [CORRECTION, "before"],
   [CORRECTION, "after"],
   [params.maxBlockTxs, "before"],
   [params.maxBlockTxs, "after"],
-])("P41: a correction to %i takes effect with a restart %s its request", (value, when) => {
-  const { world, ask, proposed, restart, reach, held } = startTable();
-  ask(setting(MISTAKE));
-  proposed();
-  // Otherwise the restarted validators would sign the amendment again.
-  for (const host of world.hosts) dispatch(world, host, { type: "retract", id: motionIdOf(setting(MISTAKE)) });
-  if (when === "before") restart();
-  ask(setting(value));
-  if (when === "after") restart();
-  reach(MISTAKE);
-  reach(value);
-  expect(held()).toEqual([]);
-});
+])(
+  "P41: correcting a proposed amendment to maxBlockTxs = %i takes effect if all validators restart %s the correction",
+  (value, when) => {
+    const { world, ask, proposed, restart, reach, held } = startTable();
+    ask(setting(MISTAKE));
+    proposed();
+    // Otherwise the restarted validators would sign the amendment again.
+    for (const host of world.hosts) dispatch(world, host, { type: "retract", id: motionIdOf(setting(MISTAKE)) });
+    if (when === "before") restart();
+    ask(setting(value));
+    if (when === "after") restart();
+    reach(MISTAKE);
+    reach(value);
+    expect(held()).toEqual([]);
+  },
+);
 
-test("P41: a later decision ends a correction, but no request on another subject", () => {
+test("P41: a later amendment cancels an operator's pending request for the same parameter, but not for another parameter", () => {
   const { world, ask, proposed, reach, held } = startTable();
   const unrelated = setting(50_000, "maxDriftMs");
   ask(setting(MISTAKE));
@@ -101,7 +107,7 @@ test("P41: a later decision ends a correction, but no request on another subject
   expect(held()).toEqual([unrelated]);
 });
 
-test("P41: a request ends if a quorum later decides for the one that it has replaced", () => {
+test("P41: an operator's corrected amendment request is dropped if a quorum later adopts the operator's original value", () => {
   const { world, ask, reach, held } = startTable();
   for (const value of [MISTAKE, CORRECTION]) ask(setting(value), world.hosts.slice(0, 1));
   ask(setting(MISTAKE), world.hosts.slice(1));
@@ -110,7 +116,7 @@ test("P41: a request ends if a quorum later decides for the one that it has repl
 });
 
 // In virtual time, because the next validator rightly submits a copy if a write takes longer than a height.
-test("P41: the validators that have approved an amendment take turns, so the log has it once", () => {
+test("P41: an amendment that all validators have approved enters the transaction log only once", () => {
   const { world, ask, reach, runUntil } = startTable();
   ask(setting(CORRECTION));
   reach(CORRECTION);

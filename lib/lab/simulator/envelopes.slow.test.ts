@@ -20,18 +20,18 @@ const played = createWorld(1, calm);
 play(played);
 
 test.each([
-  ["S8: a client submits an ID again to a liar that finalized its block first", 1_278],
-  ["S14: a restarted tab has the vouch that a second tab stored", 1_708],
-  ["L10: a validator hands over its seat and leaves during the flood", 9_501],
+  ["S8: invariants hold if a client resubmits a transaction to a lying validator that finalized it first", 1_278],
+  ["S14: invariants hold if a restarted tab loads an approval of a newcomer that a second tab stored", 1_708],
+  ["L10: invariants hold if a validator hands over its seat and leaves during a flood of sealed transactions", 9_501],
 ])("%s", async (_, from) => {
   expect((await runPart({ kind: "envelope", from, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("an envelope opens with real HPKE and real signatures", () => {
+test("a sealed transaction is decrypted in a simulation with real HPKE and real signatures", () => {
   expect(run(1, { ...calm, tier: "real" })).toMatchObject({ violation: null, counts: { "envelopes opened": 1 } });
 });
 
-test("P38: if 256 heights could pass before the answers, the table waits and the envelope opens", () => {
+test("P38: if key shares are so late that 256 heights could pass, the table waits and the sealed transaction is still decrypted", () => {
   const params = withSealing(version3({ ...PRESETS.fast, idleMs: 10 }), 4);
   // With this seed, the validators answer after 8, 12, 87 and 161 seconds. The third answer restores the quorum.
   const slow = { ...envelopes, count: 0, answerMs: 200_000 };
@@ -46,19 +46,19 @@ test.each([
   [14, "a change failed because validators owed answers"],
   [26, "a validator was more than 128 heights late with an answer"],
   [40, "a validator answered after a restart"],
-] as const)("P38: the run with seed %i combines envelopes with other mechanisms, and %s", (seed, mark) => {
+] as const)("P38: invariants hold in the simulation of sealed transactions with seed %i, in which %s", (seed, mark) => {
   const { violation, marks } = run(seed, envelopesOf(seed));
   expect(violation).toBeNull();
   expect(marks).toHaveProperty([mark]);
 });
 
-test("a run with envelopes is repeated exactly (S12)", () => {
+test("a simulation with sealed transactions runs identically twice with the same seed (S12)", () => {
   const [first, second] = [run(3, envelopesOf(3, 4)), run(3, envelopesOf(3, 4))];
   expect(first.violation).toBeNull();
   expect(second.digest).toBe(first.digest);
 });
 
-test("S22: an honest node may send a share only after its envelope is final", () => {
+test("S22: the invariant checker lets an honest node send a key share only after the sealed transaction is final", () => {
   const world = structuredClone(played);
   const plain = { version: 1, namespace: 0, salt: new Uint8Array(0), payload: Uint8Array.of(1) };
   wellFormed(world, world.table, plain, new Uint8Array(32));
@@ -71,7 +71,7 @@ test("S22: an honest node may send a share only after its envelope is final", ()
   expect(() => sendShareOf(1)).toThrow(/^S22.*seat 2/);
 });
 
-test("S23, L9: a reader must get the sender's payload, unless the reader has missed answers", () => {
+test("S23, L9: the invariant checker requires a sealed transaction to decrypt to its payload, unless the reader missed key shares", () => {
   const { block } = present(
     readWhole(played).find(({ openings }) => openings[0]?.state === "opened"),
     "a block with an envelope",

@@ -7,7 +7,7 @@ import { lacksOf } from "@/lib/lab/simulator/oracle/history";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import { play } from "./run";
 
-test("a few runs skip, backfill and repair blocks without a violation", async () => {
+test("simulated nodes skip, backfill and repair blocks without violating an invariant", async () => {
   const { failures, marks } = await runPart({ kind: "history", from: 0, count: 6, seats: 2 });
   expect(failures).toEqual([]);
   expect(Object.keys(marks)).toEqual(
@@ -19,11 +19,11 @@ test("a few runs skip, backfill and repair blocks without a violation", async ()
   );
 });
 
-test("L6: a pruning node closes a gap whose blocks its peers have pruned", async () => {
+test("L6: a pruning node does not stay stuck on missing blocks that its peers have already pruned", async () => {
   expect((await runPart({ kind: "window", from: 499, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("L7 reports a damaged block only while a correct peer can serve it", () => {
+test("L7: the invariant checker reports an unrepaired block only while an honest peer can serve that block", () => {
   const { seating: _, ...dials } = historyOf(1, 2);
   const world = createWorld(1, dials);
   play(world);

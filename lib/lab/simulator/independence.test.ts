@@ -47,34 +47,40 @@ function createTable(bytes: number) {
   return { world, validators: world.hosts.slice(0, 4), origin: host(4), second: host(5), pass, submit, log };
 }
 
-test.each(SIZES)("transactions of %i bytes outlive an origin whose links were replaced, in order", (bytes) => {
-  const { world, validators, origin, pass, submit, log } = createTable(bytes);
-  for (const host of validators.slice(2)) Object.assign(host, { paused: [], pausedAtMs: world.nowMs });
-  const three = () => [submit([origin]), submit([origin]), submit([origin])];
-  const before = three();
-  for (const host of validators) kill(world, origin, host);
-  pass(2_000);
-  const after = three();
-  stop(world, origin);
-  expect(log()).toEqual([]);
-  for (const host of validators.slice(2)) resume(world, host);
-  pass(5_000);
-  expect(log()).toEqual([...before, ...after]);
-});
+test.each(SIZES)(
+  "transactions of %i bytes become final in order, although the gateway that accepted them reconnects and then stops",
+  (bytes) => {
+    const { world, validators, origin, pass, submit, log } = createTable(bytes);
+    for (const host of validators.slice(2)) Object.assign(host, { paused: [], pausedAtMs: world.nowMs });
+    const three = () => [submit([origin]), submit([origin]), submit([origin])];
+    const before = three();
+    for (const host of validators) kill(world, origin, host);
+    pass(2_000);
+    const after = three();
+    stop(world, origin);
+    expect(log()).toEqual([]);
+    for (const host of validators.slice(2)) resume(world, host);
+    pass(5_000);
+    expect(log()).toEqual([...before, ...after]);
+  },
+);
 
-test.each(SIZES)("a censored transaction of %i bytes stops no other, also if it has two origins", (bytes) => {
-  const { world, validators, origin, second, pass, submit, log } = createTable(bytes);
-  for (const host of validators) {
-    host.tampering = createTampering();
-    addFault(host.tampering, host.index, { type: "lie", how: "censor", namespace: CENSORED }, world.nowMs, NEVER_MS);
-  }
-  const others: TxId[] = [];
-  for (const origins of [[origin], [second, origin]]) {
-    submit(origins, CENSORED);
-    for (let turn = 0; turn < 2; turn++) {
-      others.push(submit([origin]));
-      pass(300);
-      expect(log()).toEqual(others);
+test.each(SIZES)(
+  "a censored transaction of %i bytes blocks no other transaction, even if it was submitted to two gateways",
+  (bytes) => {
+    const { world, validators, origin, second, pass, submit, log } = createTable(bytes);
+    for (const host of validators) {
+      host.tampering = createTampering();
+      addFault(host.tampering, host.index, { type: "lie", how: "censor", namespace: CENSORED }, world.nowMs, NEVER_MS);
     }
-  }
-});
+    const others: TxId[] = [];
+    for (const origins of [[origin], [second, origin]]) {
+      submit(origins, CENSORED);
+      for (let turn = 0; turn < 2; turn++) {
+        others.push(submit([origin]));
+        pass(300);
+        expect(log()).toEqual(others);
+      }
+    }
+  },
+);

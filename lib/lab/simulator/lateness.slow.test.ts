@@ -112,13 +112,17 @@ const CONDITIONS = (["fast", "50 ms", "uneven"] as const).flatMap((links) =>
 describe.each(CONDITIONS)("on $links links with $load", (condition) => {
   const four = { ...condition, preset: "fast", seats: 4, seed: 2 } as const;
 
-  test("every honest validator names the late proposer, and no other seat", { tags: "long" }, () =>
+  test("every honest validator flags the validator that proposes late, and no other validator", { tags: "long" }, () =>
     check({ ...four, late: [1] }),
   );
 
-  test("no host names a seat of an honest table", { tags: "long" }, () => check({ ...four, late: [] }));
+  test("no node flags a late proposer if all validators are honest", { tags: "long" }, () =>
+    check({ ...four, late: [] }),
+  );
 
-  test("the same holds with the preset live, and for two late seats of seven", { tags: "long" }, () => {
+  test("validators flag exactly the late proposers with the timing preset 'live', and with two late proposers of seven", {
+    tags: "long",
+  }, () => {
     check({ ...four, preset: "live", seed: 3, late: [2] });
     check({ ...four, preset: "live", seed: 3, late: [] });
     check({ ...four, seats: 7, late: [0, 5] });

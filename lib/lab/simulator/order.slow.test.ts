@@ -10,16 +10,19 @@ function dense(seed: number): Dials {
   return { ...dials, weak: [], chaosMs: Math.min(dials.chaosMs, 6_000), load: { transactions: 200, sizeMax: 2_000 } };
 }
 
-test.each([2, 3, 4, 5, 6])("seed %i: each host's transactions become final in the order of submission", (seed) => {
+test.each([2, 3, 4, 5, 6])("seed %i: each node's transactions become final in the order of submission", (seed) => {
   expect(run(seed, dense(seed)).violation).toBeNull();
 });
 
-test.each([2, 3, 4])("seed %i: transactions with two origins do not reorder the others", (seed) => {
-  const dials = dense(seed);
-  expect(run(seed, { ...dials, load: { ...dials.load, shared: 0.3 } }).violation).toBeNull();
-});
+test.each([2, 3, 4])(
+  "seed %i: transactions that are submitted to two nodes do not reorder other transactions",
+  (seed) => {
+    const dials = dense(seed);
+    expect(run(seed, { ...dials, load: { ...dials.load, shared: 0.3 } }).violation).toBeNull();
+  },
+);
 
-test("S25, L12: the clients of a host take turns in a full mempool, and each keeps its order", () => {
+test("S25, L12: a node with a full mempool serves its clients in turn, and keeps each client's transactions in order", () => {
   const marks = new Set<string>();
   for (const seed of [1, 2, 3]) {
     const dials = dialsOf(seed, 4, (params) => ({ ...params, maxBlockTxs: 2, roundMs: 1_000, idleMs: 250 }));

@@ -32,7 +32,7 @@ const ledTooFast: Dials = {
   weak: [{ seat: 3, kind: "liar", behaviours: ["equivocate attestation"] }],
 };
 
-test("P13: a proposer that was led through several rounds at once hears its draw in time", () => {
+test("P13: a validator that catches up several rounds at once learns in time that it is the proposer", () => {
   expect(run(854, ledTooFast).violation).toBeNull();
 });
 
@@ -68,7 +68,7 @@ const gapWithoutProof: Dials = {
   },
 };
 
-test("P22: a gap whose blocks can only be proven by later ones is closed", () => {
+test("P22: a node backfills missing blocks whose finality can be proven only through later blocks", () => {
   expect(run(479, gapWithoutProof).violation).toBeNull();
 });
 
@@ -139,7 +139,7 @@ const earlyCommitmentLost: Dials = {
   },
 };
 
-test("P5: the table goes on after a round whose early commitment was lost before the network healed", () => {
+test("P5: the table continues after a round whose VRF commitment was sent in advance and lost in a network fault", () => {
   expect(run(1614, earlyCommitmentLost).violation).toBeNull();
 });
 
@@ -164,7 +164,7 @@ const ledThroughHeights: Dials = {
   envelopes: { count: 3, malformed: 0, flood: 0, lies: 0, answerMs: 800, crashAtAnswer: 0, isFloodProbed: false },
 };
 
-test("P13: a proposer that has just caught up gets the commitment in time", () => {
+test("P13: a proposer that has just caught up gets the round's VRF commitment in time", () => {
   expect(run(17_611, ledThroughHeights).violation).toBeNull();
 });
 
@@ -206,6 +206,6 @@ const twoOrigins: Dials = {
   load: { transactions: 52, sizeMax: 3_000, crowds: 1 },
 };
 
-test("S16: a transaction with two origins does not reorder other clients' transactions", () => {
+test("S16: a transaction that is submitted to two nodes does not reorder other clients' transactions", () => {
   expect(run(1242, twoOrigins).violation).toBeNull();
 });

@@ -17,14 +17,14 @@ const calm = (seats: number, tier: Tier = "symbolic"): Dials => ({
   load: { transactions: 4, sizeMax: 100 },
 });
 
-test.each([1, 2, 3, 4, 7])("%i calm seats decide every height in its first round", (seats) => {
+test.each([1, 2, 3, 4, 7])("a fault-free table of size %i finalizes every height in its first round", (seats) => {
   const { violation, blocks, counts } = run(1, calm(seats));
   expect(violation).toBeNull();
   expect(blocks).toBeGreaterThan(2);
   expect(counts["rounds nullified"] ?? 0).toBe(0);
 });
 
-test("P5: a height takes three delays and little more: its first commitment has travelled before", () => {
+test("P5: a height takes less than 3.5 network delays, because its first VRF commitment is sent in advance", () => {
   const { network, ...dials } = calmDials(4, PRESETS.fast);
   const [delayMs, endMs] = [50, 5_000];
   const delay = { kind: "constant", meanMs: delayMs } as const;
@@ -35,7 +35,7 @@ test("P5: a height takes three delays and little more: its first commitment has 
   expect(endMs / Math.min(...heights)).toBeLessThan(3.5 * delayMs);
 });
 
-test("with real signatures and proofs, and every message through the codec", () => {
+test("a simulated table finalizes blocks with real signatures, real proofs and encoded messages", () => {
   const { violation, blocks } = run(1, { ...calm(2, "real"), chaosMs: 300 });
   expect(violation).toBeNull();
   expect(blocks).toBeGreaterThan(0);
@@ -44,21 +44,24 @@ test("with real signatures and proofs, and every message through the codec", () 
 /** A small table keeps the test fast. Campaigns cover all sizes. */
 const small = (seed: number): Dials => dialsOf(seed, 4);
 
-test.each([0, 1])("seed %i of the swarm keeps every promise, twice alike (S12)", (seed) => {
-  const [first, second] = [run(seed, small(seed)), run(seed, small(seed))];
-  expect(first.violation).toBeNull();
-  expect(second.digest).toBe(first.digest);
-  expect(second.counts).toEqual(first.counts);
-});
+test.each([0, 1])(
+  "a run with random faults and seed %i violates no invariant, and repeats identically (S12)",
+  (seed) => {
+    const [first, second] = [run(seed, small(seed)), run(seed, small(seed))];
+    expect(first.violation).toBeNull();
+    expect(second.digest).toBe(first.digest);
+    expect(second.counts).toEqual(first.counts);
+  },
+);
 
-test("recording a run, or leaving out no faults, does not change it", () => {
+test("a run's digest depends on the seed, but not on recording or on an empty list of disabled faults", () => {
   const plain = run(5, small(5)).digest;
   expect(run(5, small(5), { recorded: true }).digest).toBe(plain);
   expect(run(5, small(5), { spared: new Set() }).digest).toBe(plain);
   expect(run(6, small(5)).digest).not.toBe(plain);
 });
 
-test("a world is plain data: a copy taken in the middle ends as the original does", () => {
+test("a structuredClone of a simulation, taken in the middle of a run, ends in the same state as the original", () => {
   const dials = small(2);
   const world = createWorld(2, dials);
   advance(world, dials.chaosMs / 3, () => false);
@@ -69,24 +72,27 @@ test("a world is plain data: a copy taken in the middle ends as the original doe
   expect(copy.counts).toEqual(world.counts);
 });
 
-describe("the oracle finds violations", () => {
+describe("the invariant checker", () => {
   // In the last case both twins of the first proposer build the same block, so the fork is at height 2.
   test.each([
     [4, 1],
     [7, 1],
     [4, 20_026],
-  ])("%i seats with one liar too many fork (%i), it sees it, and the honest name the liars (P24)", (seats, k) => {
-    const { forked, seen, honest, halted } = runFork(seats, k);
-    expect({ forked, seen }).toEqual({ forked: true, seen: true });
-    expect(halted).toBe(honest);
-  });
+  ])(
+    "detects the fork of %i validators with f + 1 liars (seed %i), and every honest validator halts (P24)",
+    (seats, k) => {
+      const { forked, seen, honest, halted } = runFork(seats, k);
+      expect({ forked, seen }).toEqual({ forked: true, seen: true });
+      expect(halted).toBe(honest);
+    },
+  );
 
-  test("f twins violate nothing", () => {
+  test("reports no violation if only f validators each run twice with the same key", () => {
     for (const k of [0, 7, 100, 1_000]) expect(run(k, twinsOf(k)).violation).toBeNull();
   });
 });
 
-test("parts of a campaign add up to the whole", async () => {
+test("a range of seeds gives the same block and event totals whether it runs whole or in two parts", async () => {
   const part = { kind: "twins", from: 0, count: 6, seats: null } as const;
   const whole = await runPart(part);
   const [first, rest] = [await runPart({ ...part, count: 2 }), await runPart({ ...part, from: 2, count: 4 })];

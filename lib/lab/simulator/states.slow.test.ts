@@ -2,19 +2,19 @@
 import { expect, test } from "vitest";
 import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 
-test("L14: headless validators have no chain at a table that keeps the first rules", async () => {
+test("L14: the invariant checker accepts that headless validators run no Ethereum chain under the older execution rules", async () => {
   expect((await runPart({ kind: "state", from: 308, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("S19: answers that a host pooled before it knew of sealing do not release their block", async () => {
+test("S19: invariants hold if a node keeps a block whose key shares entered its mempool before it knew that sealing is on", async () => {
   expect((await runPart({ kind: "state", from: 9, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("L6: an observer cannot fetch a block that its peers pruned before it joined", async () => {
+test("L6: the invariant checker accepts that an observer lacks a block that its peers pruned before it joined", async () => {
   expect((await runPart({ kind: "state", from: 419, count: 1, seats: null })).failures).toEqual([]);
 });
 
-test("S26: the oracle checks a snapshot that has no quorum", async () => {
+test("S26: invariants hold if a node loads a state snapshot with fewer votes than a quorum", async () => {
   const { failures, marks } = await runPart({ kind: "state", from: 281, count: 1, seats: null });
   expect(failures).toEqual([]);
   expect(marks).toHaveProperty(["a node loaded a state with fewer votes than a quorum"]);

@@ -11,17 +11,20 @@ const DRAWN = Array.from({ length: 50 }, (_, seed) => stragglerOf(seed));
 test.each([
   ["distant", 0],
   ["slow", 5],
-])("a %s validator gets its turns back after a stall, and the table then survives a crash", (kind, cpuMs) => {
-  const dials = present(
-    DRAWN.find(({ straggler }) => straggler?.cpuMs === cpuMs),
-    kind,
-  );
-  const straggler = present(dials.straggler, kind);
-  const { violation } = run(dials.variant, dials, {}, (world) => {
-    for (const untilMs of probeStraggler(world, straggler)) advance(world, untilMs, () => false);
-    stop(world, present(world.hosts.at(straggler.host - 1), "another validator"));
-    const height = world.oracle.chain.size;
-    expect(advance(world, world.nowMs + 5_000, () => world.oracle.chain.size > height + 2)).toBe(true);
-  });
-  expect(violation).toBeNull();
-});
+])(
+  "a %s validator leads rounds again after a stall, and the table then survives another validator's crash",
+  (kind, cpuMs) => {
+    const dials = present(
+      DRAWN.find(({ straggler }) => straggler?.cpuMs === cpuMs),
+      kind,
+    );
+    const straggler = present(dials.straggler, kind);
+    const { violation } = run(dials.variant, dials, {}, (world) => {
+      for (const untilMs of probeStraggler(world, straggler)) advance(world, untilMs, () => false);
+      stop(world, present(world.hosts.at(straggler.host - 1), "another validator"));
+      const height = world.oracle.chain.size;
+      expect(advance(world, world.nowMs + 5_000, () => world.oracle.chain.size > height + 2)).toBe(true);
+    });
+    expect(violation).toBeNull();
+  },
+);

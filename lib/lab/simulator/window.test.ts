@@ -36,17 +36,17 @@ function repeat(age: number, isResubmitted: boolean): void {
   judgeEntries(world, present(hostOf(world).disk.blocks.at(-1), "the tip").header, [id]);
 }
 
-test("a calm table passes its window several times, and prunes", () => {
+test("a node of a fault-free table prunes more than two deduplication windows of old transactions", () => {
   expect(hostOf(played).disk.kept.logIndex).toBeGreaterThan(2 * WINDOW);
 });
 
-test("an ID may repeat only outside the window, and only after a resubmission", () => {
+test("the invariant checker lets a transaction ID repeat only outside the deduplication window, and only after a resubmission", () => {
   expect(() => repeat(WINDOW, true)).toThrow(/^S18/);
   expect(() => repeat(WINDOW + 1, false)).toThrow(/^S8/);
   expect(() => repeat(WINDOW + 1, true)).not.toThrow();
 });
 
-test("a submission to a host that is ahead of the oracle permits a repeat only outside that host's window", () => {
+test("if a node is ahead of the invariant checker, an ID resubmitted there may repeat only outside that node's deduplication window", () => {
   function repeatAfter(entries: number): void {
     const world = structuredClone(played);
     const host = hostOf(world);
@@ -65,7 +65,7 @@ test("a submission to a host that is ahead of the oracle permits a repeat only o
   expect(() => repeatAfter(WINDOW)).not.toThrow();
 });
 
-test("a store may lose the entry before the window, but not the window's oldest entry", () => {
+test("the invariant checker lets a store drop the ID just before the deduplication window, but not the window's oldest ID", () => {
   const world = structuredClone(played);
   const host = hostOf(world);
   const judgeWithout = (age: number): void => {
@@ -76,7 +76,7 @@ test("a store may lose the entry before the window, but not the window's oldest 
   expect(() => judgeWithout(WINDOW)).toThrow(/^S19/);
 });
 
-test("a host without `keep` may lose history only to a pruning tab on the same store", () => {
+test("the invariant checker lets a non-pruning node lose old blocks only if a pruning tab shares its store", () => {
   const copy = structuredClone(played);
   const window = { ...present(copy.dials.window, "the dials"), keep: [null, WINDOW] };
   const world = { ...copy, dials: { ...copy.dials, window } };
@@ -86,6 +86,6 @@ test("a host without `keep` may lose history only to a pruning tab on the same s
   expect(() => judgeStore(world, host)).not.toThrow();
 });
 
-test("a host that never fell behind must not report a transaction as expired", () => {
+test("the invariant checker fails if a node that never fell behind reports a transaction as expired", () => {
   expect(() => judgeExpired(played, hostOf(played), played.oracle.log.ids)).toThrow(/^S20/);
 });

@@ -6,7 +6,7 @@ import { addressOf, sampleOf } from "./readers";
 
 const prefixOf = (payload: string): string => payload.slice(0, NUMBER_BYTES);
 
-test("latency runs from sending to seeing, and throughput from the first sending to the last seeing", () => {
+test("latency is measured from submission to observed finality, and throughput from the first submission to the last finality", () => {
   const ledger = createLedger(250);
   const see = ledger.addReader();
   const [first, second] = [ledger.send(1_000), ledger.send(1_200)];
@@ -17,7 +17,7 @@ test("latency runs from sending to seeing, and throughput from the first sending
   expect(ledger.figures()).toEqual({ tps: 4, sent: 2, refused: 0, lost: 0, duplicated: 0, finalityMs });
 });
 
-test("a transaction of the warm-up is not timed, even if it is late, but can be lost", () => {
+test("a warm-up transaction is never timed, but counts as lost if it does not become final", () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();
   const [early, late] = [ledger.send(0), ledger.send(0), ledger.send(0)];
@@ -28,7 +28,7 @@ test("a transaction of the warm-up is not timed, even if it is late, but can be 
   expect(ledger.figures()).toMatchObject({ tps: 10, lost: 1, finalityMs: { p50: 100, p99: 100 } });
 });
 
-test("a refused transaction is not lost, and does not hide a lost one if it becomes final anyway", () => {
+test("a refused transaction does not count as lost, and does not offset a lost transaction if it becomes final anyway", () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();
   const [early, late] = [ledger.send(0), ledger.send(0), ledger.send(0), ledger.send(0)];
@@ -38,7 +38,7 @@ test("a refused transaction is not lost, and does not hide a lost one if it beco
   expect(ledger.figures()).toMatchObject({ refused: 3, lost: 1, duplicated: 0 });
 });
 
-test("every reader must see every transaction once, even a reader that is added later", () => {
+test("a transaction counts as duplicated if a stream reader sees it twice, and as pending until every reader has seen it", () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();
   const prefix = prefixOf(ledger.send(0));
@@ -62,7 +62,7 @@ test("the stream parser finds every transaction, wherever a chunk ends", () => {
   }
 });
 
-test("a closed loop starts no request while too many transactions are pending", async () => {
+test("the closed-loop load generator starts no request while too many transactions are pending", async () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();
   let mostPending = 0;
@@ -76,7 +76,7 @@ test("a closed loop starts no request while too many transactions are pending", 
   expect([ledger.sent, mostPending]).toEqual([10, 3]);
 });
 
-test("the timed readers include the first and the last, and no address has more than 64 readers", () => {
+test("the sample of timed stream readers includes the first and the last reader, and at most 64 readers share an IP address", () => {
   expect([...sampleOf(1)]).toEqual([0]);
   expect([...sampleOf(1_000)]).toEqual([0, 111, 222, 333, 444, 555, 666, 777, 888, 999]);
   expect([63, 64, 1_023].map(addressOf)).toEqual(["127.0.0.1", "127.0.0.2", "127.0.0.16"]);

@@ -29,7 +29,7 @@ const rowsOf = (...runs: ApiRun[]): string[] =>
     .slice(2)
     .map((line) => line.replace(/ +/g, " "));
 
-test("each path shows the ratio of its median to that of the gateway's port, and the sum of its faults", () => {
+test("the results show each API path's median latency relative to direct gateway access, and its refused and lost transactions", () => {
   const turns = [
     { gateway: figures(100), webServer: figures(110), sdk: figures(400, { refused: 2 }) },
     { gateway: figures(50), webServer: figures(100), sdk: figures(60, { lost: 1 }) },
@@ -43,18 +43,18 @@ test("each path shows the ratio of its median to that of the gateway's port, and
   ]);
 });
 
-test("a loss, a duplicate or a dropped reader fails a run, but a refusal does not", () => {
+test("a benchmark run fails on a lost or duplicated transaction or a dropped reader, but not on a refused transaction", () => {
   const changes = [{ lost: 1 }, { duplicated: 1 }, { dropped: 1 }, { refused: 1 }];
   expect(changes.map(readers).map(isExact)).toEqual([false, false, false, true]);
   expect(rowsOf(readers({ dropped: 4 }))[1]).toContain("p50 ratio 3.00, dropped readers: 4 |");
 });
 
-test("new runs replace only the stored runs of their part", () => {
+test("new results replace only the stored results of the same benchmark part", () => {
   const fresh = readers({ refused: 1 });
   expect(withParts([readers({}), large], [fresh])).toEqual([large, fresh]);
 });
 
-test("a list of parts is refused if it names an unknown part", () => {
+test("the --parts option drops repeated names, and refuses an empty or unknown name", () => {
   expect(parseNames("parts", "readers,paths,paths", PARTS)).toEqual({ ok: true, value: ["paths", "readers"] });
   for (const text of ["", "paths,other"]) expect(parseNames("parts", text, PARTS).ok).toBe(false);
 });

@@ -51,7 +51,7 @@ const idsOf = ({ blocks }: MemoryTables) => blocks.slice(0, HEIGHT).map((block) 
 
 afterEach(() => network.stop());
 
-test("P22: who comes back after thousands of blocks votes before they have come, and gets them all", async () => {
+test("P22: a validator that returns 2,400 blocks behind skips ahead, votes again, and backfills every block", async () => {
   const [, , dan] = await meetAgain();
   expect([finalHeight(dan), dan.tables.missing]).toEqual([0, null]);
   await network.until(() => dan.tables.missing !== null);
@@ -64,7 +64,9 @@ test("P22: who comes back after thousands of blocks votes before they have come,
   expect(network.hosts.flatMap(({ stops, blamed }) => [...stops, ...blamed])).toEqual([]);
 });
 
-test("P22: a neighbour that lies about them is found out, and a restart loses nothing", { tags: "long" }, async () => {
+test("P22: a syncing validator detects a peer that lies about old transaction IDs, and completes its backfill across restarts", {
+  tags: "long",
+}, async () => {
   /** Reports a wrong ID for the last transaction of an outline. */
   const liar = (store: Store): Store => ({
     ...store,
@@ -89,7 +91,7 @@ test("P22: a neighbour that lies about them is found out, and a restart loses no
   expect(network.hosts.flatMap(({ stops }) => stops)).toEqual([]);
 });
 
-test("P22: a table goes on where blocks are lost that the one who comes back has not seen", async () => {
+test("P22: a table continues even if no peer has the old blocks that a returning validator has missed", async () => {
   const [ben, , dan] = await meetAgain(undefined, 1_000);
   expect([finalHeight(dan), ben.tables.blocks[1_000]]).toEqual([1_000, undefined]);
   await network.until(() => finalHeight(dan) > HEIGHT);

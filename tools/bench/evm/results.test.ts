@@ -7,7 +7,7 @@ const rowsOf = (measurement: Measurement): string[] =>
     .slice(4)
     .map((line) => line.replace(/ +/g, " "));
 
-test("the devnet is compared with the best of anvil's rows", () => {
+test("the results compare the devnet's throughput with anvil's best throughput", () => {
   const turn = (devnet: number, ...figures: number[]) => ({
     devnet,
     anvil: figures.map((tps, at) => ({ blockSeconds: at + 1, tps })),
@@ -21,7 +21,7 @@ test("the devnet is compared with the best of anvil's rows", () => {
   );
 });
 
-test("the latency is compared by its difference, and the restart by its ratio", () => {
+test("the results compare latencies as a difference, and restart times as a ratio", () => {
   const latency = rowsOf({ part: "latency", rate: 20, turns: [{ api: 80, devnet: 75, anvil: 3 }] });
   expect(latency.at(-1)).toContain("| p50 75 ms | API − 5 ms |");
   const turns = [{ short: 2_000, long: 3_000 }];

@@ -4,7 +4,7 @@ import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { signTransfers } from "./token";
 
-test("the engine recovers each transfer's sender from the fast signer's signature", async () => {
+test("the EVM recovers the correct sender and hash of each transfer that the benchmark's signer signs", async () => {
   const engine = await loadEngine();
   for (const [at, { raw, hash }] of signTransfers(1, 0, 40).entries()) {
     const from = DEVELOPMENT_ACCOUNTS[at % DEVELOPMENT_ACCOUNTS.length]?.address.toLowerCase();

@@ -85,7 +85,7 @@ async function costsAt(blocks: number) {
 }
 
 test(
-  "opening a store, finding a transaction and proving it read as many records at ten times the blocks",
+  "opening a store, finding a transaction and proving it read about as many records with 1,000 blocks as with 100",
   async () => {
     const [short, long] = [await costsAt(LENGTHS[0]), await costsAt(LENGTHS[1])];
     // The number of log tiles and index runs that are read grows logarithmically.

@@ -15,7 +15,7 @@ test.each([
   ["4 seats, 2,000 bytes", "p50", 285],
   ["7 seats, one has crashed", "p90", 450],
   ["16 seats, one has crashed", "p90", 450],
-] as const)("%s: %s is at most %i ms", (name, percentile, mostMs) => {
+] as const)("in the simulated setup '%s', the %s finality latency is at most %i ms", (name, percentile, mostMs) => {
   const situation = present(
     SITUATIONS.find((it) => it.name === name),
     name,
@@ -23,7 +23,7 @@ test.each([
   expect(simulateDegraded(situation).finalityMs[percentile]).toBeLessThanOrEqual(mostMs);
 });
 
-test("at a table with a clearing phase, skipping takes effect once f + 1 hosts ask for it", () => {
+test("with the timing preset 'live', median latency drops once f + 1 validators skip a crashed validator's rounds", () => {
   const p50 = (skipping: number): number | null =>
     simulateDegraded({ name: "live", seats: 4, down: "crashed", dials: { params: PRESETS.live, skipping } }).finalityMs
       .p50;
@@ -31,7 +31,7 @@ test("at a table with a clearing phase, skipping takes effect once f + 1 hosts a
   expect(p50(0b011)).toBeLessThan(450);
 });
 
-test("a distant validator that was cut off once proposes again, although the near quorum has outrun it", () => {
+test("a distant validator proposes again after a temporary partition, although the nearby validators form a faster quorum", () => {
   const calm = calmDials(4, PRESETS.fast);
   const sites = {
     ofHosts: [0, 0, 0, 1],

@@ -73,7 +73,7 @@ describe("on a devnet", { tags: "long", timeout: TIMEOUT_MS }, () => {
     expect(creations).toMatchObject([{ args: { created: address } }]);
   });
 
-  test("Ponder reads states that another gateway would have pruned, and then follows the chain", async () => {
+  test("Ponder indexes historical states that a default gateway would have pruned, and then follows new blocks", async () => {
     const token = await deployToken();
     for (const amount of [1n, 2n, 4n]) await client().writeContract({ ...token, ...transferOf(amount) });
     // Pruning compares the timestamps of blocks and reads no clock, so this chain is as old as if the test had waited.
@@ -92,7 +92,7 @@ describe("on a devnet", { tags: "long", timeout: TIMEOUT_MS }, () => {
     await expect.poll(balances).toEqual([minted, 1, 3, 7, 15]);
   });
 
-  test("viem's multicall gives each call's result or reason", async () => {
+  test("viem's multicall returns each call's result or revert reason", async () => {
     const token = await deployToken();
     const contracts = [
       { ...token, functionName: "symbol" },
@@ -119,7 +119,7 @@ describe("on a devnet", { tags: "long", timeout: TIMEOUT_MS }, () => {
     expect(await client().readContract({ ...balance, address: to })).toBe(0n);
   });
 
-  test("viem's concurrent waits all end, also those for a second confirmation on an idle chain", async () => {
+  test("20 concurrent waitForTransactionReceipt calls all resolve, even those that need two confirmations on an idle chain", async () => {
     const node = client();
     const next = await node.getTransactionCount({ address: account.address });
     const pay = (offset: number) => node.sendTransaction({ to: PAYEE, value: 1n, nonce: next + offset });

@@ -84,14 +84,16 @@ function countsOf(entries: readonly PoolEntry[], swaps: readonly PoolEntry[]) {
 /** A share of the swaps. A late proposer collects more than its quarter of them. */
 const MANY = 0.25;
 
-test("many of 200 unsealed swaps are sandwiched", async ({ annotate }) => {
+test("a front-running proposer sandwiches more than a quarter of 200 unsealed swaps", async ({ annotate }) => {
   const counts = await measure(defaultEvm(), false);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ swaps: SWAPS, executed: SWAPS, belowQuote: counts.sandwiched });
   expect(counts.sandwiched).toBeGreaterThan(SWAPS * MANY);
 });
 
-test("none of 200 sealed swaps is sandwiched, although many are skipped and replayed (E13)", async ({ annotate }) => {
+test("a front-running proposer sandwiches none of 200 sealed swaps, even by forcing skips and replaying the swaps (E13)", async ({
+  annotate,
+}) => {
   const counts = await measure(defaultEvm(), true);
   await annotate(JSON.stringify(counts));
   const skipped = counts.skippedForFee + counts.skippedForWork;
@@ -101,14 +103,18 @@ test("none of 200 sealed swaps is sandwiched, although many are skipped and repl
   expect(counts.gainEther).toBeLessThan(0);
 });
 
-test("none of 30 sealed swaps is sandwiched if the attacker uses up the allowance", async ({ annotate }) => {
+test("none of 30 sealed swaps is sandwiched if the attacker exhausts the chain's execution budget", async ({
+  annotate,
+}) => {
   const counts = await measure({ ...defaultEvm(), rules: { ...defaultRules(), workPerSecond: 10_000_000 } }, true, 30);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ sandwiched: 0, belowQuote: 0, replaysRefused: counts.replayed });
   expect(Math.min(counts.skippedForWork, counts.replayed)).toBeGreaterThan(0);
 });
 
-test("under the first rules, the same attacker sandwiches many of 50 sealed swaps", async ({ annotate }) => {
+test("under the older execution rules, a proposer sandwiches more than a quarter of 50 sealed swaps by replaying them", async ({
+  annotate,
+}) => {
   const counts = await measure({ ...defaultEvm(), rules: undefined }, true, 50);
   await annotate(JSON.stringify(counts));
   expect(counts).toMatchObject({ swaps: 50, executed: 50, sandwiched: counts.replayed });

@@ -28,14 +28,14 @@ async function played(seed: number) {
   return result;
 }
 
-test.each([1, 2])("the scenario passes with seed %i", async (seed) => {
+test.each([1, 2])("the Ethereum sandwich scenario passes with seed %i", async (seed) => {
   const { play } = await played(seed);
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
   expect(play.said.join(" ")).not.toMatch(/undefined|NaN|nobody|no longer|\. seat/);
   expect(play.shown).toHaveLength(3);
 });
 
-test("under the first rules the replay succeeds, and the scenario fails", async () => {
+test("under the older execution rules, the attacker's replay of a sealed swap executes, so the sandwich scenario fails", async () => {
   const { play, sandbox } = playScenario(
     ethereumSandwich,
     1,
@@ -47,13 +47,13 @@ test("under the first rules the replay succeeds, and the scenario fails", async 
   expect(replay).toMatchObject({ isSealed: false, outcome: "executed" });
 });
 
-test("a sandbox without the chain refuses the scenario, and ignores a swap", () => {
+test("a sandbox without an Ethereum chain refuses the sandwich scenario, and ignores a swap command", () => {
   expect(playScenario(ethereumSandwich, 1).play.why).toBe("It needs a simulated table with an Ethereum chain.");
   const order = { milliEther: 1, feeCapPercent: 100, sealed: false };
   expect(perform(createSandbox(SETTINGS), { type: "buy", seat: 0, ...order })).toEqual([]);
 });
 
-test("a real node derives the same chain from the table's blocks", async () => {
+test("the production executor derives the same Ethereum chain from the table's blocks as the sandbox does", async () => {
   const { world } = (await played(1)).sandbox;
   const [host, genesis, engine] = [present(world.hosts[2], "a host"), genesisOf(world), await loadEngine()];
   const [chain, openBlocks] = [openChain(engine, createMemoryStorage(), genesis), await loadOpening()];
@@ -63,7 +63,7 @@ test("a real node derives the same chain from the table's blocks", async () => {
   expect(follow(engine, world, host, undefined).chain.head()).toEqual(chain.head());
 });
 
-test("a link reproduces the attack, also after a rewind", async () => {
+test("a sandbox URL reproduces the sandwich attack, also after a rewind", async () => {
   const { sandbox } = await played(1);
   const { commands, world } = sandbox;
   const instant = { settings: { ...sandbox.settings, ethereum: true }, commands, events: world.events } as const;
@@ -80,7 +80,7 @@ test("a link reproduces the attack, also after a rewind", async () => {
   expect(again).toEqual(log.entries.slice(0, again.length));
 });
 
-test("bytecode.json holds what solc makes of examples/dapp/src", () => {
+test("bytecode.json equals the output of solc for examples/dapp/src", () => {
   const names = ["Token", "Pool"];
   const sourceOf = (name: string) => ({ content: readFileSync(`examples/dapp/src/${name}.sol`, "utf8") });
   const sources = Object.fromEntries(names.map((name) => [`${name}.sol`, sourceOf(name)]));

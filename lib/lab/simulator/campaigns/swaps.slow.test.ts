@@ -13,7 +13,7 @@ test("a front-runner sandwiches unsealed swaps, and more if it proposes late", (
   expect(late.sandwiched).toBeGreaterThan(prompt.sandwiched);
 });
 
-test.each([false, true])("every sealed swap gets its full price (late proposals: %s)", (isLate) => {
+test.each([false, true])("a front-runner sandwiches no sealed swap (the front-runner proposes late: %s)", (isLate) => {
   const result = runSwaps(0, SWAPS, { isSealed: true, isLate });
   expect(result).toMatchObject({ swaps: SWAPS, sandwiched: 0, lost: 0 });
   expect(result.attackerBlocks).toBeGreaterThan(0);

@@ -25,22 +25,22 @@ function tableOf(seats: number, seating: Partial<SeatingDials>, awayMs = 0): Dia
 
 const said = ({ violation, marks }: RunResult): unknown => [violation, Object.keys(marks)];
 
-test("people add a seat for who waits", () => {
+test("simulated operators add a seat to the validator set for a waiting newcomer", () => {
   expect(said(run(1, tableOf(4, { seatsMax: 5 })))).toEqual([null, expect.arrayContaining(["a seat was added"])]);
 });
 
-test("a newcomer gets the seat of who left", () => {
+test("a newcomer gets the seat of a validator that leaves", () => {
   const handed = expect.arrayContaining(["a seat was handed over by click"]);
   expect(said(run(2, tableOf(4, { departEveryMs: 3_000 })))).toEqual([null, handed]);
 });
 
-test("a newcomer gets the seat of who is away, who finds that out on returning", () => {
+test("a newcomer takes over the seat of an absent validator, and invariants hold when a validator returns after the change", () => {
   const dials = tableOf(4, { clickEveryMs: 3_000, absenceEveryMs: 300_000, absenceMs: 600_000 }, 120_000);
   const taken = expect.arrayContaining(["a seat was taken over after an absence", "somebody came back after a change"]);
   expect(said(run(6, dials))).toEqual([null, taken]);
 });
 
-test("a table does without a seat that nobody wants", () => {
+test("a departing validator's seat is removed from the validator set if there is no newcomer", () => {
   const removed = expect.arrayContaining(["a seat was removed"]);
   expect(said(run(1, tableOf(5, { newcomers: 0, departEveryMs: 3_000 })))).toEqual([null, removed]);
 });

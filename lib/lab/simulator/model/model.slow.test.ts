@@ -6,7 +6,7 @@ import { explore, keyOf } from "./modelSearch";
 
 const right = (rounds: number): Model => ({ rounds, bug: null });
 
-test("two rounds: no state violates a property", () => {
+test("the model checker finds no violation in any state of two consensus rounds", () => {
   const { states, depth, broken } = explore(right(2));
   expect(broken).toBeNull();
   expect(states).toBe(78_908);
@@ -14,7 +14,7 @@ test("two rounds: no state violates a property", () => {
   expect(depth).toBe(18);
 });
 
-test("the search visits the states of a naive one, each set of symmetric states once", () => {
+test("the model checker visits as many states as a naive search does if symmetric states count once", () => {
   const naive = everyState(right(1));
   const { states, steps } = explore(right(1));
   const kinds = new Set(naive.map(keyOf));
@@ -43,15 +43,18 @@ test("symmetric states violate the same properties and have symmetric successors
   );
 });
 
-test.each(MODEL_BUGS)("%s: some promise breaks, and a shortest way there is told", (bug) => {
-  // A block carried over a round that is not nullified causes a violation only with a third round.
-  const rounds = bug === "carried block without nullifications" ? null : 2;
-  if (rounds === null) return expect(explore({ rounds: 2, bug }).broken).toBeNull();
-  const model: Model = { rounds, bug };
-  const broken = explore(model).broken;
-  expect(broken).not.toBeNull();
-  expect(told(model, broken?.steps ?? [])).toBe(broken?.promise);
-});
+test.each(MODEL_BUGS)(
+  "the model checker gives a replayable counterexample for the bug '%s', unless that bug needs a third round",
+  (bug) => {
+    // A block carried over a round that is not nullified causes a violation only with a third round.
+    const rounds = bug === "carried block without nullifications" ? null : 2;
+    if (rounds === null) return expect(explore({ rounds: 2, bug }).broken).toBeNull();
+    const model: Model = { rounds, bug };
+    const broken = explore(model).broken;
+    expect(broken).not.toBeNull();
+    expect(told(model, broken?.steps ?? [])).toBe(broken?.promise);
+  },
+);
 
 /** Every state, symmetric ones counted separately. */
 function everyState(model: Model): TableState[] {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { exploreRevivals, type RevivalBug } from "./revivalModel";
 
-test("a revival skips no final block, and no validator signs twice", () => {
+test("in every state of the model, reviving a table skips no final block, and no validator signs twice", () => {
   expect(exploreRevivals({ rounds: 1, revivals: 1, bug: null })).toEqual({ states: 6_893, broken: null });
 });
 
@@ -14,6 +14,9 @@ test.each<readonly [RevivalBug, number, number, string]>([
   ["a promise does not cover height h + 1", 1, 1, "skips a round of height h + 1"],
   ["a report leaves out the promised round", 1, 2, "signs again"],
   ["only n − q validators survive", 1, 1, "skips a round with a final block"],
-])("%s: the promise breaks", (bug, rounds, revivals, promise) => {
-  expect(exploreRevivals({ rounds, revivals, bug }).broken?.promise).toContain(promise);
-});
+])(
+  "the model checker finds a safety violation in a table's revival with the bug '%s'",
+  (bug, rounds, revivals, promise) => {
+    expect(exploreRevivals({ rounds, revivals, bug }).broken?.promise).toContain(promise);
+  },
+);

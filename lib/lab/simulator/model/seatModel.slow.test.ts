@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { exploreSeats, type SeatBug } from "./seatModel";
 
-test("two heights: one block of each is final, and liars never get as many seats as could fork", () => {
+test("in a model of validator set changes over two heights, no height forks, and liars never get enough seats to fork", () => {
   expect(exploreSeats({ heights: 2, bug: null })).toEqual({ states: 176_339, broken: null });
 });
 
@@ -19,7 +19,7 @@ test.each<readonly [SeatBug, string, string]>([
     "amends the parameters",
   ],
   ["an approval counts under a later set", "an amendment takes effect again after height 2", "amends the parameters"],
-])("%s: the promise breaks, and a shortest way there is told", (bug, promise, change) => {
+])("the model checker finds a counterexample for validator set changes with the bug '%s'", (bug, promise, change) => {
   const { broken } = exploreSeats({ heights: 2, bug });
   expect([broken?.promise, broken?.steps[0]]).toEqual([promise, `A of height 1 ${change}`]);
 });

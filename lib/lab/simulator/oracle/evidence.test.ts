@@ -7,7 +7,7 @@ import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { judgeKnowledge } from "./evidence";
 
-test("S9: evidence must reach every host, unless its only holder has left for good", () => {
+test("S9: the invariant checker requires double-signing evidence to reach every node, unless its only holder has left", () => {
   const world = createWorld(1, calmDials(4, PRESETS.fast));
   play(world);
   const accuser = present(world.hosts[0], "a host");
@@ -23,14 +23,17 @@ test.each([
   { set: "fixed", ahead: 1, isExcused: false },
   { set: "changing", ahead: 0, isExcused: false },
   { set: "changing", ahead: 1, isExcused: true },
-])("S9: under a $set set, a host may lack evidence $ahead heights ahead: $isExcused", ({ set, ahead, isExcused }) => {
-  const { awayMs: _, dedupWindow: __, ...fixed } = PRESETS.fast;
-  const world = createWorld(1, calmDials(4, set === "fixed" ? fixed : { ...fixed, awayMs: 0 }));
-  play(world);
-  const [accuser, ...others] = world.hosts.map(({ node }) => present(node, "a running node"));
-  const height = Math.max(...others.map(({ core }) => core.current.height)) + ahead;
-  accuser?.accused.set(signerOf(2).publicKey, { heights: new Set([height]), countedAt: 0 });
-  world.oracle.accusations.set(`2/${height}`, -1_000);
-  if (isExcused) expect(() => judgeKnowledge(world)).not.toThrow();
-  else expect(() => judgeKnowledge(world)).toThrow("has never heard of the accusation");
-});
+])(
+  "S9: nodes may lack evidence only for a future height of a changing validator set (set: $set, heights ahead: $ahead)",
+  ({ set, ahead, isExcused }) => {
+    const { awayMs: _, dedupWindow: __, ...fixed } = PRESETS.fast;
+    const world = createWorld(1, calmDials(4, set === "fixed" ? fixed : { ...fixed, awayMs: 0 }));
+    play(world);
+    const [accuser, ...others] = world.hosts.map(({ node }) => present(node, "a running node"));
+    const height = Math.max(...others.map(({ core }) => core.current.height)) + ahead;
+    accuser?.accused.set(signerOf(2).publicKey, { heights: new Set([height]), countedAt: 0 });
+    world.oracle.accusations.set(`2/${height}`, -1_000);
+    if (isExcused) expect(() => judgeKnowledge(world)).not.toThrow();
+    else expect(() => judgeKnowledge(world)).toThrow("has never heard of the accusation");
+  },
+);

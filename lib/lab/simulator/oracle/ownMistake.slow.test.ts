@@ -21,14 +21,14 @@ vi.mock("@/lib/lab/simulator/world/events", async (original) => {
 const SEED = 7;
 const dials = calmDials(4, PRESETS.fast);
 
-test("a replay of it is the recorded run, line by line", () => {
+test("the trace of a run that fails an internal assertion replays identically, line by line", () => {
   const { text } = traceOfFailure(SEED, dials, "assertion");
   const line = JSON.parse(text.trimEnd().split("\n").at(-1) ?? "");
   expect(line).toEqual({ type: "violation", atMs: line.atMs, invariant: "assertion", detail: "our own mistake" });
   expect(replay(text)).toMatchObject({ ok: true, value: { equal: true, differsAt: null } });
 });
 
-test("where in the code it happened stands beside it", () => {
+test("a run that fails an internal assertion reports the message and the stack trace", () => {
   expect(run(SEED, dials).violation).toMatchObject({
     detail: "our own mistake",
     stack: expect.stringMatching(/^AssertionError: our own mistake\n.*ownMistake\./s),

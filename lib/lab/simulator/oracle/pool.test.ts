@@ -25,11 +25,11 @@ function accept(blocksAboveTip: number, duplicate: boolean): void {
   judgeResponses(world, host, { type: "respond", request: 0, responses: [{ ok: true, id, duplicate }] });
 }
 
-test("P12: a host may answer `duplicate` from a final block that it is still writing", () => {
+test("P12: the invariant checker lets a node respond `duplicate` for a transaction in a final block that is still being written", () => {
   expect(() => accept(0, true)).not.toThrow();
 });
 
-test("any other accepted transaction must be on the host's disk", () => {
+test("the invariant checker requires an accepted transaction to be on disk, unless it is a duplicate from the block being written", () => {
   expect(() => accept(0, false)).toThrow(/^S8/);
   expect(() => accept(1, true)).toThrow(/^S8/);
   expect(() => accept(-1, true)).toThrow(/^S8/);
@@ -52,7 +52,7 @@ function refuse(code: Rejection["code"], position: number | null, renewedBy?: nu
   judgeResponses(world, host, { type: "respond", request: 0, responses });
 }
 
-test("P22: a host may ask a client to retry an ID that is final below its history, and no other that it accepted", () => {
+test("P22: a node may respond `pool-full` to a transaction that it accepted earlier only if the transaction is final and pruned", () => {
   expect(() => refuse("pool-full", FIRST_KEPT - 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 0)).toThrow(/^S8/);

@@ -37,7 +37,7 @@ beforeAll(() => {
     .map((line) => JSON.parse(line) as TraceLine);
 }, MINIMISE_MS);
 
-test("what the failure does not need is turned off, what it needs stays", () => {
+test("minimizing a failed run keeps only the faults that are needed to reproduce the failure", () => {
   const { dials, spared } = lines[0] as TraceHeader;
   expect(dials.weak).toHaveLength(2);
   expect(dials.load.transactions).toBe(0);
@@ -52,7 +52,7 @@ test("what the failure does not need is turned off, what it needs stays", () => 
   }
 });
 
-test("the file begins with the run, tells what each host saw, and ends with what broke", () => {
+test("a trace file begins with the run's header, lists each node's events in order, and ends with the violation", () => {
   expect(lines[0]).toMatchObject({ type: "run", seed: SEED });
   expect(lines.at(-1)).toMatchObject({ type: "violation", invariant });
   const facts = new Set(lines.flatMap((line) => (line.type === "host" ? [line.event.type] : [])));
@@ -63,14 +63,14 @@ test("the file begins with the run, tells what each host saw, and ends with what
   }
 });
 
-test("a replay is the same run, down to its digest", () => {
+test("replaying a trace file reproduces the recorded digest and violation", () => {
   const replayed = replay(trace);
   expect(replayed.ok && replayed.value.equal).toBe(true);
   expect(replayed.ok && replayed.value.differsAt).toBeNull();
   expect(replayed.ok && replayed.value.run.violation?.invariant).toBe(invariant);
 });
 
-test("a replay of a text with a changed line names that line", () => {
+test("replaying an edited or truncated trace file reports the first line that differs", () => {
   const texts = trace.trimEnd().split("\n");
   const at = Math.floor(texts.length / 2);
   const changed = texts.with(at, (texts[at] ?? "").replace(/"atMs":(\d)/, '"atMs":1$1'));
@@ -84,7 +84,7 @@ test("a replay of a text with a changed line names that line", () => {
   }
 });
 
-test("a replay of another run than the recorded one says so", () => {
+test("replaying a trace file with a changed seed reports that the run differs from the recording", () => {
   const [header, ...rest] = lines as [TraceHeader, ...TraceLine[]];
   const other = [{ ...header, seed: SEED + 1 }, ...rest].map((line) => JSON.stringify(line)).join("\n");
   const replayed = replay(other);
@@ -92,22 +92,26 @@ test("a replay of another run than the recorded one says so", () => {
 });
 
 test.each([
-  ["nothing", () => "", "no JSON"],
-  ["an event", (header: TraceHeader) => ({ ...header, type: "host" }), "want the run"],
-  ["another version", (header: TraceHeader) => ({ ...header, version: 1 }), "got version 1"],
-  ["no seed", ({ seed: _, ...rest }: TraceHeader) => rest, "got seed undefined"],
-  ["no digest", ({ digest: _, ...rest }: TraceHeader) => rest, "the digest"],
-  ["numbers of faults", (header: TraceHeader) => ({ ...header, spared: [1] }), "names of the faults"],
-  ["no dials", ({ dials: _, ...rest }: TraceHeader) => rest, "dials: object"],
+  ["is empty", () => "", "no JSON"],
+  ["is an event", (header: TraceHeader) => ({ ...header, type: "host" }), "want the run"],
+  ["has an unsupported version", (header: TraceHeader) => ({ ...header, version: 1 }), "got version 1"],
+  ["has no seed", ({ seed: _, ...rest }: TraceHeader) => rest, "got seed undefined"],
+  ["has no digest", ({ digest: _, ...rest }: TraceHeader) => rest, "the digest"],
   [
-    "a dial that is no number",
+    "lists faults by number instead of by name",
+    (header: TraceHeader) => ({ ...header, spared: [1] }),
+    "names of the faults",
+  ],
+  ["has no simulation settings", ({ dials: _, ...rest }: TraceHeader) => rest, "dials: object"],
+  [
+    "has text in a numeric setting",
     (header: TraceHeader) => ({
       ...header,
       dials: { ...header.dials, network: { ...header.dials.network, loss: "½" } },
     }),
     "dials.network.loss: number",
   ],
-])("a file that begins with %s is refused", (_what, spoil, wanted) => {
+])("a trace file is refused if its header %s", (_what, spoil, wanted) => {
   const spoilt = spoil(lines[0] as TraceHeader);
   const parsed = parseHeader(spoilt === "" ? "" : JSON.stringify(spoilt));
   expect(parsed.ok).toBe(false);

@@ -24,13 +24,13 @@ function run(world: World, events: number): World {
 
 const begun = (): World => run(createWorld(7, calmDials(4, PRESETS.fast), { recorded: true, judging: false }), EVENTS);
 
-test("a copy equals a full clone", () => {
+test("copyWorld gives the same simulation state as structuredClone", () => {
   const world = begun();
   expect(world.hosts[0]?.disk.blocks.length).toBeGreaterThan(3);
   expect(copyWorld(world)).toEqual(structuredClone(world));
 });
 
-test("running one does not change the other, and the other then runs the same", () => {
+test("running a simulation does not change its copy, and the copy then runs identically", () => {
   const world = begun();
   const before = structuredClone(world);
   const copy = copyWorld(world);

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { runBridge } from "./run";
 
-test("a table with lying endpoints executes its deposits, and hands the portal over", async () => {
+test("although L1 endpoints lie, a table executes deposits, and the L1 contract accepts a state signed by a new committee", async () => {
   const { violation, marks, faults } = await runBridge(5, 4);
   expect(violation).toBeNull();
   expect(faults["lying endpoint"]).toBeGreaterThan(0);

@@ -13,7 +13,7 @@ describe("the default accounts", () => {
     expect(owner.address).to.equal("0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266");
   });
 
-  it("read what they have written, without a wait", async () => {
+  it("read their own writes without waiting for a receipt", async () => {
     await box.store(1);
     expect(await box.value()).to.equal(1);
   });
@@ -30,7 +30,7 @@ describe("the default accounts", () => {
   });
 });
 
-describe("the matchers", () => {
+describe("the devnet supports Hardhat's Chai matcher", () => {
   it("emit", () => expect(box.connect(other).store(2)).to.emit(box, "Stored").withArgs(other.address, 2));
   it("changeEtherBalances", () => expect(box.store(3, { value: 50 })).to.changeEtherBalances([owner, box], [-50, 50]));
   it("reverted", () => expect(box.clear()).to.be.reverted);
