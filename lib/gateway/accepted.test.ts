@@ -5,7 +5,7 @@ import { LISTED_MS } from "./archive/pending";
 
 afterEach(() => vi.useRealTimers());
 
-test("accepted transactions are listed again before they expire, also after a failure, until they are final", async () => {
+test("a gateway renews the database entries of its pending transactions until they are final, even after a database failure", async () => {
   vi.useFakeTimers();
   const [network, first, second] = ["n" as NetworkId, "first" as TxId, "second" as TxId];
   const listedMs = new Map<TxId, number>();

@@ -11,7 +11,7 @@ import { createCapacity } from "./evm/capacity";
 import { serveTable } from "./servedTable";
 import { startTestGateway, type TestGateway } from "./testing/testGateway";
 
-test("P24: the table halts if the observer finalizes another block than the archive has", async () => {
+test("P24: the gateway halts a table if a newly finalized block conflicts with the archived block at that height", async () => {
   const gateway = await startTestGateway();
   onTestFinished(gateway.close);
   await gateway.tell("/transactions?wait=final", { text: "pay ada 5" });
@@ -60,7 +60,7 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
 }
 
 test.each(["the gateway", "the observer"])(
-  "P24: a fork after a restart of %s halts the table for good",
+  "P24: a fork that is detected after a restart of %s halts the table, which stays halted after another restart",
   async (who) => {
     const gateway = await startTestGateway();
     onTestFinished(gateway.close);
@@ -87,7 +87,7 @@ test.each(["the gateway", "the observer"])(
   },
 );
 
-test("closing a table writes its backlog", async () => {
+test("closing a table flushes its buffered blocks to the archive", async () => {
   const gateway = await startTestGateway();
   onTestFinished(gateway.close);
   await gateway.tell("/transactions?wait=final", { text: "first" });

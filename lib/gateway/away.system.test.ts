@@ -45,7 +45,7 @@ async function returnAfterWindow({ expect, onTestFinished }: TestContext, keep?:
   return { api, gateway, roomCode, stateOf, both, own, submit: (text: string) => gateway.ask(path, { text }) };
 }
 
-test.concurrent("if the validator has the blocks, each transaction is final once", async (context) => {
+test.concurrent("after a gateway was offline for longer than the deduplication window, its pending transactions are final exactly once", async (context) => {
   const { expect } = context;
   const { api, stateOf, both, own, submit } = await returnAfterWindow(context);
   await expect.poll(() => stateOf(own.id), WAIT).toMatchObject({ type: "final", index: OTHERS + 1 });
@@ -56,7 +56,7 @@ test.concurrent("if the validator has the blocks, each transaction is final once
   await expect.poll(() => api.view().final, WAIT).toBe(OTHERS + 3);
 });
 
-test.concurrent("if the validator has pruned, the gateway warns, reports `expired` and accepts nothing", async (context) => {
+test.concurrent("if the blocks that an offline gateway missed are pruned, it reports its pending transactions as `expired` and refuses new ones", async (context) => {
   const { expect } = context;
   const { api, gateway, roomCode, stateOf, both, own, submit } = await returnAfterWindow(context, 0);
   await expect.poll(() => gateway.log, WAIT).toContain(`${roomCode} pruned`);

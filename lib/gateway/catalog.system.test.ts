@@ -56,7 +56,7 @@ async function squat(code: string, attempt: number): Promise<string> {
 }
 
 describe("a gateway", () => {
-  test("spends no observer on empty lobbies, and is ready with them as without any table", async () => {
+  test("does not observe tables that no validator has joined, and reports ready whether or not such tables exist", async () => {
     const gateway = await site.gateway();
     expect(await gateway.ask("/ready")).toMatchObject({ http: 200 });
     const lobbies: string[] = [];
@@ -72,7 +72,7 @@ describe("a gateway", () => {
     expect(await gateway.ask(`/tables/${lobbies[1]}`)).toMatchObject({ http: 404, code: "unknown-table" });
   });
 
-  test("reports that a table is deserted once its validator has left", async () => {
+  test("reports a table as not ready and `deserted` once the table's only validator has left", async () => {
     const gateway = await site.gateway();
     const { code, validator } = await runningTable(gateway);
     expect(await gateway.ask(`/ready?table=${code}`)).not.toHaveProperty("deserted");
@@ -80,7 +80,7 @@ describe("a gateway", () => {
     await answers(gateway, `/ready?table=${code}`, { http: 503, code: "not-ready", deserted: true });
   });
 
-  test("halts a table that forks, keeps it halted after a restart, and goes on with the others", async () => {
+  test("halts a table that forks, keeps it halted after a restart, and keeps serving other tables", async () => {
     let gateway = await site.gateway();
     const good = await runningTable(gateway);
     // It makes blocks only for transactions, so its two copies stop at the same height.
@@ -116,7 +116,7 @@ describe("a gateway", () => {
     }
   });
 
-  test("starts although one table's folder fails, and brings that table's accepted transaction in later", async () => {
+  test("starts although one table's folder is unusable, and gets that table's pending transaction finalized once the folder is back", async () => {
     const before = await site.gateway();
     const [good, bad] = await Promise.all([runningTable(before), runningTable(before)]);
     await bad.validator.close();
@@ -137,7 +137,7 @@ describe("a gateway", () => {
     expect(gateway.log).toEqual(expect.arrayContaining([`${bad.code} not-served`, `${bad.code} recovered`]));
   });
 
-  test("serves open tables and no others after the server has lost everything, whatever strangers bring", async () => {
+  test("serves only tables that enabled the API after the server loses all data, even if attackers reuse their room codes", async () => {
     const before = await site.gateway();
     const [first, second] = await Promise.all([runningTable(before), runningTable(before)]);
     const closed = await site.room({ api: false });
@@ -160,7 +160,7 @@ describe("a gateway", () => {
       expect(await gateway.ask(`/tables/${name}`)).toMatchObject({ code: "unknown-table" });
   });
 
-  test("knows from its archive that a table of version 1.0 was open, which its record does not show", async () => {
+  test("keeps serving an archived table of release 1.0 after the server loses the setting that enabled the table's API", async () => {
     const before = await site.gateway();
     const code = "7QK4MZ2X";
     const lobby = newRoom({ code, name: "A table", params: PRESETS.fast, seatsMax: 1 }, performance.now());
@@ -175,7 +175,7 @@ describe("a gateway", () => {
   });
 
   test.runIf(POSTGRES_FOLDER !== undefined)(
-    "answers as another one on its database, from the first request",
+    "gives the same responses as other gateways on the same Postgres database, from its first request on",
     async () => {
       const postgres = await startPostgres({ fsync: "off" });
       try {

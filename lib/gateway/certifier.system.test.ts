@@ -17,7 +17,7 @@ import { startTestGateway } from "./testing/testGateway";
 const SOON = { timeout: 60_000, interval: 20 };
 
 test.for(["SQLite", "Postgres"])(
-  "an archive in %s that has gaps at the start gets certificates",
+  "an archive in %s that lacks finality certificates fetches them until every block can be proven",
   async (kind, { skip }) => {
     skip(kind === "Postgres" && POSTGRES_FOLDER === undefined);
     const folder = mkdtempSync(join(tmpdir(), "roundtable-certifier-"));
@@ -60,7 +60,7 @@ test.for(["SQLite", "Postgres"])(
   },
 );
 
-test("a gateway that caught up from a peer that leaves out certificates gives receipts all the same", async () => {
+test("a gateway that has synced from a peer that omits finality certificates still serves receipts", async () => {
   const gateway = await startTestGateway({}, { roundMs: 250, idleMs: 10 });
   onTestFinished(gateway.close);
   const { network } = gateway;

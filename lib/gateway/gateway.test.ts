@@ -28,7 +28,7 @@ async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<bool
   return existsSync(join(folder, "archive.db"));
 }
 
-test("the folder of a web server's gateway goes if it has no table, but other files in it stay", async () => {
+test("on close, a web server's gateway without tables deletes its data folder, or only its own files if the folder has others", async () => {
   expect(await staysAfterUse(join(home, "3000"), true)).toBe(false);
   expect(existsSync(join(home, "3000"))).toBe(false);
   const other = join(home, "shared", "other");
@@ -37,11 +37,11 @@ test("the folder of a web server's gateway goes if it has no table, but other fi
   expect(existsSync(other)).toBe(true);
 });
 
-test("a folder that somebody has chosen stays", async () => {
+test("on close, a gateway without tables keeps a data folder that the operator has chosen", async () => {
   expect(await staysAfterUse(join(home, "chosen"), false)).toBe(true);
 });
 
-test("a folder with an observer, or with blocks, stays", async () => {
+test("on close, a gateway keeps its data folder if it holds a table's subfolder or an archived table", async () => {
   const [observed, archived] = [join(home, "3001"), join(home, "3002")];
   mkdirSync(join(observed, "7QK4MZ2X"), { recursive: true });
   expect(await staysAfterUse(observed, true)).toBe(true);

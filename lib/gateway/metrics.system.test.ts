@@ -17,7 +17,7 @@ async function read(line: string): Promise<number | undefined> {
   return found === undefined ? undefined : Number(found.split(" ").at(-1));
 }
 
-test("blocks, submissions and their way to the log are counted by table, requests by route", async () => {
+test("metrics report block height, submissions and finality latency per table, and HTTP requests per route", async () => {
   const { room } = gateway.table;
   const of = `{table="${room}"}`;
   const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "pay ada 5" });
@@ -41,7 +41,7 @@ test("blocks, submissions and their way to the log are counted by table, request
   expect(await (await gateway.ask("/metrics")).text()).not.toContain("xxx");
 });
 
-test("the gateway measures the proposal delay of a seat, because its observer receives the proposals", async () => {
+test("the gateway's metrics report a validator's proposal delay", async () => {
   const of = `{table="${gateway.table.room}",seat="0"}`;
   // A block that the observer syncs gives no sample.
   await vi.waitFor(async () => {
@@ -53,14 +53,17 @@ test("the gateway measures the proposal delay of a seat, because its observer re
   expect(await read(`roundtable_proposer_late${of}`)).toBe(0);
 });
 
-test.each(["alerts.yml", "grafana.json"])("docs/monitoring/%s asks for figures that there are", async (file) => {
-  const asked = readFileSync(new URL(`../../docs/monitoring/${file}`, import.meta.url), "utf8").matchAll(
-    /\broundtable_\w+/g,
-  );
-  const text = await (await gateway.ask("/metrics")).text();
-  // The gauges of signed states have no samples here, because this table has no Ethereum chain.
-  const given = new Set(Array.from(text.matchAll(/^\w+|(?<=^# TYPE )\w+_state_\w+/gm), ([name]) => name));
-  const names = new Set(Array.from(asked, ([name]) => name));
-  expect(names.size).toBeGreaterThan(0);
-  expect([...names].filter((name) => !given.has(name))).toEqual([]);
-});
+test.each(["alerts.yml", "grafana.json"])(
+  "docs/monitoring/%s uses only metrics that the gateway exports",
+  async (file) => {
+    const asked = readFileSync(new URL(`../../docs/monitoring/${file}`, import.meta.url), "utf8").matchAll(
+      /\broundtable_\w+/g,
+    );
+    const text = await (await gateway.ask("/metrics")).text();
+    // The gauges of signed states have no samples here, because this table has no Ethereum chain.
+    const given = new Set(Array.from(text.matchAll(/^\w+|(?<=^# TYPE )\w+_state_\w+/gm), ([name]) => name));
+    const names = new Set(Array.from(asked, ([name]) => name));
+    expect(names.size).toBeGreaterThan(0);
+    expect([...names].filter((name) => !given.has(name))).toEqual([]);
+  },
+);

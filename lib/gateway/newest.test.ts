@@ -53,7 +53,7 @@ function track(hasSeat: boolean | null = true) {
   };
 }
 
-test("a gateway that lacks a single block does not know the newest height, in any of its sessions", () => {
+test("a gateway that is one block behind the validators does not count as synced, and must sync again after its observer restarts", () => {
   const { height, report, reach, pass, isListening, startSession } = track();
   expect(height()).toBeNull();
   for (const seat of [0, 1, 2]) report(seat, 11);
@@ -65,7 +65,7 @@ test("a gateway that lacks a single block does not know the newest height, in an
   expect(height()).toBeNull();
 });
 
-test("an observer, or f validators that are behind themselves, do not make the gateway current", () => {
+test("height reports from a non-validator or from f lagging validators do not make a gateway count as synced", () => {
   const { height, report, pass } = track();
   report(4, 0);
   report(0, 10);
@@ -75,13 +75,13 @@ test("an observer, or f validators that are behind themselves, do not make the g
   expect(height()).toBeNull();
 });
 
-test("f validators that claim too much do not keep the gateway waiting", () => {
+test("f validators that report too high a height do not keep a gateway from counting as synced", () => {
   const { height, report } = track();
   for (const [seat, final] of [1e9, 10, 9].entries()) report(seat, final);
   expect(height()).toBe(10);
 });
 
-test("the only validator that reports is believed after a while", () => {
+test("if only one validator reports its height, the gateway trusts that height after a timeout", () => {
   const { height, report, pass } = track();
   report(0, 10);
   pass(60_000);
@@ -93,7 +93,7 @@ test.each([
   [false, 10, 10],
   [null, null, 10],
 ])(
-  "without a report, if a validator's presence is %s, the height is %s at first and %s later",
+  "without height reports, a gateway trusts its own tip only if no validator is known to be online (online: %s, now: %s, later: %s)",
   (hasSeat, first, later) => {
     const { height, pass } = track(hasSeat);
     expect(height()).toBe(first);

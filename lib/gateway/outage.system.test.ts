@@ -7,7 +7,7 @@ import { startTestGateway } from "./testing/testGateway";
 const SOON = { timeout: 30_000, interval: 50 };
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
-  "health, readiness and metrics tell the outage, and an open stream goes on with every block under its own height",
+  "health, readiness and metrics report a Postgres outage, and an open stream then delivers every block in order",
   async () => {
     const postgres = await startPostgres({ fsync: "off" });
     onTestFinished(postgres.remove);

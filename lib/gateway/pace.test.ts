@@ -8,7 +8,7 @@ const LATE = TRAILING_MS + 1;
 
 test.each<[string, Look[]]>([
   [
-    "is not current before it has been level",
+    "is not up to date until it has first reached the newest height",
     [
       [0, null, 0, false],
       [1, 600, 0, false],
@@ -17,7 +17,7 @@ test.each<[string, Look[]]>([
     ],
   ],
   [
-    "may trail a busy table without ever being level",
+    "counts as up to date while it stays only briefly behind a busy table",
     [
       [0, 10, 5, false],
       [1, 12, 10, true],
@@ -26,7 +26,7 @@ test.each<[string, Look[]]>([
     ],
   ],
   [
-    "is not current once it has lacked one block for too long",
+    "is no longer up to date once it has lacked a block for too long",
     [
       [0, 5, 5, true],
       [1, 6, 5, true],
@@ -34,7 +34,7 @@ test.each<[string, Look[]]>([
     ],
   ],
   [
-    "is not current with a target that was old when it was reached",
+    "is not up to date if the height that it has reached is already stale",
     [
       [0, 600, 0, false],
       [LATE, 700, 600, false],
@@ -42,7 +42,7 @@ test.each<[string, Look[]]>([
     ],
   ],
   [
-    "starts again when it or the newest height is lost",
+    "must catch up again after its own height or the newest height becomes unknown",
     [
       [0, 5, 5, true],
       [1, 5, null, false],
@@ -51,7 +51,7 @@ test.each<[string, Look[]]>([
       [4, null, 5, false],
     ],
   ],
-])("a copy %s", (_, looks) => {
+])("a gateway's copy of the chain %s", (_, looks) => {
   let look = looks[0];
   vi.spyOn(performance, "now").mockImplementation(() => look?.[0] ?? 0);
   const pace = createPace(
@@ -61,7 +61,7 @@ test.each<[string, Look[]]>([
   for (look of looks) expect(pace.isCurrent(), JSON.stringify(look)).toBe(look[3]);
 });
 
-test("callers that wait resume in order, and give up when their time is over", async () => {
+test("callers that wait for the gateway to catch up resume in order, or give up at their timeout", async () => {
   let copied = 0;
   const pace = createPace(
     () => 1,

@@ -13,7 +13,7 @@ import { type SiteGateway, startSite } from "./testing/testSite";
 const WAIT = { timeout: 45_000 };
 const [alice, bob] = ACCOUNTS;
 
-test("a gateway that joins or restarts gives no old head, nonce or state of a transaction", async ({
+test("a gateway that has just joined or restarted never returns a stale head, nonce or transaction status", async ({
   onTestFinished,
 }) => {
   const site = await startSite();
@@ -68,7 +68,7 @@ test("a gateway that joins or restarts gives no old head, nonce or state of a tr
   expect(await alone.ask(`/ready?table=${room}`)).toMatchObject({ http: 503, deserted: true });
 });
 
-describe("a table is not ready", () => {
+describe("a gateway reports", () => {
   let gateway: TestGateway;
   beforeAll(async () => {
     gateway = await startTestGateway();
@@ -101,38 +101,46 @@ describe("a table is not ready", () => {
   });
 
   test.each<[string, string | undefined, () => GatewayTable]>([
-    ["unless all is well", undefined, () => tableWith(ALL)],
-    ["unless a quorum is connected", undefined, () => tableWith([0, 1, 2])],
-    ["unless it is idle for a minute", undefined, () => tableWith(ALL, 60_000)],
-    ["if it has halted", "halted", () => faulty("halted")],
-    ["if its observer has failed", "observer", () => faulty("observer")],
-    ["if its archive fails", "archive", () => faulty("archive")],
-    ["without a link", "not-connected", () => tableWith([])],
-    ["if links to a quorum are lost", "no-blocks", () => tableWith([0, 1])],
-    ["without a block for minutes", "no-blocks", () => tableWith(ALL, 180_000)],
-    ["if transactions wait for long", "no-blocks", () => tableWith(ALL, 50_000, { waitingSince: Date.now() - 50_000 })],
-    ["if the disk is full", "disk-full", () => tableWith(ALL, 0, { storageFull: true })],
-    ["if its log is full", "log-full", () => withParams(tableWith(ALL), { maxLogSize: 1 })],
+    ["ready if all validators are connected and nothing has failed", undefined, () => tableWith(ALL)],
+    ["ready if three of four validators are connected", undefined, () => tableWith([0, 1, 2])],
+    ["ready if the table has been idle for a minute", undefined, () => tableWith(ALL, 60_000)],
+    ["not ready if the table has halted", "halted", () => faulty("halted")],
+    ["not ready if the node that follows the table has failed", "observer", () => faulty("observer")],
+    ["not ready if the table's archive fails", "archive", () => faulty("archive")],
+    ["not ready if no validator is connected", "not-connected", () => tableWith([])],
+    ["not ready if only two of four validators are still connected", "no-blocks", () => tableWith([0, 1])],
+    ["not ready after three minutes without a block", "no-blocks", () => tableWith(ALL, 180_000)],
     [
-      "if it does not list the gateway's key",
+      "not ready if transactions have waited 50 seconds for a block",
+      "no-blocks",
+      () => tableWith(ALL, 50_000, { waitingSince: Date.now() - 50_000 }),
+    ],
+    ["not ready if the disk is full", "disk-full", () => tableWith(ALL, 0, { storageFull: true })],
+    [
+      "not ready if the table's transaction log is full",
+      "log-full",
+      () => withParams(tableWith(ALL), { maxLogSize: 1 }),
+    ],
+    [
+      "not ready if the gateway's key is not among the allowed submitters",
       "not-submitter",
       () => withParams({ ...tableWith(ALL), submitter: "0a" as PublicKey }, { submitters: ["0b"] }),
     ],
     [
-      "unless the gateway has no key, and only reads",
+      "ready if submitters are restricted but the gateway has no key and only reads",
       undefined,
       () => withParams(tableWith(ALL), { submitters: ["0b"] }),
     ],
     [
-      "if its Ethereum chain has stopped",
+      "not ready if the table's Ethereum chain has stopped",
       "ethereum",
       () => ({ ...tableWith(ALL), evm: { ...gateway.table.evm, fault: () => "it has stopped" } }),
     ],
-  ])("%s", async (_, reason, tableOf) => {
+  ])("a table as %s", async (_, reason, tableOf) => {
     expect((await whyNotReady(tableOf()))?.reason).toBe(reason);
   });
 
-  test("at a standalone gateway, and in its metrics, although another table is", async () => {
+  test("503 at /ready in standalone mode if one of two tables has halted, and its metrics name that table", async () => {
     const tables = [tableWith(ALL)];
     vi.spyOn(gateway.deps.tables, "all").mockReturnValue(tables);
     expect((await gateway.ask("/ready")).status).toBe(200);

@@ -3,7 +3,7 @@ import { readSettings } from "./settings";
 
 const SECRET = "0123456789abcdef";
 
-test("without a variable a gateway is for this machine, one port above the web server's", () => {
+test("by default, a gateway binds to 127.0.0.1 on the suggested port, or on any free port if that port is out of range", () => {
   expect(readSettings({}, 3001)).toMatchObject({ ok: true, value: { host: "127.0.0.1", port: 3001, origins: [] } });
   expect(readSettings({}, 65_536)).toMatchObject({ ok: true, value: { port: 0 } });
 });
@@ -21,7 +21,7 @@ test.each([
   [{ API_ORIGINS: "app.example" }, "got app.example in API_ORIGINS"],
   [{ API_ORIGINS: "https://app.example/" }, "got https://app.example/ in API_ORIGINS"],
   [{ API_ORIGINS: "*,https://app.example" }, "want either * or"],
-])("%j is refused with what is wanted, and without a secret", (env, error) => {
+])("the invalid setting %j is refused with an explanation that reveals no secret", (env, error) => {
   const read = readSettings(env, 3001);
   expect(read).toEqual({ ok: false, error: expect.stringContaining(error) });
   expect(JSON.stringify(read)).not.toContain(SECRET);

@@ -17,7 +17,7 @@ function newFolder() {
   return { folder, open };
 }
 
-test("close releases the file, although a prepared statement and a transaction are left", () => {
+test("close releases the SQLite file even if a prepared statement and a transaction are still open", () => {
   const { folder, open } = newFolder();
   const file = open();
   file.exec("pragma journal_mode = WAL; create table if not exists notes (note)");
@@ -32,14 +32,14 @@ test("close releases the file, although a prepared statement and a transaction a
   expect(open().prepare("select note from notes").all([])).toEqual([{ note: "kept" }]);
 });
 
-test("settings apply to the file, and no table is made in memory", () => {
+test("pragmas apply to the SQLite file, and creating a database table in memory by mistake fails", () => {
   const file = newFolder().open();
   file.exec("pragma synchronous = OFF; pragma synchronous = EXTRA");
   expect(file.prepare("/* not rewritten */ pragma file.synchronous").all([])).toEqual([{ synchronous: 3 }]);
   expect(() => file.exec("/* not rewritten */ create table lost (note)")).toThrow("full");
 });
 
-test("a file that was locked at the first statement opens at a later one", () => {
+test("a SQLite file that was locked during the first statement opens on a later statement", () => {
   const { open } = newFolder();
   const [holder, file] = [open(), open()];
   holder.exec("pragma user_version = 7; begin exclusive");

@@ -5,7 +5,7 @@ import { isSubmission } from "./submissions";
 const BYTES_MAX = 256 * 1024;
 const WRONG = [undefined, null, true, [], {}];
 
-test("the quick check of a submission agrees with the schema", () => {
+test("the fast validation of submissions accepts exactly the inputs that the schema accepts", () => {
   const contents = [
     ...[...WRONG, 1, "", "0", "0a", "0A", "0g", "0a\n", "0\n"].flatMap((each) => [{ payload: each }, { text: each }]),
     { payload: "0a", text: "a" },

@@ -26,7 +26,7 @@ async function serve(chain: GrowingChain, first: number) {
 
 const manyOf = (name: string, length: number) => Array.from({ length }, (_, at) => txOf(`${name} ${at}`));
 
-test("P20: an ID that is ordered again is archived twice, found at its first place, and a duplicate for good", async () => {
+test("P20: the archive finds a transaction ordered twice at its first position, and detects duplicates beyond the deduplication window", async () => {
   const chain = await lateChain(0, 0);
   const [id, old] = (await chain.add([txOf("twice"), txOf("old")])).txIds;
   await chain.add(manyOf("filler", 1_100));
@@ -45,7 +45,7 @@ test("P20: an ID that is ordered again is archived twice, found at its first pla
   expect(metrics).not.toMatch(/^roundtable_log_used_ratio/m);
 });
 
-test("P20: a submission must be retried if the window passes the archive's tip after the lookup", async () => {
+test("P20: a submission gets a retryable 503 if the archive lags too far behind the deduplication window to rule out a duplicate", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed } = await serve(chain, 1);
@@ -56,9 +56,13 @@ test("P20: a submission must be retried if the window passes the archive's tip a
 });
 
 test.each([
-  ["a full archive decides that it is not final", 1, { type: "unknown" }],
-  ["an archive that starts at an anchor cannot tell", 2, { type: "refused", code: "expired" }],
-])("P19: the observer says that a transaction has expired, and %s", async (_, first, state) => {
+  ["a complete archive that lacks the transaction answers `unknown`", 1, { type: "unknown" }],
+  [
+    "an archive that starts mid-chain and lacks the transaction answers `expired`",
+    2,
+    { type: "refused", code: "expired" },
+  ],
+])("P19: when the gateway's node reports a transaction as expired, %s", async (_, first, state) => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const [id] = (await chain.add([txOf("b")])).txIds;
@@ -68,7 +72,7 @@ test.each([
   expect(await ask(`/transactions/${"ab".repeat(32)}`)).toMatchObject(state);
 });
 
-test("P19: an archive does not deny an expired transaction before the observer's view has arrived", async () => {
+test("P19: an expired transaction is reported as `expired`, not `unknown`, until the gateway knows whether its archive is complete", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed } = await serve(chain, 1);
@@ -78,7 +82,7 @@ test("P19: an archive does not deny an expired transaction before the observer's
   expect(await ask(`/transactions/${id}`)).toMatchObject({ type: "refused", code: "expired" });
 });
 
-test("P19: a gateway is cut off from `pruned` until its next block, even if its observer's view lags", async () => {
+test("P19: a gateway whose missing blocks were pruned by its peers refuses submissions until it finalizes another block", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, emit } = await serve(chain, 1);
@@ -90,7 +94,7 @@ test("P19: a gateway is cut off from `pruned` until its next block, even if its 
   expect(await ask("/transactions", { text: "c" })).toMatchObject({ status: 202 });
 });
 
-test("P19: a gateway that is cut off is not ready, even if a new session of its observer sees no peer ahead", async () => {
+test("P19: a gateway whose missing blocks were pruned by its peers is not ready, even if no connected peer seems to be ahead", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { table, emit } = await serve(chain, 1);
@@ -101,7 +105,7 @@ test("P19: a gateway that is cut off is not ready, even if a new session of its 
   expect([(await whyNotReady(table))?.reason, table.pace.isCurrent()]).toEqual(["pruned", false]);
 });
 
-test("an archive that starts at an anchor says so, and refuses every older height", async () => {
+test("an archive that starts mid-chain reports its first height, and refuses older heights with 410 `pruned`", async () => {
   const chain = await lateChain(40, 70_000);
   for (const text of ["a", "b"]) await chain.add([txOf(text)]);
   const { ask, warnings } = await serve(chain, 41);
@@ -113,7 +117,7 @@ test("an archive that starts at an anchor says so, and refuses every older heigh
     expect(await ask(path), path).toMatchObject({ status: 410, code: "pruned", first: 41, retryable: false });
 });
 
-test("an archive with blocks never skips to an anchor: it reports the gap and takes no submissions", async () => {
+test("a non-empty archive never skips missing blocks: the gateway reports the gap and refuses submissions", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed, table, warnings } = await serve(chain, 1);
@@ -127,7 +131,7 @@ test("an archive with blocks never skips to an anchor: it reports the gap and ta
   expect(await ask("")).toMatchObject({ first: 1, tip: { height: 1 } });
 });
 
-test("an anchor is checked, survives a restart with the earlier changes of the set, and is shared", async () => {
+test("an archive that starts mid-chain verifies its first block, and other or restarted gateways see it and earlier validator changes", async () => {
   const chain = await lateChain(9, 2 ** 40 - 2);
   await chain.replace(0);
   await chain.replace(1);

@@ -6,7 +6,7 @@ import { createBoundBridge, createTestBridge, SEATS, signerOf } from "./testing/
 
 const addressesOf = (names: readonly string[]) => names.map((name) => signerOf(name).address);
 
-test("B2: a seat binds only a key that it has, that it has signed for, and that no other seat has", async () => {
+test("B2: a validator can register only one bridge key, which it must own and which no other validator has registered", async () => {
   const { order, binding, view } = await createTestBridge();
   order([binding("a"), binding("a", "second"), binding("b", "a"), binding("e")]);
   order([binding("c", "thief", signerOf("c").address)]);
@@ -14,7 +14,7 @@ test("B2: a seat binds only a key that it has, that it has signed for, and that 
   expect(view().portal).toBeNull();
 });
 
-test("B2: a seat that binds no key delays the committee by 30 seconds, and can join it later", async () => {
+test("B2: a validator that registers no bridge key delays the first committee by 30 seconds, and can join the committee later", async () => {
   const { order, binding, vote, view } = await createTestBridge();
   const bound = ["a", "b", "d"];
   order(bound.map((name) => binding(name)));
@@ -27,7 +27,7 @@ test("B2: a seat that binds no key delays the committee by 30 seconds, and can j
   expect(view().committee).toEqual(addressesOf(SEATS));
 });
 
-test("B4: an output needs the votes of a quorum of different members for exactly that output", async () => {
+test("B4: an L2 output is certified only when a quorum of distinct committee members has voted for exactly that output", async () => {
   const { order, binding, vote, view } = await createTestBridge();
   order(SEATS.map((name) => binding(name)));
   const { output } = present(view().open, "the first output");
@@ -37,7 +37,7 @@ test("B4: an output needs the votes of a quorum of different members for exactly
   expect(view()).toMatchObject({ open: null, certified: [{ output, signers: addressesOf(["b", "c", "d"]) }] });
 });
 
-test("B2: the former committee certifies the handover, which is kept until a quorum has seen it on the L1", async () => {
+test("B2: the old committee certifies a committee change, and the certificate is kept until a quorum reports it on the L1", async () => {
   const { order, binding, vote, report, seat, view } = await createBoundBridge();
   const sets = [
     ["a", "b", "c", "e"],
@@ -63,7 +63,7 @@ test("B2: the former committee certifies the handover, which is kept until a quo
   expect(handedTo()).toEqual(hashes.slice(1));
 });
 
-test("B2: an amendment needs no handover", async () => {
+test("B2: an amendment that keeps the same validators starts no change of the bridge committee", async () => {
   const { seat, view } = await createBoundBridge();
   seat(SEATS);
   expect(view()).toMatchObject({ open: null, settledFrom: view().tableHeight + 1 });

@@ -23,14 +23,14 @@ test("B3: a deposit executes when a quorum has reported the same bytes, and only
   expect(balance(ALICE.address)).toBe(2n * ETHER);
 });
 
-test("B3: no deposit overtakes an earlier one", async () => {
+test("B3: a deposit is not accepted until a quorum agrees on the deposit before it", async () => {
   const { order, report, view } = await createBoundBridge();
   order(SEATS.map((name) => report(name, { first: 1, deposits: [depositAt(1)] })));
   order(SEATS.map((name, at) => report(name, { deposits: [depositAt(10 + at), depositAt(1)] })));
   expect(view().accepted).toBe(0);
 });
 
-test("B1: a replayed report does not replace the seat's newer one", async () => {
+test("B1: replaying a validator's old deposit report does not replace its newer report", async () => {
   const { order, report, view } = await createBoundBridge();
   const beforeReorg = report("a", { deposits: [depositAt(9)] });
   order([beforeReorg]);
@@ -39,7 +39,7 @@ test("B1: a replayed report does not replace the seat's newer one", async () => 
   expect(view().seats[0]?.deposits).toEqual([depositHash(depositAt(0))]);
 });
 
-test("B3: the report of a former seat counts for nothing", async () => {
+test("B3: a deposit report from a former validator does not count toward the quorum", async () => {
   const { order, report, seat, view } = await createBoundBridge();
   const deposits = [depositAt(0)];
   order([report("a", { deposits }), report("d", { deposits })]);
@@ -49,21 +49,21 @@ test("B3: the report of a former seat counts for nothing", async () => {
 });
 
 test.each<[string, Partial<Deposit>]>([
-  ["lacks the value", { to: BOB.address, value: 2n ** 256n - 1n }],
+  ["transfers more than its sender has", { to: BOB.address, value: 2n ** 256n - 1n }],
   ["has too little gas", { to: BOB.address, gasLimit: 0 }],
-])("B3: a deposit that %s still mints", async (_, fields) => {
+])("B3: a deposit that %s fails, but still mints its ether to the sender", async (_, fields) => {
   const { order, report, balance } = await createBoundBridge();
   const { blocks } = order(QUORUM.map((name) => report(name, { deposits: [depositAt(0, fields)] })));
   expect(blocks[0]?.transactions).toMatchObject([{ success: false }]);
   expect([balance(ALICE.address), balance(BOB.address)]).toEqual([ETHER, 0n]);
 });
 
-test("B3: a deposit's own bytes are no transaction of the log", async () => {
+test("B3: an encoded deposit that is submitted as an ordinary transaction is not executed", async () => {
   const { order } = await createBoundBridge();
   expect(order([encodeDeposit(depositAt(0))]).blocks).toEqual([]);
 });
 
-test("B3: a flood that exhausts the allowance neither hides the reports nor holds up the deposit", async () => {
+test("B3: a reported deposit executes even while a flood of junk transactions exhausts the execution budget", async () => {
   const { order, report, view, balance } = await createBoundBridge({ workPerSecond: 10_000_000 });
   const flood = Array.from({ length: 400 }, () => new Uint8Array(120_000));
   order([...flood, ...QUORUM.map((name) => report(name, { deposits: [depositAt(0)] }))]);
@@ -72,7 +72,7 @@ test("B3: a flood that exhausts the allowance neither hides the reports nor hold
   expect(balance(ALICE.address)).toBe(ETHER);
 });
 
-test("B3: deposits that go ahead of a flood pay their work", async () => {
+test("B3: deposits have priority over a flood of junk transactions, but are still limited by the execution budget", async () => {
   const workPerSecond = 10_000_000;
   const { order, report, chain, view } = await createBoundBridge({ workPerSecond });
   const flood = Array.from({ length: 400 }, () => new Uint8Array(120_000));
@@ -86,7 +86,7 @@ test("B3: deposits that go ahead of a flood pay their work", async () => {
   expect(view().executed).toBe(64);
 });
 
-test("B3: the costliest deposits execute at the portal's rate during a flood of payloads", async () => {
+test("B3: during a flood of junk transactions, CPU-heavy deposits still execute at more than 250,000 gas per second", async () => {
   const { order, report, chain, view } = await createBoundBridge({ workPerSecond: 17_000_000 });
   order(QUORUM.map((name) => report(name, { deposits: [depositAt(0)] })));
   // The contract calls the precompile 0x0a until its gas ends, which is after one call.
@@ -104,14 +104,14 @@ test("B3: the costliest deposits execute at the portal's rate during a flood of 
   expect(view().executed).toBeLessThan(64);
 });
 
-test("B1: a forged message pays for the check of its signature", async () => {
+test("B1: the signature check of a forged bridge message is charged to the execution budget", async () => {
   const { order, report, chain } = await createBoundBridge({ workPerSecond: 10_000_000 });
   const forged = report("stranger", {});
   order(Array.from({ length: 100 }, () => forged));
   expect(chain.tip().pacing?.allowance).toBe(40_000_000 - 100 * (68_000 + 2 * forged.length));
 });
 
-test("B4: reports count when a change of the seats has made them a quorum", async () => {
+test("B4: earlier reports of an L1 freeze take effect when the validator set shrinks so that they form a quorum", async () => {
   const { order, report, seat, view } = await createBoundBridge();
   order(["a", "b"].map((name) => report(name, { isFrozen: true })));
   seat(["a", "b", "c"]);
@@ -120,14 +120,14 @@ test("B4: reports count when a change of the seats has made them a quorum", asyn
   expect(view().isFrozen).toBe(true);
 });
 
-test("B3: deposits execute before the transactions of their table block", async () => {
+test("B3: deposits execute before the ordinary transactions of the same consensus block", async () => {
   const { order, report, chain, balance } = await createBoundBridge();
   const payment = await sign(BOB, { chainId: chain.chainId, to: ALICE.address, value: 5n });
   order([payment, ...QUORUM.map((name) => report(name, { deposits: [depositAt(0, { to: BOB.address })] }))]);
   expect(balance(ALICE.address)).toBe(5n);
 });
 
-test("B4: the state of the L1's newest output outlasts pruning, until a quorum reports a later one", async () => {
+test("B4: the L2 state of the newest output on the L1 is not pruned until a quorum reports a later output", async () => {
   const { order, report, chain } = await createBoundBridge({ idleSeconds: 1 });
   const later = () => order([], { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
   for (let count = 0; count < 5; count++) later();
@@ -143,7 +143,7 @@ test("B4: the state of the L1's newest output outlasts pruning, until a quorum r
   expect([49, 50].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
 });
 
-test("B4: after a reorg that drops an output, the state of the older one outlasts pruning", async () => {
+test("B4: after an L1 reorg drops an output, the L2 state of the previous output is not pruned", async () => {
   const { order, report, chain } = await createBoundBridge({ idleSeconds: 1 });
   const later = (reports: ReturnType<typeof report>[] = []) =>
     order(reports, { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
@@ -154,7 +154,7 @@ test("B4: after a reorg that drops an output, the state of the older one outlast
   expect([2, 3].map((number) => chain.stateAt(number) !== null)).toEqual([false, true]);
 });
 
-test("B4: the chain ends when a quorum has reported the freeze", async () => {
+test("B4: the L2 makes no more blocks once a quorum has reported that the L1 portal contract is frozen", async () => {
   const { order, report, view } = await createBoundBridge({ idleSeconds: 1 });
   expect(order(["a", "b"].map((name) => report(name, { isFrozen: true }))).blocks).toHaveLength(1);
   expect(order([report("c", { isFrozen: true })]).blocks).toEqual([]);

@@ -31,7 +31,7 @@ const OUTPUT = parseAbiParameters(
   "uint64 number,uint64 l2BlockNumber,bytes32 outputRoot,uint64 deposits,bytes32 inboxHash,bytes32 committee,bytes32 nextCommittee",
 );
 
-test("B1, B4: messages, the output's hash and the stored state have the bytes of the specification", async () => {
+test("B1, B4: bridge messages, the output hash and the stored bridge state are encoded exactly as specified", async () => {
   const { genesis, order, view, storage } = await createTestBridge();
   const { networkId } = genesis;
   const message = async (name: string, body: Hex, digest?: Hex) => {

@@ -8,7 +8,7 @@ import { BRIDGE } from "./state";
 import stored from "./testing/storedBridge.json";
 import { createTestBridge, depositAt, SEATS } from "./testing/testBridge";
 
-test("B4: a restarted node, and one that has loaded a snapshot, continue with half-counted reports and votes", async () => {
+test("B4: a node that restarts or loads a snapshot keeps the deposit reports and votes that have not yet reached a quorum", async () => {
   const bridge = await createTestBridge();
   const table = await createTestTable(["a"], bridge.genesis);
   const { storage } = table.start("a");
@@ -29,7 +29,7 @@ test("B4: a restarted node, and one that has loaded a snapshot, continue with ha
     expect(executor.status()).toMatchObject({ bridge: bridge.view(), divergedAt: null });
 });
 
-test("stored messages and a stored state keep their meaning", async () => {
+test("the bridge messages in a stored fixture still decode, and produce the fixture's bridge state", async () => {
   const { genesis, order, storage } = await createTestBridge();
   const blocks = stored.blocks.map((payloads) => payloads.map(fromHex));
   const types = blocks.flat().map((payload) => decodeMessage(genesis.networkId, payload)?.body.type);

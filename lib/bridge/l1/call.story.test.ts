@@ -15,7 +15,7 @@ async function serve(listener: RequestListener) {
   return { host, call: httpCall(`http://ada:p%40ss@${host}/v2/${KEY}`) };
 }
 
-test("sends the URL's user and password as basic authentication", async () => {
+test("the L1 client sends the user and password in its URL as basic authentication", async () => {
   const { call } = await serve(({ url, headers }, response) =>
     response.end(JSON.stringify({ result: [url, headers.authorization] })),
   );
@@ -27,21 +27,27 @@ test.each([
   [429, "slow down", "limits the rate of requests (HTTP 429)."],
   [502, "<html>", "answered eth_chainId with HTTP 502 and no JSON-RPC result."],
   [307, "", "did not answer eth_chainId: unexpected redirect"],
-])("names the cause of HTTP %i, and no secret", async (status, body, message) => {
-  const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));
-  await expect(call("eth_chainId")).rejects.toThrow(`${host} ${message}`);
-});
+])(
+  "when an L1 call fails with HTTP %i, the error names the cause but not the API key",
+  async (status, body, message) => {
+    const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));
+    await expect(call("eth_chainId")).rejects.toThrow(`${host} ${message}`);
+  },
+);
 
-test("names the cause when the endpoint drops the connection", async () => {
+test("when the L1 endpoint drops the connection, the error says so", async () => {
   const { host, call } = await serve(({ socket }) => socket.destroy());
   await expect(call("eth_chainId")).rejects.toThrow(`${host} did not answer eth_chainId: other side closed`);
 });
 
-test.each([`wss://example.org/${KEY}`, KEY])("refuses %s without repeating it", (url) => {
-  expect(() => httpCall(url)).toThrow(/^The endpoint's URL must start with http:\/\/ or https:\/\/\.$/);
-});
+test.each([`wss://example.org/${KEY}`, KEY])(
+  "the non-HTTP endpoint URL %s is refused with an error that does not reveal the URL",
+  (url) => {
+    expect(() => httpCall(url)).toThrow(/^The endpoint's URL must start with http:\/\/ or https:\/\/\.$/);
+  },
+);
 
-test("refuses another chain, and Ethereum's mainnet", async () => {
+test("an L1 endpoint is refused if it serves the wrong chain ID or Ethereum's mainnet", async () => {
   await checkL1(async () => "0x384", 900);
   await expect(checkL1(async () => "0x5", 900)).rejects.toThrow("serves chain 5, but the table settles on chain 900");
   await expect(checkL1(async () => "0x1", 1)).rejects.toThrow("Ethereum's mainnet");
@@ -50,16 +56,19 @@ test("refuses another chain, and Ethereum's mainnet", async () => {
 test.each([
   ["100%sure", "100%sure"],
   ["p%40ss€", "p@ss€"],
-])("sends the password %s, and hides it where the endpoint repeats it", async (written, meant) => {
-  const { host } = await serve(({ headers: { authorization = "" } }, response) => {
-    const message = `${authorization} is ${Buffer.from(authorization.slice(6), "base64")}`;
-    response.end(JSON.stringify({ error: { message, data: message } }));
-  });
-  await expect(httpCall(`http://ada:${written}@${host}`)("eth_chainId")).rejects.toMatchObject({
-    message: `${host} refused eth_chainId: … is ada:…`,
-    data: expect.stringContaining(`ada:${meant}`),
-  });
-});
+])(
+  "the L1 client sends the URL's password %s, and redacts it from an error message that echoes it",
+  async (written, meant) => {
+    const { host } = await serve(({ headers: { authorization = "" } }, response) => {
+      const message = `${authorization} is ${Buffer.from(authorization.slice(6), "base64")}`;
+      response.end(JSON.stringify({ error: { message, data: message } }));
+    });
+    await expect(httpCall(`http://ada:${written}@${host}`)("eth_chainId")).rejects.toMatchObject({
+      message: `${host} refused eth_chainId: … is ada:…`,
+      data: expect.stringContaining(`ada:${meant}`),
+    });
+  },
+);
 
 const REASON = encodeErrorResult({ abi: parseAbi(["error Error(string)"]), args: ["old output"] });
 
@@ -70,13 +79,18 @@ test.each([
   [-32_015, "VM execution error.", `Reverted ${REASON}`, " (old output)", true],
   [-32_015, "VM execution error.", "err: old output", " (err: old output)", true],
   [-32_000, "forbidden", `bad key ${KEY}`, " (bad key …)", false],
-])("finds the reason of the error %i %j", async (code, message, data, added, isRevert) => {
-  const { host, call } = await serve((_, response) => response.end(JSON.stringify({ error: { code, message, data } })));
-  await expect(call("eth_call")).rejects.toMatchObject({
-    message: `${host} refused eth_call: ${message}${added}`,
-    isRevert,
-  });
-});
+])(
+  "for the JSON-RPC error %i %j, the L1 client reports any reason given, and whether the call reverted",
+  async (code, message, data, added, isRevert) => {
+    const { host, call } = await serve((_, response) =>
+      response.end(JSON.stringify({ error: { code, message, data } })),
+    );
+    await expect(call("eth_call")).rejects.toMatchObject({
+      message: `${host} refused eth_call: ${message}${added}`,
+      isRevert,
+    });
+  },
+);
 
 test.each([
   [200, -32_005, "limit exceeded", false],
@@ -87,9 +101,12 @@ test.each([
   [200, -32_000, "exceeds block gas limit", true],
   [400, -32_000, "replacement transaction underpriced", true],
   [200, 3, "execution reverted: over quota", true],
-])("HTTP %i with the error %i %j is a verdict on the request: %s", async (status, code, message, expected) => {
-  const { call } = await serve((_, response) =>
-    response.writeHead(status).end(JSON.stringify({ error: { code, message } })),
-  );
-  expect(await call("eth_sendRawTransaction").catch(isVerdict)).toBe(expected);
-});
+])(
+  "HTTP %i with the error %i %j is classified as a rejected request or an endpoint failure (rejected: %s)",
+  async (status, code, message, expected) => {
+    const { call } = await serve((_, response) =>
+      response.writeHead(status).end(JSON.stringify({ error: { code, message } })),
+    );
+    expect(await call("eth_sendRawTransaction").catch(isVerdict)).toBe(expected);
+  },
+);

@@ -32,22 +32,26 @@ const read = async (l1: Call, l2: Call, last: NewestOutput | null) =>
   readNewestOutput({ l1, l2 }, "0x01", await readStatus(l1, "0x01"), last);
 
 test.each([
-  ["has the block", {}, true],
-  ["has another block of that number", { eth_getBlockByNumber: { stateRoot, hash: ZERO } }, false],
-  ["is shorter", { eth_blockNumber: "0x4" }, false],
-  ["has pruned the state", { eth_getProof: null }, null],
-])("B4: the portal's newest output is compared with a chain that %s", async (_, changes, hasBlock) => {
+  ["present if the local chain has that block", {}, true],
+  [
+    "absent if the local chain has a different block at that number",
+    { eth_getBlockByNumber: { stateRoot, hash: ZERO } },
+    false,
+  ],
+  ["absent if the local chain is shorter", { eth_blockNumber: "0x4" }, false],
+  ["unknown if the local chain has pruned that state", { eth_getProof: null }, null],
+])("B4: the block of the newest output on the L1 is reported as %s", async (_, changes, hasBlock) => {
   const newest = await read(l1With(ROOT), l2With(changes), null);
   expect(newest).toEqual({ number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock });
 });
 
-test("B4: neither pruning nor a lagging node ends a conflict", async () => {
+test("B4: a known mismatch between the L1's output and the local chain is not cleared by pruning or by a lagging L1 node", async () => {
   const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
   for (const l1 of [l1With(ROOT), l1With(ZERO), l1With(hash, 6n), l1With(ZERO, 0n), async () => "0x"])
     expect(await read(l1, l2With({ eth_getProof: null }), last)).toEqual(last);
 });
 
-test("B4: a seat that has caught up finds the block, also while its endpoint lags", async () => {
+test("B4: a validator that has caught up finds the block of the L1's newest output, even while its L1 endpoint lags", async () => {
   const last = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
   const newest = await read(l1With(hash, 6n), l2With({}), last);
   expect(newest).toEqual({ ...last, hasBlock: true });

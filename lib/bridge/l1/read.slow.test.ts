@@ -45,7 +45,7 @@ const strict = () =>
 const hashesFrom = async (call: Call, from: number, depth: number | null = 0, reader = strict()) =>
   (await readPortal(call, { portal, depth, from }, reader))?.deposits.map(depositHash);
 
-test("reads nothing before the deployment, and then the status", async () => {
+test("reading the portal contract returns null before its deployment, and its status afterwards", async () => {
   const { call, mine } = await createL1();
   expect(await readPortal(call, { portal, depth: 1, from: 0 }, strict())).toBeNull();
   await mine(PAYMENT);
@@ -61,14 +61,14 @@ test("reads nothing before the deployment, and then the status", async () => {
   });
 });
 
-test("viem does not sleep before it looks for an output, however many blocks the portal lacks", async () => {
+test("viem's getTimeToNextL2Output returns 0 seconds, even when the portal contract is 500 L2 blocks behind", async () => {
   const { provider } = await createL1();
   const client = createClient({ transport: custom(provider), batch: { multicall: { deployless: true } } });
   const next = await getTimeToNextL2Output(client, { chain: null, l2OutputOracleAddress: portal, l2BlockNumber: 500n });
   expect(next.seconds).toBe(0);
 });
 
-test("tells equal deposits of one block apart, from any index and at any depth", async () => {
+test("identical deposits in one L1 block get distinct hashes, which do not depend on the start index or confirmation depth", async () => {
   const { call, mine, expectedHashes } = await createL1();
   const args = [BOB.address, 2n ** 200n, 50_000n, false, "0x00ff"] as const;
   await mine(PAYMENT, PAYMENT, PAYMENT);
@@ -80,13 +80,13 @@ test("tells equal deposits of one block apart, from any index and at any depth",
   expect(await hashesFrom(call, 1, 1)).toEqual(hashes.slice(1, 3));
 });
 
-test("reads at most 64 deposits at once", async () => {
+test("one poll of the L1 reads at most 64 deposits", async () => {
   const { call, mine, expectedHashes } = await createL1();
   await mine(...Array.from({ length: 70 }, () => PAYMENT));
   expect(await hashesFrom(call, 3)).toEqual((await expectedHashes()).slice(3, 67));
 });
 
-test("asks for at most eight ranges of at most ten blocks, and continues with the next reading", async () => {
+test("one poll of the L1 requests logs for at most eight ranges of up to ten blocks, and the next poll reads the rest", async () => {
   const { call, mine, expectedHashes } = await createL1();
   for (let block = 0; block < 100; block++) await mine(block % 10 === 0 || block === 9 ? PAYMENT : { to: BOB.address });
   const widths: number[] = [];
@@ -101,24 +101,27 @@ test("asks for at most eight ranges of at most ten blocks, and continues with th
   expect(await hashesFrom(watched, 9)).toEqual(hashes.slice(9));
 });
 
-test.each([5, 1])("finds a limit of %i blocks in eth_getLogs, and remembers it", async (limit) => {
-  const { call, mine, expectedHashes } = await createL1();
-  for (let block = 0; block < 8; block++) await mine(PAYMENT);
-  let refused = 0;
-  const limited: Call = (method, params) => {
-    const [{ fromBlock, toBlock }] = params as [{ fromBlock?: Hex; toBlock?: Hex }];
-    if (method !== "eth_getLogs" || Number(toBlock) - Number(fromBlock) < limit) return call(method, params);
-    refused++;
-    return Promise.reject(new RpcRefusal("too many blocks", { code: -32615 }));
-  };
-  const reader = strict();
-  expect(await hashesFrom(limited, 0, 0, reader)).toEqual(await expectedHashes());
-  refused = 0;
-  await hashesFrom(limited, 0, 0, reader);
-  expect(refused).toBe(0);
-});
+test.each([5, 1])(
+  "the deposit reader discovers that the endpoint limits eth_getLogs to %i blocks, and then stays within that limit",
+  async (limit) => {
+    const { call, mine, expectedHashes } = await createL1();
+    for (let block = 0; block < 8; block++) await mine(PAYMENT);
+    let refused = 0;
+    const limited: Call = (method, params) => {
+      const [{ fromBlock, toBlock }] = params as [{ fromBlock?: Hex; toBlock?: Hex }];
+      if (method !== "eth_getLogs" || Number(toBlock) - Number(fromBlock) < limit) return call(method, params);
+      refused++;
+      return Promise.reject(new RpcRefusal("too many blocks", { code: -32615 }));
+    };
+    const reader = strict();
+    expect(await hashesFrom(limited, 0, 0, reader)).toEqual(await expectedHashes());
+    refused = 0;
+    await hashesFrom(limited, 0, 0, reader);
+    expect(refused).toBe(0);
+  },
+);
 
-test("returns to the full range of eth_getLogs after a rate limit", async () => {
+test("the deposit reader requests full-size eth_getLogs ranges again once a rate limit has ended", async () => {
   const { call, mine } = await createL1();
   for (let block = 0; block < 8; block++) await mine(PAYMENT);
   let requests = 0;
@@ -133,7 +136,7 @@ test("returns to the full range of eth_getLogs after a rate limit", async () => 
   expect(requests - before).toBe(1);
 });
 
-test("keeps the status and the first deposits when a later request fails", async () => {
+test("when an eth_getLogs request fails, the poll still returns the portal's status and the deposits read so far", async () => {
   const { call, mine, expectedHashes } = await createL1();
   for (let block = 0; block < 12; block++) await mine(block % 11 === 0 ? PAYMENT : { to: BOB.address });
   let quota = 1;
@@ -149,7 +152,7 @@ test("keeps the status and the first deposits when a later request fails", async
   expect(faults).toHaveLength(2);
 });
 
-test("the second portal refuses an output that it lacks with the words after which viem asks again", async () => {
+test("for a missing output, version 2 of the portal contract reverts with the message that makes viem retry", async () => {
   const { call } = await createL1();
   const data = encodeFunctionData({ abi: PORTAL_ABI, functionName: "getL2Output", args: [1n] });
   await expect(call("eth_call", [{ to: portal, data }, "latest"])).rejects.toThrow(
@@ -163,11 +166,11 @@ test("the second portal refuses an output that it lacks with the words after whi
 test.each([
   ["lacks a log", (logs: { data: Hex }[]) => logs.slice(1)],
   [
-    "has changed an amount",
+    "has an altered deposit amount",
     (logs: { data: Hex }[]) => logs.map((log) => ({ ...log, data: log.data.replace("05", "06") })),
   ],
-  ["has no list", () => null],
-])("refuses an answer that %s", async (_, change) => {
+  ["is null instead of a list", () => null],
+])("the deposit reader refuses an eth_getLogs response that %s", async (_, change) => {
   const { call, mine } = await createL1();
   await mine(PAYMENT, PAYMENT);
   const faulty: Call = async (method, params) => {
@@ -177,7 +180,7 @@ test.each([
   await expect(hashesFrom(faulty, 0)).rejects.toThrow(/logs of block 3 lack the portal's deposit [01]/);
 });
 
-test("the gas that a wallet has estimated for a deposit is enough, whichever deposits come first", async () => {
+test("the gas estimate for a deposit is enough even if other deposits precede it in the L1 block", async () => {
   const { call, mine, expectedHashes } = await createL1();
   const args = [BOB.address, 1n, 21_000n, false, "0x"] as const;
   const forced = {
@@ -197,7 +200,7 @@ test("the gas that a wallet has estimated for a deposit is enough, whichever dep
   }
 });
 
-test("during a backlog, the estimate for a deposit includes its price", async () => {
+test("during a backlog of deposits, the gas estimate for a deposit includes the portal's congestion charge", async () => {
   const { call, mine, expectedHashes } = await createL1();
   const args = [BOB.address, 0n, 1_000_000n, false, "0x"] as const;
   const data = encodeFunctionData({ abi: PORTAL_ABI, functionName: "depositTransaction", args });

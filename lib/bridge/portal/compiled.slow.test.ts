@@ -31,7 +31,7 @@ function compile(file: string, part: string) {
 test.each([
   ["Portal", "bytecode", "The code creates the contract."],
   ["Passer", "deployedBytecode", "The code is that of the account."],
-])("the compiled %s matches its source", async (name, part, remark) => {
+])("the committed bytecode and ABI of the contract %s match its Solidity source", async (name, part, remark) => {
   const { [name]: first, [`${name}2`]: second } = compile(name, part);
   const origin = `Compiled from contracts/${name}.sol by compiled.slow.test.ts. Do not edit.`;
   const items = first.abi.map((item: object) =>

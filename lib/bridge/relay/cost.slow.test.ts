@@ -136,7 +136,7 @@ function start() {
   return model;
 }
 
-test("with L2 traffic and nothing crossing, a day takes at most 5 million gas and 8,000 requests", async () => {
+test("without deposits or withdrawals, a relayer and a validator use at most 5 million L1 gas and 8,000 requests a day", async () => {
   const model = start();
   await vi.advanceTimersByTimeAsync(HOUR_MS);
   const [outputs, requests] = [model.outputs.length, model.requests];
@@ -146,31 +146,34 @@ test("with L2 traffic and nothing crossing, a day takes at most 5 million gas an
   expect(8 * (model.requests - requests)).toBeLessThanOrEqual(8_000);
 });
 
-test.each([false, true])("a withdrawal's output is on the L1 within two blocks; a node lags: %s", async (lags) => {
-  const model = start();
-  model.lags = lags;
-  await vi.advanceTimersByTimeAsync(61_000);
-  model.withdrawnAt = second() + 1;
-  await vi.advanceTimersByTimeAsync(10 * BLOCK_MS);
-  expect(model.outputs).toHaveLength(2);
-  expect(model.outputs[1]?.atMs).toBeLessThanOrEqual(1_000 * model.withdrawnAt + 2 * BLOCK_MS);
-});
+test.each([false, true])(
+  "the relayer posts an output within two L1 blocks of a withdrawal (with a lagging L1 node: %s)",
+  async (lags) => {
+    const model = start();
+    model.lags = lags;
+    await vi.advanceTimersByTimeAsync(61_000);
+    model.withdrawnAt = second() + 1;
+    await vi.advanceTimersByTimeAsync(10 * BLOCK_MS);
+    expect(model.outputs).toHaveLength(2);
+    expect(model.outputs[1]?.atMs).toBeLessThanOrEqual(1_000 * model.withdrawnAt + 2 * BLOCK_MS);
+  },
+);
 
-test("transactions that a provider drops do not raise the fees", async () => {
+test("the relayer resends transactions that the L1 provider has dropped, without raising the priority fee", async () => {
   const model = start();
   [model.withdrawnAt, model.drops] = [second() + 1, 10];
   await vi.advanceTimersByTimeAsync(600_000);
   expect(model.tips).toEqual(Array(11).fill(GWEI));
 });
 
-test("the relayer outbids its waiting transaction, although the endpoint's pending nonce hides it", async () => {
+test("the relayer replaces its stuck transaction with a higher fee, even if the endpoint's pending nonce does not show it", async () => {
   const model = start();
   [model.withdrawnAt, model.hidden] = [second() + 1, 2n * GWEI];
   await vi.advanceTimersByTimeAsync(600_000);
   expect(model.outputs).toHaveLength(2);
 });
 
-test("the relayer is stalled when a provider has dropped its transactions for half an hour", async () => {
+test("the relayer reports the fault `stalled` when the L1 provider has dropped its transactions for half an hour", async () => {
   const model = start();
   [model.withdrawnAt, model.drops] = [second() + 1, Number.POSITIVE_INFINITY];
   await vi.advanceTimersByTimeAsync(29 * 60_000);

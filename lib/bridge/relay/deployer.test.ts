@@ -13,7 +13,7 @@ function refused(text: string, { pending = "0x0", latest = "0x0", code = "0x" } 
 }
 
 test.each(["insufficient funds for gas * price + value", "InsufficientFunds", "Upfront cost exceeds account balance"])(
-  "pays what the keyless account lacks after %j",
+  "when creating the CREATE2 deployer fails with %j, the relayer sends the missing ether to the creating account",
   async (text) => expect(await refused(text)).toMatchObject({ value: 10n ** 16n - 1n }),
 );
 
@@ -21,23 +21,29 @@ test.each([
   ["already known", {}],
   ["rejected", { pending: "0x1" }],
   ["OldNonce", { pending: "0x1", latest: "0x1", code: "0x7f" }],
-])("leaves a creation that is on its way after %j with %j", async (text, state) => {
-  expect(await refused(text, state)).toBeNull();
-});
+])(
+  "the relayer treats the CREATE2 deployer as pending or created after the error %j with the L1 state %j",
+  async (text, state) => {
+    expect(await refused(text, state)).toBeNull();
+  },
+);
 
 test.each([
   ["only replay-protected (EIP-155) transactions allowed over RPC", {}],
   ["unknown transaction type", {}],
   ["transaction underpriced", {}],
   ["nonce too low", { pending: "0x1", latest: "0x1" }],
-])("pays nothing after %j with %j", async (text, state) => {
-  await expect(refused(text, state)).rejects.toMatchObject({
-    reason: "no-deployer",
-    message: expect.stringContaining("--rpc.allow-unprotected-txs"),
-  });
-});
+])(
+  "when creating the CREATE2 deployer fails with %j (nonces %j), the relayer pays nothing and reports `no-deployer`",
+  async (text, state) => {
+    await expect(refused(text, state)).rejects.toMatchObject({
+      reason: "no-deployer",
+      message: expect.stringContaining("--rpc.allow-unprotected-txs"),
+    });
+  },
+);
 
-test("does not pay again if a lagging node lacks the payment that the relayer's block has", async () => {
+test("the relayer does not fund the CREATE2 deployer's creation twice when a lagging L1 node has not seen the first payment", async () => {
   function behind(inBlock: Record<string, string>) {
     const l1: Call = async (method, [, block] = []) => {
       if (method === "eth_sendRawTransaction") throw new RpcRefusal("insufficient funds", {});
@@ -50,7 +56,7 @@ test("does not pay again if a lagging node lacks the payment that the relayer's 
 });
 
 test.each(["rate limit exceeded", "quota already used", "your balance of credits is empty"])(
-  "reports %j, and neither pays nor blames the L1's genesis",
+  "when creating the CREATE2 deployer fails with the provider error %j, the relayer rethrows it and pays nothing",
   async (text) => {
     await expect(refused(text)).rejects.toBeInstanceOf(RpcRefusal);
   },

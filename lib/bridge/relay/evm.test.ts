@@ -9,10 +9,16 @@ function refusing(count: number, code: number) {
     method === "eth_call" && calls++ < count ? Promise.reject(new RpcRefusal("refused", { code })) : "0x";
 }
 
-test.each([1, 3])("does not blame the EVM if the endpoint refuses %i calls in a row", async (count) => {
-  await expect(checkEvm(refusing(count, -32_000))).resolves.toBeUndefined();
-});
+test.each([1, 3])(
+  "the check of the L1's EVM version does not fail merely because the endpoint refuses its first %i calls",
+  async (count) => {
+    await expect(checkEvm(refusing(count, -32_000))).resolves.toBeUndefined();
+  },
+);
 
-test.each([-32_005, -32_002, 429])("decides nothing while the endpoint is busy, with the code %i", async (code) => {
-  await expect(checkEvm(refusing(1, code))).rejects.toBeInstanceOf(RpcRefusal);
-});
+test.each([-32_005, -32_002, 429])(
+  "the check of the L1's EVM version rethrows a busy endpoint's error %i instead of calling the EVM unsupported",
+  async (code) => {
+    await expect(checkEvm(refusing(1, code))).rejects.toBeInstanceOf(RpcRefusal);
+  },
+);

@@ -28,13 +28,16 @@ test.each([
   ["ReplacementNotAllowed", 0],
   ["INTERNAL_ERROR: could not replace existing tx", 0],
   ["Known transaction", 0],
-])("outbids a waiting transaction after %j with the pending nonce %i", async (text, pendingNonce) => {
-  const { node, offer } = refusing(text, pendingNonce);
-  expect([await offer(), await offer()]).toEqual([null, null]);
-  expect(node.tips).toEqual([100n, 126n]);
-});
+])(
+  "the relayer raises its fee to replace a pending transaction after the error %j with the pending nonce %i",
+  async (text, pendingNonce) => {
+    const { node, offer } = refusing(text, pendingNonce);
+    expect([await offer(), await offer()]).toEqual([null, null]);
+    expect(node.tips).toEqual([100n, 126n]);
+  },
+);
 
-test("reports another refusal, and returns to the market's price, once the nonce is free", async () => {
+test("once no pending transaction has its nonce, the relayer reports a rejection and returns to the market fee", async () => {
   const { node, offer } = refusing("Transaction fee cap exceeded", 1);
   await offer();
   node.pendingNonce = 0;
@@ -42,7 +45,7 @@ test("reports another refusal, and returns to the market's price, once the nonce
   expect(node.tips).toEqual([100n, 126n, 100n, 100n]);
 });
 
-test("returns to the market's price once a transaction that it cannot afford to outbid is dropped", async () => {
+test("the relayer returns to the market fee once the L1 drops a pending transaction that was too expensive to replace", async () => {
   const { node, offer } = refusing("rejected", 1);
   for (let round = 0; round < 5; round++) await offer();
   node.balance = node.costs[0] ?? 0n;
@@ -53,7 +56,7 @@ test("returns to the market's price once a transaction that it cannot afford to 
 });
 
 test.each(["rate limit exceeded", "quota already used", "rejected"])(
-  "reports %j while its own transaction waits, and raises its fees only once",
+  "while its own transaction is pending, the relayer reports the repeated error %j and raises its fee only once",
   async (text) => {
     const { node, offer } = refusing("", 0);
     await offer();
@@ -65,20 +68,20 @@ test.each(["rate limit exceeded", "quota already used", "rejected"])(
   },
 );
 
-test("does not bid against a rate limit while a transaction from before a restart waits", async () => {
+test("the relayer does not raise its fee on a rate limit error while a transaction from before its restart is pending", async () => {
   const { node, offer } = refusing("rate limit exceeded", 1);
   for (let round = 0; round < 3; round++) await expect(offer()).rejects.toThrow("rate limit");
   expect(node.tips).toEqual([100n, 100n, 100n]);
 });
 
-test("stops raising its fees, and reports an unknown refusal, if five bids have not ended it", async () => {
+test("if an unknown error persists after five fee increases, the relayer reports the error and stops raising its fee", async () => {
   const { node, offer } = refusing("rejected", 1);
   for (let round = 0; round < 5; round++) await offer();
   for (let round = 0; round < 3; round++) await expect(offer()).rejects.toThrow("rejected");
   expect(node.tips.slice(5)).toEqual([311n, 311n, 311n]);
 });
 
-test("outbids a waiting transaction if a proxy passes on the node's refusal with status 502", async () => {
+test("the relayer raises its fee after `replacement transaction underpriced`, even if a proxy returns it with HTTP 502", async () => {
   const { node, offer } = refusing("replacement transaction underpriced", 1, 502);
   expect([await offer(), await offer()]).toEqual([null, null]);
   expect(node.tips).toEqual([100n, 126n]);

@@ -12,7 +12,7 @@ test.each([
   [400, 600, 0n, "stalled"],
   [0, 600, 3n, "l2"],
 ])(
-  "after %i s of %i s, a deposit and output %i give the fault %s",
+  "when a deposit has waited %i s of its %i s deadline and the L1 has output %i, the relayer's fault status is %s",
   async (waitedSeconds, deadlineSeconds, output, reason) => {
     const freezeAt = BigInt(Math.floor(Date.now() / 1_000) - waitedSeconds + deadlineSeconds);
     const portal = [output, 0n, 0n, 1n, freezeAt, false, fromNumber(0, { size: 32 })] as const;

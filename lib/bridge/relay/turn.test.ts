@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createTurn } from "./turn";
 
-test("a standby relayer counts its patience from the moment at which an output is due", async () => {
+test("a standby relayer's takeover timeout starts only when an output becomes due", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const turn = createTurn(async () => null, 36_000);

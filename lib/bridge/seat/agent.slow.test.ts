@@ -4,7 +4,7 @@ import { createTestBridge, secretOf } from "@/lib/bridge/chain/testing/testBridg
 import type { TableLink } from "@/lib/port/execution";
 import { startAgent } from "./agent";
 
-test("B2: a leaver that has restarted also votes for the output before the handover", async () => {
+test("B2: a removed validator that has restarted still votes for the pending output, and then for the committee change", async () => {
   const { order, binding, vote, seat, view } = await createTestBridge();
   seat(["a", "b", "c"]);
   order(["a", "b", "c"].map((name) => binding(name)));

@@ -33,14 +33,14 @@ const inboxOf =
     return { ...NO_READING, first, deposits: Array.from({ length }, (_, at) => depositAt(first + at, { data })) };
   };
 
-test("B1: seats bind, report, vote, and then send nothing more", async () => {
+test("B1: validators certify an output that covers 150 deposits, and then send no more bridge messages", async () => {
   const { run, view } = await createSeats();
   run(10, inboxOf(150));
   expect(view().certified.at(-1)?.output.deposits).toBe(150);
   expect(run(40, inboxOf(150))).toEqual([]);
 });
 
-test("B1: seats repeat lost messages of every type", async () => {
+test("B1: validators resend lost bridge messages until a deposit is in a certified output", async () => {
   const { run, view } = await createSeats();
   for (let turn = 0; turn < 12; turn++) {
     run(1, inboxOf(1), true);
@@ -49,14 +49,14 @@ test("B1: seats repeat lost messages of every type", async () => {
   expect(view().certified.at(-1)?.output.deposits).toBe(1);
 });
 
-test("B1: reports of the largest deposits fit into a transaction", async () => {
+test("B1: validators' reports of maximum-size deposits stay within the transaction size limit", async () => {
   const { run, view } = await createSeats();
   const sent = run(8, inboxOf(20, `0x${"ff".repeat(16 * 1024)}`));
   expect(Math.max(...sent.map(({ length }) => length))).toBeLessThan(EVM_MAX_TX_BYTES - 1024);
   expect(view().executed).toBe(20);
 });
 
-test("B1: a seat whose endpoint invents a deposit changes nothing, and slows down", async () => {
+test("B1: a deposit that only one validator's L1 endpoint shows is not executed, and that validator resends its report rarely", async () => {
   const { run, view } = await createSeats();
   const read = (from: number, at: number) => inboxOf(at === 0 ? 3 : 2)(from);
   run(60, read);
@@ -64,7 +64,7 @@ test("B1: a seat whose endpoint invents a deposit changes nothing, and slows dow
   expect(view().executed).toBe(2);
 });
 
-test("B2: a leaver votes for the handover that one silent member would otherwise block", async () => {
+test("B2: a removed validator votes for the committee change, so the change succeeds although another member is offline", async () => {
   const { run, seat, order, binding, view } = await createSeats(["a", "b", "d", "e"]);
   order([binding("c")]);
   run(3, () => null);
@@ -76,17 +76,17 @@ test("B2: a leaver votes for the handover that one silent member would otherwise
 const FOREIGN: NewestOutput = { number: 1, l2BlockNumber: 0, outputRoot: `0x${"11".repeat(32)}`, hasBlock: false };
 
 test.each<[string, NewestOutput | null]>([
-  ["have not read the portal", null],
-  ["see a higher output than their chain's", { ...FOREIGN, number: 5, hasBlock: null }],
-  ["see another output with the open one's number", { ...FOREIGN, hasBlock: null }],
-])("B4: seats that %s sign no output, and report no deposit", async (_, newest) => {
+  ["have not yet read the L1 portal contract", null],
+  ["see an output on the L1 that is ahead of their chain", { ...FOREIGN, number: 5, hasBlock: null }],
+  ["see an output on the L1 that conflicts with their pending output", { ...FOREIGN, hasBlock: null }],
+])("B4: validators that %s sign no output, and no deposit is accepted", async (_, newest) => {
   const { run, view, portal } = await createSeats();
   portal.newest = newest;
   run(10, inboxOf(2));
   expect(view()).toMatchObject({ open: { signers: [] }, certified: [], accepted: 0 });
 });
 
-test("B4: a chain that has passed the number of another chain's output signs no more, and ends with the freeze", async () => {
+test("B4: when the L1's output conflicts with their chain's history, validators stop signing, but still report an L1 freeze", async () => {
   const { run, view, portal } = await createSeats();
   run(10, inboxOf(1));
   const { certified } = view();
@@ -97,10 +97,13 @@ test("B4: a chain that has passed the number of another chain's output signs no 
   expect(view()).toMatchObject({ certified, accepted: 1, isFrozen: true, l1OutputNumber: 0 });
 });
 
-test.each([true, null])("B4: an older output whose hasBlock is %s stops no seat", async (hasBlock) => {
-  const { run, view, portal } = await createSeats();
-  run(10, inboxOf(1));
-  portal.newest = { ...FOREIGN, hasBlock };
-  run(10, inboxOf(2));
-  expect(view().certified.at(-1)?.output.deposits).toBe(2);
-});
+test.each([true, null])(
+  "B4: validators keep signing if an older output on the L1 is not known to conflict with their chain (hasBlock: %s)",
+  async (hasBlock) => {
+    const { run, view, portal } = await createSeats();
+    run(10, inboxOf(1));
+    portal.newest = { ...FOREIGN, hasBlock };
+    run(10, inboxOf(2));
+    expect(view().certified.at(-1)?.output.deposits).toBe(2);
+  },
+);

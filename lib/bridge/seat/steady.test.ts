@@ -17,11 +17,14 @@ test.each([
       { ...OLD, deposits: [DEPOSIT] },
     ],
   ],
-])("B3: the order of the answers does not change what a seat knows: %#", (answers) => {
-  expect(answers.map(createSteadyReading()).at(-1)).toEqual(NEW);
-});
+])(
+  "B3: a validator keeps the newest L1 state, in whatever order fresh and stale responses arrive (case %#)",
+  (answers) => {
+    expect(answers.map(createSteadyReading()).at(-1)).toEqual(NEW);
+  },
+);
 
-test("B3: a seat follows a reorg once every recent answer shows it", () => {
+test("B3: a validator accepts an L1 reorg only once all recent responses of its endpoint show the reorg", () => {
   const lagging = Array<PortalReading>(REORG_READINGS - 1).fill(OLD);
   const known = [NEW, ...lagging, NEW, ...lagging, OLD].map(createSteadyReading());
   expect(known).toEqual([...Array(2 * REORG_READINGS).fill(NEW), OLD]);

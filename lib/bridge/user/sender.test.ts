@@ -9,6 +9,9 @@ test.each([
   [15_000_000n, 16_777_216n],
   // This chain has no cap.
   [20_000_000n, 24_000_000n],
-])("an estimate of %d gas gets a margin within the cap of EIP-7825", async (estimate, gas) => {
-  expect(await gasFor(async () => fromNumber(estimate), to, { to })).toBe(gas);
-});
+])(
+  "a gas estimate of %d gets a safety margin that does not push it across the gas cap of EIP-7825",
+  async (estimate, gas) => {
+    expect(await gasFor(async () => fromNumber(estimate), to, { to })).toBe(gas);
+  },
+);

@@ -10,11 +10,11 @@ test.each([
   [`0x${"00".repeat(20)}`, /No account/],
   [`0x${"00".repeat(19)}09`, /No account/],
   [PASSER.address, /No account/],
-] as const)("B5: a withdrawal to %s is refused", (to, words) => {
+] as const)("B5: a withdrawal to the unpayable L1 address %s is refused with an explanation", (to, words) => {
   expect(whyUnpayable(withdrawal({ to, value: 1n }), PORTAL.toUpperCase())).toMatch(words);
 });
 
-test("B5: other withdrawals and other transactions pass", () => {
+test("B5: the check for unpayable recipients accepts ordinary withdrawals, and transactions that are not withdrawals", () => {
   const requests = [
     withdrawal({ to: `0x${"cd".repeat(20)}` }),
     { to: PASSER.address },

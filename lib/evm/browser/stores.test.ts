@@ -7,9 +7,9 @@ afterEach(() => {
 });
 
 test.each([
-  ["every store", 64, null],
-  ["two stores", 2, { number: 2, name: "ethereum-ab-2" }],
-])("a tab waits three seconds in all if the disk refuses %s", async (_, refused, slot) => {
+  ["any of its chain stores", 64, null],
+  ["two of its chain stores", 2, { number: 2, name: "ethereum-ab-2" }],
+])("a tab stops retrying after three seconds in total if the browser cannot read %s", async (_, refused, slot) => {
   vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
   async function getDirectoryHandle(name: string): Promise<never> {
     throw new DOMException("", Number(name.split("-").at(-1)) < refused ? "NotReadableError" : "NotFoundError");
@@ -24,7 +24,7 @@ test.each([
   expect(onTaken.mock.calls).toEqual([[slot]]);
 });
 
-test("a tab gets its own store again although a busy thread makes every wait for a lock time out", async () => {
+test("a tab gets its previous chain store back even if every Web Lock request that has a timeout expires", async () => {
   vi.stubGlobal("navigator", {
     locks: {
       request: async (name: string, { signal }: LockOptions, onLock: (lock: unknown) => void) =>

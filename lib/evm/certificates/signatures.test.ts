@@ -25,7 +25,7 @@ const vote = {
   signature: signer.sign(digest),
 };
 
-test("E16: viem gives a state the same EIP-712 hash, and recovers its signer", async () => {
+test("E16: viem computes the same EIP-712 hash for a signed chain state, and recovers the signer", async () => {
   const fields = Object.entries(state).map(([name, it]) => ({
     name,
     type: typeof it === "number" ? "uint64" : "bytes32",
@@ -36,7 +36,7 @@ test("E16: viem gives a state the same EIP-712 hash, and recovers its signer", a
   expect((await recoverTypedDataAddress({ ...typed, signature: vote.signature })).toLowerCase()).toBe(signer.address);
 });
 
-test("E17: a vote holds only for its state, its network and the key that its seat has bound", () => {
+test("E17: a vote on a chain state verifies only for that state, that network and the validator's registered key", () => {
   const check = createVoteCheck(NETWORK);
   expect(check(digest, vote)).toBe(true);
   expect(check(stateDigest(NETWORK, { ...state, blockNumber: 4 }), vote)).toBe(false);
@@ -45,7 +45,7 @@ test("E17: a vote holds only for its state, its network and the key that its sea
   expect(createVoteCheck("cd".repeat(32))(digest, vote)).toBe(false);
 });
 
-test("E17: the other forms of a valid signature are refused", () => {
+test("E17: malleated forms of a valid signature (high s, or v of 0 or 1) are refused", () => {
   const order = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
   const [digits, v] = [toHex(vote.signature), vote.signature[64] ?? 0];
   const highS = `${digits.slice(0, 64)}${(order - BigInt(`0x${digits.slice(64, 128)}`)).toString(16)}${(55 - v).toString(16)}`;
@@ -53,6 +53,6 @@ test("E17: the other forms of a valid signature are refused", () => {
     expect(createVoteCheck(NETWORK)(digest, { ...vote, signature })).toBe(false);
 });
 
-test("E17: a seat counts once, and another key does not count", () => {
+test("E17: a validator's repeated vote counts once, and a non-validator's vote does not count", () => {
   expect(votesOfSeats({ votes: [vote, vote, { ...vote, signingKey: NETWORK }] }, [vote.signingKey])).toEqual([vote]);
 });

@@ -20,7 +20,7 @@ function amend(chain: EvmChain, change: Partial<EvmParams>, block = tableBlock(c
 const codeAt = (chain: EvmChain, number: number, address: Hex) =>
   chain.engine.code(present(chain.stateAt(number) ?? undefined, "a state"), address);
 
-test("E20: a gas limit and the faucet change after the amendment's table block, also across a restart", async () => {
+test("E20: an amended gas limit and faucet setting apply from the next consensus block, even after a restart", async () => {
   const { chain, reopen } = await createTestChain({ gasLimit: 1_000_000, faucet: false });
   const payloads = [await pay(0), await pay(1, 2_000_000n), faucetRequest(bob.address)];
   const { skipped } = amend(chain, { gasLimit: 5_000_000, faucet: true }, tableBlock(1, payloads));
@@ -33,7 +33,7 @@ test("E20: a gas limit and the faucet change after the amendment's table block, 
   expect(restarted.block(2)).toMatchObject({ gasLimit: 5_000_000, transactions: [{}], withdrawals: [{}] });
 });
 
-test("E20: the second rules begin with a block that adds Multicall3, and keep the chain's ID, hashes and queue", async () => {
+test("E20: the upgrade to rules version 2 adds a block with Multicall3, and keeps the chain ID, history and queued transactions", async () => {
   const { chain, order, reopen } = await createTestChain({ blockSeconds: 1 });
   order([await pay(0)]);
   const before = chain.head();
@@ -52,7 +52,7 @@ test("E20: the second rules begin with a block that adds Multicall3, and keep th
   expect(restarted.head().hash).toBe("0xf932185541ac741fee133db3d4961e702a56160d392f5ce1036abfba12b8dcff");
 });
 
-test("E20: the base fee after a new gas limit follows the parent's target, as in EIP-1559", async () => {
+test("E20: after the gas limit changes, the base fee is computed from the parent block's gas target, as in EIP-1559", async () => {
   const { chain, order } = await createTestChain({ gasLimit: 1_000_000 });
   amend(chain, { gasLimit: 100_000_000 }, tableBlock(1, [await pay(0)]));
   order([await pay(1)]);
@@ -62,14 +62,14 @@ test("E20: the base fee after a new gas limit follows the parent's target, as in
   expect([fee(2), fee(3)]).toEqual([after(fee(1), 500_000n), after(fee(2), 50_000_000n)]);
 });
 
-test("E20: a later amendment adds no block, and a lower rate cuts the allowance", async () => {
+test("E20: under rules version 2, an amendment that lowers workPerSecond cuts the execution budget and adds no block", async () => {
   const { chain, order } = await createTestChain(secondRules());
   amend(chain, secondRules({ workPerSecond: 10_000_000, idleSeconds: 0 }));
   order([], GENESIS_TIME_MS + 60_000);
   expect(chain.tip()).toMatchObject({ head: { number: 0 }, pacing: { allowance: 40_000_000 } });
 });
 
-test("amended parameters of storage format 2 decode", () => {
+test("amended chain parameters that were written in storage format 2 still decode", () => {
   expect(AMENDED.decode(fromHex("0065766d00039387000001000000000100000000017d78400000000a010000000000"))).toEqual({
     ...defaultEvm(),
     gasLimit: 60_000_000,

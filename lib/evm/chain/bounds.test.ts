@@ -15,7 +15,7 @@ const signAll = (count: number, fields: { to?: Hex; data?: Hex; gas: bigint }) =
     Array.from({ length: count }, (_, nonce) => sign(alice, { chainId, nonce, maxFeePerGas: 10n ** 12n, ...fields })),
   );
 
-test("the work for transactions that each claim a whole block grows only with their number", async () => {
+test("transactions that each reserve a whole block's gas do not make the engine reprocess the whole queue for every block", async () => {
   const { engine } = (await createTestChain()).chain;
   let passed = 0;
   const execute: Engine["execute"] = (state, block, transactions, withdrawals) => {
@@ -32,7 +32,7 @@ test("the work for transactions that each claim a whole block grows only with th
   expect(passed).toBeLessThan(20_000);
 });
 
-test("E4: a table block's gas is bounded, and the other transactions wait, also across a restart", async () => {
+test("E4: transactions beyond a consensus block's gas budget execute with the next consensus block, even after a restart", async () => {
   const { order, reopen } = await createTestChain();
   // INVALID uses all gas at once.
   const burners = await signAll(20, { data: "0xfe", gas: GAS_MAX });
@@ -51,15 +51,18 @@ test.each<[string, Hex, boolean]>([
   ["an empty log at 2²⁵⁶ − 1", "0x5f5f19a0", true],
   ["return data at 2³²", "0x5f6401000000005f3e", false],
   ["a jump to 2³² + 7", "0x640100000007565b", false],
-  ["creation without end", "0x385f5f39385f5ff0", true],
+  ["endlessly recursive CREATE", "0x385f5f39385f5ff0", true],
   ["code that looks like a delegation", "0x61ef015f526002601ef3", false],
   ["the hash of block 2²⁵⁶ − 1", "0x5f1940", true],
-])("a contract with %s does not stop the derivation", async (_name, data, success) => {
-  const { order } = await createTestChain();
-  expect(order(await signAll(1, { data, gas: GAS_MAX })).blocks).toMatchObject([{ transactions: [{ success }] }]);
-});
+])(
+  "contract code with an edge case (%s) is included in a block without crashing the chain",
+  async (_name, data, success) => {
+    const { order } = await createTestChain();
+    expect(order(await signAll(1, { data, gas: GAS_MAX })).blocks).toMatchObject([{ transactions: [{ success }] }]);
+  },
+);
 
-test("precompiles survive extreme lengths", async () => {
+test("precompile calls with huge length fields fail without crashing the chain", async () => {
   const { order } = await createTestChain();
   const calls = [2n ** 32n, ONES].flatMap((length) =>
     [5, 9, 10, 12, 14, 15].map((to) => ({
@@ -71,7 +74,7 @@ test("precompiles survive extreme lengths", async () => {
   expect(order(signed).blocks[0]?.transactions.map(({ success }) => success)).toEqual(calls.map(() => false));
 });
 
-test("the largest fees, values and gas limits are skipped", async () => {
+test("transactions with an extremely large fee, value or gas limit are skipped", async () => {
   const { order } = await createTestChain();
   const fee = 2n ** 128n - 1n;
   const extremes = [

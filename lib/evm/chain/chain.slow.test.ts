@@ -34,7 +34,7 @@ function observedStorage() {
   return { storage, disk };
 }
 
-test("finds blocks and transactions after a restart, and nothing else", async () => {
+test("after a restart, the chain finds its stored blocks and transactions, and returns null for unknown ones", async () => {
   const { order, reopen } = await createTestChain();
   // As creation code: LOG1 of one zero byte, with the topic 7.
   const logging = await sign(alice, { nonce: 1, data: "0x600760015fa1", gas: 100_000n });
@@ -48,7 +48,7 @@ test("finds blocks and transactions after a restart, and nothing else", async ()
   expect(absent).toEqual([null, null, null, null, null]);
 });
 
-test("writes once per append, seldom for empty blocks, and opens with the same reads at any length", async () => {
+test("the chain writes once per append and rarely for empty blocks, and reopening a longer chain needs no more reads", async () => {
   const { storage, disk } = observedStorage();
   const { chain, order, reopen } = await createTestChain({}, storage);
   const readsToOpen = () => {
@@ -81,14 +81,14 @@ test.each([0, 1] as const)("a failing write leaves the chain unchanged (blockSec
   expect(chain.head()).toEqual(undisturbed.chain.head());
 });
 
-test("refuses a gap in the table's heights, and keeps nothing of that append", async () => {
+test("an append that skips a consensus height is refused, and none of its blocks is applied", async () => {
   const { chain } = await createTestChain();
   const sources = [tableBlock(1, [await pay(0)]), tableBlock(3, [])];
   expect(() => chain.append(sources)).toThrow("got the table's block 3, want block 2");
   expect([chain.head().number, chain.tableHeight()]).toEqual([0, 0]);
 });
 
-test("refuses the storage of another network or format version", async () => {
+test("the chain refuses to open storage from another network or with an unknown format version", async () => {
   const { chain, storage, reopen } = await createTestChain();
   const other = { ...testGenesis(), networkId: "ab".repeat(32) };
   expect(() => openChain(chain.engine, storage, other)).toThrow(`belongs to network ${chain.genesis.networkId}`);
@@ -97,7 +97,7 @@ test("refuses the storage of another network or format version", async () => {
   expect(reopen).not.toThrow(Damage);
 });
 
-test("keeps states for ten minutes and 128 blocks, and prunes the rest", async () => {
+test("the chain prunes a state only when it is more than ten minutes and 128 blocks old", async () => {
   const { chain, storage, order, reopen } = await createTestChain();
   // The contract stores its call data in slot 0. Its values repeat, so obsolete trie nodes are written again.
   order([await sign(alice, { nonce: 0, data: "0x645f355f55005f526005601bf3", gas: 100_000n })]);

@@ -7,7 +7,7 @@ import { controlIn, controlPayload } from "./controls";
 const STORED =
   "7d0370997970c51812dc3a010c7d01b50e0d17dc79c800000000000000000000000000000000000000000000021e19e0c9bab24000000123456789abcdef";
 
-test("E14: a stored control that sets a balance keeps its meaning", () => {
+test("E14: a setBalance command recorded by an earlier devnet still decodes, and encodes to the same bytes", () => {
   const control = controlIn(fromHex(STORED));
   expect(control).toEqual({
     type: "setBalance",

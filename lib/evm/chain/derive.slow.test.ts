@@ -15,7 +15,7 @@ const ENDLESS_LOOP = "0x5b5f56";
 const lengths = ({ blocks }: Derived) => blocks.map(({ transactions }) => transactions.length);
 const reasons = ({ skipped }: Derived) => skipped.map(({ reason }) => reason);
 
-test("E2: block 0 funds the accounts and names the network", async () => {
+test("E2: block 0 funds the genesis accounts, and has the network ID as its prevRandao", async () => {
   const { chain } = await createTestChain();
   expect(chain.block(0)).toMatchObject({
     timestamp: GENESIS_TIME_MS / 1000,
@@ -27,7 +27,7 @@ test("E2: block 0 funds the accounts and names the network", async () => {
   expect(state && chain.engine.account(state, bob.address).balance).toBe(10n ** 22n);
 });
 
-test("E7: a block takes its time, randomness and beacon root from the table's block", async () => {
+test("E7: an Ethereum block takes its timestamp, prevRandao and beacon root from its consensus block", async () => {
   const { chain, order } = await createTestChain();
   order([]);
   const legacy = await sign(alice, { nonce: 1, to: bob.address, gasPrice: 10n ** 10n });
@@ -50,7 +50,7 @@ test("E7: a block takes its time, randomness and beacon root from the table's bl
   expect(head.size).toBe(whole.length);
 });
 
-test("E3, E5: rubbish and invalid transactions make no block and change no state", async () => {
+test("E3, E5: undecodable payloads and invalid transactions produce no block and change no state", async () => {
   const { chain, order } = await createTestChain();
   const first = await pay(0);
   order([first]);
@@ -68,7 +68,7 @@ test("E3, E5: rubbish and invalid transactions make no block and change no state
   expect(chain.head()).toBe(head);
 });
 
-test("E4, E5, E8: a table block beyond the gas limit becomes several blocks, and the base fee rises", async () => {
+test("E4, E5, E8: a consensus block above the gas limit is split into several Ethereum blocks, and the base fee rises", async () => {
   const { chain, order } = await createTestChain({ gasLimit: 84_000 });
   const derived = order(await payments(10));
   expect(lengths(derived)).toEqual([4, 4, 2]);
@@ -95,14 +95,17 @@ test("E5: an endless loop fails at its gas limit, and a transaction beyond the b
 test.each([
   [63, [2]],
   [64, [1, 1]],
-])("E5: with %i transactions of 128 KiB between two payments, the blocks have %j", async (count, expected) => {
-  const { order } = await createTestChain();
-  const data: Hex = `0x${"00".repeat(128 * 1024)}`;
-  const large = await sign(bob, { nonce: 9, to: carol.address, data, gas: 2_000_000n });
-  expect(lengths(order([await pay(0), ...Array<Bytes>(count).fill(large), await pay(1)]))).toEqual(expected);
-});
+])(
+  "E5: %i skipped transactions of 128 KiB between two payments give blocks with the transaction counts %j",
+  async (count, expected) => {
+    const { order } = await createTestChain();
+    const data: Hex = `0x${"00".repeat(128 * 1024)}`;
+    const large = await sign(bob, { nonce: 9, to: carol.address, data, gas: 2_000_000n });
+    expect(lengths(order([await pay(0), ...Array<Bytes>(count).fill(large), await pay(1)]))).toEqual(expected);
+  },
+);
 
-test("E4: with blockSeconds 1, transactions wait for a table block of a later second, also across a restart", async () => {
+test("E4: with blockSeconds 1, queued transactions wait for a consensus block in a later second, even across a restart", async () => {
   const { order, reopen } = await createTestChain({ blockSeconds: 1, gasLimit: 84_000 });
   const all = await payments(10);
   expect(lengths(order(all.slice(0, 1), GENESIS_TIME_MS + 1_100))).toEqual([1]);
@@ -117,16 +120,19 @@ test("E4: with blockSeconds 1, transactions wait for a table block of a later se
 test.each([
   ["20,000 transactions", 0, 20_000],
   ["16 MiB", 128 * 1024, 127],
-])("E6: the queue keeps the oldest %s", async (_bound, dataBytes, kept) => {
-  const { chain, order } = await createTestChain({ blockSeconds: 1 });
-  const filler = await sign(bob, { nonce: 9, to: carol.address, data: `0x${"00".repeat(dataBytes)}` });
-  const last = await pay(0);
-  const { skipped } = order([...Array<Bytes>(kept + 1).fill(filler), last], GENESIS_TIME_MS + 1);
-  expect(skipped.map(({ reason }) => reason)).toEqual(["queue-full", "queue-full"]);
-  expect(skipped[1]?.transaction.hash).toBe(chain.recover(last)?.hash);
-});
+])(
+  "E6: a full execution queue keeps the oldest %s, and skips newer transactions as `queue-full`",
+  async (_bound, dataBytes, kept) => {
+    const { chain, order } = await createTestChain({ blockSeconds: 1 });
+    const filler = await sign(bob, { nonce: 9, to: carol.address, data: `0x${"00".repeat(dataBytes)}` });
+    const last = await pay(0);
+    const { skipped } = order([...Array<Bytes>(kept + 1).fill(filler), last], GENESIS_TIME_MS + 1);
+    expect(skipped.map(({ reason }) => reason)).toEqual(["queue-full", "queue-full"]);
+    expect(skipped[1]?.transaction.hash).toBe(chain.recover(last)?.hash);
+  },
+);
 
-test("the chain does not depend on how the appends are cut, or on restarts", async () => {
+test("the same consensus blocks give the same Ethereum chain, regardless of batching and restarts", async () => {
   const signed = [
     ...(await payments(4)),
     await pay(0, bob),

@@ -13,7 +13,7 @@ const paid = ({ blocks }: Derived) => blocks.flatMap(({ withdrawals }) => withdr
 const balanceOf = (chain: EvmChain, number: number) =>
   chain.engine.account(present(chain.stateAt(chain.head().number), "the newest state"), addressOf(number)).balance;
 
-test("E9: an address gets 10 ether once a minute, also across a restart", async () => {
+test("E9: the faucet pays an address 10 ether at most once a minute, even across a restart", async () => {
   const { chain, order, reopen } = await createTestChain();
   const first = order([ask(1), ask(1)], GENESIS_TIME_MS + 1_000);
   expect(first.blocks).toMatchObject([{ transactions: [], withdrawals: [{ index: 0, address: addressOf(1) }] }]);
@@ -28,7 +28,7 @@ test("E9: an address gets 10 ether once a minute, also across a restart", async 
   expect(balanceOf(reopened, 1)).toBe(parseEther("20"));
 });
 
-test("E9: the chain pays at most 256 grants a minute", async () => {
+test("E9: the faucet makes at most 256 payments a minute", async () => {
   const { order } = await createTestChain();
   const flood = order(Array.from({ length: GRANTS_MAX + 2 }, (_, number) => ask(number)));
   expect(paid(flood)).toHaveLength(GRANTS_MAX);
@@ -37,25 +37,25 @@ test("E9: the chain pays at most 256 grants a minute", async () => {
   expect(paid(order([ask(999)], GENESIS_TIME_MS + 61_000))).toMatchObject([{ index: GRANTS_MAX }]);
 });
 
-test("E9: with blockSeconds 1, a grant waits for a later second, also across a restart", async () => {
+test("E9: with blockSeconds 1, a faucet payment waits for a block in a later second, even across a restart", async () => {
   const { order, reopen } = await createTestChain({ blockSeconds: 1 });
   expect(order([ask(1)], GENESIS_TIME_MS + 10).blocks).toEqual([]);
   expect(paid(reopen().append([tableBlock(2, [])]))).toMatchObject([{ address: addressOf(1) }]);
 });
 
-test("E9: only the first block of a table block pays the grants", async () => {
+test("E9: when a consensus block is split into several Ethereum blocks, only the first contains the faucet payments", async () => {
   const { order } = await createTestChain({ gasLimit: 21_000 });
   const payments = await Promise.all([0, 1].map((nonce) => sign(alice, { nonce, to: bob.address })));
   expect(order([...payments, ask(1)]).blocks.map(({ withdrawals }) => withdrawals.length)).toEqual([1, 0]);
 });
 
-test("E9: requests of another length, and requests to a chain without a faucet, are ignored", async () => {
+test("E9: a faucet request is ignored if it has the wrong length, or if the chain has no faucet", async () => {
   const nothing = { blocks: [], skipped: [], faucetRefusals: [], controls: [], reverts: new Map() };
   expect((await createTestChain()).order([ask(1).slice(0, -1), Uint8Array.of(...ask(1), 0)])).toEqual(nothing);
   expect((await createTestChain({ faucet: false })).order([ask(1)])).toEqual(nothing);
 });
 
-test("E8: after a burst that prices out the faucet's users, grants lower the base fee again", async () => {
+test("E8: after a burst drives the base fee to its maximum, blocks of faucet payments lower it until users can pay again", async () => {
   const accounts = [{ address: alice.address, balance: String(2n ** 127n) }];
   const { chain, order } = await createTestChain({ gasLimit: 1_000_000, accounts });
   // INVALID uses all gas at once.

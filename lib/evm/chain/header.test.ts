@@ -32,11 +32,11 @@ test("E7: the header of block 23,094,898 of Ethereum's mainnet (Prague) has its 
 });
 
 test.each([
-  ["stays at the target", 1_000_000_000n, 15_000_000, 1_000_000_000n],
+  ["is unchanged after a block that uses exactly the gas target", 1_000_000_000n, 15_000_000, 1_000_000_000n],
   ["rises by an eighth after a full block", 1_000_000_000n, 30_000_000, 1_125_000_000n],
   ["falls by an eighth after an empty block", 1_000_000_000n, 0, 875_000_000n],
-  ["rounds a fall down", 1_000_000_000n, 14_999_999, 999_999_992n],
-  ["rises by at least 1 wei", 7n, 15_000_001, 8n],
+  ["falls by a rounded-down amount after a block just below the gas target", 1_000_000_000n, 14_999_999, 999_999_992n],
+  ["rises by at least 1 wei after a block above the gas target", 7n, 15_000_001, 8n],
   ["does not fall below 7 wei", 7n, 0, 7n],
   ["does not rise above 64 bits", 2n ** 64n - 2n, 30_000_000, 2n ** 64n - 1n],
 ])("E8: the base fee %s", (_story, baseFeePerGas, gasUsed, next) => {

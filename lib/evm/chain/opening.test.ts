@@ -16,7 +16,7 @@ async function hashOf(...blocks: Parameters<typeof tableBlock>[1][]) {
   return chain.head().hash;
 }
 
-test("an opened payload executes at its envelope's place, and later blocks wait for it, also across restarts", async () => {
+test("a sealed transaction executes at its original position once decrypted, and later blocks wait for it, even across restarts", async () => {
   const table = await createSealedTable();
   const request = faucetRequest(bob.address);
   table.add(at(1), [table.plain(first)]);
@@ -36,7 +36,7 @@ test("an opened payload executes at its envelope's place, and later blocks wait 
   expect(steady.chain.block(2)?.transactions).toHaveLength(2);
 });
 
-test("each envelope is opened with the set that decided its block, and one for a former set is ignored", async () => {
+test("a sealed transaction is decrypted by the validator set of its block, and is ignored if encrypted for a former set", async () => {
   const table = await createSealedTable();
   const late = table.seal(second);
   const before = table.add(at(1), [table.seal(first)]);
@@ -53,7 +53,7 @@ test("each envelope is opened with the set that decided its block, and one for a
   expect([chain.tableHeight(), chain.head().hash]).toEqual([6, await hashOf([first], [], [], [second])]);
 });
 
-test("an unanswered envelope delays the chain by 256 heights, and one of another namespace not at all", async () => {
+test("a sealed transaction that is never decrypted delays execution by 256 heights, unless it is in another namespace", async () => {
   const table = await createSealedTable();
   table.add(at(1), [table.seal(second, 7)]);
   table.add(at(2), [table.plain(first), table.seal(second)]);

@@ -37,7 +37,7 @@ const burns = (from: typeof alice, count: number) =>
 const has = (chain: EvmChain, raw: Bytes): boolean => chain.locate(keccak256(raw)) !== null;
 const gasOf = ({ blocks }: Derived): number => blocks.reduce((sum, { gasUsed }) => sum + gasUsed, 0);
 
-test("E1, E2: the chain ID is chosen or below 2³¹, and block 0 never changes", async () => {
+test("E1, E2: the chain ID is the configured one or a derived one below 2³¹, and block 0 has its pinned hash", async () => {
   const { chain } = await open();
   expect(chain.chainId).toBe(chainId);
   expect(chain.head().hash).toBe("0x4a42c05c5240ee2a7de08ec9bbdc8e1ae594f710b6423e0ef22727fd5266c0ab");
@@ -45,19 +45,22 @@ test("E1, E2: the chain ID is chosen or below 2³¹, and block 0 never changes",
   expect([derived >= 2 ** 30, derived < 2 ** 31]).toEqual([true, true]);
 });
 
-test.each([true, false])("E5: with keyless %s, a transaction without a chain ID", async (keyless) => {
-  const { chain, order } = await open({ keyless });
-  const word = `0x${"33".repeat(32)}` as const;
-  const fields = { type: "legacy", gasPrice: 10n ** 11n, gas: 100_000n, data: "0x60015ff3" } as const;
-  const serializedTransaction = serializeTransaction(fields, { r: word, s: word, v: 27n });
-  const to = await recoverTransactionAddress({ serializedTransaction });
-  const raw = fromHex(serializedTransaction.slice(2));
-  order([await pay(alice, 0, { to, value: 10n ** 17n }), raw]);
-  expect(has(chain, raw)).toBe(keyless);
-});
+test.each([true, false])(
+  "E5: a transaction without a chain ID executes only if the `keyless` rule is on (keyless: %s)",
+  async (keyless) => {
+    const { chain, order } = await open({ keyless });
+    const word = `0x${"33".repeat(32)}` as const;
+    const fields = { type: "legacy", gasPrice: 10n ** 11n, gas: 100_000n, data: "0x60015ff3" } as const;
+    const serializedTransaction = serializeTransaction(fields, { r: word, s: word, v: 27n });
+    const to = await recoverTransactionAddress({ serializedTransaction });
+    const raw = fromHex(serializedTransaction.slice(2));
+    order([await pay(alice, 0, { to, value: 10n ** 17n }), raw]);
+    expect(has(chain, raw)).toBe(keyless);
+  },
+);
 
-describe("E11: the allowance", () => {
-  test("bounds the gas of a flood, and a payment after the flood waits eight seconds at most", async () => {
+describe("E11: a chain with an execution budget per second", () => {
+  test("limits the gas that a flood of transactions uses, and executes a later payment within eight seconds", async () => {
     const { chain, order } = await open();
     const [flood, payment] = [await burns(alice, 100), await pay(bob, 0)];
     let gas = gasOf(order(flood, GENESIS_TIME_MS + 100)) + gasOf(order([payment], GENESIS_TIME_MS + 150));
@@ -72,7 +75,7 @@ describe("E11: the allowance", () => {
     expect(chain.settledHeight()).toBe(chain.tableHeight());
   });
 
-  test("stops decoding a flood of junk, and reports a known transaction that it has not decoded", async () => {
+  test("stops decoding a flood of junk, and reports an already known transaction behind the junk as `queue-full`", async () => {
     const { chain, order } = await open({ workPerSecond: 10_000_000 });
     const payment = await pay(bob, 0);
     chain.recover(payment);
@@ -84,7 +87,7 @@ describe("E11: the allowance", () => {
     expect(has(chain, payment)).toBe(true);
   });
 
-  test("gives the engine each transaction once, also after a step that ended early", async () => {
+  test("executes each transaction only once, even when a block fills up in the middle of a batch", async () => {
     const real = await loadEngine();
     let executed = 0;
     const execute: typeof real.execute = (...args) => {
@@ -119,7 +122,7 @@ describe("E11: the allowance", () => {
     expect(has(steady.chain, payment)).toBe(true);
   });
 
-  test("lets reads see the old head between the steps of a table block", async () => {
+  test("shows readers the previous head until a consensus block is completely executed", async () => {
     const { chain } = await open();
     const heads = Array.from(chain.appendInSteps([tableBlock(1, await burns(alice, 6))]), () => chain.head().number);
     expect(heads).toEqual([0, 0, 0]);
@@ -127,17 +130,20 @@ describe("E11: the allowance", () => {
   });
 });
 
-describe("E12: time", () => {
+describe("E12: block timing", () => {
   test.each([
     [10, [10, 20]],
     [0, []],
-  ])("with idleSeconds %i, an idle chain has blocks at %j", async (idleSeconds, seconds) => {
-    const { order } = await open({ idleSeconds });
-    const blocks = Array.from({ length: 25 }, () => order([]).blocks).flat();
-    expect(blocks.map(({ timestamp }) => timestamp - SECOND)).toEqual(seconds);
-  });
+  ])(
+    "with idleSeconds %i, a chain that is idle for 25 seconds makes empty blocks at the seconds %j",
+    async (idleSeconds, seconds) => {
+      const { order } = await open({ idleSeconds });
+      const blocks = Array.from({ length: 25 }, () => order([]).blocks).flat();
+      expect(blocks.map(({ timestamp }) => timestamp - SECOND)).toEqual(seconds);
+    },
+  );
 
-  test("a raised base fee falls by an eighth each second", async () => {
+  test("after a burst, the chain makes an empty block each second until the base fee is back to 1 gwei or less", async () => {
     const { chain, order } = await open({ idleSeconds: 0, workPerSecond: 100_000_000 });
     order(await burns(alice, 16));
     expect(chain.nextBaseFee()).toBeGreaterThan(parseGwei("2"));
@@ -146,7 +152,7 @@ describe("E12: time", () => {
     expect(blocks.join("")).toMatch(/^1{6,7}0+$/);
   });
 
-  test("a fast clock does not stop a chain with one block a second, and the chain's time returns to the table's", async () => {
+  test("with blockSeconds 1, a consensus timestamp in the future does not stall the chain, and block times later realign", async () => {
     const { chain, order } = await open({ idleSeconds: 1 }, { blockSeconds: 1 });
     const aheadMs = GENESIS_TIME_MS + 55_000;
     order([], aheadMs);
@@ -161,7 +167,7 @@ describe("E12: time", () => {
   });
 });
 
-describe("E13: an opened transaction", () => {
+describe("E13: a decrypted sealed transaction", () => {
   /** Orders the plain payloads and then the envelope, and then the later payloads in one table block each. */
   async function play(before: readonly Bytes[], sealed: Bytes, later: readonly (readonly Bytes[])[], params = {}) {
     const table = await createSealedTable({ ...paramsOf(), ...params });
@@ -179,31 +185,34 @@ describe("E13: an opened transaction", () => {
   }
   const pause = Array.from({ length: 12 }, () => []);
 
-  test("executes at its place", async () => {
+  test("executes at the position at which it was ordered", async () => {
     const payment = await pay(bob, 0);
     expect((await play([], payment, [[]])).locate(keccak256(payment))).toEqual({ number: 1, index: 0 });
   });
 
   test.each([
     ["a raised base fee", 6, { maxFeePerGas: parseGwei("1.1") }],
-    ["an exhausted allowance", 10, {}],
-  ])("is never executed after %s has skipped it, but its sender can sign again", async (_, count, fees) => {
-    const [payment, again] = [await pay(bob, 0, fees), await pay(bob, 0, { ...fees, gas: 21_001n })];
-    const chain = await play(await burns(alice, count), payment, [...pause, [payment, again]]);
-    expect([has(chain, payment), has(chain, again)]).toEqual([false, true]);
-  });
+    ["an exhausted execution budget", 10, {}],
+  ])(
+    "cannot be replayed after it was skipped because of %s, but a newly signed transaction executes",
+    async (_, count, fees) => {
+      const [payment, again] = [await pay(bob, 0, fees), await pay(bob, 0, { ...fees, gas: 21_001n })];
+      const chain = await play(await burns(alice, count), payment, [...pause, [payment, again]]);
+      expect([has(chain, payment), has(chain, again)]).toEqual([false, true]);
+    },
+  );
 
-  test("does not wait for a later second, whose block a reader of the transaction could influence", async () => {
+  test("is dropped rather than deferred to a later block, where it could be front-run", async () => {
     const payment = await pay(bob, 0);
     const chain = await play(await burns(alice, 4), payment, [[payment], ...pause], { blockSeconds: 1 });
     expect([chain.head().number > 1, has(chain, payment)]).toEqual([true, false]);
   });
 });
 
-describe("E14: controls", () => {
+describe("E14: devnet commands", () => {
   const control = (type: Control["type"], amount: number) => controlPayload({ type, amount, tag: "ab".repeat(8) });
 
-  test("make blocks and move the time", async () => {
+  test("mine blocks, increase the time and set the next block's timestamp", async () => {
     const { chain, order } = await open({ development: true });
     expect(order([control("increaseTime", 3_600), control("mine", 2)]).blocks).toMatchObject([
       { timestamp: SECOND + 3_601 },
@@ -220,14 +229,14 @@ describe("E14: controls", () => {
     ["mine", 1_001, "at most 1000"],
     ["increaseTime", TIMESTAMP_MAX, "must not exceed"],
     ["setNextTimestamp", SECOND, "not later"],
-  ] as const)("%s by %i is refused", async (type, amount, reason) => {
+  ] as const)("are refused if out of range: %s with the argument %i", async (type, amount, reason) => {
     const { chain, order } = await open({ development: true });
     const before = { ...chain.steering() };
     expect(present(order([control(type, amount)]).controls[0], "an outcome").refusal).toContain(reason);
     expect(chain.steering()).toMatchObject({ offsetMs: before.offsetMs, nextTimestamp: 0, owedBlocks: 0 });
   });
 
-  test("do nothing on another chain", async () => {
+  test("are ignored on a chain that is not in development mode", async () => {
     const { order } = await open();
     expect(order([control("mine", 1)])).toMatchObject({ blocks: [], controls: [] });
   });

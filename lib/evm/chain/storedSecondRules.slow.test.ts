@@ -7,7 +7,7 @@ import stored from "./testing/secondRulesStorage.json";
 import { ACCOUNTS, secondRules, sign, tableBlock } from "./testing/testChain";
 import { STORAGE_TABLES } from "./types";
 
-test("storage that holds an allowance, a clock and a skipped opened transaction opens, and the chain continues", async () => {
+test("a chain resumed from a storage fixture of rules version 2 matches a full replay, and still refuses a skipped sealed transaction", async () => {
   const [alice, bob, carol] = ACCOUNTS;
   const chainId = 1_234;
   const table = await createSealedTable(secondRules({ chainId }));

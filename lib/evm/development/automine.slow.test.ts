@@ -5,7 +5,7 @@ import { developmentNode } from "./development";
 import { createHolds, setHolds } from "./holds";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
 
-test("a fault that begins while a send and a heal wait ends both waits", async () => {
+test("waiting eth_sendTransaction and roundtable_heal calls both return when a new fault is injected", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   const [holds, from] = [createHolds(), parseAddress(DEVELOPMENT_ACCOUNTS[0].address, "from")];

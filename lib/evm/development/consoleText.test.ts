@@ -22,9 +22,11 @@ test.each<[string, unknown[], string]>([
   ["string,string", ["%s and %s", "%s"], "%s and %s"],
   ["string,uint256,uint256,uint256", ["%x %e %18e", 255n, 1_500n, 15n * 10n ** 17n], "0xff 1.5e3 1.5"],
   ["string,string,string,bool", ["%o %d %d", "a", "b", true], "'a' NaN 1"],
-])("log(%s) of %o prints %j", (types, values, text) => expect(consoleText(callOf(types, values))).toBe(text));
+])("Solidity's console.log(%s) with the arguments %o prints %j", (types, values, text) =>
+  expect(consoleText(callOf(types, values))).toBe(text),
+);
 
-test("data that is no known call is shown in hexadecimal, and a long message is cut", () => {
+test("undecodable console.log data is printed in hexadecimal, and a long message is truncated", () => {
   const call = callOf("string", ["hello"]);
   const farOffset = `${call.slice(0, 10)}${"ff".repeat(32)}` as Hex;
   for (const input of ["0x", "0x12345678", call.slice(0, -64) as Hex, farOffset] as const)

@@ -39,7 +39,7 @@ async function openNode(development = true) {
   return { server, node, lines };
 }
 
-test("signs each type of transaction, and has the receipt when it returns the hash", async () => {
+test("the devnet signs each type of transaction, and the receipt is available as soon as the hash is returned", async () => {
   const { server, node } = await openNode();
   const authorization = { address: account, chainId: server.chain.chainId, nonce: 0 };
   const authorizationList = [await privateKeyToAccount(privateKey).signAuthorization(authorization)];
@@ -58,37 +58,45 @@ test("signs each type of transaction, and has the receipt when it returns the ha
   expect(await node.getCode({ address: to })).toBe(`0xef0100${account.slice(2).toLowerCase()}`);
 });
 
-test.each(["0x0", "0x1", "0x2"])("signs the type %s if the request names it", async (type) => {
-  const { server } = await openNode();
-  const hash = await server.call("eth_sendTransaction", { from: account, to, type });
-  expect(await server.call("eth_getTransactionReceipt", hash)).toMatchObject({ type, status: "0x1" });
-  await expect(server.call("eth_sendTransaction", { from: account, to, type: "0x3" })).rejects.toThrow("not supported");
-});
+test.each(["0x0", "0x1", "0x2"])(
+  "eth_sendTransaction uses the requested transaction type %s, and refuses the blob type",
+  async (type) => {
+    const { server } = await openNode();
+    const hash = await server.call("eth_sendTransaction", { from: account, to, type });
+    expect(await server.call("eth_getTransactionReceipt", hash)).toMatchObject({ type, status: "0x1" });
+    await expect(server.call("eth_sendTransaction", { from: account, to, type: "0x3" })).rejects.toThrow(
+      "not supported",
+    );
+  },
+);
 
-test("returns the hash of a transaction behind a missing nonce at once, and refuses other senders", async () => {
+test("eth_sendTransaction returns without waiting if there is a nonce gap, and refuses an unknown account", async () => {
   const { node } = await openNode();
   const hash = await node.sendTransaction({ account, chain, to, nonce: 3, gas: 21_000n });
   expect(await node.getTransaction({ hash })).toMatchObject({ blockNumber: null });
   await expect(node.sendTransaction({ account: `0x${"11".repeat(20)}`, chain, to })).rejects.toThrow("unknown account");
 });
 
-test("gives the reason if the chain skips a transaction for good", async () => {
+test("eth_sendTransaction fails with the reason if the chain permanently skips the transaction", async () => {
   const { node } = await openNode();
   const hugeLog = { account, chain, data: "0x620a00006000a0", gas: 8_000_000n } as const;
   await expect(node.sendTransaction(hugeLog)).rejects.toThrow("stores too many bytes");
 });
 
-test.each([30_000_000n, 2n ** 53n - 1n])("lowers the gas limit %s to what a transaction can have", async (gas) => {
-  const { server, node } = await openNode();
-  const request = { from: account, to, gas: toHex(gas) };
-  expect(await server.call("eth_call", request)).toBe("0x");
-  expect(await server.call("eth_estimateGas", request)).toBe("0x5208");
-  await server.call("eth_sendRawTransaction", await server.call("eth_signTransaction", request));
-  const hash = await node.sendTransaction({ account, chain, to, gas });
-  expect(await node.getTransaction({ hash })).toMatchObject({ nonce: 1, gas: 2n ** 24n, transactionIndex: 0 });
-});
+test.each([30_000_000n, 2n ** 53n - 1n])(
+  "the devnet lowers a requested gas limit of %s to the maximum per transaction",
+  async (gas) => {
+    const { server, node } = await openNode();
+    const request = { from: account, to, gas: toHex(gas) };
+    expect(await server.call("eth_call", request)).toBe("0x");
+    expect(await server.call("eth_estimateGas", request)).toBe("0x5208");
+    await server.call("eth_sendRawTransaction", await server.call("eth_signTransaction", request));
+    const hash = await node.sendTransaction({ account, chain, to, gas });
+    expect(await node.getTransaction({ hash })).toMatchObject({ nonce: 1, gas: 2n ** 24n, transactionIndex: 0 });
+  },
+);
 
-test("settles by dropping a transaction with a low fee cap, its successor, and one behind a gap", async () => {
+test("roundtable_settle drops stuck transactions: an underpriced one, its successor, and one behind a nonce gap", async () => {
   const { server } = await openNode();
   const send = (fields: object) => server.call("eth_sendTransaction", { from: account, to, gas: "0x5208", ...fields });
   for (const fields of [{ nonce: "0x3" }, { nonce: "0x1" }, { nonce: "0x0", maxFeePerGas: "0x7" }]) await send(fields);
@@ -97,7 +105,7 @@ test("settles by dropping a transaction with a low fee cap, its successor, and o
   expect(await server.call("eth_getTransactionCount", account, "pending")).toBe("0x1");
 });
 
-test("names itself and its instance, and no other node", async () => {
+test("the devnet identifies itself as Roundtable in web3_clientVersion and hardhat_metadata, and refuses anvil's info methods", async () => {
   const { server } = await openNode();
   const clientVersion = await server.call("web3_clientVersion");
   expect(clientVersion).toMatch(/^Roundtable\/v[\d.]+$/);
@@ -109,28 +117,31 @@ test("names itself and its instance, and no other node", async () => {
 /** It has no `receive` function. */
 const MULTICALL3 = "0xca11bde05977b3631167028862be2a173976ca11";
 
-test.each(["anvil_setBalance", "hardhat_setBalance"])("%s sets any balance, and changes no other", async (method) => {
-  const { server, node } = await openNode();
-  const hash = await node.deployContract({ account, chain, abi: STORE_ABI, bytecode: STORE_CODE });
-  const store = { address: (await node.getTransactionReceipt({ hash })).contractAddress as Hex, abi: STORE_ABI };
-  await node.writeContract({ ...store, account, chain, functionName: "set", args: [7n] });
-  for (const address of [to, MULTICALL3, store.address, account] as const)
-    for (const wei of [parseEther("10000"), 1n, 0n, maxUint256]) {
-      await server.call(method, address, toHex(wei));
-      expect(await node.getBalance({ address })).toBe(wei);
-    }
-  expect(await node.readContract({ ...store, functionName: "get" })).toBe(7n);
-  expect(await node.getTransactionCount({ address: account })).toBe(2);
-  expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100"));
-  // The largest balance can be spent, and a payment that would overflow a balance fails without stopping the chain.
-  await expect(node.sendTransaction({ account, chain, to, value: 1n, gas: 21_000n })).rejects.toThrow();
-  await node.sendTransaction({ account, chain, to: DEVELOPMENT_ACCOUNTS[9].address, value: 2n ** 255n });
-  expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100") + 2n ** 255n);
-});
+test.each(["anvil_setBalance", "hardhat_setBalance"])(
+  "%s sets an account's balance to any value, and leaves its storage, its nonce and other accounts unchanged",
+  async (method) => {
+    const { server, node } = await openNode();
+    const hash = await node.deployContract({ account, chain, abi: STORE_ABI, bytecode: STORE_CODE });
+    const store = { address: (await node.getTransactionReceipt({ hash })).contractAddress as Hex, abi: STORE_ABI };
+    await node.writeContract({ ...store, account, chain, functionName: "set", args: [7n] });
+    for (const address of [to, MULTICALL3, store.address, account] as const)
+      for (const wei of [parseEther("10000"), 1n, 0n, maxUint256]) {
+        await server.call(method, address, toHex(wei));
+        expect(await node.getBalance({ address })).toBe(wei);
+      }
+    expect(await node.readContract({ ...store, functionName: "get" })).toBe(7n);
+    expect(await node.getTransactionCount({ address: account })).toBe(2);
+    expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100"));
+    // The largest balance can be spent, and a payment that would overflow a balance fails without stopping the chain.
+    await expect(node.sendTransaction({ account, chain, to, value: 1n, gas: 21_000n })).rejects.toThrow();
+    await node.sendTransaction({ account, chain, to: DEVELOPMENT_ACCOUNTS[9].address, value: 2n ** 255n });
+    expect(await node.getBalance(DEVELOPMENT_ACCOUNTS[9])).toBe(parseEther("100") + 2n ** 255n);
+  },
+);
 
 const SETTING = controlPayload({ type: "setBalance", address: MULTICALL3, balance: 5n, tag: "00".repeat(8) });
 
-test("a node that restarts or starts late derives the same blocks from the controls that set balances", async () => {
+test("a node that restarts and a node that starts late derive the same blocks from setBalance commands", async () => {
   const params = secondRules({ development: true });
   const other = controlPayload({ type: "setBalance", address: MULTICALL3, balance: 0n, tag: "01".repeat(8) });
   const log = [[SETTING, other], [], [SETTING]].map((payloads, at) => tableBlock(at + 1, payloads));
@@ -145,10 +156,10 @@ test("a node that restarts or starts late derives the same blocks from the contr
 });
 
 test.each([
-  ["the first rules", {}],
-  ["no development", secondRules()],
+  ["rules version 1", {}],
+  ["development mode off", secondRules()],
   ["one block a second", { ...secondRules({ development: true }), blockSeconds: 1 }],
-] as const)("the control that sets a balance changes nothing on a chain with %s", async (_, params) => {
+] as const)("a setBalance command is ignored on a chain with %s", async (_, params) => {
   const server = await createTestServer(params);
   server.order([SETTING]);
   expect(await server.call("eth_getBalance", MULTICALL3, "latest")).toBe("0x0");
@@ -163,7 +174,7 @@ test("setting a balance keeps the timestamp that is set for the next block", asy
   expect(await node.getBlock()).toMatchObject({ number: 2n, timestamp });
 });
 
-test("a chain that cannot create ether raises a balance by a payment, also that of a contract that refuses ether", async () => {
+test("outside development mode, setBalance can only raise a balance, by a transfer that also reaches a non-payable contract", async () => {
   const { node } = await openNode(false);
   for (const address of [to, MULTICALL3] as const) {
     await node.setBalance({ address, value: 500n });
@@ -174,7 +185,7 @@ test("a chain that cannot create ether raises a balance by a payment, also that 
     await expect(node.setBalance({ address: to, value })).rejects.toThrow(/only raise .* which has 99\.9\d+ ether/);
 });
 
-test("logs console.log once for each transaction and call, also after a revert, and as harmless text", async () => {
+test("the devnet prints console.log output once per transaction or call, even after a revert, and escapes control characters", async () => {
   const { server, node, lines } = await openNode();
   // The contract passes its input on to the console, and then reverts if it has received ether.
   const code = "365f5f375f5f365f6a636f6e736f6c652e6c6f675afa34601b57005b5f5ffd";
@@ -205,7 +216,7 @@ test("logs console.log once for each transaction and call, also after a revert, 
   ]);
 });
 
-test("signs messages and typed data", async () => {
+test("the devnet signs messages and typed data for its accounts, and viem verifies the signatures", async () => {
   const { node } = await openNode();
   const signature = await node.signMessage({ account, message: "hello" });
   expect(await verifyMessage({ address: account, message: "hello", signature })).toBe(true);
@@ -219,7 +230,7 @@ test("signs messages and typed data", async () => {
   expect(await verifyTypedData({ address: account, ...typed, signature: signed })).toBe(true);
 });
 
-test("gives a revert's data for a failed estimate, and logs the reason of an executed one", async () => {
+test("the devnet returns the revert reason of a failed estimate or transaction, and logs the reason of the transaction", async () => {
   const { server, node, lines } = await openNode();
   const hash = await node.deployContract({ account, chain, abi: STORE_ABI, bytecode: STORE_CODE });
   const address = (await node.getTransactionReceipt({ hash })).contractAddress as Hex;
@@ -239,7 +250,7 @@ test("gives a revert's data for a failed estimate, and logs the reason of an exe
     expect(entries.map((entry) => logLine(entry, format, new Date(0))).join()).toMatch(/^[ -~]+$/);
 });
 
-test("answers eth_sendTransaction with a failed transaction's data and hash, but a signed one with its hash", async () => {
+test("on a revert, eth_sendTransaction fails with the revert data and hash, while eth_sendRawTransaction returns the hash", async () => {
   const { server, node } = await openNode();
   // The code reverts with one zero byte.
   const request = { from: account, data: "0x60015ffd", gas: "0x20000" };
@@ -254,7 +265,7 @@ test("answers eth_sendTransaction with a failed transaction's data and hash, but
   expect(await server.call("eth_getTransactionReceipt", sent)).toMatchObject({ status: "0x0" });
 });
 
-test("makes blocks and moves the time through the table", async () => {
+test("evm_mine, hardhat_mine and evm_increaseTime mine blocks or advance the time, and refuse out-of-range arguments", async () => {
   const { server, node } = await openNode();
   const { timestamp } = await node.getBlock();
   expect(await server.call("evm_increaseTime", "3600")).toBe(3_600);
@@ -271,7 +282,7 @@ test("makes blocks and moves the time through the table", async () => {
   await expect(server.call("evm_increaseTime", -1)).rejects.toMatchObject({ code: -32_602 });
 });
 
-test("refuses time travel on a table whose genesis does not allow it", async () => {
+test("anvil_mine is refused on a chain that is not in development mode", async () => {
   const { node } = await openNode(false);
   await expect(node.mine({ blocks: 1 })).rejects.toThrow("does not allow");
 });

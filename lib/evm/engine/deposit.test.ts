@@ -44,11 +44,11 @@ function setUp() {
   return { ...testState, execute };
 }
 
-test("a deposit has no sender to recover, so no payload can be one", () => {
+test("sender recovery rejects an encoded deposit, so a user cannot submit a deposit as a transaction", () => {
   expect(engine.recover(depositOf().raw)).toBeNull();
 });
 
-test("a deposit mints, pays its value and no fee, and has the OP Stack's receipt", () => {
+test("a deposit mints ether, transfers its value, pays no fee, and gets a receipt in the OP Stack's format", () => {
   const deposit = depositOf();
   const { outcomes, account, transactionsRoot, receiptsRoot, logsBloom, work } = setUp().execute([deposit]);
   expect(outcomes).toMatchObject([{ type: "included", success: true, gasUsed: 21_000 }]);
@@ -59,7 +59,7 @@ test("a deposit mints, pays its value and no fee, and has the OP Stack's receipt
   expect(work).toBe(21_000 + TARIFF.byteWork * deposit.raw.length);
 });
 
-test("a deposit may come from a contract or a used account, and the next transaction is checked as usual", () => {
+test("a deposit may come from a contract or an account with a nonzero nonce, and later transactions still get the nonce check", () => {
   const { execute, deploy } = setUp();
   const contract = deploy("0x00");
   const signed = [1, 2].map((nonce) => present(engine.recover(sign({ nonce, to: TO })), "a sender"));
@@ -72,29 +72,32 @@ test("a deposit may come from a contract or a used account, and the next transac
 test.each<[string, Fields & { code?: Hex }, number, string]>([
   ["reverts", { code: "0x5f5ffd" }, 21_004, "execution reverted"],
   ["halts", { code: "0xfe" }, 1_000_000, "invalid opcode: INVALID"],
-  ["lacks the value", { value: 101n }, 1_000_000, "failed deposit: insufficient-funds"],
+  ["transfers more than its sender has", { value: 101n }, 1_000_000, "failed deposit: insufficient-funds"],
   ["has the largest value", { value: 2n ** 256n - 1n }, 1_000_000, "failed deposit: insufficient-funds"],
   ["has no gas", { gas: 0n }, 0, "failed deposit: intrinsic-gas"],
   ["cannot pay for its data", { gas: 21_020n, data: "0xff" }, 21_020, "failed deposit: intrinsic-gas"],
-  ["has more gas than a transaction may", { gas: 20_000_000n }, 20_000_000, "failed deposit: gas-limit"],
+  ["exceeds the gas cap per transaction", { gas: 20_000_000n }, 20_000_000, "failed deposit: gas-limit"],
   ["calls too slow a precompile", { code: TOO_MUCH_WORK }, 1_000_000, "failed deposit: too-much-work"],
   ["logs too much", { code: LOG_TOO_MUCH, gas: 9_000_000n }, 9_000_000, "failed deposit: too-much-work"],
-])("a deposit that %s fails, keeps its mint and its nonce, and replays alike", (_, { code, ...fields }, gas, error) => {
-  const { execute, deploy } = setUp();
-  const to = code === undefined ? TO : deploy(code);
-  const { outcomes, account, work, stateRoot, replay } = execute([depositOf({ to, ...fields }), depositOf()]);
-  expect(outcomes).toMatchObject([{ success: false, gasUsed: gas, logs: [] }, { success: true }]);
-  expect(account(FROM)).toMatchObject({ balance: 170n, nonce: 2 });
-  expect(work).toBeGreaterThan(gas + 21_000 + (code === LOG_TOO_MUCH ? 4_000_000 : 0));
-  const traced = replay(true);
-  expect([replay(false).state?.stateRoot, traced.state?.stateRoot]).toEqual([stateRoot, stateRoot]);
-  const [trace] = traced.traces;
-  expect(trace).toMatchObject({ gasUsed: gas, frame: { from: FROM, to, error, children: [] } });
-  const sender = trace?.type === "executed" && trace.touched.find((each) => each.address === FROM);
-  expect(sender).toMatchObject({ before: { balance: 0n, nonce: 0 }, after: { balance: 100n, nonce: 1 } });
-});
+])(
+  "a deposit that %s fails but still mints and increments the nonce, and a replay gives the same state",
+  (_, { code, ...fields }, gas, error) => {
+    const { execute, deploy } = setUp();
+    const to = code === undefined ? TO : deploy(code);
+    const { outcomes, account, work, stateRoot, replay } = execute([depositOf({ to, ...fields }), depositOf()]);
+    expect(outcomes).toMatchObject([{ success: false, gasUsed: gas, logs: [] }, { success: true }]);
+    expect(account(FROM)).toMatchObject({ balance: 170n, nonce: 2 });
+    expect(work).toBeGreaterThan(gas + 21_000 + (code === LOG_TOO_MUCH ? 4_000_000 : 0));
+    const traced = replay(true);
+    expect([replay(false).state?.stateRoot, traced.state?.stateRoot]).toEqual([stateRoot, stateRoot]);
+    const [trace] = traced.traces;
+    expect(trace).toMatchObject({ gasUsed: gas, frame: { from: FROM, to, error, children: [] } });
+    const sender = trace?.type === "executed" && trace.touched.find((each) => each.address === FROM);
+    expect(sender).toMatchObject({ before: { balance: 0n, nonce: 0 }, after: { balance: 100n, nonce: 1 } });
+  },
+);
 
-test("a deposit gets at most the block's gas, and waits for the next block if the rest is too small", () => {
+test("a deposit's gas is capped at the block gas limit, and a deposit that exceeds the remaining gas is left out of the block", () => {
   const { outcomes } = setUp().execute([depositOf(), depositOf()], 500_000);
   expect(outcomes).toMatchObject([{ success: true }]);
 });

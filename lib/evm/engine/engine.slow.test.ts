@@ -32,7 +32,7 @@ import type { SkipReason } from "./types";
 const EMPTY_ROOT = "0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421";
 const TO = address(0xbeef);
 
-describe("recover", () => {
+describe("sender recovery", () => {
   const EIP_155_EXAMPLE =
     "0xf86c098504a817c800825208943535353535353535353535353535353535353535880de0b6b3a76400008025a028ef61340bd939bc2195fe537567866003e1a15d3c71ff63e1590620aa636276a067cbe9d8997f761aecb703304b3800ccf555c9f3dc64214b297fb1966a3b6d83";
   const CURVE_ORDER = 0xfffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141n;
@@ -48,11 +48,11 @@ describe("recover", () => {
   });
 
   test.each<[string, Hex]>([
-    ["no bytes", "0x"],
-    ["a trailing byte", concat(EIP_155_EXAMPLE, "0x00")],
+    ["empty input", "0x"],
+    ["a transaction with a trailing byte", concat(EIP_155_EXAMPLE, "0x00")],
     ["a legacy transaction with a type byte", concat("0x00", EIP_155_EXAMPLE)],
-    ["a leading zero", Rlp.fromHex(["0x0009", ...fields.slice(1)])],
-    ["a high s", Rlp.fromHex([...fields.slice(0, 6), "0x26", ...fields.slice(7, 8), highS])],
+    ["a nonce encoded with a leading zero", Rlp.fromHex(["0x0009", ...fields.slice(1)])],
+    ["a signature with a high s value", Rlp.fromHex([...fields.slice(0, 6), "0x26", ...fields.slice(7, 8), highS])],
     ["a blob transaction", fromBytes(sign(blob))],
     ["a typed transaction inside an RLP string", Rlp.fromHex(fromBytes(sign({ to: TO })))],
   ])("rejects %s", (_, raw) => expect(engine.recover(bytes(raw))).toBeNull());
@@ -114,7 +114,7 @@ describe("recover", () => {
   });
 });
 
-describe("execute", () => {
+describe("block execution", () => {
   test("a transfer burns the base fee and pays the tip to the coinbase", () => {
     const { run, account } = createTestState();
     expect(run({ to: TO, value: 5n })).toMatchObject({
@@ -156,21 +156,21 @@ describe("execute", () => {
     ["wrong-chain", { chainId: 1 }],
     ["wrong-chain", { type: 0, chainId: 0 }],
     ["invalid", { type: 4, authorizationList: [] }],
-  ])("skips as %s, and changes nothing: case %#", (reason, fields) => {
+  ])("a transaction that is skipped as `%s` does not affect the block or the state (case %#)", (reason, fields) => {
     const expected = createTestState().run({ to: TO }, { to: TO });
     const actual = createTestState().run({ to: TO }, { to: TO, ...fields }, { to: TO, nonce: 1 });
     expect(actual.outcomes[1]).toEqual({ type: "skipped", reason });
     expect({ ...actual, outcomes: [] }).toEqual({ ...expected, outcomes: [] });
   });
 
-  test("ends before a transaction that needs more than the remaining gas", () => {
+  test("a block ends before a transaction that needs more than the remaining gas", () => {
     const burn = { data: "0xfe", gasLimit: 16_000_000 };
     expect(createTestState().run(burn, burn, { to: TO })).toMatchObject({ outcomes: [{}], gasUsed: 16_000_000 });
   });
 });
 
-describe("the rules of Osaka", () => {
-  test("a touched empty account and a contract that destroys itself at creation do not exist", () => {
+describe("under the Osaka fork", () => {
+  test("a touched empty account and a contract that self-destructs during creation are absent from the state", () => {
     const { run, call } = createTestState();
     run({ to: TO }, { data: "0x60015f5533ff", value: 1n });
     for (const each of [TO, lower(getCreateAddress({ from: SENDER, nonce: 1 }))])
@@ -222,7 +222,7 @@ describe("the rules of Osaka", () => {
       concat(word(4096), "0x73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000001"),
     ],
     ["BLS12-381 pairing", 15, zeros(12), word(1)],
-  ])("the precompile %s works", (_, to, data, output) => {
+  ])("the precompile %s returns the expected output for a known input", (_, to, data, output) => {
     expect(createTestState().call({ to: address(to), data })).toMatchObject({ type: "success", output });
   });
 
@@ -236,7 +236,7 @@ describe("the rules of Osaka", () => {
   });
 });
 
-describe("call", () => {
+describe("a read-only call", () => {
   test("reaches the call depth of 1,024", () => {
     const { deploy, call } = createTestState();
     // Increments a transient counter, calls itself, and returns the counter.
@@ -244,7 +244,7 @@ describe("call", () => {
     expect(call({ to, gas: 10 ** 12 })).toMatchObject({ type: "success", output: word(1025) });
   });
 
-  test("accepts a contract as the sender, charges the access list, and checks a fee above 0", () => {
+  test("accepts a contract as the sender, charges gas for the access list, and rejects a nonzero gas price below the base fee", () => {
     const { deploy, call } = createTestState();
     const accessList = [{ address: TO, storageKeys: [word(1), word(2)] }];
     expect(call({ from: deploy("0x00"), to: TO, accessList })).toMatchObject({ gasUsed: 21_000 + 2400 + 2 * 1900 });

@@ -32,14 +32,14 @@ const storageRootOf = (slots: ReadonlyMap<Hex, Hex>): Hex =>
     Rlp.fromHex(nodeOf([...slots].map(([slot, value]) => [keccak256(slot).slice(2), Rlp.fromHex(trimLeft(value))]))),
   );
 
-test("one slot gives the root that Ethereum's clients give", () => {
+test("a storage trie with one slot has the same root as in other Ethereum clients", () => {
   const { run, deploy, account } = createTestState();
   const to = deploy(STORE_PAIRS);
   run({ to, data: concat(word(0), word(1)) });
   expect(account(to).storageRoot).toBe("0x821e2556a290c86405f8160a2d662042a431ba456b9db265c79bb837c04be5f0");
 });
 
-test("random writes and deletions give the specified roots, and leave exactly the live keys in the store", () => {
+test("random writes and deletions give the Yellow Paper's trie roots, and leave no unreachable nodes in the store", () => {
   const { run, deploy, account, store, state } = createTestState();
   // Both contracts get the same writes, one block apart, so that one deletes nodes that the other still has.
   const [first, second] = [deploy(STORE_PAIRS), deploy(STORE_PAIRS)];
@@ -81,7 +81,7 @@ test("random writes and deletions give the specified roots, and leave exactly th
   expect(used).toEqual(new Set(store.keys()));
 });
 
-test("a proof is a chain of hashes from the root to the value", () => {
+test("account and storage proofs are hash chains from the trie root to the value", () => {
   const { run, deploy, account, state } = createTestState();
   const to = deploy(STORE_PAIRS);
   run({ to, data: concat(word(1), word(0x11), word(2), word(0x22)) });
@@ -96,7 +96,7 @@ test("a proof is a chain of hashes from the root to the value", () => {
   expect(engine.proof(state(), SENDER, [word(1)]).storage).toEqual([[]]);
 });
 
-test("a read that throws, lacks a value or returns a damaged one fails the call and leaves the engine usable", () => {
+test("if a storage read throws or returns a missing or corrupt value, execution fails and the engine stays usable", () => {
   const { deploy, state } = createTestState();
   const signed = present(engine.recover(sign({ to: deploy(STORE_PAIRS), nonce: 1 })), "a sender");
   let reads = 0;

@@ -30,8 +30,8 @@ function setUp() {
   return { ...testState, meter };
 }
 
-describe("the work of an included transaction", () => {
-  test("is 0 without metering, and metering changes nothing else", () => {
+describe("the metered CPU cost (work) of an included transaction", () => {
+  test("is 0 when metering is off, and metering does not change the execution result", () => {
     const { meter } = setUp();
     const [plain, metered] = [meter([{ to: address(1) }], null), meter([{ to: address(1) }])];
     expect(plain.work).toBe(0);
@@ -73,7 +73,7 @@ describe("the work of an included transaction", () => {
     [0x0f, zeros(2 * 384)],
     [0x10, zeros(64)],
     [0x11, zeros(128)],
-  ])("weighs the gas that precompile %i charges", (precompile, data) => {
+  ])("multiplies the gas of precompile %i by that precompile's weight", (precompile, data) => {
     const { meter, state } = setUp();
     const call = { from: SENDER, to: address(precompile), data: data as Hex, value: 0n, gas: 1e6, gasPrice: 0n };
     const [trace] = engine.rehearse(state(), BLOCK, { actions: [{ type: "call", call }], watch() {} }).traces;
@@ -82,21 +82,21 @@ describe("the work of an included transaction", () => {
     expect(meter([{ to: call.to, data }]).surcharge).toBe((weightOf(precompile) - 1) * Number(frame?.gasUsed));
   });
 
-  test("weighs only the price of a failing call, and nothing if the call cannot pay it", () => {
+  test("has a surcharge only on the fixed price of a failing precompile call, and none if the call lacks the gas for that price", () => {
     const { meter } = setUp();
     const failed = meter([{ to: address(0x0a), data: zeros(192) }]);
     expect(failed).toMatchObject({ outcomes: [{ success: false }], surcharge: (weightOf(0x0a) - 1) * 50_000 });
     expect(meter([{ to: address(0x0a), gasLimit: 70_000 }]).surcharge).toBe(0);
   });
 
-  test("weighs each authorization like a recovery", () => {
+  test("has the same surcharge for each EIP-7702 authorization as for an ecrecover call", () => {
     const signed = new Wallet(word(2)).authorizeSync({ address: TO, nonce: 0, chainId: 0 });
     const other = new Wallet(word(3)).authorizeSync({ address: TO, nonce: 0, chainId: 0 });
     const { surcharge } = setUp().meter([{ type: 4, to: TO, authorizationList: [signed, other] }]);
     expect(surcharge).toBe(2 * (weightOf(1) - 1) * 3000);
   });
 
-  test("does not depend on the other transactions of the call", () => {
+  test("does not depend on the other transactions in the block", () => {
     const { meter, run } = setUp();
     const transactions = [{ to: address(1) }, { data: "0x60c85ff3" }, { to: address(8) }];
     const together = meter(transactions).work;
@@ -109,10 +109,10 @@ describe("the work of an included transaction", () => {
   });
 });
 
-describe("a transaction with too much work", () => {
+describe("a transaction above the limit of metered CPU cost (work)", () => {
   const SKIPPED = { type: "skipped", reason: "too-much-work" };
 
-  test("changes nothing, and costs the calls that it has made", () => {
+  test("is skipped without changing the state, but the work that it has already done is counted", () => {
     const { meter, deploy } = setUp();
     // Writes a slot, and then calls ecrecover forever with 3,000 gas.
     const to = deploy("0x60015f555b5f5f5f5f6001610bb8fa50600456");
@@ -125,7 +125,7 @@ describe("a transaction with too much work", () => {
     expect(work).toBe(skipWork(raw) + 21_000 + 22_105 + calls * (each + 3128) + 115);
   });
 
-  test("never starts a call whose price is too high, and leaves the engine ready for the next transaction", () => {
+  test("is stopped before the expensive precompile call runs, and the next transaction executes normally", () => {
     const { meter, deploy, account } = setUp();
     const rounds = concat(["0x00fa0000", zeros(209)]);
     const to = deploy("0x365f5f375f5f365f60095afa");
@@ -139,7 +139,7 @@ describe("a transaction with too much work", () => {
     expect(meter([{ to, data: rounds, gasLimit: 16_700_000 }]).work).toBeLessThan(SKIP_WORK + 30_000);
   });
 
-  test("is also one that stores too many bytes", () => {
+  test("is also skipped if the excess comes from large logs or calldata", () => {
     const { meter, deploy } = setUp();
     const logging = meter([{ to: deploy("0x6207a1205fa0"), gasLimit: 16_000_000 }]);
     expect(logging.outcomes).toEqual([SKIPPED]);
@@ -149,8 +149,8 @@ describe("a transaction with too much work", () => {
   });
 });
 
-describe("an execution", () => {
-  test("ends when its work has reached the limit, but has at least one outcome", () => {
+describe("executing a batch of transactions", () => {
+  test("stops at the limit of metered CPU cost, but always processes at least one transaction", () => {
     const { meter } = setUp();
     const transfers = [{ to: TO }, { to: TO }, { to: TO }];
     const { work } = meter([{ to: TO }]);
@@ -158,7 +158,7 @@ describe("an execution", () => {
     expect(counts).toEqual([1, 1, 2]);
   });
 
-  test("ends when skipped transactions or surcharges have taken too much work", () => {
+  test("stops when too much CPU cost is not paid for by gas, as with skipped or very large transactions", () => {
     const { meter, state } = setUp();
     const invalid = present(engine.recover(sign({ to: TO, nonce: 7 })), "a sender");
     const { outcomes, work } = engine.execute(state(), BLOCK, Array(1000).fill(invalid), [], METERING);
@@ -171,18 +171,18 @@ describe("an execution", () => {
     [null, "skipped"],
     [{ keyless: false }, "skipped"],
     [{ keyless: true }, "included"],
-  ])("with the metering %j, a transaction without a chain ID is %s", (metering, type) => {
+  ])("with the metering options %j reports a transaction without a chain ID as %s", (metering, type) => {
     expect(setUp().meter([{ type: 0, chainId: 0, to: TO }], metering).outcomes).toMatchObject([{ type }]);
   });
 
-  test("reports the first 1,024 bytes of a revert, and nothing that a success returns", () => {
+  test("records the first 1,024 bytes of revert data, and no return data of a successful transaction", () => {
     const { meter, deploy } = setUp();
     const { outcomes } = meter([{ to: deploy("0x6108005ffd") }, { to: deploy("0x60205ff3") }, { data: "0xfe" }], null);
     expect(outcomes).toMatchObject([{ revertData: zeros(1024) }, { revertData: "0x" }, { revertData: "0x" }]);
   });
 });
 
-test("the first state has further contracts, which keep their funds", () => {
+test("a genesis address that is both funded and given contract code has both the balance and the code", () => {
   const { stateRoot, changes } = engine.genesis(
     [{ address: TO, balance: 5n }],
     [{ address: TO, nonce: 1, code: "0x5f" }],

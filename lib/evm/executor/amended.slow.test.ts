@@ -3,7 +3,7 @@ import { faucetRequest } from "@/lib/evm/chain/faucet";
 import { ACCOUNTS, secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
 import { createTestTable } from "./testing/testTable";
 
-test("E20: after the change to the second rules, seats execute from block 1, and a new node loads a snapshot", async () => {
+test("E20: after an upgrade to rules version 2, validators replay the chain and certify its state, and a new tab loads a snapshot", async () => {
   const table = await createTestTable(["a", "b"], testGenesis());
   const amended = { ...table.genesis.params, ...secondRules(), gasLimit: 40_000_000 };
   for (let height = 1; height <= 600; height++) table.order(height % 100 ? [] : [faucetRequest(ACCOUNTS[0].address)]);

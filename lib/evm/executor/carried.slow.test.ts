@@ -48,7 +48,7 @@ async function carryOver() {
   return { table: await createTestTable(SEATS, genesis), seeded, head: old.nodes.get("old")?.chain?.head() };
 }
 
-test("E21: the seats wait for the carried state, load it from one node without a seat, and continue the chain", async () => {
+test("E21: validators of a new table wait for the old table's Ethereum state, load it from an observer, and continue the chain", async () => {
   const { table, seeded, head } = await carryOver();
   const seats = SEATS.map((name) => table.start(name, { history: "none" }));
   table.order([await pay(1), await pay(2)]);
@@ -65,7 +65,7 @@ test("E21: the seats wait for the carried state, load it from one node without a
   expect(holder.chain?.head().timestamp).toBeGreaterThanOrEqual(head?.timestamp ?? Number.NaN);
 });
 
-test("E21: the contracts of EIP-2935 and EIP-4788 answer for the blocks of both tables", async () => {
+test("E21: after a chain moves to a new table, the EIP-2935 and EIP-4788 contracts serve blocks from before and after the move", async () => {
   const { table, seeded, head } = await carryOver();
   const holder = table.start("holder", { storage: seeded });
   table.order([await pay(1)], (block) => ({ ...block, timestampMs: GENESIS_TIME_MS + 120_000 }));
@@ -83,7 +83,7 @@ test("E21: the contracts of EIP-2935 and EIP-4788 answer for the blocks of both 
   );
 });
 
-test("E21: a gateway begins with the carried state while the seats keep it, and otherwise with a later one", async () => {
+test("E21: a new gateway starts from the state migrated from the old table, or from a later state once validators have pruned it", async () => {
   const { table, seeded } = await carryOver();
   for (const name of SEATS) table.start(name, { history: "none", ...(name === "a" && { storage: seeded }) });
   const grow = (count: number) => {

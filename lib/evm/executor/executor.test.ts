@@ -55,8 +55,8 @@ async function wrongEngine(): Promise<Engine> {
   };
 }
 
-describe("E17: certificates", () => {
-  test("all seats sign each due state, and the certificate survives a restart", async () => {
+describe("E17: state certificates", () => {
+  test("all validators sign the chain's state at the signing interval, and the certificate survives a restart", async () => {
     const table = await startTable();
     await table.pay(3);
     const { hash } = present(table.node("a").chain?.header(2), "block 2");
@@ -72,7 +72,7 @@ describe("E17: certificates", () => {
     expect(table.status("b")).toMatchObject({ certified: { blockHash: hash }, keepFrom: 3 });
   });
 
-  test("two seats and an observer certify nothing, and a third seat suffices although the fourth never binds a key", async () => {
+  test("two of four validators and an observer certify nothing, but three validators do, even if the fourth never starts", async () => {
     const table = await startTable({}, {}, ["a", "b", "observer"]);
     await table.pay(4);
     expect(table.status("a")).toMatchObject({ certified: null, keepFrom: 0 });
@@ -81,7 +81,7 @@ describe("E17: certificates", () => {
     for (const name of table.nodes.keys()) expect(table.status(name).certified?.tableHeight).toBe(4);
   });
 
-  test("certificates continue while dead seats are replaced in turn and another seat withholds its votes", async () => {
+  test("states are still certified while stopped validators are replaced one by one and another validator withholds its votes", async () => {
     const table = await oldTable({ history: "none" });
     let seats = SEATS;
     for (const [at, leaver] of SEATS.entries()) {
@@ -95,7 +95,7 @@ describe("E17: certificates", () => {
     }
   });
 
-  test("E19: a seat with a wrong state is named, loads a snapshot, and signs again", async () => {
+  test("E19: a validator whose state diverges is reported by its peers, loads a snapshot, and signs again", async () => {
     const table = await startTable();
     table.start("d", { engine: await wrongEngine() });
     await table.pay(2);
@@ -115,25 +115,28 @@ describe("E18: snapshots", () => {
     no: () => null,
   };
 
-  test.each(Object.entries(lies))("a new node arrives although three of four peers send %s pieces", async (_, lie) => {
-    const table = await oldTable();
-    let lied = 0;
-    for (const name of ["a", "b", "c"])
-      table.node(name).filter = (message) => {
-        if (message.type !== "pieces") return message;
-        lied++;
-        const values = lie(message.values);
-        return values && { ...message, values };
-      };
-    const joined = table.start("new", { first: 5 });
-    table.wait(10_000);
-    await table.pay(2);
-    expect(lied).toBe(3);
-    expect(joined.chain?.head()).toEqual(table.node("a").chain?.head());
-    expect([joined.chain?.header(5), joined.chain?.block(6)]).toEqual([null, table.node("a").chain?.block(6)]);
-  });
+  test.each(Object.entries(lies))(
+    "a new node syncs although three of four peers respond with %s snapshot chunks",
+    async (_, lie) => {
+      const table = await oldTable();
+      let lied = 0;
+      for (const name of ["a", "b", "c"])
+        table.node(name).filter = (message) => {
+          if (message.type !== "pieces") return message;
+          lied++;
+          const values = lie(message.values);
+          return values && { ...message, values };
+        };
+      const joined = table.start("new", { first: 5 });
+      table.wait(10_000);
+      await table.pay(2);
+      expect(lied).toBe(3);
+      expect(joined.chain?.head()).toEqual(table.node("a").chain?.head());
+      expect([joined.chain?.header(5), joined.chain?.block(6)]).toEqual([null, table.node("a").chain?.block(6)]);
+    },
+  );
 
-  test("an interrupted download continues with a newer state, and leaves no piece of the older one", async () => {
+  test("an interrupted download resumes with a newer state, reuses downloaded chunks, and leaves no obsolete chunk", async () => {
     const table = await oldTable({ history: "none" });
     const [asked, limit] = [{ requests: 0, keys: 0 }, { requests: 7 }];
     const filter: TestNode["filter"] = (message) => {
@@ -158,7 +161,7 @@ describe("E18: snapshots", () => {
     expect(asked.keys).toBeLessThan(keysIn(fresh, "state").length - before / 2);
   });
 
-  test("a snapshot has the queue, and every opened transaction of E13", async () => {
+  test("a snapshot includes the queued transactions, and the hashes that prevent replay of decrypted transactions (E13)", async () => {
     const table = await startTable({}, { blockSeconds: 1, gasLimit: 1_000_000 }, ["a", "b", "c"]);
     const payments = await Promise.all(Array.from({ length: 660 }, table.payment));
     const opened = (block: TableBlock) => ({
@@ -177,7 +180,7 @@ describe("E18: snapshots", () => {
     expect(table.status("new")).toMatchObject({ divergedAt: null, certified: { tableHeight: 4 } });
   });
 
-  test("a state above the limit is refused, and its pieces are deleted", async () => {
+  test("a snapshot above the node's size limit is refused, and its downloaded chunks are deleted", async () => {
     const table = await oldTable();
     const joined = table.start("new", { first: 5, snapshotBytesMax: 20_000 });
     table.wait(500);
@@ -188,7 +191,7 @@ describe("E18: snapshots", () => {
     expect(keysIn(joined, "state")).toEqual([]);
   });
 
-  test("a state of f + 1 seats is loaded and signed, and is reported only once it has a quorum", async () => {
+  test("a node loads a state that f + 1 validators have signed, but reports it as certified only once a quorum has signed", async () => {
     const table = await startTable({}, {}, ["a", "b"]);
     await table.pay(4);
     const { storage } = table.start("observer", { first: 5 });
@@ -202,7 +205,7 @@ describe("E18: snapshots", () => {
     expect(table.status("observer").certified?.signers).toHaveLength(3);
   });
 
-  test("each silent peer delays a download by half a second, and none is asked once another has delivered", async () => {
+  test("each unresponsive peer delays a download by half a second, and no further peer is asked once a peer delivers", async () => {
     const table = await oldTable();
     for (let i = 0; i < 8; i++) table.start(`observer ${i}`);
     table.wait(3_000);
@@ -225,7 +228,7 @@ describe("E18: snapshots", () => {
     expect(joined.chain?.firstBlock()).toBe(6);
   });
 
-  test("P34: a download ends when its signers turn out to be former validators, and is no reason to ask for a seat", async () => {
+  test("P34: a node is not ready while it downloads a snapshot, and aborts the download if the signers are no longer validators", async () => {
     const table = await oldTable();
     table.start("new", { first: 5 }).filter = (message) => (message.type === "wantPieces" ? null : message);
     table.wait(130_000);
@@ -235,7 +238,7 @@ describe("E18: snapshots", () => {
     expect(table.status("new").snapshot).toBeNull();
   });
 
-  test("P34: a state above the node's own tip is not loaded", async () => {
+  test("P34: a node does not load a snapshot from a height above its own newest final block", async () => {
     const table = await oldTable();
     table.blocks.pop();
     table.start("new", { first: 5 });
@@ -243,7 +246,7 @@ describe("E18: snapshots", () => {
     expect(table.status("new").waiting).toContain("no peer has offered");
   });
 
-  test("P34: a state that only former validators and one seat have signed is not loaded", async () => {
+  test("P34: a node does not load a snapshot that only former validators and one current validator have signed", async () => {
     const table = await oldTable();
     table.seat(["a", "x", "y", "z"]);
     table.start("new", { first: 5 });
@@ -254,7 +257,7 @@ describe("E18: snapshots", () => {
     });
   });
 
-  test("a new node replays a young table, an old one if it keeps all history, and an old one without a snapshot", async () => {
+  test("a new node replays from block 0 only if the history is short, the node keeps all history, or no snapshot is offered", async () => {
     const table = await oldTable();
     const firstOf = (name: string, policy: Partial<Policy> = {}) => {
       const node = table.start(name, policy);
@@ -269,7 +272,7 @@ describe("E18: snapshots", () => {
   });
 });
 
-test("E19: a validator keeps only the last states, but the certified one for as long as no other follows", async () => {
+test("E19: a validator prunes old blocks, but keeps serving the last certified state until a newer state is certified", async () => {
   const table = await oldTable({ history: "none" });
   await table.pay(14);
   expect(keysIn(table.node("a"), "bodies").length).toBeLessThan(10);

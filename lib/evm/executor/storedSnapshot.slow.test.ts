@@ -7,7 +7,7 @@ import { STORAGE_TABLES } from "@/lib/evm/chain/types";
 import stored from "./testing/snapshotStorage.json";
 import { createTestTable } from "./testing/testTable";
 
-test("storage that began with a snapshot opens, serves its certified state, and continues like a replay", async () => {
+test("a node opens a storage fixture that began with a snapshot, serves the state to a new node, and agrees with a full replay", async () => {
   const table = await createTestTable(["a"]);
   for (const { address } of ACCOUNTS.slice(1)) table.order([faucetRequest(address)]);
   const storage = createMemoryStorage();

@@ -24,7 +24,7 @@ function open(policy: RestartPolicy<RestartPlan, string> = KEEP_TRYING) {
   return { loop, restarted, failAfter };
 }
 
-test("the worker restarts once, when its pause has passed", () => {
+test("a crashed worker restarts once, after the backoff delay", () => {
   const { loop, restarted } = open();
   expect(loop.failed("crash")).toEqual({ delayMs: 1_000 });
   vi.advanceTimersByTime(999);
@@ -33,19 +33,19 @@ test("the worker restarts once, when its pause has passed", () => {
   expect([loop.isWaiting(), restarted, vi.getTimerCount()]).toEqual([false, [1_000], 0]);
 });
 
-test("the pause doubles with each short run, up to 30 seconds", () => {
+test("the restart delay doubles each time the worker crashes within a minute, up to 30 seconds", () => {
   const { restarted, failAfter } = open();
   for (let run = 0; run < 7; run++) failAfter(59_999);
   expect(restarted).toEqual([1_000, 2_000, 4_000, 8_000, 16_000, 30_000, 30_000]);
 });
 
-test("a healthy minute resets the pause", () => {
+test("the restart delay resets after the worker has run for a minute without a crash", () => {
   const { restarted, failAfter } = open();
   for (const runMs of [0, 0, 60_000, 0]) failAfter(runMs);
   expect(restarted).toEqual([1_000, 2_000, 1_000, 2_000]);
 });
 
-test("the time after a host has stopped its worker does not count as healthy", () => {
+test("time during which the worker is deliberately stopped does not reset the restart delay", () => {
   const { loop, restarted, failAfter } = open();
   failAfter(0);
   loop.running();
@@ -55,7 +55,7 @@ test("the time after a host has stopped its worker does not count as healthy", (
   expect(restarted).toEqual([1_000, 2_000]);
 });
 
-test("a cancelled restart does not happen", () => {
+test("cancelling a scheduled restart keeps the worker from restarting", () => {
   const { loop, restarted } = open();
   loop.failed("crash");
   loop.cancel();
@@ -63,7 +63,7 @@ test("a cancelled restart does not happen", () => {
   expect([loop.isWaiting(), restarted]).toEqual([false, []]);
 });
 
-test("a policy that gives up leaves no timer", () => {
+test("when the restart policy gives up after a fatal error, no restart is scheduled", () => {
   const { loop } = open({ first: { delayMs: 0 }, next: (last, fault) => (fault === "fatal" ? null : last) });
   loop.running();
   expect([loop.failed("fatal"), loop.isWaiting(), vi.getTimerCount()]).toEqual([null, false, 0]);

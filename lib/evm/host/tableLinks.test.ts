@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import type { TableLink } from "@/lib/port/execution";
 import { createTableLinks } from "./tableLinks";
 
-test("the messages that wait for a stalled worker are bounded, and flow again when it reads", () => {
+test("only a bounded number of peer messages is queued for a stalled worker, and forwarding resumes when the worker reads", () => {
   const [tell, onMessage] = [vi.fn(), vi.fn<TableLink["onMessage"]>(() => () => {})];
   const links = createTableLinks(tell);
   links.attach({

@@ -24,20 +24,23 @@ async function setUp() {
 }
 
 test.each([
-  ["nothing", {}, word(7)],
-  ["a slot", { stateDiff: { [word(0)]: word(9) } }, word(9)],
-  ["another slot", { stateDiff: { [word(1)]: word(9) } }, word(7)],
+  ["no fields", {}, word(7)],
+  ["the slot that it reads", { stateDiff: { [word(0)]: word(9) } }, word(9)],
+  ["an unrelated slot", { stateDiff: { [word(1)]: word(9) } }, word(7)],
   ["the whole storage", { state: { [word(1)]: word(9) } }, word(0)],
   // Returns SELFBALANCE.
   ["code and balance", { code: "0x475f5260205ff3", balance: "0x5" }, word(5)],
-  ["all but the storage", { code: "0x", nonce: "0x0" }, "0x"],
-])("a call overrides %s, and changes no state", async (_what, override, output) => {
-  const { call } = await setUp();
-  expect(await call("eth_call", get, "latest", { [store]: override })).toBe(output);
-  expect(await call("eth_call", get)).toBe(word(7));
-});
+  ["code and nonce", { code: "0x", nonce: "0x0" }, "0x"],
+])(
+  "eth_call with a state override of %s returns the matching result, and leaves the stored state unchanged",
+  async (_what, override, output) => {
+    const { call } = await setUp();
+    expect(await call("eth_call", get, "latest", { [store]: override })).toBe(output);
+    expect(await call("eth_call", get)).toBe(word(7));
+  },
+);
 
-test("an estimate uses the sender's overridden balance", async () => {
+test("eth_estimateGas uses the sender's overridden balance", async () => {
   const { call } = await setUp();
   const payment = { from: stranger, to: bob.address, value: "0x1", gasPrice: numberToHex(1e10) };
   await expect(call("eth_estimateGas", payment)).rejects.toThrow("insufficient funds");
@@ -51,12 +54,12 @@ test.each([
   ["at most 64 bits", [{ [store]: { nonce: numberToHex(2n ** 64n) } }]],
   ["invalid opcode", [{ [store]: { code: "0xef0100" } }]],
   ["the block override withdrawals is not supported", [null, { withdrawals: [] }]],
-])("a call with overrides fails with: %s", async (text, overrides) => {
+])("eth_call with an invalid override fails with an error that contains `%s`", async (text, overrides) => {
   const { call } = await setUp();
   await expect(call("eth_call", get, "latest", ...overrides)).rejects.toThrow(text);
 });
 
-test("a call replaces a precompile by code, and moves the precompile", async () => {
+test("an eth_call override can replace a precompile with code, and move the precompile to another address", async () => {
   const { call } = await setUp();
   const identity = numberToHex(4, { size: 20 });
   const overrides = { [identity]: { code: "0x60205ff3", movePrecompileToAddress: stranger } };
@@ -71,7 +74,7 @@ test.each([
   ["prevRandao", "44"],
   ["baseFeePerGas", "48"],
   ["blobBaseFee", "4a"],
-])("a call and an estimate see the block override %s", async (name, opcode) => {
+])("eth_call and eth_estimateGas apply the block override %s", async (name, opcode) => {
   const { call } = await setUp();
   // Reverts unless the instruction gives 0x123456.
   const code = { [stranger]: { code: `0x${opcode}6212345614600c575f5ffd5b` } };
@@ -82,7 +85,7 @@ test.each([
   }
 });
 
-test("a call gets 50 million gas, or less if its sender cannot pay for that", async () => {
+test("eth_call gets 50 million gas, or less if its sender cannot pay for that much", async () => {
   const { call } = await setUp();
   const overrides = { [stranger]: { code: "0x5a5f5260205ff3", balance: numberToHex(2n * 10n ** 17n) } };
   const gasOf = async (more: object) => Number(await call("eth_call", { to: stranger, ...more }, "latest", overrides));
@@ -91,7 +94,7 @@ test("a call gets 50 million gas, or less if its sender cannot pay for that", as
   expect(await gasOf({ from: stranger, gasPrice: numberToHex(1e10) })).toBe(20_000_000 - 21_002);
 });
 
-test("a call stops before too much work in precompiles, and an estimate also counts stored bytes", async () => {
+test("calls and gas estimates fail if precompiles need too much CPU time, and estimates also fail if logs are too large", async () => {
   const { call } = await createTestServer({ rules: defaultRules() });
   const hashing = { to: numberToHex(9, { size: 20 }), data: `0x00fa0000${"00".repeat(209)}` };
   for (const method of ["eth_call", "debug_traceCall", "eth_createAccessList"])
@@ -103,7 +106,7 @@ test("a call stops before too much work in precompiles, and an estimate also cou
     await expect(call("eth_estimateGas", request)).rejects.toThrow(SKIP_TEXTS["too-much-work"]);
 });
 
-test("viem estimates and sends a transaction that calls the code which it delegates to", async () => {
+test("viem estimates and sends an EIP-7702 transaction that delegates an account and calls that account", async () => {
   const { provider, table, call } = await setUp();
   table.automatic = true;
   const transport = custom(provider, { retryCount: 0 });

@@ -32,7 +32,7 @@ async function setUp() {
   return { ...server, client };
 }
 
-test("viem deploys, writes, reads, finds events and proofs, and gets a revert's reason", async () => {
+test("viem can deploy, write and read a contract, fetch events and proofs, and decode a revert reason", async () => {
   const { client, chain } = await setUp();
   const deployed = await client.waitForTransactionReceipt({
     hash: await client.deployContract({ abi: STORE_ABI, bytecode: STORE_CODE }),
@@ -52,7 +52,7 @@ test("viem deploys, writes, reads, finds events and proofs, and gets a revert's 
   expect(history.baseFeePerGas.at(-1)).toBe(chain.nextBaseFee());
 });
 
-test("the returned fields of each type of transaction encode to its hash", async () => {
+test("for each transaction type, re-encoding the fields from eth_getTransactionByHash gives the transaction's hash", async () => {
   const { client, call } = await setUp();
   const authorization = await client.signAuthorization({ account: bob.signer, contractAddress: alice.address });
   const accessList = [{ address: bob.address, storageKeys: [keccak256("0x")] }];
@@ -76,7 +76,7 @@ test("the returned fields of each type of transaction encode to its hash", async
   expect(types).toEqual(["legacy", "eip2930", "eip1559", "eip7702"]);
 });
 
-test("ethers deploys, writes, reads, finds events, and recognizes errors", async () => {
+test("ethers can deploy, write and read a contract, fetch events, and recognize the error codes", async () => {
   const server = await setUp();
   const provider = new BrowserProvider(server.provider, undefined, { cacheTimeout: -1, pollingInterval: 5 });
   const wallet = new Wallet(bob.privateKey, provider);
@@ -96,7 +96,7 @@ test("ethers deploys, writes, reads, finds events, and recognizes errors", async
 });
 
 test.each([20, 200, 280, 450, 700])(
-  "ethers with its default cache, over a WebSocket, sees the receipt of a last block that comes after %i ms",
+  "over a WebSocket, ethers' wait() gets the receipt despite its cache if the block comes after %i ms and none follows",
   async (ms) => {
     const { rpc, order } = await createTestServer();
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });

@@ -11,7 +11,7 @@ const METHOD = "roundtable_requestFunds";
 beforeEach(() => void vi.useFakeTimers({ now: GENESIS_TIME_MS, toFake: ["setTimeout", "clearTimeout", "Date"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("resolves when the funds have arrived, and then refuses the address for a minute", async () => {
+test("roundtable_requestFunds resolves when the funds have arrived, and then refuses the same address for a minute", async () => {
   const { call, table, order } = await createTestServer({ accounts: [] });
   const both = Promise.all([call(METHOD, address), call(METHOD, signer.address)]);
   order();
@@ -26,7 +26,7 @@ test("resolves when the funds have arrived, and then refuses the address for a m
   expect(table.submissions).toEqual([1]);
 });
 
-test("reports the derivation's refusal if other nodes' requests were ordered first", async () => {
+test("roundtable_requestFunds reports the faucet's rate limit if requests from other nodes have used it up first", async () => {
   const { call, table, order } = await createTestServer();
   const asked = call(METHOD, address);
   const others = Array.from({ length: GRANTS_MAX }, (_, at) => faucetRequest(numberToHex(at, { size: 20 })));
@@ -34,7 +34,7 @@ test("reports the derivation's refusal if other nodes' requests were ordered fir
   await expect(asked).rejects.toThrow("the faucet pays at most 256 addresses a minute; try again in 60 s");
 });
 
-test("fails if the table refuses the request, stands still, or has no faucet", async () => {
+test("roundtable_requestFunds fails if the table refuses the request, makes no blocks, or has no faucet", async () => {
   const { call, table } = await createTestServer();
   const late = expect(call(METHOD, address)).rejects.toMatchObject({ code: -32002 });
   await vi.advanceTimersByTimeAsync(FUNDS_WAIT_MS);

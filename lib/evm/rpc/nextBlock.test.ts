@@ -48,22 +48,25 @@ test.each([
   ["the beacon root", storing(BEACON_ROOT)],
   // Stores 1 at the slot of the caller, if the time equals the time in slot 0. Then stores the time.
   ["being called twice in a second", "0x425f54143355425f55"],
-] as const)("the estimate suffices now and a second later, if the gas depends on %s", async (_, code) => {
-  for (const delayMs of [1, 1100]) {
-    const { estimate, succeeds } = await setUp(code);
-    const gas = await estimate();
-    expect(gas).toBeLessThan(52_000n);
-    expect(await succeeds(gas, delayMs), `after ${delayMs} ms`).toBe(true);
-  }
-});
+] as const)(
+  "a gas estimate is enough both now and a second later for a contract whose gas use depends on %s",
+  async (_, code) => {
+    for (const delayMs of [1, 1100]) {
+      const { estimate, succeeds } = await setUp(code);
+      const gas = await estimate();
+      expect(gas).toBeLessThan(52_000n);
+      expect(await succeeds(gas, delayMs), `after ${delayMs} ms`).toBe(true);
+    }
+  },
+);
 
-test("the estimate follows the table's time if the server's clock is behind", async () => {
+test("a gas estimate uses the consensus time if the server's clock is behind", async () => {
   const { estimate, succeeds } = await setUp(storing("42"));
   vi.spyOn(Date, "now").mockReturnValue(0);
   expect(await succeeds(await estimate(), 1100)).toBe(true);
 });
 
-test("a call that succeeds only in the present second has an estimate", async () => {
+test("eth_estimateGas gives a sufficient estimate for a call that succeeds only in the current second", async () => {
   const time = word(GENESIS_TIME_MS / 1000 + 2).slice(2);
   const { estimate, succeeds } = await setUp(`0x7f${time}4214602757fe5b`);
   expect(await succeeds(await estimate(), 1)).toBe(true);
@@ -72,7 +75,7 @@ test("a call that succeeds only in the present second has an estimate", async ()
 /** Increments slot 0, and returns the new value. The third call also fills a new slot. */
 const COUNTER = "0x5f54600101805f55805f5260031460015560205ff3";
 
-test("the sender's pending transactions come first, except the one that the request replaces", async () => {
+test("gas estimates and calls at `pending` first apply the sender's pending transactions, except one that the request replaces", async () => {
   const { call, send, estimate, succeeds } = await setUp(COUNTER);
   const alone = await estimate();
   await send(await sign(alice, { nonce: 1, to: contract, gas: 100_000n }));
@@ -88,7 +91,7 @@ test("the sender's pending transactions come first, except the one that the requ
   expect(await succeeds(await estimate(), 1, 2)).toBe(true);
 });
 
-test("pending transactions may fill several blocks, but not take longer than a search", async () => {
+test("a call at `pending` applies several blocks' worth of pending transactions, and an estimate fails if that takes too long", async () => {
   const { call, send } = await setUp(COUNTER);
   for (const nonce of [1, 2]) await send(await sign(alice, { nonce, data: "0xfe", gas: 16_000_000n }));
   await send(await sign(alice, { nonce: 3, to: contract, gas: 100_000n }));

@@ -37,7 +37,7 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
   return { ...server, sendAll, order, nonce, stored: () => openPoolRows(server.storage).found.length };
 }
 
-test("P19: submits in each client's turn, and keeps a sender's pending transactions in one turn", async () => {
+test("P19: the pool submits a separate batch for each client, and keeps all transactions of one sender in the same batch", async () => {
   const { send, table } = await setUp();
   const requests = [
     ["ada", await pay(0)],
@@ -56,7 +56,7 @@ test("P19: submits in each client's turn, and keeps a sender's pending transacti
   ]);
 });
 
-test("holds a transaction behind a gap, shows it as pending, and submits it when the gap is filled", async () => {
+test("the pool holds a transaction behind a nonce gap, shows it as pending, and submits it when the gap is filled", async () => {
   const { sendAll, table, call, nonce, order, stored } = await setUp();
   const [hash] = await sendAll(await pay(1));
   await pass(1000);
@@ -70,14 +70,14 @@ test("holds a transaction behind a gap, shows it as pending, and submits it when
   expect([await nonce(), stored()]).toEqual([3, 0]);
 });
 
-test("200 transactions with shuffled nonces make one submission and execute in one table block", async () => {
+test("200 transactions with shuffled nonces are submitted as one batch, and execute in one consensus block", async () => {
   const { sendAll, table, nonce, order } = await setUp();
   await sendAll(...(await Promise.all(Array.from({ length: 200 }, (_, i) => pay((i * 77 + 13) % 200)))));
   await order();
   expect([table.submissions, await nonce()]).toEqual([[200], 200]);
 });
 
-test("after a large submission, transactions are stored at once, and share the next submission", async () => {
+test("transactions that arrive right after a large batch are stored at once, and submitted together in the next batch", async () => {
   const { sendAll, table, stored } = await setUp();
   const count = limits.LARGE_SUBMISSION_MIN;
   await sendAll(...(await payments(count)));
@@ -89,7 +89,7 @@ test("after a large submission, transactions are stored at once, and share the n
   expect(table.submissions).toEqual([count, 2, 1]);
 });
 
-test("every transaction executes although the table reverses each block", async () => {
+test("every transaction eventually executes even if consensus reverses the order within each block", async () => {
   const { sendAll, table, nonce, order, stored } = await setUp();
   const count = limits.SKIPS_MAX + 4;
   await sendAll(...(await payments(count)));
@@ -97,7 +97,7 @@ test("every transaction executes although the table reverses each block", async 
   expect([await nonce(), stored(), table.mempool]).toEqual([count, 0, []]);
 });
 
-test("a skipped transaction waits for the submission that it overtook, which is repeated when it is lost", async () => {
+test("transactions that were skipped because an earlier nonce was lost are resubmitted together with the lost transaction", async () => {
   const { sendAll, table, nonce, order } = await setUp();
   await sendAll(...(await payments(3)));
   await order(table.mempool.splice(0).slice(1));
@@ -109,7 +109,7 @@ test("a skipped transaction waits for the submission that it overtook, which is 
   expect([table.submissions, await nonce()]).toEqual([[3, 3], 3]);
 });
 
-test("a new transaction does not follow submissions that are going to be skipped", async () => {
+test("the pool holds back a new transaction while an earlier nonce is in flight and is bound to be skipped", async () => {
   const { sendAll, table, nonce, order } = await setUp();
   await sendAll(...(await payments(3)));
   const sent = table.mempool.splice(0);
@@ -120,7 +120,7 @@ test("a new transaction does not follow submissions that are going to be skipped
   expect([table.submissions, await nonce()]).toEqual([[3, 1, 2], 4]);
 });
 
-test("every transaction executes although the table shuffles, delays, repeats and loses submissions", async () => {
+test("every transaction eventually executes even if consensus shuffles, delays, repeats and loses submissions", async () => {
   const raws = await payments(30);
   for (let seed = 1; seed <= 5; seed++) {
     const { sendAll, table, nonce, order, restart, stored, rpc } = await setUp();
@@ -144,7 +144,7 @@ test("every transaction executes although the table shuffles, delays, repeats an
   }
 });
 
-test("pauses after a full queue, and gives up on a transaction that is always skipped", async () => {
+test("the pool resubmits a transaction that was skipped as `queue-full` after a delay, and drops it after too many skips", async () => {
   const { sendAll, table, chain, rpc, stored } = await setUp();
   const raw = await pay(0);
   await sendAll(raw);
@@ -164,7 +164,7 @@ test("pauses after a full queue, and gives up on a transaction that is always sk
   expect([table.submissions.length, stored()]).toEqual([limits.SKIPS_MAX, 0]);
 });
 
-test("a returned hash survives a crash, and executes once", async () => {
+test("a transaction whose hash was returned to the client survives a crash, and executes once", async () => {
   const { sendAll, table, nonce, order, restart, stored } = await setUp();
   await sendAll(await pay(0), await pay(1), await pay(3));
   table.mempool.pop();
@@ -177,7 +177,7 @@ test("a returned hash survives a crash, and executes once", async () => {
   expect([await nonce(), stored()]).toEqual([4, 0]);
 });
 
-test("transactions that arrive together share a row, which keeps the rest when some leave", async () => {
+test("transactions that arrive together share a database row, and executing one of them leaves the others stored", async () => {
   const { sendAll, order, storage, restart } = await setUp();
   const rows = () => storage.entries("pending", new Uint8Array(0), new Uint8Array(40).fill(255), 10).length;
   const [, gapped] = await sendAll(await pay(0), await pay(2));
@@ -188,7 +188,7 @@ test("transactions that arrive together share a row, which keeps the rest when s
   expect([rows(), openPoolRows(storage).found.map(({ hash }) => hash)]).toEqual([2, [gapped, later]]);
 });
 
-test("a failing disk refuses the transaction and keeps the one that it would replace", async () => {
+test("if the disk write fails, the pool refuses a replacement transaction and keeps the original", async () => {
   const { sendAll, table, storage, call } = await setUp();
   const [old] = await sendAll(await pay(1));
   vi.spyOn(storage, "write").mockImplementationOnce(() => {
@@ -201,7 +201,7 @@ test("a failing disk refuses the transaction and keeps the one that it would rep
   expect(await call("eth_getTransactionByHash", old)).not.toBeNull();
 });
 
-test("retries a refused submission after a pause, and gives up in the end", async () => {
+test("the pool retries a submission that the table has refused after a delay, and drops it after too many refusals", async () => {
   const { sendAll, table, order, nonce, stored } = await setUp();
   table.refusal = "mempool-full";
   await sendAll(await pay(0));
@@ -220,7 +220,7 @@ test("retries a refused submission after a pause, and gives up in the end", asyn
   expect([table.submissions.length, stored()]).toEqual([2 + limits.REFUSALS_MAX, 0]);
 });
 
-test("drops a transaction at once if the table's refusal is permanent", async () => {
+test("the pool drops a transaction without a retry if the table's refusal is permanent", async () => {
   const { table, call, stored } = await setUp();
   table.refusal = "oversize: got 5000 bytes, want at most 4096";
   const sent = expect(call("eth_sendRawTransactionSync", hexOf(await pay(0)))).rejects.toThrow(
@@ -231,7 +231,7 @@ test("drops a transaction at once if the table's refusal is permanent", async ()
   expect([table.submissions, stored()]).toEqual([[1], 0]);
 });
 
-test("drops a transaction that its sender can no longer pay, and lets its successor expire", async () => {
+test("the pool drops a transaction that its sender can no longer afford, and the transaction with the next nonce expires later", async () => {
   const { sendAll, table, order, call, stored } = await setUp();
   const waiting = call("eth_sendRawTransactionSync", hexOf(await pay(1, { value: parseEther("9000") }))).catch(String);
   await sendAll(await pay(0), await pay(2));
@@ -244,7 +244,7 @@ test("drops a transaction that its sender can no longer pay, and lets its succes
   expect(stored()).toBe(0);
 });
 
-test("holds a transaction until the base fee has fallen to its fee cap", async () => {
+test("the pool holds a transaction until the base fee has fallen to its maxFeePerGas", async () => {
   const { sendAll, table, order, chain, nonce } = await setUp();
   await sendAll(await pay(0, { maxFeePerGas: chain.nextBaseFee() - 1n }));
   await pass(1000);
@@ -255,7 +255,7 @@ test("holds a transaction until the base fee has fallen to its fee cap", async (
   expect(await nonce()).toBe(1);
 });
 
-test("a replacement needs 10 % more", async () => {
+test("replacing a pending transaction requires a fee that is at least 10 percent higher", async () => {
   const { sendAll, call } = await setUp();
   const offers = await Promise.all(["100", "100", "109", "110"].map((fee) => pay(1, { maxFeePerGas: parseGwei(fee) })));
   const [first, again, low, second] = await sendAll(...offers);
@@ -264,7 +264,7 @@ test("a replacement needs 10 % more", async () => {
   expect(await call("eth_getTransactionByHash", second)).toMatchObject({ hash: second });
 });
 
-test("a request that waits for its receipt ends with code 4 and the hash", async () => {
+test("when eth_sendRawTransactionSync times out, it fails with code 4 and the transaction hash", async () => {
   const { call } = await setUp();
   const waiting = call("eth_sendRawTransactionSync", hexOf(await pay(1)), 500).catch((error: unknown) => error);
   await pass(510);
@@ -282,14 +282,14 @@ test.each<[string, object]>([
   ["invalid chain id", { chainId: 1 }],
   ["transaction underpriced", { maxFeePerGas: 6n }],
   ["oversized data", { data: `0x${"00".repeat(limits.TRANSACTION_BYTES_MAX)}` }],
-])("refuses with %s", async (text, fields) => {
+])("the pool refuses an invalid transaction with the error `%s`, and does not store it", async (text, fields) => {
   const { sendAll, order, stored } = await setUp({ gasLimit: 10_000_000 });
   await order([await pay(0)]);
   expect(await sendAll(await pay(1, fields))).toEqual([expect.stringContaining(text)]);
   expect(stored()).toBe(0);
 });
 
-test("transactions behind a gap can fill only half of the pool", async () => {
+test("transactions behind a nonce gap can fill only half of the pool", async () => {
   const { chain } = await setUp();
   const held = createHeld(chain);
   const fields = decodeFields(await pay(0));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { secondRules } from "@/lib/evm/chain/testing/testChain";
 import { serverWithContracts } from "./testing/contracts";
 
-test("a pruned block gets geth's error, also through an older filter, and block 0 stays", async () => {
+test("requests and filters that need a pruned block fail with geth's code 4444, while block 0 stays available", async () => {
   const { chain, call, order } = await serverWithContracts(secondRules({ idleSeconds: 1 }));
   const [logs, blocks] = [await call("eth_newFilter", { fromBlock: "0x1" }), await call("eth_newBlockFilter")];
   chain.retain({ stateBlocks: 0, stateSeconds: 0, tableFirst: 5 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { PROXY, STORE, serverWithContracts, setting, word } from "./testing/contracts";
 
-test("one request reads the slots of several accounts, at the newest block or an earlier one", async () => {
+test("eth_getStorageValues reads the slots of several accounts, at the newest block or an earlier block", async () => {
   const { call, include } = await serverWithContracts();
   await include({ to: STORE, data: setting(9) });
   const request = { [STORE]: [word(1), word(0)], [PROXY]: [word(0)] };
@@ -18,7 +18,7 @@ test.each([
   ],
   ["a malformed address", { store: [word(0)] }],
   ["a slot outside a list", { [STORE]: word(0) }],
-])("a request for storage values with %s is invalid", async (_, request) => {
+])("eth_getStorageValues with %s fails as invalid parameters", async (_, request) => {
   const { call } = await serverWithContracts();
   await expect(call("eth_getStorageValues", request)).rejects.toMatchObject({ code: -32602 });
 });

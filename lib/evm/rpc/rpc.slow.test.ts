@@ -37,23 +37,23 @@ function slowClock(stepMs: number): void {
 }
 
 test.each<[string, string, number]>([
-  ["no JSON", "{", -32700],
-  ["no object", "7", -32600],
+  ["invalid JSON", "{", -32700],
+  ["a body that is not an object", "7", -32600],
   ["an empty batch", "[]", -32600],
   ["no method", '{"jsonrpc":"2.0","id":1}', -32600],
   ["an object as ID", JSON.stringify(requestOf("eth_chainId", [], {})), -32600],
   ["named parameters", JSON.stringify(requestOf("eth_chainId", {})), -32602],
-  ["parameters that are no structure", JSON.stringify(requestOf("eth_chainId", "0x1")), -32600],
-  ["an inherited name", JSON.stringify(requestOf("constructor")), -32601],
-  ["a subscription without a connection", JSON.stringify(requestOf("eth_subscribe", ["newHeads"])), -32601],
+  ["a string as its parameters", JSON.stringify(requestOf("eth_chainId", "0x1")), -32600],
+  ["the method name `constructor`", JSON.stringify(requestOf("constructor")), -32601],
+  ["eth_subscribe outside a WebSocket", JSON.stringify(requestOf("eth_subscribe", ["newHeads"])), -32601],
   ["too long a batch", JSON.stringify(Array(limits.BATCH_REQUESTS_MAX + 1).fill(requestOf("eth_chainId"))), -32600],
   ["too long a body", " ".repeat(limits.REQUEST_BYTES_MAX + 1), -32600],
-])("answers %s with an error", async (_, text, code) => {
+])("a request with %s gets the matching JSON-RPC error code", async (_, text, code) => {
   const { rpc } = await createTestServer();
   expect(JSON.parse(await rpc().handle(text))).toMatchObject({ jsonrpc: "2.0", error: { code } });
 });
 
-test("answers a batch in order, and no notification", async () => {
+test("a batch gets its responses in order, and JSON-RPC notifications get no response", async () => {
   const { rpc, post } = await createTestServer();
   const notification = { jsonrpc: "2.0", method: "eth_chainId" };
   expect(await rpc().handle(JSON.stringify([notification]))).toBe("");
@@ -64,7 +64,7 @@ test("answers a batch in order, and no notification", async () => {
 });
 
 test.each(["9007199254740993", "-18446744073709551615", "1e999", "0.1000000000000000000001", '"1"', "null"])(
-  "the ID %s comes back unchanged, also in a refusal",
+  "the request ID %s is echoed unchanged in both results and errors",
   async (id) => {
     const { rpc } = await createTestServer();
     const request = `{"note":"\\"id\\":5","jsonrpc":"2.0","method":"eth_blockNumber","params":[],"id":${id}}`;
@@ -74,13 +74,13 @@ test.each(["9007199254740993", "-18446744073709551615", "1e999", "0.100000000000
   },
 );
 
-test("a large ID is found beside the longest string of escapes", async () => {
+test("a large numeric request ID is echoed exactly, even in a maximum-size request full of escaped quotes", async () => {
   const { rpc } = await createTestServer();
   const note = JSON.stringify('"'.repeat(limits.REQUEST_BYTES_MAX / 2 - 100));
   expect(await rpc().handle(`{"note":${note},"jsonrpc":"2.0","method":"eth_accounts","id":1e30}`)).toContain("1e30");
 });
 
-test("a refusal answers no notification, and keeps the errors of malformed requests", () => {
+test("a busy server still sends no response to notifications, and still gives malformed requests their own error codes", () => {
   const refuse = (text: string) => refuseAll(text, overLimit("busy"));
   const notification = JSON.stringify({ jsonrpc: "2.0", method: "eth_chainId" });
   expect([refuse(notification), refuse(`[${notification}]`)]).toEqual(["", ""]);
@@ -150,7 +150,7 @@ test("no malformed parameter causes an internal error", async () => {
   }
 });
 
-test("refuses the rest of a batch that is over its size or its time", async () => {
+test("once a batch exceeds its response size limit or time limit, its remaining requests get errors", async () => {
   const { post, order } = await setUp();
   order([await sign(bob, { nonce: 0, to: bob.address, gas: 2_000_000n, data: `0x${"00".repeat(100_000)}` })]);
   const large = await post(Array(140).fill(requestOf("eth_getBlockByNumber", ["latest", true])));
@@ -162,7 +162,7 @@ test("refuses the rest of a batch that is over its size or its time", async () =
   ]);
 });
 
-test("reads the state by tag, number, hash and the objects of EIP-1898", async () => {
+test("a state query accepts a block tag, number, hash or EIP-1898 object, and fails for an unknown block", async () => {
   const { call, chain } = await setUp();
   const nonceAt = (block: unknown) => call("eth_getTransactionCount", alice.signer.address, block);
   const { hash, parentHash } = chain.head();
@@ -183,7 +183,7 @@ test("reads the state by tag, number, hash and the objects of EIP-1898", async (
   expect(await call("eth_getBlockByNumber", "0x2", false)).toBeNull();
 });
 
-test("links a transaction to the table's receipt, and gives no old state while it is catching up", async () => {
+test("roundtable_getReceipt finds a transaction's consensus receipt, and a syncing node refuses queries for the latest state", async () => {
   const { call, chain, table } = await setUp();
   const tx = chain.block(1)?.transactions[0];
   expect(await call("roundtable_getReceipt", tx?.hash)).toEqual({ id: tx?.tableId });
@@ -203,7 +203,7 @@ test("links a transaction to the table's receipt, and gives no old state while i
   expect(await call("eth_getProof", alice.address, [], "0x0")).toMatchObject({ nonce: "0x0" });
 });
 
-test("a revert has code 3, gas ends an endless loop, and an estimate suffices", async () => {
+test("eth_call fails with code 3 on a revert and runs out of gas in an endless loop, and eth_estimateGas returns enough gas", async () => {
   const { call, order } = await setUp();
   for (const method of ["eth_call", "eth_estimateGas"])
     await expect(call(method, set(0n))).rejects.toMatchObject({
@@ -224,7 +224,7 @@ test("a revert has code 3, gas ends an endless loop, and an estimate suffices", 
   expect(Number(await call("eth_estimateGas", set(6n)))).toBe(limits.TRANSACTION_GAS_MAX);
 });
 
-test("finds logs by address, topics and block, and numbers them through their block", async () => {
+test("eth_getLogs filters by address, topics and block, and logIndex counts across the whole block", async () => {
   const { call, order, chain } = await setUp();
   order([await signSet(1, 2n), await signSet(2, 3n)]);
   order([await signSet(3, 4n)]);
@@ -247,7 +247,7 @@ test("finds logs by address, topics and block, and numbers them through their bl
   await expect(values({ fromBlock })).rejects.toThrow("query timeout exceeded. Try with this block range [0x0, 0x1].");
 });
 
-test("too many logs are refused with a range that works, and a filter returns them in parts", async () => {
+test("with too many logs, eth_getLogs fails and suggests a smaller block range, while a filter returns the logs over several polls", async () => {
   const { call, order } = await setUp();
   const filter = await call("eth_newFilter", {});
   // A constructor that emits 0x2711 = 10,001 logs.
@@ -281,7 +281,7 @@ test("filters report each change once, are limited in number, and expire", async
   expect(await call("eth_newBlockFilter")).toMatch(/^0x/);
 });
 
-test("a filter that has lost pending transactions says so, and then goes on", async () => {
+test("a pending transaction filter that has overflowed reports the loss once, and then returns the remaining hashes", async () => {
   const { methods, onAccepted } = createFilters((await createTestServer()).chain);
   const id = methods.eth_newPendingTransactionFilter?.([]);
   const hashes = Array.from({ length: limits.FILTER_HASHES_MAX + 2 }, (_, at) => toHex(at));

@@ -12,7 +12,7 @@ async function setUp() {
   return { ...server, client: createPublicClient({ transport: custom(server.provider, { retryCount: 0 }) }) };
 }
 
-test("each of viem's simulated calls sees the earlier ones, and the chain sees none", async () => {
+test("in viem's simulateCalls, each call sees the effects of earlier calls, and the real state does not change", async () => {
   const { client, call } = await setUp();
   const store = { to: STORE, abi: STORE_ABI };
   const { results, assetChanges } = await client.simulateCalls({
@@ -31,7 +31,7 @@ test("each of viem's simulated calls sees the earlier ones, and the chain sees n
   expect(await call("eth_call", { to: STORE, data: GET })).toBe(word(7));
 });
 
-test("simulated blocks form a chain", async () => {
+test("each block of eth_simulateV1 has the previous block's hash as its parent hash", async () => {
   const { client, chain } = await setUp();
   const head = chain.head();
   const blocks = await client.simulateBlocks({
@@ -52,7 +52,7 @@ test("simulated blocks form a chain", async () => {
   });
 });
 
-test("empty blocks fill a gap in the numbers", async () => {
+test("eth_simulateV1 fills a gap in the requested block numbers with empty blocks", async () => {
   const { call } = await setUp();
   const blocks = await call(
     "eth_simulateV1",
@@ -65,7 +65,7 @@ test("empty blocks fill a gap in the numbers", async () => {
   ]);
 });
 
-test("transfers of ether appear as logs, unless a revert has undone them", async () => {
+test("with traceTransfers, eth_simulateV1 shows ether transfers as logs, unless they were reverted", async () => {
   const { call } = await setUp();
   const calls = [9, 0].map((value) => ({ from: alice.address, to: PROXY, data: setting(value), value: "0x5" }));
   const [block] = await call("eth_simulateV1", { blockStateCalls: [{ calls }], traceTransfers: true });
@@ -81,7 +81,7 @@ test("transfers of ether appear as logs, unless a revert has undone them", async
   ]);
 });
 
-test("a precompile that is only moved leaves the state root as it is", async () => {
+test("moving a precompile in eth_simulateV1 does not change the state root", async () => {
   const { call } = await setUp();
   const simulate = async (block: object) => (await call("eth_simulateV1", { blockStateCalls: [block] }))[0];
   const moved = await simulate({ stateOverrides: { [addressOf(4)]: { movePrecompileToAddress: SCRATCH } } });
@@ -106,7 +106,10 @@ test.each([
   [-32603, [{ stateOverrides: { [SCRATCH]: { nonce: "0xffffffffffffffff" } }, calls: [{ from: SCRATCH }] }], false],
   [-32602, [], false],
   [-32602, [{ stateOverrides: { "0x000f3df6d732807ef1319fb7b8bb8522d0beac02": { code: "0x5b5f56" } } }], false],
-])("simulation %# fails with its code", async (code, blockStateCalls, validation) => {
-  const { call } = await setUp();
-  await expect(call("eth_simulateV1", { blockStateCalls, validation })).rejects.toMatchObject({ code });
-});
+])(
+  "an invalid eth_simulateV1 request fails with the error code %i (case %#)",
+  async (code, blockStateCalls, validation) => {
+    const { call } = await setUp();
+    await expect(call("eth_simulateV1", { blockStateCalls, validation })).rejects.toMatchObject({ code });
+  },
+);

@@ -5,7 +5,7 @@ import { PROXY, STORE, serverWithContracts, setting, word } from "./testing/cont
 
 const [alice, bob] = ACCOUNTS;
 
-test("an access list names what a call touches besides its recipient, and the gas with that list", async () => {
+test("eth_createAccessList lists the accounts and slots that a call touches besides its recipient, and the gas used with the list", async () => {
   const { call, chain, provider, include } = await serverWithContracts();
   const request = { to: PROXY, data: setting(9) };
   const { accessList, gasUsed } = await createPublicClient({ transport: custom(provider) }).createAccessList(request);
@@ -31,7 +31,7 @@ test("the pool lists a transaction behind a missing nonce as queued", async () =
   expect(await call("txpool_contentFrom", alice.address)).toEqual({ pending: {}, queued: {} });
 });
 
-test("the raw encodings match the hashes, the size and the root in the header", async () => {
+test("the results of the debug_getRaw methods match the block's hash, size and receipts root, and the transaction's hash", async () => {
   const { call, chain, include } = await serverWithContracts();
   const [hash] = await include({ to: PROXY, data: setting(9) }, { to: STORE, data: setting(0), gasPrice: 10n ** 10n });
   const head = chain.head();

@@ -54,7 +54,7 @@ test("a trace sees the block's earlier transactions, and numbers logs as the rec
   expect([await before("0x0"), await before("0x1")]).toMatchObject([{ output: word(7) }, { output: word(8) }]);
 });
 
-test("a transaction without a chain ID has a trace", async () => {
+test("debug_traceTransaction can trace a transaction without a chain ID", async () => {
   const { call, include } = await serverWithContracts();
   const [hash] = await include({ to: STORE, data: GET, gasPrice: 10n ** 10n, chainId: undefined });
   expect(await call("debug_traceTransaction", hash, CALLS)).toMatchObject({ output: word(7) });
@@ -76,7 +76,7 @@ test("the prestate tracer lists what a transaction has read, or what it has chan
   expect(pre).not.toHaveProperty(PROXY);
 });
 
-test("without a tracer, a trace lists the instructions", async () => {
+test("without a tracer option, debug_traceCall lists the executed opcodes", async () => {
   const { call } = await serverWithContracts();
   const options = { stateOverrides: { [SCRATCH]: { code: "0x425f5501" } }, blockOverrides: { time: "0x9" } };
   expect(await call("debug_traceCall", { to: SCRATCH, gas: "0x10000" }, "latest", options)).toMatchObject({
@@ -97,7 +97,7 @@ test.each([
   ["block #9 not found", "debug_traceBlockByNumber", ["0x9"]],
   ["the tracer is not supported", "debug_traceCall", [{}, "latest", { tracer: "{ result() {} }" }]],
   ["tracing failed: insufficient funds", "debug_traceCall", [{ from: SCRATCH, value: "0x1" }]],
-])("a trace fails with: %s", async (text, method, params) => {
+])("an invalid trace request fails with the error `%s`", async (text, method, params) => {
   const { call } = await serverWithContracts();
   await expect(call(method, ...params)).rejects.toThrow(text);
 });
@@ -105,8 +105,8 @@ test.each([
 test.each([
   ["calls with 1 MiB of input each", "0x5b5f5f621000005f60ff5afa505f56", CALLS],
   ["instructions with 1 MiB of memory each", "0x6210000051505b600656", { enableMemory: true }],
-  ["instructions that repeat ever more slots", "0x5b5a54505f56", {}],
-])("a trace of %s is too large", async (_, code, options) => {
+  ["instructions that each list a growing set of storage slots", "0x5b5a54505f56", {}],
+])("a trace of %s is refused as too large", async (_, code, options) => {
   const { call } = await serverWithContracts();
   // On a busy machine, the time limit could come first.
   vi.spyOn(performance, "now").mockReturnValue(0);
@@ -115,7 +115,7 @@ test.each([
   await expect(tracing).rejects.toMatchObject({ code: -32003 });
 });
 
-test("a trace ends when its time is over, and the next trace works", async () => {
+test("a trace that exceeds its time limit fails, and the next trace succeeds", async () => {
   const { call } = await serverWithContracts();
   let now = 0;
   vi.spyOn(performance, "now").mockImplementation(() => (now += 10));

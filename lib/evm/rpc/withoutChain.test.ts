@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { secondRules, testGenesis } from "@/lib/evm/chain/testing/testChain";
 import { answerWithoutChain } from "./withoutChain";
 
-test("a node that loads a snapshot tells its chain ID and its progress, and gives its reason for other requests", async () => {
+test("while a node loads a snapshot, it answers eth_chainId and eth_syncing, and refuses other requests with the reason", async () => {
   const batch = ["eth_chainId", "eth_syncing", "eth_blockNumber"].map((method, id) => ({ jsonrpc: "2.0", id, method }));
   const status = { waiting: "it is loading", snapshot: { blockNumber: 16, pieces: 1, bytes: 1, missing: 1 } };
   const text = await answerWithoutChain(JSON.stringify(batch), testGenesis(secondRules({ chainId: 9 })), status);

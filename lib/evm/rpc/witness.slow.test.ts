@@ -5,7 +5,7 @@ import { createTestChain } from "@/lib/evm/chain/testing/testChain";
 import { addressOf } from "./testing/contracts";
 import { witnessMethods } from "./witness";
 
-test("a witness has each item once, and is refused above its limit", async () => {
+test("roundtable_getWitness returns the state data for a call without duplicates, and fails above its size limit", async () => {
   const { chain } = await createTestChain();
   const contracts = Array.from({ length: 180 }, (_, i) => ({
     address: addressOf(1_000 + i),

@@ -42,7 +42,7 @@ beforeEach(async () => {
 });
 afterEach(() => archive.close());
 
-test("blocks come back as they were, a part at a time, over a restart", async () => {
+test("the archive returns any range of blocks exactly as written, even after a restart", async () => {
   const before = await archive.open(chain.signedGenesis);
   for (const block of blocks.slice(0, 3)) await before.append(block);
   await archive.close();
@@ -66,7 +66,7 @@ test("blocks come back as they were, a part at a time, over a restart", async ()
   expect((await table.heads(6, 1))[0]?.blockId).toBe(want[5]?.blockId);
 });
 
-test("every transaction is found, and its path leads to the root of the last block", async () => {
+test("every archived transaction is found by its ID, with a Merkle proof that verifies against the last block", async () => {
   const { header } = blocks.at(-1) as (typeof blocks)[number];
   const table = await filled();
   for (const [index, id] of blocks.flatMap(({ txIds }) => txIds).entries()) {
@@ -79,7 +79,7 @@ test("every transaction is found, and its path leads to the root of the last blo
   expect(await table.find("00".repeat(32) as TxId)).toBe(null);
 });
 
-test("a lookup takes more IDs than a statement has parameters", async () => {
+test("a lookup works with more transaction IDs than one SQL statement can have parameters", async () => {
   const archived = blocks.flatMap(({ txIds }) => txIds);
   const absent = Array.from({ length: 33_000 }, (_, i) => i.toString(16).padStart(64, "0") as TxId);
   const table = await filled();
@@ -87,7 +87,7 @@ test("a lookup takes more IDs than a statement has parameters", async () => {
   expect(await table.among([...archived.slice(0, 5), ...absent, ...archived.slice(5)])).toEqual(new Set(archived));
 });
 
-test("a second gateway on the same file writes the same blocks, and no others", async () => {
+test("a second gateway on the same database may append an identical block again, but a conflicting block is refused", async () => {
   const second = await openArchive(folder, POSTGRES);
   const [here, there] = [await filled(), await second.open(chain.signedGenesis)];
   const next = await chain.add([txOf("next")]);

@@ -18,7 +18,7 @@ test("an archive of a later format is refused, and stays unchanged", async () =>
   expect(readFileSync(path)).toEqual(before);
 });
 
-test("an insert that fails at its second row leaves no row, alone and in a transaction", async () => {
+test("an insert that fails at its second row writes no row, both inside and outside an SQL transaction", async () => {
   const { database, close } = await openSqlite(":memory:", { log: () => {}, timing: TIMING });
   onTestFinished(close);
   const insert = (into: Database) => query(into, "insert into anchors values (x'00', 1, x'00'), (x'00', 2, null)", []);

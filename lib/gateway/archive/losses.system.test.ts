@@ -99,10 +99,10 @@ const contentOf = async ({ database }: Storage) => [
   await database.selectFrom("tiles").selectAll().orderBy("level").orderBy("idx").execute(),
 ];
 
-describe.each(["SQLite", "Postgres"] as const)("%s", (kind) => {
+describe.each(["SQLite", "Postgres"] as const)("an archive in %s", (kind) => {
   beforeEach(({ skip }) => skip(kind === "Postgres" && POSTGRES_FOLDER === undefined));
 
-  test("a block is not written after one that the database has lost", async () => {
+  test("refuses to append a block after the database has lost earlier blocks, and then backfills them", async () => {
     const storage = await open(kind);
     const archive = await filled(storage, 5);
     await lose(storage, 4, 5);
@@ -115,7 +115,7 @@ describe.each(["SQLite", "Postgres"] as const)("%s", (kind) => {
     await expect.poll(() => [archive.tip.height, storage.health.state], SOON).toEqual([LAST, "ok"]);
   });
 
-  test("no read skips a missing block, or calls its transaction unknown", async () => {
+  test("fails a read that needs a lost block, instead of skipping the block or reporting its transaction as unknown", async () => {
     const storage = await open(kind);
     await filled(storage);
     const reads: readonly ((archive: TableArchive) => Promise<unknown>)[] = [
@@ -133,7 +133,7 @@ describe.each(["SQLite", "Postgres"] as const)("%s", (kind) => {
     }
   });
 
-  test("holes that an earlier release has left are filled, and no other blocks are copied again", async () => {
+  test("backfills the gaps that it finds at startup, without copying the whole chain again", async () => {
     const storage = await open(kind);
     await filled(storage);
     const whole = await contentOf(storage);
@@ -152,7 +152,7 @@ describe.each(["SQLite", "Postgres"] as const)("%s", (kind) => {
 });
 
 test.skipIf(POSTGRES_FOLDER === undefined)(
-  "an idle table refills a Postgres that was replaced by an empty one",
+  "the archive refills an emptied Postgres database even if no new block arrives",
   async () => {
     const storage = await open("Postgres");
     const archive = await filled(storage);
@@ -164,20 +164,23 @@ test.skipIf(POSTGRES_FOLDER === undefined)(
   },
 );
 
-test.skipIf(POSTGRES_FOLDER === undefined)("Postgres lists the pending transactions of several requests", async () => {
-  const storage = await open("Postgres");
-  const { networkId } = (await filled(storage, 2)).config;
-  const list = createPendingList(storage.database);
-  // Block 3 is not in the database, and has more transactions than one part of a query.
-  const [first, second, pending] = [blockAt(1).txIds, blockAt(2).txIds, blockAt(3).txIds];
-  const requests = [[...first, ...pending, ...second], [...pending, ...first], []];
-  const finals = await Promise.all(requests.map((ids) => list.keep(ids.map((id) => ({ networkId, id })))));
-  expect(finals).toEqual([[...first, ...second], first, []]);
-  const listed = await Promise.all([...first, ...pending].map((id) => list.has({ networkId, id })));
-  expect(listed).toEqual([...first.map(() => false), ...pending.map(() => true)]);
-});
+test.skipIf(POSTGRES_FOLDER === undefined)(
+  "with concurrent requests, Postgres records pending transactions and tells each request which of its IDs are already final",
+  async () => {
+    const storage = await open("Postgres");
+    const { networkId } = (await filled(storage, 2)).config;
+    const list = createPendingList(storage.database);
+    // Block 3 is not in the database, and has more transactions than one part of a query.
+    const [first, second, pending] = [blockAt(1).txIds, blockAt(2).txIds, blockAt(3).txIds];
+    const requests = [[...first, ...pending, ...second], [...pending, ...first], []];
+    const finals = await Promise.all(requests.map((ids) => list.keep(ids.map((id) => ({ networkId, id })))));
+    expect(finals).toEqual([[...first, ...second], first, []]);
+    const listed = await Promise.all([...first, ...pending].map((id) => list.has({ networkId, id })));
+    expect(listed).toEqual([...first.map(() => false), ...pending.map(() => true)]);
+  },
+);
 
-describe("a backlog", () => {
+describe("the archive's write buffer of blocks", () => {
   /** Blocks 1 and 2 are written, and the others wait. */
   async function staged(storage: Storage): Promise<TableArchive> {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
@@ -189,7 +192,7 @@ describe("a backlog", () => {
   const writtenIn = async (storage: Storage) => (await openTable(storage, chain.signedGenesis)).tip.height;
   const lastId = () => present(blockAt(LAST).txIds[0], "a transaction");
 
-  test("is written after a moment, with the same rows as block by block", async () => {
+  test("is flushed after a short delay, and gives the same rows as writing block by block", async () => {
     const [storage, reference] = [await open("SQLite"), await open("SQLite")];
     await filled(reference);
     const archive = await staged(storage);
@@ -198,7 +201,7 @@ describe("a backlog", () => {
     expect(await contentOf(storage)).toEqual(await contentOf(reference));
   });
 
-  test("is seen by every read, and is not written for a lookup by ID", async () => {
+  test("is visible to every read, and a lookup by transaction ID does not flush it", async () => {
     const reference = await filled(await open("SQLite"));
     const reads: readonly (readonly [number, (archive: TableArchive) => Promise<unknown>])[] = [
       [2, (archive) => archive.find(lastId())],
@@ -215,7 +218,7 @@ describe("a backlog", () => {
     }
   });
 
-  test("is written before it grows beyond its limit", async () => {
+  test("is flushed before it grows beyond its limit", async () => {
     const long = await growingChain();
     const storage = await open("SQLite");
     const archive = await openTable(storage, long.signedGenesis);
@@ -228,7 +231,7 @@ describe("a backlog", () => {
     await archive.flush();
   });
 
-  test("that a crash has lost is copied again", async () => {
+  test("is lost in a crash, and its blocks are copied again after the restart", async () => {
     const storage = await open("SQLite");
     await staged(storage);
     vi.useRealTimers();
@@ -238,7 +241,7 @@ describe("a backlog", () => {
     expect(await restarted.blocks(1, LAST, true)).toHaveLength(LAST);
   });
 
-  test("that cannot be written is never denied, and no further block is taken until the database works", async () => {
+  test("makes reads of its blocks and further appends fail while a full database prevents flushing it", async () => {
     const storage = await open("SQLite");
     const archive = await staged(storage);
     await sql`pragma max_page_count = 1`.execute(storage.database);
@@ -251,14 +254,17 @@ describe("a backlog", () => {
     expect([archive.isRefilling, await writtenIn(storage)]).toEqual([false, LAST]);
   });
 
-  test.skipIf(POSTGRES_FOLDER === undefined)("is not kept for Postgres, which other gateways read", async () => {
-    const storage = await open("Postgres");
-    await (await filled(storage, 2)).stage(blockAt(3));
-    expect(await writtenIn(storage)).toBe(3);
-  });
+  test.skipIf(POSTGRES_FOLDER === undefined)(
+    "is not used with Postgres, because other gateways read that database",
+    async () => {
+      const storage = await open("Postgres");
+      await (await filled(storage, 2)).stage(blockAt(3));
+      expect(await writtenIn(storage)).toBe(3);
+    },
+  );
 });
 
-test("a SQLite file that is locked is read meanwhile, and written afterwards", async () => {
+test("while its SQLite file is write-locked, the archive still serves reads, and it catches up once the lock is released", async () => {
   const path = join(folder, "locked.db");
   const storage = await open("SQLite", path);
   const archive = await filled(storage, 2);
@@ -291,7 +297,7 @@ test("a write that finds a SQLite file locked does not make later commits fail",
   expect(await database.selectFrom("tiles").select("idx").orderBy("idx").execute()).toEqual([{ idx: 2 }, { idx: 3 }]);
 });
 
-test("a SQLite file that is full keeps whole blocks, and grows when there is space", async () => {
+test("when its SQLite file is full, the archive holds only complete blocks, and catches up once there is space", async () => {
   const storage = await open("SQLite");
   const archive = await filled(storage, 2);
   await sql`pragma max_page_count = 1`.execute(storage.database);

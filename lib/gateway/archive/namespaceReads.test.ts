@@ -39,7 +39,7 @@ const wanted = (namespace: number) =>
   }));
 
 test.each([1, 9, 7])(
-  "namespace %i comes with the entries of all, at the first question and later",
+  "first and repeated reads of namespace %i return only its transactions, with the proof entries of all namespaces",
   async (namespace) => {
     for (let time = 0; time < 2; time++)
       expect(await table.namespaceBlocks(namespace, 1, 256)).toEqual(wanted(namespace));
@@ -48,7 +48,7 @@ test.each([1, 9, 7])(
   },
 );
 
-test("a list ends by what the namespace has, not by the others", async () => {
+test("the size limit of a namespace read counts only that namespace's transactions", async () => {
   const { length } = chain.blocks;
   expect((await table.blocks(1, 256, true)).length).toBeLessThan(length);
   expect((await table.namespaceBlocks(2, 1, 256)).length).toBe(length);

@@ -16,7 +16,7 @@ import { openSqlite } from "./database";
 import { configAt } from "./sets";
 import { openTable } from "./tableArchive";
 
-test("an archive knows every set of validators, after a restart too, and its receipts prove them", async () => {
+test("an archive keeps every validator set change across a restart, and receipts from before and after each change verify", async () => {
   const chain = await growingChain();
   await chain.add([txOf("before")]);
   for (const seat of [0, 1, 3]) await chain.replace(seat);
@@ -47,7 +47,7 @@ test("an archive knows every set of validators, after a restart too, and its rec
 });
 
 test.each([1, 3, 4])(
-  "P40: an archive from block %i knows the parameters of every height, after a restart too",
+  "P40: an archive that starts at block %i knows the table's parameters at every height, even after a restart",
   async (first) => {
     const chain = await lateChain(0, 0);
     await chain.add([txOf("before")]);
@@ -77,7 +77,7 @@ test.each([1, 3, 4])(
   },
 );
 
-test("a start reads only the blocks that changed the set, whatever clients wrote into the namespace of changes", async () => {
+test("at startup the archive reads only blocks that changed the validator set, even if clients wrote to the namespace for such changes", async () => {
   const chain = await growingChain();
   const changes = [1, 2, 40, 64];
   for (let height = 1; height <= 64; height++)

@@ -12,7 +12,7 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { archiveSource } from "./archiveSource";
 
-test("the feed reads each block's answers and deciding set from the archive, however long the answers are", async () => {
+test("the EVM worker is fed each block's decryption shares and validator set, even if the shares need several archive reads", async () => {
   const chain = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], sealedMax: 1 });
   const envelope = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });
   // Two blocks of these do not fit one list of the archive.
@@ -49,7 +49,7 @@ test("the feed reads each block's answers and deciding set from the archive, how
   ]);
 });
 
-test("E10, E20: a fed block has envelopes only after the block that turns sealing on, and carries amendments", async () => {
+test("E10, E20: blocks fed to the EVM worker carry amendments, and have sealed transactions only after the block that enables sealing", async () => {
   const { rules, ...evm } = { ...defaultEvm(), namespace: 0 };
   const table = await growingChain({ dedupWindow: DEDUP_WINDOW_RANGE[0], maxTxBytes: EVM_MAX_TX_BYTES, evm });
   const tagged = (salt: number) => ({ ...txOf(""), salt: Uint8Array.of(salt), payload: ENVELOPE_TAG });

@@ -22,7 +22,7 @@ const PATIENCE = { timeout: 40_000, interval: 100 };
 let lastId = 0;
 const chainThat = (isUnused: boolean) => ({ id: `chain ${++lastId}`, isUnused: () => isUnused, stop: vi.fn() });
 
-test("only a request takes the place of another chain, and during a turn only of an unused one", () => {
+test("at the limit of running Ethereum chains, only a client request evicts a chain, and only an unused chain is evicted at once", () => {
   const capacity = createCapacity({ evmChains: 2 }, false);
   const [used, unused, third] = [chainThat(false), chainThat(true), chainThat(false)];
   expect([used, unused, third].map((chain) => capacity.take(chain, false))).toEqual([true, true, false]);
@@ -30,7 +30,7 @@ test("only a request takes the place of another chain, and during a turn only of
   expect([used, unused, third].map(({ stop }) => stop.mock.calls.length)).toEqual([0, 1, 0]);
 });
 
-describe("if all places are in use", () => {
+describe("when a gateway runs its maximum number of Ethereum chains", () => {
   function oneBusyPlace() {
     vi.useFakeTimers({ toFake: ["performance"] });
     onTestFinished(() => void vi.useRealTimers());
@@ -40,7 +40,7 @@ describe("if all places are in use", () => {
     return { capacity, busy };
   }
 
-  test("the chains take turns in the order of their first refusal, however often the others ask", () => {
+  test("waiting chains get to run in the order in which they first asked, however often each chain retries", () => {
     const { capacity, busy } = oneBusyPlace();
     const [patient, eager] = [chainThat(false), chainThat(false)];
     expect(capacity.take(patient, true)).toBe(false);
@@ -54,7 +54,7 @@ describe("if all places are in use", () => {
     expect(turns.map(({ stop }) => stop.mock.calls.length)).toEqual([1, 1, 0]);
   });
 
-  test("a place that becomes free is kept for a waiting chain, until that chain has no more requests", () => {
+  test("a freed slot is reserved for a waiting chain, until that chain stops getting requests", () => {
     const { capacity, busy } = oneBusyPlace();
     capacity.take(chainThat(false), true);
     capacity.release(busy);
@@ -64,7 +64,7 @@ describe("if all places are in use", () => {
   });
 });
 
-describe("a host", { tags: "long" }, () => {
+describe("a gateway's Ethereum chain", { tags: "long" }, () => {
   let gateway: TestGateway;
   let scratch: string;
   /** A file with one large block, and with one transaction that waits for a lower nonce. */
@@ -116,7 +116,7 @@ describe("a host", { tags: "long" }, () => {
 
   const limit = (words: string) => ({ error: { code: -32_005, message: expect.stringContaining(words) } });
 
-  test("waits for a free place", async () => {
+  test("refuses requests while the gateway is at its limit of chains, and starts once another chain closes", async () => {
     const capacity = createCapacity({ evmChains: 1 }, false);
     const [first, second] = [testHost(capacity), testHost(capacity)];
     await first.ask("eth_chainId");
@@ -130,14 +130,14 @@ describe("a host", { tags: "long" }, () => {
   test.each([
     ["1 MiB on disk", { diskMib: 1 }],
     ["4 MiB of heap", { heapMib: 4 }],
-  ])("stops at %s, and says so", async (words, bound) => {
+  ])("stops at its limit of %s, and names the limit in errors and warnings", async (words, bound) => {
     const { ask, fault, warnings, file } = testHost({ ...createCapacity({}, false), ...bound });
     await expect.poll(() => ask("eth_blockNumber"), PATIENCE).toMatchObject(limit(words));
     for (const said of [warnings.at(-1), fault()]) expect(said).toContain(words);
     expect(existsSync(`${file}.damaged`)).toBe(false);
   });
 
-  test("keeps its file and tries again if the engine traps", async () => {
+  test("keeps its database file and retries if the WebAssembly engine runs out of memory", async () => {
     // The engine cannot grow its memory for the log of 1 MiB, as on a machine that has no memory left.
     setFlagsFromString("--wasm-max-mem-pages=48");
     onTestFinished(() => setFlagsFromString("--wasm-max-mem-pages=65536"));
@@ -160,8 +160,8 @@ describe("a host", { tags: "long" }, () => {
 
   test.each<[string, (file: string) => void, boolean | null]>([
     ["another format version", (file) => change(file, "update marks set value = zeroblob(8) where key = x'00'"), true],
-    ["a damaged page that only a request reads", (file) => overwrite(file, "bodies"), true],
-    ["a record that only a request misses", (file) => change(file, "delete from bodies"), true],
+    ["a corrupt page that is first read by a request", (file) => overwrite(file, "bodies"), true],
+    ["a missing block body that is first noticed by a request", (file) => change(file, "delete from bodies"), true],
     [
       "a changed header",
       (file) => change(file, "update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))"),
@@ -178,8 +178,8 @@ describe("a host", { tags: "long" }, () => {
     ],
     ["a damaged pending transaction", (file) => change(file, "insert into pending values (zeroblob(32), x'01')"), true],
     ["lost its last bytes", (file) => writeFileSync(file, readFileSync(file).subarray(0, -100)), null],
-    ["no database", (file) => writeFileSync(file, "text ".repeat(1000)), false],
-  ])("derives the chain again if the file has %s", async (_, damage, keepsPending) => {
+    ["content that is not SQLite", (file) => writeFileSync(file, "text ".repeat(1000)), false],
+  ])("is rebuilt from the archive if its database file has %s", async (_, damage, keepsPending) => {
     const { ask, warnings, file } = testHost();
     copyFileSync(sound, file);
     damage(file);

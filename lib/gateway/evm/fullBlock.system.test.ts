@@ -15,7 +15,10 @@ const { maxLogSize, dedupWindow, awayMs } = unboundedParams(PRESETS.fast);
 const PARAMS = { maxLogSize, dedupWindow, awayMs, evm, maxBlockBytes: 2 ** 21, roundMs: 120_000 };
 const recipientOf = (nonce: number) => numberToHex(0x1000 + nonce, { size: 20 });
 
-test("one table block of 10,000 payments is executed whole", { tags: "long", timeout: 300_000 }, async () => {
+test("all 10,000 payments of one consensus block execute, split over eight Ethereum blocks", {
+  tags: "long",
+  timeout: 300_000,
+}, async () => {
   const gateway = await startTestGateway({}, PARAMS);
   onTestFinished(() => gateway.close());
   const { network } = gateway;

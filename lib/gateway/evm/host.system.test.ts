@@ -22,7 +22,7 @@ async function serve(first: number) {
   return { ...gateway, chain, api: `${gateway.url}/api/v1/tables/${chain.table.networkId}` };
 }
 
-test("a table without evm has no JSON-RPC endpoint", async () => {
+test("the JSON-RPC endpoint returns 404 for a table without an Ethereum chain", async () => {
   const { api } = await serve(1);
   const response = await fetch(`${api}/rpc`, { method: "POST", body: "{}" });
   expect(await response.json()).toMatchObject({ status: 404, detail: expect.stringContaining("no parameter evm") });
@@ -30,13 +30,13 @@ test("a table without evm has no JSON-RPC endpoint", async () => {
   expect(fault.message).toContain("404");
 });
 
-test("a request that offers HTTP/2 still reaches the router", async () => {
+test("a request that offers an upgrade to HTTP/2 is served normally", async () => {
   const { api } = await serve(1);
   const [response] = await once(get(`${api}/head`, { headers: { connection: "upgrade", upgrade: "h2c" } }), "response");
   expect(response.resume().statusCode).toBe(200);
 });
 
-test("an archive that starts at an anchor gives each request of a batch an error", async () => {
+test("if the archive does not start at block 1, each JSON-RPC request of a batch gets an error that says so", async () => {
   const { table } = await serve(2);
   const error = { code: -32_002, message: expect.stringContaining("starts at height 2") };
   expect(
@@ -51,7 +51,7 @@ test("an archive that starts at an anchor gives each request of a batch an error
   ]);
 });
 
-test("the feed holds a block back until a certificate proves it, and until the worker is ready", async () => {
+test("a block is fed to the EVM worker only once a finality certificate proves it and the worker is ready", async () => {
   const { table, chain } = await serve(1);
   const archive = present(table.archive, "an archive");
   const grown = createListeners<ArchivableBlock>((fault) => expect.fail(String(fault)));

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { FromThread } from "./messages";
 import { createNotifier } from "./notifier";
 
-test("a socket over its share, or over the total, overflows once and for good, and the others go on", () => {
+test("a WebSocket that exceeds its own or the total notification limit is cut off permanently, and other sockets keep receiving", () => {
   const said: FromThread[] = [];
   const notifier = createNotifier((message) => said.push(message), { socket: 4, total: 6 });
   const [greedy, modest, late] = [notifier.senderFor(1), notifier.senderFor(2), notifier.senderFor(3)];

@@ -34,18 +34,18 @@ async function prepare(raws: readonly Hex[], others: readonly string[] = []) {
 
 const recovered = (raws: readonly Hex[]) => raws.map((raw) => engine.recover(new Uint8Array(hexToBytes(raw))));
 
-test("the second thread supplies the senders of a large batch, whatever else the batch contains", async () => {
+test("a helper thread recovers all senders of a large batch, even if the batch also contains malformed transactions", async () => {
   const found = recovered(transactions);
   expect(found).not.toContain(null);
   expect(await prepare(transactions, ["0x123", "0x02c0", "0xzz"])).toEqual({ found, ownRecoveries: 0, threads: 1 });
 });
 
-test("a transaction that the second thread has not supplied is recovered as usual", async () => {
+test("a sender that the helper thread has not recovered is recovered on the calling thread", async () => {
   const raws = transactions.map((raw, at): Hex => (at === 3 ? `0x${raw.slice(2).toUpperCase()}` : raw));
   expect(await prepare(raws)).toEqual({ found: recovered(raws), ownRecoveries: 1, threads: 1 });
 });
 
-test("a small batch starts no thread", async () => {
+test("the senders of a small batch are recovered without starting a helper thread", async () => {
   const raws = transactions.slice(1);
   expect(await prepare(raws)).toEqual({ found: recovered(raws), ownRecoveries: 15, threads: 0 });
 });

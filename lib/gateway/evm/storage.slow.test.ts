@@ -48,7 +48,7 @@ function tabStore(): SqlDatabase {
 describe.each([
   ["gateway", gatewayFile],
   ["tab", tabStore],
-])("the storage of a %s", (host, openDatabase) => {
+])("the Ethereum chain storage of a %s", (host, openDatabase) => {
   function open(sql = "select 1") {
     const database = openDatabase();
     database.exec(sql);
@@ -56,30 +56,33 @@ describe.each([
     return { database, faults, storage: openSqlStorage(database, (_, access) => faults.push(access)) };
   }
 
-  test.each([`${host}Version1`, "version2"])("opens %s whole, with the blocks of release 1.1.0", async (name) => {
-    const { database, storage } = open(fixture(name));
-    const fresh = await createTestChain({ blockSeconds: 1 });
-    fresh.order([await pay(0), faucetRequest(alice.address)]);
-    fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
-    // The upgrade adds the addresses that snapshots need, as if block 0 had written them.
-    const addresses = fresh.storage.entries("state", bytes(STATE_KEY.address), bytes(STATE_KEY.address + 1), 999);
-    fresh.storage.write(
-      addresses.map(([key, value]) => ["state", key, name === "version2" ? null : value.fill(0, 0, 8)]),
-    );
-    expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
-    expect(openPoolRows(storage).found).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
+  test.each([`${host}Version1`, "version2"])(
+    "opens the fixture %s without losing data, and gives the same block hashes as release 1.1.0",
+    async (name) => {
+      const { database, storage } = open(fixture(name));
+      const fresh = await createTestChain({ blockSeconds: 1 });
+      fresh.order([await pay(0), faucetRequest(alice.address)]);
+      fresh.order([await pay(1), faucetRequest(bob.address)], GENESIS_TIME_MS + 1_500);
+      // The upgrade adds the addresses that snapshots need, as if block 0 had written them.
+      const addresses = fresh.storage.entries("state", bytes(STATE_KEY.address), bytes(STATE_KEY.address + 1), 999);
+      fresh.storage.write(
+        addresses.map(([key, value]) => ["state", key, name === "version2" ? null : value.fill(0, 0, 8)]),
+      );
+      expect(rowsOf(storage).slice(0, -1)).toEqual(rowsOf(fresh.storage).slice(0, -1));
+      expect(openPoolRows(storage).found).toMatchObject([{ raw: await sign(bob, { nonce: 1, to: alice.address }) }]);
 
-    const stored = await createTestChain({ blockSeconds: 1 }, openSqlStorage(database, ignore));
-    expect(stored.chain.head().hash).toBe("0xddb5f4ec24f53a4a1a0b7961a6dfb55389424141465a816491802c9ad204bd68");
-    expect(stored.chain.block(1)?.transactions).toMatchObject([{ raw: await pay(0), from: alice.address }]);
-    // The second payment and the second grant wait in the storage. The first grant makes the faucet refuse the request.
-    stored.order([faucetRequest(alice.address)]);
-    fresh.order([]);
-    expect(stored.chain.head().hash).toBe("0x1083c7b641cb2c7ca67642df3e8b37b25de0cb8201a97f8439291cb4df0f336f");
-    expect(stored.reopen().block(2)).toEqual(fresh.chain.block(2));
-  });
+      const stored = await createTestChain({ blockSeconds: 1 }, openSqlStorage(database, ignore));
+      expect(stored.chain.head().hash).toBe("0xddb5f4ec24f53a4a1a0b7961a6dfb55389424141465a816491802c9ad204bd68");
+      expect(stored.chain.block(1)?.transactions).toMatchObject([{ raw: await pay(0), from: alice.address }]);
+      // The second payment and the second grant wait in the storage. The first grant makes the faucet refuse the request.
+      stored.order([faucetRequest(alice.address)]);
+      fresh.order([]);
+      expect(stored.chain.head().hash).toBe("0x1083c7b641cb2c7ca67642df3e8b37b25de0cb8201a97f8439291cb4df0f336f");
+      expect(stored.reopen().block(2)).toEqual(fresh.chain.block(2));
+    },
+  );
 
-  test("lists a range in order, deletes, and stores empty values", () => {
+  test("lists a key range in order, deletes keys, and stores empty values", () => {
     const { database, storage: first } = open();
     first.write(
       [2, 200, 1, 3, 255].map((key) => ["state", bytes(9, key).subarray(1), key === 1 ? bytes() : bytes(key)]),
@@ -94,7 +97,7 @@ describe.each([
   });
 
   test.each(["cast(x'08' || substr(value, 2) as blob)", "7"])(
-    "refuses a value changed to %s, and reports it",
+    "detects and reports a value that was corrupted with the SQL expression %s",
     (value) => {
       const { database, storage, faults } = open();
       storage.write([["state", bytes(1), bytes(7)]]);
@@ -105,15 +108,12 @@ describe.each([
     },
   );
 
-  test.each(["x'81'", "7"])(
-    "does not open if a key of the table marks has changed to %s, which no read finds",
-    (key) => {
-      const { database, storage } = open();
-      storage.write([["marks", bytes(1), bytes(7)]]);
-      database.exec(`update marks set key = ${key}`);
-      expect(() => openSqlStorage(database, ignore)).toThrow("damaged in the table marks");
-    },
-  );
+  test.each(["x'81'", "7"])("refuses to open if a key in the database table `marks` was corrupted to %s", (key) => {
+    const { database, storage } = open();
+    storage.write([["marks", bytes(1), bytes(7)]]);
+    database.exec(`update marks set key = ${key}`);
+    expect(() => openSqlStorage(database, ignore)).toThrow("damaged in the table marks");
+  });
 
   test("writes nothing if the disk is full, and reports it", () => {
     const { storage, faults } = open("pragma max_page_count = 20");
@@ -128,7 +128,7 @@ describe.each([
   });
 });
 
-test("a gateway's file of version 1 stays as it is if the upgrade fails, and its pending transaction is rescued", async () => {
+test("if upgrading a gateway's database from format 1 fails, the file stays in format 1 and its pending transaction is recovered", async () => {
   const file = gatewayFile();
   file.exec(`${fixture("gatewayVersion1")}; update hashes set value = 7`);
   expect(() => openSqlStorage(file, ignore)).toThrow("damaged in the table hashes");
@@ -139,7 +139,7 @@ test("a gateway's file of version 1 stays as it is if the upgrade fails, and its
   expect(openPoolRows(storage).found).toMatchObject([{ from: bob.address }]);
 });
 
-test("the upgrade leaves a gateway's file about as large as it was, because a chain stops at a size", () => {
+test("upgrading a gateway's database from format 1 grows the file by less than 15 percent", () => {
   const file = gatewayFile();
   file.exec(`${fixture("gatewayVersion1")}; with recursive each(i) as (select 1 union all select i + 1 from each limit 3000)
     insert into state select cast(i * 7919 % 3001 || 'x' as blob), zeroblob(100 + i * 31 % 400) from each`);
@@ -148,7 +148,7 @@ test("the upgrade leaves a gateway's file about as large as it was, because a ch
   expect(file.bytes() / before).toBeLessThan(1.15);
 });
 
-test("a header that had changed before the upgrade added its checksum is still refused", async () => {
+test("a block header that was corrupted before the format upgrade added checksums is still detected", async () => {
   const file = gatewayFile();
   file.exec(
     `${fixture("gatewayVersion1")}; update headers set value = unhex(replace(hex(value), '01C9C380', '00000000'))`,

@@ -33,7 +33,7 @@ async function open(env: Record<string, string> = {}, folder = newFolder()) {
   return { url, ask, close, folder };
 }
 
-test("the practice L1 starts with its first request, pays from its faucet, keeps the time, and survives a restart", async () => {
+test("the built-in test L1 starts on the first request, pays from its faucet, advances its time, and survives a restart", async () => {
   const first = await open();
   expect(readdirSync(first.folder)).not.toContain("practice-l1.db");
   expect((await first.ask("eth_chainId")).result).toBe("0x384");
@@ -50,7 +50,7 @@ test("the practice L1 starts with its first request, pays from its faucet, keeps
   expect((await second.ask("eth_getBlockByNumber", [blockNumber, false])).result).toEqual(paid);
 });
 
-test("the practice L1 answers a client before the backlog of another", async () => {
+test("the built-in test L1 answers a client without waiting for all queued calls of another client", async () => {
   const key = "k".repeat(16);
   const { ask } = await open({ API_KEYS: `a=${key}` });
   await ask("eth_chainId");
@@ -73,7 +73,7 @@ test("with API_WRITE=keys, a client without a key can only read", async () => {
   expect(await ask("roundtable_requestFunds", [ALICE], `?key=${key}`)).toHaveProperty("result");
 });
 
-test("with L1_URL, only reads are passed on, and no error shows the URL", async () => {
+test("with L1_URL, the gateway forwards only read calls to that endpoint, and no error reveals the URL", async () => {
   const upstream = await open();
   const { ask } = await open({ L1_URL: upstream.url });
   expect((await ask("eth_chainId")).result).toBe("0x384");
@@ -89,7 +89,7 @@ test("with L1_URL, only reads are passed on, and no error shows the URL", async 
   expect((await other.ask("eth_chainId")).error.message).toBe("the server's L1 endpoint has refused the call");
 });
 
-test("with L1_URL, one client's batch leaves room for the calls of others", async () => {
+test("with L1_URL, at most 16 calls of one client are forwarded at once, and another client is still served", async () => {
   const held: ServerResponse[] = [];
   const slow = createServer((_, response) => void held.push(response));
   await once(slow.listen(0, "127.0.0.1"), "listening");
@@ -107,7 +107,7 @@ test("with L1_URL, one client's batch leaves room for the calls of others", asyn
   expect((await (await many).json())[16].error.message).toContain("16 of your requests wait");
 });
 
-test("a practice L1 that has reached its size tells the cause", async () => {
+test("when the built-in test L1 reaches its disk limit, the error names GATEWAY_EVM_DISK_MIB", async () => {
   const { ask } = await open({ GATEWAY_EVM_DISK_MIB: "1", ROUNDTABLE_DEVNET: "quiet" });
   const [from] = (await ask("eth_accounts")).result;
   const fill = async () =>

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, createServer } from "node:net";
 import { expect, test } from "vitest";
 import { afterAccepting } from "./accepting";
 
-test("work that comes while a connection is being accepted runs afterwards and in order, other work at once", async () => {
+test("tasks scheduled while the server accepts a connection run afterwards in order, and other tasks run immediately", async () => {
   const server = createServer((socket) => socket.destroy());
   const inTurn = afterAccepting(server);
   await once(server.listen(0, "127.0.0.1"), "listening");

@@ -44,7 +44,7 @@ afterAll(async () => {
   await gateway.close();
 });
 
-test("responses, refusals and streams come through as they are", async () => {
+test("the web server proxies large requests to the gateway, and passes on its responses, errors and streams", async () => {
   const table = `${at}/tables/${gateway.table.room}`;
   const transactions = Array.from({ length: 20 }, (_, i) => ({ text: `${i} ${"x".repeat(10_000)}` }));
   const batch = await fetch(`${table}/transactions/batch`, { method: "POST", body: JSON.stringify({ transactions }) });
@@ -56,7 +56,7 @@ test("responses, refusals and streams come through as they are", async () => {
   expect(first?.value).toMatch(/^id: 1\ndata: \{/);
 });
 
-test("requests that follow each other share a connection to the gateway", async () => {
+test("the web server reuses one connection to the gateway for consecutive requests", async () => {
   const sockets = new Set<unknown>();
   const { limits } = gateway.deps;
   const { callerOf } = limits;
@@ -72,7 +72,7 @@ test("requests that follow each other share a connection to the gateway", async 
   expect(sockets.size).toBe(1);
 });
 
-test("each client's address has limits of its own, and nobody can claim another's", async () => {
+test("each client IP address has its own rate limit, and a client cannot spoof another address", async () => {
   const ask = (address: string, headers = {}) =>
     fetch(`${at}/health`, { headers: { "x-forwarded-for": address, ...headers } });
   // Both count, the web server for its own sake too.
@@ -97,7 +97,7 @@ test("a WebSocket handshake with an absolute URL gets one response, from the JSO
   expect(received).toContain("no parameter evm");
 });
 
-test("without a gateway the web server says so, and delivers pages", async () => {
+test("while the gateway is down, the web server answers API requests with 503 `gateway-down`, and still serves pages", async () => {
   const { gateway: door } = hub;
   hub.gateway = null;
   const refused = await fetch(`${at}/health`);

@@ -28,14 +28,14 @@ async function lend() {
   return { server, report, ask };
 }
 
-test("omitted spaces in earlier headers do not hide the start of the next request", async () => {
+test("on a socket handed over by the web server, a request split across packets is served after a header with no space after its colon", async () => {
   const { ask } = await lend();
   const page = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
   for (const bytes of [page.replace(": ", ":"), page + page[0], page.slice(1)])
     expect(await ask(bytes)).toBe("HTTP/1.1 200 OK");
 });
 
-test("a gateway that is stopping does not start to serve a connection that it has borrowed", async () => {
+test("a gateway that is shutting down closes a socket handed over by the web server instead of serving it", async () => {
   const { server, report, ask } = await lend();
   server.close().closeAllConnections();
   expect(await ask("GET /api/v1/health HTTP/1.1\r\nhost: a\r\n\r\n")).toBe("closed");

@@ -77,7 +77,7 @@ async function call(id: string, given: Values = {}, body?: unknown, headers: Rec
   return response.status;
 }
 
-test("every operation has a name of its own, named schemas, and says whether it needs a key", () => {
+test("every OpenAPI operation has a unique ID and named schemas, and says whether it needs an API key", () => {
   expect(new Set(operations.map(({ operationId }) => operationId ?? "")).size).toBe(operations.length);
   expect(Object.keys(document.components.securitySchemes)).toEqual(["bearer", "apiKey"]);
   for (const { operationId, requestBody, responses, security } of operations) {
@@ -89,7 +89,7 @@ test("every operation has a name of its own, named schemas, and says whether it 
   }
 });
 
-test("every read responds as described, with the document's defaults", async () => {
+test("read endpoints, called with the OpenAPI document's defaults, return responses that match the document", async () => {
   // The validator of this gateway has no session, which the live status is read from.
   const reads = operations.filter(({ requestBody, operationId }) => !requestBody && operationId !== "getLiveStatus");
   for (const { operationId: id } of reads)
@@ -103,7 +103,7 @@ test("every read responds as described, with the document's defaults", async () 
   expect(await call("getBlock", { table }, undefined, { "if-none-match": "*" })).toBe(304);
 });
 
-test("submissions respond as described", async () => {
+test("responses to submitted transactions match the OpenAPI document", async () => {
   const body = { text: "two" };
   check({ $ref: "#/components/schemas/Submission" }, body);
   expect(await call("submitTransaction", {}, body)).toBe(202);
@@ -112,7 +112,7 @@ test("submissions respond as described", async () => {
   expect(await call("submitBatch", { wait: "final" }, { transactions: [body, {}] })).toBe(200);
 });
 
-test("refusals are described by their status", async () => {
+test("the status and body of error responses match the OpenAPI document", async () => {
   expect([
     await call("submitTransaction", {}, {}),
     await call("submitBatch", {}, {}, {}),

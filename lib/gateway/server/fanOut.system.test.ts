@@ -54,7 +54,7 @@ async function open(query: string, client = "192.0.2.1") {
   };
 }
 
-test("readers that keep up cause no read of the archive, and get what a later reader gets from it", async () => {
+test("stream clients that keep up are served from memory, and get the same bytes that a later client gets from the archive", async () => {
   const from = archive().tip.height + 1;
   const queries = ["bodies=1", "bodies=0", "namespace=1", "namespace=7"].map((query) => `from=${from}&${query}`);
   const live = await Promise.all(Array.from({ length: 80 }, (_, i) => open(queries[i % 4] ?? "", `192.0.2.${i}`)));
@@ -76,7 +76,7 @@ test("readers that keep up cause no read of the archive, and get what a later re
   await expect.poll(() => oldText, SOON).toContain(`\r\n\r\n${later[0]}`);
 });
 
-test("a reader that stalls holds no other reader back, and then gets every block once", async () => {
+test("a stalled stream client does not delay other clients, and gets every block once when it resumes", async () => {
   const from = archive().tip.height + 1;
   const query = `from=${from}&bodies=1`;
   const [slow, quick] = [await open(query), await open(query, "192.0.2.2")];
@@ -93,7 +93,7 @@ test("a reader that stalls holds no other reader back, and then gets every block
   expect(heights).toEqual(Array.from({ length: height + 1 - from }, (_, at) => from + at));
 });
 
-test("while the database is locked a stream gets the backlog and pauses, and then continues without a gap", async () => {
+test("while the database is locked, a stream still delivers a buffered block, and it continues without a gap afterwards", async () => {
   const from = archive().tip.height + 1;
   const until = await open(`from=${from}&bodies=1`);
   const other = new Sqlite(join(gateway.folder, "archive.db"));
@@ -112,7 +112,7 @@ test("while the database is locked a stream gets the backlog and pauses, and the
   expect(await until(height)).toBe(await (await open(`from=${from}&bodies=1`))(height));
 });
 
-test("an event is the JSON of its block, with the fields in the documented order", async () => {
+test("a stream event contains its block as JSON, with the fields in the documented order", async () => {
   const chain = await growingChain();
   for (const txs of [[], [txOf("a", 3), { ...txOf("b"), salt: Uint8Array.of(0, 255) }]]) {
     const { header, blockId, txIds, ...block } = await chain.add(txs);
@@ -128,7 +128,7 @@ test("an event is the JSON of its block, with the fields in the documented order
   }
 });
 
-test("the tail keeps the newest certified blocks that a reader needs, and joins their events", async () => {
+test("the stream cache keeps only the newest certified blocks that a client still needs, and returns consecutive blocks in one read", async () => {
   const block = await (await growingChain()).add([txOf("a")]);
   let height = 0;
   const next = () => ({ ...block, header: { ...block.header, height: ++height } });
@@ -145,7 +145,7 @@ test("the tail keeps the newest certified blocks that a reader needs, and joins 
   expect(counts).toEqual([undefined, 2, undefined, 1]);
 });
 
-test("while no block is added, the tail does not keep the events of every namespace that readers ask for", async () => {
+test("the stream cache evicts encoded events when clients ask for many namespaces, even if no new block arrives", async () => {
   const block = await (await growingChain()).add([txOf("a")]);
   const tail = createTail({ ...TAIL_MAX, encodedBytes: 20_000 });
   tail.add(block, 1);

@@ -64,7 +64,7 @@ function detailOf({ header, parent, ...block }: BlockJson): BlockDetail {
   };
 }
 
-test("every block verifies from the genesis on", async () => {
+test("a light client verifies every block that the gateway serves, starting from the genesis", async () => {
   const { tip } = await read(tableSchema, "");
   expect(tip.height).toBeGreaterThanOrEqual(TEXTS.length);
   for (let height = 1; height <= tip.height; height++) {
@@ -78,7 +78,7 @@ test("every block verifies from the genesis on", async () => {
   }
 });
 
-test("lists lead from the first block to the last, and are empty behind it at once", async () => {
+test("paging through /blocks returns every transaction in order, and a page beyond the last block is empty", async () => {
   const found: string[] = [];
   let from = 1;
   for (;;) {
@@ -93,7 +93,7 @@ test("lists lead from the first block to the last, and are empty behind it at on
   expect(await read(headersSchema, `/headers?from=${from + 1_000}`)).toMatchObject({ headers: [], next: from + 1_000 });
 });
 
-test("a namespace comes alone, and the header shows that nothing of it is missing (P27)", async () => {
+test("a namespace query returns only that namespace's transactions, with a proof that none is missing (P27)", async () => {
   const { blocks } = await read(namespaceBlocksSchema, "/namespaces/1/blocks?count=256");
   expect(blocks.flatMap(({ txIds }) => txIds)).toEqual([ids[0], ids[2]]);
   expect(blocks.map(({ header }) => header.height)).toEqual(blocks.map((_, at) => at + 1));
@@ -112,7 +112,7 @@ test("a namespace comes alone, and the header shows that nothing of it is missin
   }
 });
 
-test("where headers know no namespaces, the whole block shows it", async () => {
+test("if headers have no namespace root, a namespace query returns the whole block as proof that no transaction is missing", async () => {
   const old = await startTestGateway();
   const { id } = await old.tell<{ id: string }>("/transactions", { text: "pay ada 5", namespace: 7 });
   await old.tell("/transactions", { text: "pay ben 1" });
@@ -131,7 +131,7 @@ test("where headers know no namespaces, the whole block shows it", async () => {
   await old.close();
 });
 
-test("a log has provably only grown, and a transaction is provably in it", async () => {
+test("the proofs from /consistency (the log is append-only) and /inclusion (a transaction is in the log) verify", async () => {
   const head = await read(headSchema, "/head");
   const { older, newer, proof } = await read(consistencySchema, `/consistency?first=1&second=${head.header.height}`);
   const signed = ({ header, certificate }: typeof older) => ({
@@ -148,7 +148,7 @@ test("a log has provably only grown, and a transaction is provably in it", async
   }
 });
 
-test("a receipt shows a transaction's exact place in its own block", async () => {
+test("a receipt proves a transaction's exact position against the header of its block", async () => {
   const state = await read(transactionStateSchema, `/transactions/${ids[1]}`);
   if (state.type !== "final") throw new Error(`got ${state.type}`);
   const { receipt } = state;
@@ -163,7 +163,7 @@ test("a receipt shows a transaction's exact place in its own block", async () =>
   expect(await gateway.tell(`/transactions/${ids[1]}/receipt`)).toEqual(receipt);
 });
 
-test("only a block of a network id may be kept by caches", async () => {
+test("a block requested by network ID is cacheable, but the head and a block requested by room code are not", async () => {
   const { networkId } = gateway.network.table;
   const cached = async (path: string) => (await gateway.ask(path)).headers.get("cache-control");
   expect(await cached(`/tables/${networkId}/blocks/1`)).toContain("immutable");

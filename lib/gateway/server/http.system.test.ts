@@ -46,20 +46,23 @@ describe.each(WAYS)("the %s", (way) => {
     }
   });
 
-  test.each(["content-length", "chunks"])("lets a client that reads last see the refusal: %s", async (framing) => {
-    const body = "x".repeat(2 * BATCH_BYTES_MAX);
-    const line = `POST ${at}/transactions/batch`;
-    const socket = sendRaw(
-      served.ports[way],
-      framing === "chunks"
-        ? `${headOf(line, { "transfer-encoding": "chunked", ...CLOSE })}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
-        : headOf(line, { "content-length": body.length, ...CLOSE }) + body,
-    );
-    await once(socket, "drain");
-    expect(await text(socket)).toMatch(/^HTTP\/1.1 413 .*"body-too-large"/is);
-  });
+  test.each(["content-length", "chunks"])(
+    "delivers its 413 response to a client that sends a whole oversized body before reading (framing: %s)",
+    async (framing) => {
+      const body = "x".repeat(2 * BATCH_BYTES_MAX);
+      const line = `POST ${at}/transactions/batch`;
+      const socket = sendRaw(
+        served.ports[way],
+        framing === "chunks"
+          ? `${headOf(line, { "transfer-encoding": "chunked", ...CLOSE })}${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n`
+          : headOf(line, { "content-length": body.length, ...CLOSE }) + body,
+      );
+      await once(socket, "drain");
+      expect(await text(socket)).toMatch(/^HTTP\/1.1 413 .*"body-too-large"/is);
+    },
+  );
 
-  test("asks for a body only if it will read it", async () => {
+  test("sends 100 Continue only if the announced body is within the size limit", async () => {
     const body = `{"text":"expected by the ${way}"}`;
     const expecting = (length: number) =>
       headOf(`POST ${at}/transactions`, { expect: "100-continue", "content-length": length, ...CLOSE });
@@ -74,19 +77,19 @@ describe.each(WAYS)("the %s", (way) => {
     ["transactions", "application/octet-stream"],
     ["transactions", "application/json"],
     ["transactions/batch", "application/json"],
-  ])("refuses a compressed body at %s as %s", async (path, type) => {
+  ])("refuses a gzip-encoded body at /%s with the content type %s", async (path, type) => {
     const headers = { "content-type": type, "content-encoding": "gzip" };
     const response = await ask(`${at}/${path}`, { method: "POST", headers, body: gzipSync('{"text":"packed"}') });
     expect([response.status, response.headers.get("accept-encoding")]).toEqual([415, "identity"]);
   });
 
-  test("refuses compressed chunks", async () => {
+  test("refuses a request with `Transfer-Encoding: gzip, chunked`", async () => {
     const headers = { "content-type": "application/octet-stream", "transfer-encoding": "gzip, chunked", ...CLOSE };
     const request = `${headOf(`POST ${at}/transactions`, headers)}2\r\nab\r\n0\r\n\r\n`;
     expect(statusesIn(await exchange(request))).toEqual([400]);
   });
 
-  test("takes content types with parameters, and the identity encoding", async () => {
+  test("accepts a Content-Type with parameters, and `Content-Encoding: identity`", async () => {
     const submit = async (type: string, body: string) => {
       const headers = { "content-type": type, "content-encoding": "identity" };
       return (await (await ask(`${at}/transactions`, { method: "POST", headers, body })).json()).id;
@@ -96,7 +99,7 @@ describe.each(WAYS)("the %s", (way) => {
     expect(await submit("Application/Octet-Stream; charset=binary", "grüße")).toBe(id);
   });
 
-  test("leaves a proxy's password alone, finds a key beside it, and says how to send one", async () => {
+  test("ignores a proxy's Basic credentials, still checks X-API-Key, and answers an unknown key with a Bearer challenge", async () => {
     const statusWith = async (headers: Record<string, string>) => (await ask(`${at}/head`, { headers })).status;
     expect(await statusWith({ authorization: BASIC })).toBe(200);
     expect(await statusWith({ authorization: BASIC, "x-api-key": KEY })).toBe(200);
@@ -104,7 +107,7 @@ describe.each(WAYS)("the %s", (way) => {
     expect((await headersOf("/health", { authorization: "Bearer unknown" }))["www-authenticate"]).toMatch(/^Bearer /);
   });
 
-  test("lets caches keep a block under its network ID, and nothing that can change", async () => {
+  test("marks a block requested by network ID as cacheable, and responses that can change as no-store", async () => {
     const moving = ["", "/head", "/blocks", "/headers", "/blocks/1", "/seats", `/transactions/${"0".repeat(64)}`];
     const errors = [`${block}000000`, "/nothing", "/tables/ZZZZZZZZ"];
     for (const path of [...moving.map((each) => at + each), ...errors, "/health", "/ready"])
@@ -114,14 +117,14 @@ describe.each(WAYS)("the %s", (way) => {
     expect(await headersOf(block, { origin: SITE })).toMatchObject({ vary: "Origin" });
   });
 
-  test("answers a conditional request for a block", async () => {
+  test("answers a block request with 304 only if If-None-Match has the block's ETag", async () => {
     const { etag = "" } = await headersOf(block);
     const known = await ask(block, { headers: { "if-none-match": `"x", ${etag}`, origin: SITE } });
     expect([known.status, known.headers.get("access-control-allow-origin")]).toEqual([304, SITE]);
     expect((await ask(block, { headers: { "if-none-match": 'W/"11"' } })).status).toBe(200);
   });
 
-  test("answers HEAD with the headers of GET, and OPTIONS and other methods with Allow", async () => {
+  test("answers HEAD with the Content-Length of GET, and sends an Allow header for OPTIONS and unsupported methods", async () => {
     const head = await ask(block, { method: "HEAD" });
     expect(Number(head.headers.get("content-length"))).toBe((await (await ask(block)).text()).length);
     const allowed = async (method: string, path: string) => {
@@ -140,7 +143,7 @@ describe.each(WAYS)("the %s", (way) => {
     expect([refused.headers.get("access-control-allow-origin"), (await refused.json()).status]).toEqual([SITE, 405]);
   });
 
-  test("lets a listed site submit, after a preflight request", async () => {
+  test("accepts a CORS preflight request and a submission from an origin in API_ORIGINS", async () => {
     const headers = { origin: SITE };
     const preflight = await ask(`${at}/transactions`, { method: "OPTIONS", headers });
     const submitted = await ask(`${at}/transactions`, { method: "POST", headers, body: `{"text":"site, ${way}"}` });
@@ -154,7 +157,7 @@ describe.each(WAYS)("the %s", (way) => {
       });
   });
 
-  test("says when to retry a 503", async () => {
+  test("sends Retry-After with a 503", async () => {
     expect((await headersOf(`/ready?table=${gateway.table.room}`))["retry-after"]).toBe("1");
   });
 
@@ -165,7 +168,7 @@ describe.each(WAYS)("the %s", (way) => {
     expect(await statusOf(unready, { origin: SITE })).toBe(204);
   });
 
-  test("answers HTTP/1.0 without chunks", async () => {
+  test("answers HTTP/1.0 requests without chunked encoding", async () => {
     const response = await exchange(headOf(`GET ${at}/head`, {}, "1.0"));
     expect(JSON.parse(response.split("\r\n\r\n")[1] ?? "")).toHaveProperty("certificate");
     const stream = sendRaw(served.ports[way], headOf(`GET ${at}/stream/blocks?from=1`, {}, "1.0"));
@@ -177,7 +180,7 @@ describe.each(WAYS)("the %s", (way) => {
     expect(seen).toMatch(/x-accel-buffering: no.*\r\n\r\nid: 1\ndata: /is);
   });
 
-  test("does not take the body of a GET for a request", async () => {
+  test("does not execute a request that is smuggled in the body of a GET", async () => {
     const body = `{"text":"hidden from the ${way}"}`;
     const inner = headOf(`POST ${at}/transactions`, { "content-length": body.length }) + body;
     const head = headOf("GET /health", { "transfer-encoding": "chunked", ...CLOSE });
@@ -199,7 +202,7 @@ describe.each(WAYS)("the %s", (way) => {
   });
 });
 
-test("the web server drops the headers that Connection names, and takes a target with its own host", async () => {
+test("the web server strips the headers listed in the Connection header, and accepts an absolute URL as the request target", async () => {
   const port = served.ports["web server"];
   const named = headOf("GET /health", { connection: "close, x-api-key", "x-api-key": "unknown" });
   const absolute = headOf("GET /health", { connection: "close" }).replace("/api", "http://table.example/api");
@@ -216,9 +219,12 @@ test.each<readonly [string, number, string]>([
   ["/api/v1/tables/CODE\\transactions", 400, "a.example"],
   ["ftp://table.example/api/v1/tables/CODE/transactions", 400, "a.example"],
   ["/api/v1/tables/CODE/transactions", 400, "a/b"],
-])("a submission's URL is read as the router reads other URLs: %s gets %i", async (url, status, host) => {
-  const body = JSON.stringify({ text: url });
-  const line = `POST ${url.replace("CODE", gateway.table.room.toLowerCase())} HTTP/1.1`;
-  const head = `${line}\r\nhost: ${host}\r\nconnection: close\r\ncontent-length: ${body.length}\r\n\r\n`;
-  expect(statusesIn(await text(sendRaw(served.ports.gateway, head + body)))).toEqual([status]);
-});
+])(
+  "a submission with an unusual URL or Host header is routed like any other request: POST %s gets %i",
+  async (url, status, host) => {
+    const body = JSON.stringify({ text: url });
+    const line = `POST ${url.replace("CODE", gateway.table.room.toLowerCase())} HTTP/1.1`;
+    const head = `${line}\r\nhost: ${host}\r\nconnection: close\r\ncontent-length: ${body.length}\r\n\r\n`;
+    expect(statusesIn(await text(sendRaw(served.ports.gateway, head + body)))).toEqual([status]);
+  },
+);

@@ -38,8 +38,8 @@ function open(memoryLimits: MemoryLimits) {
   return { ask, stall, limits, used: () => limits.memory.responses.used };
 }
 
-describe.each([LIST, STREAM])("a stalled reader of %s", (path) => {
-  test("keeps further large responses from its own client only, until it leaves", async () => {
+describe.each([LIST, STREAM])("a client that stops reading the response to %s", (path) => {
+  test("is refused further large responses while other clients are served, and its memory is freed when it disconnects", async () => {
     const { ask, stall, used } = open({ ...LIMITS, waitMs: 50, stalledMs: 600_000 });
     const leave = await stall("192.0.2.1", path);
     const held = used();
@@ -54,7 +54,7 @@ describe.each([LIST, STREAM])("a stalled reader of %s", (path) => {
     expect(used()).toBe(0);
   });
 
-  test("is given up when another request of its client waits for the memory", async () => {
+  test("has that response aborted when its next request needs the memory", async () => {
     const { ask, stall, used, limits } = open({ ...LIMITS, waitMs: 30_000, stalledMs: 20 });
     await stall("192.0.2.1", path);
     expect(blocksSchema.parse(await (await ask("192.0.2.1", LIST)).json()).next).toBeGreaterThan(1);
@@ -62,7 +62,7 @@ describe.each([LIST, STREAM])("a stalled reader of %s", (path) => {
   });
 });
 
-test("reads that queue up let the event loop run between them", async () => {
+test("a burst of read requests does not block the event loop until all are answered", async () => {
   const { ask } = open(LIMITS);
   let answered = 0;
   const reads = Array.from({ length: 40 }, () => ask("192.0.2.1", "/head").finally(() => answered++));
@@ -72,7 +72,7 @@ test("reads that queue up let the event loop run between them", async () => {
   expect(new Set((await Promise.all(reads)).map(({ status }) => status))).toEqual(new Set([200]));
 });
 
-test("a stalled reader of live events holds memory only until it is too far behind", async () => {
+test("a live event stream is closed and its memory freed when its client falls too far behind", async () => {
   const { ask, used, limits } = open(LIMITS);
   const event = gateway.network.hosts[0]?.tracer.events.find(({ type }) => type === "final");
   const subscribed = vi.spyOn(gateway.table.observer, "on");
@@ -94,7 +94,7 @@ describe.each(WAYS)("through the %s", (way) => {
   });
   afterAll(() => served.close());
 
-  test("clients that disconnect, also with pipelined requests, leave nothing behind", async () => {
+  test("clients that disconnect with pipelined requests outstanding leave no reserved memory and no open stream", async () => {
     const requests = [LIST, LIST, LIST, STREAM, STREAM].map((path) => headOf(`GET ${at}${path}`));
     const sockets = [requests.slice(3), requests.slice(3), requests].map((some) =>
       sendRaw(served.ports[way], some.join("")),
@@ -106,7 +106,7 @@ describe.each(WAYS)("through the %s", (way) => {
   });
 });
 
-test("a stream that waits for a distant height is pinged although blocks keep coming", async () => {
+test("a stream that starts at a far future height gets keep-alive pings while lower blocks keep arriving", async () => {
   const reader = (await open(LIMITS).ask("192.0.2.1", "/stream/blocks?from=999999")).body?.getReader();
   const [block] = (await gateway.table.observer.ask({ type: "blocks", from: 1 })).blocks;
   if (!block?.body) throw new Error("the table has no block");

@@ -26,11 +26,16 @@ const codeOf = async (response: Response): Promise<readonly [number, string]> =>
   return [status, code];
 };
 
-describe("a submission", () => {
+describe("a submitted transaction", () => {
   test.each<readonly [string, unknown, unknown, Record<string, string> | undefined]>([
-    ["a text and its bytes", { text: "pay" }, { payload: "706179" }, undefined],
-    ["the bare payload and JSON", { text: "raw", namespace: 9 }, "raw", { "content-type": "application/octet-stream" }],
-  ])("is accepted once, and known the second time: %s", async (_what, first, second, headers) => {
+    ["first as text, then as hex", { text: "pay" }, { payload: "706179" }, undefined],
+    [
+      "first as JSON, then as a raw body",
+      { text: "raw", namespace: 9 },
+      "raw",
+      { "content-type": "application/octet-stream" },
+    ],
+  ])("is accepted once, and reported as a duplicate when sent again: %s", async (_what, first, second, headers) => {
     const one = await gateway.ask(`${at}/transactions`, first);
     const two = await gateway.ask(`${at}/transactions${headers ? "?namespace=9" : ""}`, second, headers);
     const [a, b] = [submittedSchema.parse(await one.json()), submittedSchema.parse(await two.json())];
@@ -38,14 +43,14 @@ describe("a submission", () => {
     expect(b.id).toBe(a.id);
   });
 
-  test("with another salt or namespace is another transaction", async () => {
+  test("gets a different ID if its salt or namespace differs", async () => {
     const ids = new Set<string>();
     for (const more of [{}, { salt: "01" }, { namespace: 1 }])
       ids.add((await gateway.tell<{ id: string }>("/transactions", { text: "same", ...more })).id);
     expect(ids.size).toBe(3);
   });
 
-  test("among others is judged by itself", async () => {
+  test("is accepted or refused independently of the other transactions in its batch", async () => {
     const transactions = [{ text: "a" }, { text: "" }, { txt: "b" }, { text: "a" }, { text: "x".repeat(2_001) }];
     const { results } = batchResponseSchema.parse(await gateway.tell("/transactions/batch", { transactions }));
     const told = results.map((result) => ("code" in result ? result.code : result.duplicate));
@@ -54,28 +59,43 @@ describe("a submission", () => {
 });
 
 test.each<readonly [string, string, unknown, number, string]>([
-  ["a field nobody knows", "/transactions", { text: "a", nonce: 1 }, 400, "malformed"],
+  ["an unknown field", "/transactions", { text: "a", nonce: 1 }, 400, "malformed"],
   ["neither text nor payload", "/transactions", {}, 400, "malformed"],
-  ["half a character", "/transactions", { text: "\ud83d" }, 400, "malformed"],
-  ["no JSON", "/transactions", "text=a", 400, "malformed"],
-  ["more than the table takes", "/transactions", { text: "x".repeat(2_001) }, 413, "oversize"],
-  ["more than the gateway reads", "/transactions", "x".repeat(700_000), 413, "body-too-large"],
-  ["too many at once", "/transactions/batch", { transactions: Array(1_001).fill({ text: "a" }) }, 400, "malformed"],
-  ["a height beyond the last", "/blocks/999999", undefined, 409, "not-final"],
+  ["an unpaired UTF-16 surrogate", "/transactions", { text: "\ud83d" }, 400, "malformed"],
+  ["a body that is not JSON", "/transactions", "text=a", 400, "malformed"],
+  ["a transaction above maxTxBytes", "/transactions", { text: "x".repeat(2_001) }, 413, "oversize"],
+  ["a body above the gateway's size limit", "/transactions", "x".repeat(700_000), 413, "body-too-large"],
+  [
+    "a batch of 1,001 transactions",
+    "/transactions/batch",
+    { transactions: Array(1_001).fill({ text: "a" }) },
+    400,
+    "malformed",
+  ],
+  ["a height that is not yet final", "/blocks/999999", undefined, 409, "not-final"],
   ["height 0", "/blocks/0", undefined, 404, "unknown-height"],
-  ["a height that is no number", "/blocks/1e3", undefined, 400, "malformed"],
+  ["a height that is not a plain integer", "/blocks/1e3", undefined, 400, "malformed"],
   ["a misspelt parameter", "/blocks?form=3", undefined, 400, "malformed"],
-  ["a parameter twice", "/blocks?from=3&from=4", undefined, 400, "malformed"],
+  ["a repeated parameter", "/blocks?from=3&from=4", undefined, 400, "malformed"],
   ["heights in the wrong order", "/consistency?first=1&second=0", undefined, 400, "malformed"],
-  ["a transaction that is not final", `/inclusion?id=${"0".repeat(64)}`, undefined, 404, "unknown-transaction"],
-  ["no such path", "/block", undefined, 404, "unknown-endpoint"],
-  ["a method it does not take", "/head", {}, 405, "method-not-allowed"],
-])("%s is refused with its code", async (_what, path, body, status, code) => {
-  const response = await gateway.ask(`${at}${path}`, body);
-  expect(await codeOf(response)).toEqual([status, code]);
-});
+  [
+    "the ID of a transaction that is not final",
+    `/inclusion?id=${"0".repeat(64)}`,
+    undefined,
+    404,
+    "unknown-transaction",
+  ],
+  ["an unknown path", "/block", undefined, 404, "unknown-endpoint"],
+  ["an unsupported HTTP method", "/head", {}, 405, "method-not-allowed"],
+])(
+  "a request with %s is refused with the matching HTTP status and error code",
+  async (_what, path, body, status, code) => {
+    const response = await gateway.ask(`${at}${path}`, body);
+    expect(await codeOf(response)).toEqual([status, code]);
+  },
+);
 
-test("a table that is not served here is told from one that is", async () => {
+test("an unknown table gets 404 `unknown-table`, while a served table is found even by its lowercase room code", async () => {
   expect(await codeOf(await gateway.ask("/tables/ZZZZZZZZ/head"))).toEqual([404, "unknown-table"]);
   expect((await gateway.ask(`/tables/${gateway.table.room.toLowerCase()}`)).status).toBe(200);
   expect((await gateway.ask("/ready")).status).toBe(503);
@@ -92,7 +112,7 @@ describe("a stream of blocks", () => {
     }
   }
 
-  test("goes on behind the last event that was read, and waits for blocks to come", async () => {
+  test("resumes after Last-Event-ID, and then waits for new blocks", async () => {
     const heights: number[] = [];
     for await (const { header } of events("?from=1")) if (heights.push(header.height) === 2) break;
     const last = { "last-event-id": String(heights.at(-1)) };
@@ -105,7 +125,7 @@ describe("a stream of blocks", () => {
     expect(heights).toEqual(Array.from({ length: end }, (_, i) => i + 1));
   });
 
-  test("of a namespace has its transactions alone", async () => {
+  test("that is filtered by namespace contains only that namespace's transactions", async () => {
     const { id } = await gateway.tell<{ id: string }>("/transactions", { text: "in five", namespace: 5 });
     for await (const { txIds, body, proof } of events("?from=1&namespace=5")) {
       if (txIds.length === 0) continue;
@@ -114,7 +134,7 @@ describe("a stream of blocks", () => {
     }
   });
 
-  test("gives its place back when its reader has gone", async () => {
+  test("no longer counts toward the limit of open streams once its client disconnects", async () => {
     const { limits } = gateway.deps;
     await expect.poll(() => limits.open).toBe(0);
     for await (const _ of events("?from=1")) {
@@ -126,21 +146,21 @@ describe("a stream of blocks", () => {
     expect([response.status, limits.open]).toEqual([200, 0]);
   });
 
-  test("refuses a last event that it never had", async () => {
+  test("refuses a malformed Last-Event-ID with 400", async () => {
     const response = await gateway.ask(`${at}/stream/blocks`, undefined, { "last-event-id": "b:1" });
     expect(await codeOf(response)).toEqual([400, "malformed"]);
   });
 });
 
-describe("other sites", () => {
-  test("may ask if the operator names them", async () => {
+describe("cross-origin requests", () => {
+  test("get CORS headers if their origin is in API_ORIGINS", async () => {
     const response = await gateway.ask(`${at}/head`, undefined, { origin: "https://app.example" });
     expect(response.headers.get("access-control-allow-origin")).toBe("https://app.example");
     expect(response.headers.get("cross-origin-resource-policy")).toBe("cross-origin");
     expect((await gateway.ask(`${at}/head`)).headers.get("cross-origin-resource-policy")).toBe("same-origin");
   });
 
-  test("are refused if not, and never submit", async () => {
+  test("cannot submit a transaction if their origin is not in API_ORIGINS", async () => {
     const headers = { origin: "https://other.example" };
     expect(await codeOf(await gateway.ask(`${at}/transactions`, { text: "a" }, headers))).toEqual([
       403,
@@ -149,7 +169,7 @@ describe("other sites", () => {
   });
 });
 
-test("an address that asks too much is told when to come back, and the holder of a key goes on", async () => {
+test("an IP address over its rate limit gets 429 with Retry-After, while a client with an API key is still served", async () => {
   const spend = () => gateway.deps.limits.charge({ address: "127.0.0.1", key: null }, 5);
   const spent = Array.from({ length: ADDRESS_RATE.burst / 5 + 1 }, spend);
   expect([spent[0], spent.at(-1)?.code]).toEqual([undefined, "rate-limited"]);
@@ -162,7 +182,7 @@ test("an address that asks too much is told when to come back, and the holder of
   expect(await codeOf(wrong)).toEqual([401, "unauthorized"]);
 });
 
-test("where writing takes a key, reading does not", async () => {
+test("with API_WRITE=keys, submitting requires an API key, but reading does not", async () => {
   const closed = await startTestGateway({ API_KEYS: `app=${KEY}`, API_WRITE: "keys" });
   onTestFinished(closed.close);
   const path = `/tables/${closed.table.room}`;
@@ -171,7 +191,7 @@ test("where writing takes a key, reading does not", async () => {
   expect([submitted.status, (await closed.ask(path)).status]).toEqual([202, 200]);
 });
 
-test("OpenAPI names every endpoint", async () => {
+test("the OpenAPI document lists the endpoints for transactions, the block stream, readiness and limits", async () => {
   const { paths } = (await (
     await gateway.ask("/openapi.json", undefined, { authorization: `Bearer ${KEY}` })
   ).json()) as {

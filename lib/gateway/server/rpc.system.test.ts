@@ -42,7 +42,7 @@ async function connect(url: string, headers = {}): Promise<WebSocket> {
   return socket;
 }
 
-test("a request can have the documented size, over HTTP and over a WebSocket", async () => {
+test("a JSON-RPC request of the maximum size is accepted and a larger one refused, over HTTP and over a WebSocket", async () => {
   const { url } = await serve();
   const largest = NUMBER.padEnd(REQUEST_BYTES_MAX);
   expect(await (await fetch(url, { method: "POST", body: largest })).json()).toHaveProperty("result");
@@ -54,7 +54,7 @@ test("a request can have the documented size, over HTTP and over a WebSocket", a
   expect((await once(socket, "close"))[0]).toBe(1009);
 });
 
-test("a gateway that is not allowed to run chains starts none, and says so", async () => {
+test("with GATEWAY_EVM_CHAINS=0, the gateway starts no Ethereum chain, and its JSON-RPC error names that setting", async () => {
   const shared = await startTestGateway({ GATEWAY_EVM_CHAINS: "0" }, PARAMS);
   onTestFinished(() => shared.close());
   const error = { code: -32_002, message: expect.stringContaining("GATEWAY_EVM_CHAINS is 0") };
@@ -63,7 +63,7 @@ test("a gateway that is not allowed to run chains starts none, and says so", asy
 });
 
 test.each(["http://localhost:5173", "http://127.0.0.1:8080", "chrome-extension://abcdefgh", "moz-extension://0-1"])(
-  "%s may call the JSON-RPC endpoint, and no other",
+  "by default, the origin %s may call the JSON-RPC endpoint, but not /transactions",
   async (origin) => {
     const { url } = await serve();
     const headers = { origin };
@@ -78,13 +78,16 @@ test.each(["http://localhost:5173", "http://127.0.0.1:8080", "chrome-extension:/
   },
 );
 
-test.each(["https://localhost.example", "null"])("the origin %s needs API_ORIGINS", async (origin) => {
-  const { url } = await serve();
-  expect((await fetch(url, { method: "POST", headers: { origin }, body: NUMBER })).status).toBe(403);
-  await expect(connect(url, { origin })).rejects.toThrow("403");
-});
+test.each(["https://localhost.example", "null"])(
+  "the JSON-RPC endpoint refuses the origin %s, which is not in API_ORIGINS",
+  async (origin) => {
+    const { url } = await serve();
+    expect((await fetch(url, { method: "POST", headers: { origin }, body: NUMBER })).status).toBe(403);
+    await expect(connect(url, { origin })).rejects.toThrow("403");
+  },
+);
 
-test("API_WRITE=keys applies to requests and to WebSockets", async () => {
+test("with API_WRITE=keys, JSON-RPC requires an API key over both HTTP and WebSockets", async () => {
   const { url } = await serve({ writesNeedKey: true, keys: new Map([["secret", "app"]]) });
   expect((await fetch(url, { method: "POST", body: NUMBER })).status).toBe(401);
   await expect(connect(url)).rejects.toThrow("401");
@@ -93,7 +96,7 @@ test("API_WRITE=keys applies to requests and to WebSockets", async () => {
   expect(JSON.parse(String((await once(socket, "message"))[0]))).toMatchObject({ result: "0x0" });
 });
 
-test("a client that can set only a URL gives its key there, and no refusal repeats it", async () => {
+test("the JSON-RPC endpoint accepts an API key in the URL, and no error response reveals the key", async () => {
   const { url } = await serve({ writesNeedKey: true, keys: new Map([["se+cr/et=", "app"]]) });
   for (const key of ["se+cr/et=", encodeURIComponent("se+cr/et=")]) {
     const response = await fetch(`${url}?key=${key}`, { method: "POST", body: NUMBER });
@@ -111,7 +114,7 @@ test("a client that can set only a URL gives its key there, and no refusal repea
   }
 });
 
-test("a large response needs room in its client's memory", async () => {
+test("a JSON-RPC call fails with -32005 if its response would exceed the client's memory quota", async () => {
   const { url, limits } = await serve();
   // Reverts with 64 KiB.
   const body = requestOf("eth_call", { data: "0x620100005ffd" });
@@ -124,7 +127,7 @@ test("a large response needs room in its client's memory", async () => {
   expect(await ask()).toBe(-32_005);
 });
 
-test("a WebSocket over its rate limit is not read for a while, and a flood of pings ends it", async () => {
+test("a WebSocket over its rate limit gets delayed errors for its requests, and is closed if it sends a ping", async () => {
   const { url, limits } = await serve();
   const [talker, pinger] = [await connect(url), await connect(url)];
   while (limits.charge({ address: "127.0.0.1", key: null }, 1 / 20) === undefined);
@@ -140,7 +143,7 @@ test("a WebSocket over its rate limit is not read for a while, and a flood of pi
   await once(pinger, "close");
 });
 
-test("a block with too many notifications disconnects the subscriber, and is derived", async () => {
+test("a block that triggers too many notifications disconnects the subscriber, and still executes", async () => {
   const { url } = await serve();
   const socket = await connect(url);
   socket.send(`[${Array(128).fill(requestOf("eth_subscribe", "logs"))}]`);
@@ -158,7 +161,9 @@ test("a block with too many notifications disconnects the subscriber, and is der
   expect(gateway.warnings).toEqual([]);
 });
 
-test("a block does not wait for all the expensive calls that have arrived before it", { tags: ["long"] }, async () => {
+test("a new block executes without waiting for all the expensive eth_call requests queued before it", {
+  tags: ["long"],
+}, async () => {
   const chainId = Number((await gateway.tell<{ result: string }>("/rpc", requestOf("eth_chainId"))).result);
   const raw = await sign(bob, { chainId, nonce: 0, to: alice.address });
   const { evm: host } = gateway.table;

@@ -9,7 +9,10 @@ test.each([
   ["http://localhost:3000", "same-origin", undefined],
   ["http://localhost:3000", "cross-site", "foreign-origin"],
   ["https://other.example", undefined, "foreign-origin"],
-])("the origin %s with Sec-Fetch-Site %s gets the refusal %s", (origin, site, code) => {
-  const headers = { ...PROXIED, origin, "sec-fetch-site": site };
-  expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
-});
+])(
+  "behind a proxy, only the server's own pages pass the origin check (Origin: %s, Sec-Fetch-Site: %s, error: %s)",
+  (origin, site, code) => {
+    const headers = { ...PROXIED, origin, "sec-fetch-site": site };
+    expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
+  },
+);

@@ -6,7 +6,7 @@ import { createLimits } from "./limits";
 import type { Held } from "./memory";
 import { streamTo } from "./sse";
 
-test("pings add no handlers to a source that keeps waiting, and its next event follows them", async () => {
+test("keep-alive pings on an idle event stream leak no promise handlers, and the next event is still delivered", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   let arrive = (_part: Held): void => {};

@@ -25,7 +25,7 @@ afterAll(async () => {
 });
 
 describe("with wait=final", () => {
-  test("a submission is answered with its receipt, also the second time", async () => {
+  test("a submission returns the transaction's receipt, and so does a duplicate submission", async () => {
     for (const duplicate of [false, true]) {
       const response = await gateway.ask(`${at}/transactions?wait=final`, { text: "pay ada 5" });
       const submitted = submittedSchema.parse(await response.json());
@@ -35,7 +35,7 @@ describe("with wait=final", () => {
     }
   });
 
-  test("a batch of several blocks is answered with places in its order, around what is refused", async () => {
+  test("a batch that spans several blocks returns consecutive log positions in request order, and an error for an invalid entry", async () => {
     const transactions = [...numbered("first", 15), { txt: "wrong" }, ...numbered("second", 10)];
     const { results } = batchResponseSchema.parse(
       await gateway.tell("/transactions/batch?wait=final", { transactions }),
@@ -45,22 +45,22 @@ describe("with wait=final", () => {
     expect(told).toEqual([...places.slice(0, 15), "malformed", ...places.slice(15)]);
   });
 
-  test.each(["wait=1", "wait=final&waitMs=20001"])("%s is refused", async (query) => {
+  test.each(["wait=1", "wait=final&waitMs=20001"])("the invalid query %s is refused with 400", async (query) => {
     expect((await gateway.ask(`${at}/transactions?${query}`, { text: "never" })).status).toBe(400);
   });
 });
 
-describe("while the table stands", () => {
+describe("while the table cannot finalize blocks", () => {
   beforeAll(() => {
     for (const { runner } of gateway.network.hosts.slice(1)) runner.stop();
   });
 
-  test("wait=final says in time that a transaction is accepted and pending", async () => {
+  test("a submission with wait=final returns 202 and `pending` at its timeout", async () => {
     const response = await gateway.ask(`${at}/transactions?wait=final&waitMs=1000`, { text: "pay bob 5" });
     expect([response.status, await response.json()]).toMatchObject([202, { duplicate: false, type: "pending" }]);
   });
 
-  test("a batch is accepted as far as there is room, and the rest is to be sent again", async () => {
+  test("a batch is accepted until the mempool is full, and its remaining transactions get the retryable error `pool-full`", async () => {
     const transactions = numbered("fill", 200);
     const { results } = batchResponseSchema.parse(
       await gateway.tell("/transactions/batch?waitMs=1000", { transactions }),
@@ -82,7 +82,7 @@ describe("while the table stands", () => {
       return (await fetch(url, { method: "POST", body, headers: { "x-forwarded-for": client } })).status;
     };
 
-    test("a waiting submission holds its transactions but not its body, and nothing once its client is gone", async () => {
+    test("a waiting submission holds memory for its transactions but not its request body, and frees it when the client disconnects", async () => {
       const body = JSON.stringify({ transactions: [{ text: "x".repeat(30_000) }] }).padEnd(400_000);
       const client = post("192.0.2.1", body);
       await expect.poll(() => used() > 30_000 && used() < 60_000, PATIENT).toBe(true);
@@ -90,7 +90,7 @@ describe("while the table stands", () => {
       await expect.poll(used, PATIENT).toBe(0);
     });
 
-    test("slow uploads use up the memory of their own client only", async () => {
+    test("slow uploads exhaust only their own client's memory quota, and other clients are still served", async () => {
       const slow = [post("192.0.2.1", "{", 400_000), post("192.0.2.1", "{", 400_000)];
       await expect.poll(() => served.memory.submissions.isWanted("192.0.2.1"), PATIENT).toBe(true);
       expect(used()).toBeLessThan(500_000);

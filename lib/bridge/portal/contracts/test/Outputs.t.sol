@@ -24,14 +24,14 @@ contract Outputs is Table {
         portal.submit(output, list, signatures);
     }
 
-    function test_takes_an_output_with_a_quorum() external {
+    function test_portal_accepts_an_output_signed_by_a_quorum() external {
         submit(output);
         (uint64 newest, uint64 l2Block, uint64 done, uint64 count, uint64 freezeAt,,) = portal.status();
         require(newest == 1 && l2Block == 10 && done == 1 && count == 1 && freezeAt == 0);
         require(portal.getL2Output(1).outputRoot == output.outputRoot);
     }
 
-    function test_takes_a_later_output_and_offers_only_the_newest() external {
+    function test_output_numbers_may_be_skipped_and_lookups_return_the_newest_output() external {
         submit(output);
         nextOutput();
         submit(nextOutput());
@@ -54,7 +54,7 @@ contract Outputs is Table {
         }
     }
 
-    function test_refuses_one_signer_twice() external {
+    function test_refuses_an_output_with_a_duplicate_signer() external {
         bytes32 digest = digestOf(output, address(portal));
         refuses(bytes.concat(vote(100, digest), vote(101, digest), vote(101, digest)), STRANGER);
         refuses(bytes.concat(vote(100, digest), vote(101, digest), vote(100, digest)), STRANGER);
@@ -67,7 +67,7 @@ contract Outputs is Table {
         refuses(certify(output), "Portal: not the committee's members");
     }
 
-    function test_a_seat_without_a_binding_cannot_sign() external {
+    function test_a_validator_without_a_registered_bridge_key_cannot_sign() external {
         address[] memory list = members();
         list[3] = address(0);
         output.nextCommittee = hashOf(list);
@@ -88,7 +88,7 @@ contract Outputs is Table {
         refuses(signatures, STRANGER);
     }
 
-    function test_refuses_a_changed_field() external {
+    function test_refuses_an_output_that_was_changed_after_signing() external {
         bytes memory signatures = certify(output);
         Portal.Output memory signed = output;
         for (uint256 field = 0; field < 5; field++) {
@@ -102,14 +102,14 @@ contract Outputs is Table {
         }
     }
 
-    function test_refuses_an_old_number() external {
+    function test_refuses_an_output_whose_number_is_not_above_the_newest() external {
         submit(nextOutput());
         refuses(certify(output), "Portal: old output");
         output.number = 2;
         refuses(certify(output), "Portal: old output");
     }
 
-    function test_refuses_a_former_committee_and_a_skipped_handover() external {
+    function test_refuses_outputs_of_a_former_committee_or_a_committee_not_yet_installed() external {
         Portal.Output memory handover = output;
         firstKey = 200;
         handover.nextCommittee = hashOf(members());
@@ -124,27 +124,27 @@ contract Outputs is Table {
         submit(nextOutput());
     }
 
-    function test_refuses_a_false_inbox() external {
+    function test_refuses_an_output_whose_deposit_hash_or_count_is_wrong() external {
         output.inboxHash = "invented";
         refuses(certify(output), "Portal: false inbox");
         (output.deposits, output.inboxHash) = (2, 0);
         refuses(certify(output), "Portal: false inbox");
     }
 
-    function test_refuses_to_undo_a_deposit() external {
+    function test_refuses_an_output_with_fewer_executed_deposits_than_the_previous_output() external {
         submit(output);
         executed = 0;
         output = nextOutput();
         refuses(certify(output), "Portal: fewer deposits than before");
     }
 
-    function test_refuses_mainnet() external {
+    function test_portal_cannot_be_deployed_on_mainnet() external {
         vm.chainId(1);
         vm.expectRevert("Portal: for test networks only");
         new Portal("network", "committee", DEADLINE);
     }
 
-    function test_limits_a_deposit() external {
+    function test_refuses_a_deposit_that_creates_a_contract_or_breaks_the_gas_data_or_value_limits() external {
         portal.depositTransaction(BOB, 0, 1_000_000, false, new bytes(16_384));
         vm.expectRevert("Portal: want 21000 to 1000000 gas");
         portal.depositTransaction(BOB, 0, 1_000_001, false, "");
@@ -168,7 +168,7 @@ contract Outputs is Table {
         }
     }
 
-    function test_prices_a_deposit_only_while_there_is_a_backlog() external {
+    function test_a_deposit_costs_extra_gas_only_during_a_backlog_of_deposits() external {
         gasOfDeposit(1_000_000, 200_000);
         uint256 usual = gasOfDeposit(1_000_000, 200_000);
         for (uint256 i = 2; i < 10; i++) vm.assertEq(gasOfDeposit(1_000_000, 200_000), usual);
@@ -190,13 +190,13 @@ contract Outputs is Table {
         }
     }
 
-    function test_weighs_the_number_and_the_bytes_of_deposits() external {
+    function test_the_congestion_charge_starts_after_200_empty_or_18_maximum_size_deposits() external {
         vm.assertEq(freeDeposits(""), 200);
         vm.assertEq(freeDeposits(new bytes(16_384)), 18);
     }
 
     /// For ten minutes, the flood fills blocks of 12,000,000 gas, one in 12 seconds.
-    function test_a_flood_leaves_a_bounded_backlog_and_an_affordable_deposit() external {
+    function test_during_a_deposit_flood_the_backlog_is_bounded_and_a_small_deposit_stays_affordable() external {
         uint256 accepted = 0;
         for (uint256 time = 12; time <= 600; time += 12) {
             vm.warp(1_000 + time);
@@ -208,7 +208,7 @@ contract Outputs is Table {
         require(gasOfDeposit(100_000, 600_000) > 0);
     }
 
-    function test_aliases_a_contract_but_not_a_delegated_account() external {
+    function test_a_depositor_address_is_aliased_for_a_contract_but_not_for_an_eip7702_account() external {
         vm.etch(BOB, abi.encodePacked(hex"ef0100", wallet));
         address[3] memory payers = [ALICE, BOB, address(wallet)];
         for (uint256 i = 0; i < payers.length; i++) {
@@ -222,7 +222,7 @@ contract Outputs is Table {
         }
     }
 
-    function test_says_where_the_log_of_a_deposit_is() external {
+    function test_portal_returns_the_l1_block_and_position_of_each_deposit() external {
         deposit(BOB, BOB, 1);
         vm.roll(77);
         deposit(BOB, BOB, 2);

@@ -53,7 +53,7 @@ contract Payments is Table {
         vm.assertEq(CAROL.balance, 20);
     }
 
-    function test_takes_a_proof_that_a_newer_output_has_overtaken() external {
+    function test_accepts_a_withdrawal_proof_against_an_older_output() external {
         (Portal.OutputRootProof memory first, bytes[] memory proof) = (roots, storageProof(toBob));
         withdraw(ALICE, CAROL, 1);
         submit(nextOutput());
@@ -90,7 +90,7 @@ contract Payments is Table {
         }
     }
 
-    function test_refuses_the_portal_as_a_target() external {
+    function test_refuses_a_withdrawal_to_the_portal_itself() external {
         Portal.Withdrawal memory w = withdraw(ALICE, address(portal), 1);
         submit(nextOutput());
         bytes[] memory proof = storageProof(w);
@@ -98,7 +98,7 @@ contract Payments is Table {
         portal.proveWithdrawalTransaction(w, 2, roots, proof);
     }
 
-    function test_repeats_a_failed_call_and_names_the_l2_sender() external {
+    function test_a_failed_withdrawal_can_be_retried_and_its_recipient_sees_the_l2_sender() external {
         prove(toWallet);
         wallet.onPayment("", true);
         vm.expectRevert("Portal: the call failed");
@@ -110,7 +110,7 @@ contract Payments is Table {
         vm.assertEq(portal.l2Sender(), address(0xdead));
     }
 
-    function test_gives_the_target_its_gas_or_reverts() external {
+    function test_a_withdrawal_reverts_unless_its_recipient_gets_the_requested_gas() external {
         prove(toWallet);
         bytes memory data = abi.encodeCall(portal.finalizeWithdrawalTransaction, toWallet);
         bool success;
@@ -118,7 +118,7 @@ contract Payments is Table {
         vm.assertLe(toWallet.gasLimit, wallet.sawGas());
     }
 
-    function test_refuses_reentry_by_any_payment() external {
+    function test_refuses_reentrancy_during_a_withdrawal_or_an_escape() external {
         deposit(BOB, BOB, 1 ether);
         freeze();
         prove(toBob);
@@ -134,14 +134,14 @@ contract Payments is Table {
         vm.assertEq(address(wallet).balance + BOB.balance, 6 ether);
     }
 
-    function test_a_target_may_deposit_while_it_is_paid() external {
+    function test_a_withdrawal_recipient_may_deposit_from_its_callback() external {
         prove(toWallet);
         wallet.onPayment(abi.encodeCall(portal.depositTransaction, (BOB, 0, 100_000, false, "")), false);
         portal.finalizeWithdrawalTransaction(toWallet);
         vm.assertEq(portal.deposits(2, 1)[0].sender, address(wallet));
     }
 
-    function test_the_passer_refuses_what_the_l1_could_not_pay() external {
+    function test_the_l2_contract_refuses_a_withdrawal_with_too_much_gas_or_data() external {
         passer.initiateWithdrawal(BOB, 10_000_000, new bytes(16_384));
         vm.expectRevert("Passer: want at most 10000000 gas");
         passer.initiateWithdrawal(BOB, 10_000_001, "");
@@ -149,7 +149,7 @@ contract Payments is Table {
         passer.initiateWithdrawal(BOB, 0, new bytes(16_385));
     }
 
-    function test_refuses_an_early_freeze() external {
+    function test_portal_cannot_be_frozen_until_a_deposit_is_overdue() external {
         vm.warp(100_000);
         vm.expectRevert("Portal: no deposit is overdue");
         portal.freeze();
@@ -162,7 +162,7 @@ contract Payments is Table {
         portal.freeze();
     }
 
-    function test_only_an_output_that_executes_the_deposit_averts_the_freeze() external {
+    function test_only_an_output_that_executes_the_overdue_deposit_prevents_freezing_the_portal() external {
         deposit(BOB, BOB, 1);
         (,,,, uint64 due,,) = portal.status();
         vm.warp(due);
@@ -175,7 +175,7 @@ contract Payments is Table {
         portal.freeze();
     }
 
-    function test_a_freeze_ends_deposits_and_outputs() external {
+    function test_a_frozen_portal_refuses_deposits_and_outputs() external {
         freeze();
         vm.expectRevert("Portal: frozen");
         portal.depositTransaction(BOB, 0, 21_000, false, "");
@@ -206,7 +206,7 @@ contract Payments is Table {
         vm.assertEq(address(portal).balance, 0);
     }
 
-    function test_refuses_the_escape_of_another_account() external {
+    function test_refuses_an_escape_with_the_proof_of_another_account() external {
         freeze();
         escape(BOB, accountProof(ALICE), "Portal: false proof");
         // A contract on the L1 does not own the L2 account that has its address. The trie has no branch for its alias.
@@ -217,7 +217,7 @@ contract Payments is Table {
         portal.escape(roots, proof);
     }
 
-    function test_a_delegated_account_escapes_once_with_or_without_a_sponsor() external {
+    function test_an_eip7702_account_can_escape_in_a_sponsored_transaction_and_is_paid_only_once() external {
         freeze();
         vm.etch(ALICE, abi.encodePacked(hex"ef0100", wallet));
         bytes[] memory proof = accountProof(ALICE);
