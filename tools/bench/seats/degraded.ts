@@ -38,6 +38,8 @@ export const SITUATIONS: readonly Situation[] = [
 
 const DELAY_MS = 50;
 const TRANSACTIONS = 300;
+/** The mean time between transactions. Latency depends on the load, so every situation has the same load. */
+const GAP_MS = 100;
 /** The time for the last transaction to become final, in rounds. */
 const DRAIN_ROUNDS = 20;
 
@@ -51,15 +53,14 @@ export function simulateDegraded(situation: Situation): DegradedRun {
   const watch = createWatch(world, bytes);
   const until = (atMs: number): void =>
     advance(world, atMs, (event) => event.type === "written" && watch.look(event.host));
-  // 5 or 10 transactions per second. Equal gaps would fall into step with the rounds.
+  // Equal gaps would fall into step with the rounds.
   const random = randomStream(1, "gaps");
-  const gapMs = down === undefined ? 100 : 200;
   for (let number = 0; number < TRANSACTIONS; number++) {
     watch.submit(number, gateway);
-    until(world.nowMs + integer(random, 0, 2 * gapMs));
+    until(world.nowMs + integer(random, 0, 2 * GAP_MS));
   }
   const endMs = world.nowMs + DRAIN_ROUNDS * world.dials.params.roundMs;
-  while (watch.finalityMs.length < TRANSACTIONS && world.nowMs < endMs) until(world.nowMs + gapMs);
+  while (watch.finalityMs.length < TRANSACTIONS && world.nowMs < endMs) until(world.nowMs + GAP_MS);
   if (watch.finalityMs.length < TRANSACTIONS) throw new Error(`${name}: not every transaction has become final.`);
   return { name, finalityMs: percentiles(watch.finalityMs, 50, 90) };
 }
