@@ -114,6 +114,9 @@ test.describe("on a table with two validators", () => {
     await stranger.page.getByLabel("Choose a file").setInputFiles(chosen);
     await expect(stranger.page.getByText("transaction 1 of 2 in block 1")).toBeVisible({ timeout: CHECK_MS });
     await expect(stranger.page.getByText(/Verified in this tab in/)).toBeVisible({ timeout: CHECK_MS });
+    // The limit is that of the largest proof, a receipt with an opened payload.
+    await stranger.page.getByLabel("Choose a file").setInputFiles({ ...chosen, buffer: Buffer.alloc(4 * 2 ** 20 + 1) });
+    await expect(stranger.page.getByText("want a file of 1 to 4194304 bytes")).toBeVisible();
     await elsewhere.close();
   });
 

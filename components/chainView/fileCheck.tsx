@@ -6,11 +6,8 @@ import { Button } from "@/components/ui/button";
 import { VERBATIM } from "@/components/ui/field";
 import { Scroller } from "@/components/ui/scroller";
 import type { Result } from "@/lib/base/result";
-import { type ProofFile, readProof, textOfFile } from "@/lib/page/state/chain/checking";
+import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof, textOfFile } from "@/lib/page/state/chain/checking";
 import { ProofCheck } from "./proofCheck";
-
-/** The largest possible proof is half of this. */
-const FILE_BYTES_MAX = 2 * 1024 * 1024;
 
 const textOf = (content: ArrayBuffer): string => textOfFile(new Uint8Array(content));
 
@@ -25,14 +22,14 @@ export function FileCheck({ dropped }: { readonly dropped: File | null }) {
   }
 
   async function open(file: File): Promise<void> {
-    const isFit = file.size > 0 && file.size <= FILE_BYTES_MAX;
+    const isFit = file.size > 0 && file.size <= PROOF_FILE_BYTES_MAX;
     // The file may be deleted or unreadable.
     const content = isFit ? await file.arrayBuffer().then(textOf, () => null) : null;
     if (content !== null) return take(content);
     setText("");
     const unfit = file.size === 0 ? "an empty or deleted file" : `a file of ${file.size} bytes`;
     const found = isFit ? "an unreadable file" : unfit;
-    setRead({ ok: false, error: `want a file of 1 to ${FILE_BYTES_MAX} bytes, got ${found}` });
+    setRead({ ok: false, error: `want a file of 1 to ${PROOF_FILE_BYTES_MAX} bytes, got ${found}` });
   }
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: A file is read once, when it is dropped.

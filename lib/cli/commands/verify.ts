@@ -21,6 +21,7 @@ import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import {
   openedPayloadOf,
+  PROOF_FILE_BYTES_MAX,
   type ProofFile,
   proofFromText,
   provesEnvelope,
@@ -53,8 +54,6 @@ interface Wanted {
 
 /** A network's id: 32 bytes. */
 const ID_DIGITS = 64;
-/** Proof files are a few KiB, and at most 1 MiB. A receipt with an opened payload may be 4 MiB. */
-const FILE_BYTES_MAX = 4 * 1024 * 1024;
 const PAYLOAD_CHARS_MAX = 200;
 /** Read by descriptor, because accessing `process.stdin` makes Node switch it to non-blocking mode. */
 const STDIN = 0;
@@ -84,7 +83,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
 
 /** Reads up to the size limit, because the file may be a pipe or a device that never ends. */
 function readFile(file: string): Result<Uint8Array, string> {
-  const bytes = new Uint8Array(FILE_BYTES_MAX + 1);
+  const bytes = new Uint8Array(PROOF_FILE_BYTES_MAX + 1);
   let length = 0;
   try {
     const source = file === "-" ? STDIN : openSync(file, "r");
@@ -95,8 +94,8 @@ function readFile(file: string): Result<Uint8Array, string> {
     // Windows reports the end of a pipe as an EOF error.
     if (codeOf(fault) !== "EOF") return err(`${file} cannot be read: ${fileFault(fault)}`);
   }
-  return length > FILE_BYTES_MAX
-    ? err(`the file is larger than ${FILE_BYTES_MAX} bytes, which is too large for a proof`)
+  return length > PROOF_FILE_BYTES_MAX
+    ? err(`the file is larger than ${PROOF_FILE_BYTES_MAX} bytes, which is too large for a proof`)
     : ok(bytes.subarray(0, length));
 }
 

@@ -22,7 +22,7 @@ import { type CheckStep, type Finding, fails, holds, runChecks } from "./steps";
 
 const OPENED_RECEIPT_FORMAT = "roundtable-receipt/4";
 /** Enough for the envelope and six answers of the greatest size, which sixteen seats need. */
-const OPENED_BYTES_MAX = 4 * 1024 * 1024;
+export const OPENED_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface OpenedReceipt extends Receipt {
   readonly opening: { readonly payload: Bytes; readonly answers: readonly Receipt[] };

@@ -5,13 +5,16 @@ import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { BUNDLE_FORMAT, bundleFromText, verifyBundle, WIDE_BUNDLE_FORMAT } from "./bundle";
-import { anyReceiptFromText, isOpened, type OpenedReceipt, verifyAnyReceipt } from "./openedReceipt";
+import { anyReceiptFromText, isOpened, OPENED_BYTES_MAX, type OpenedReceipt, verifyAnyReceipt } from "./openedReceipt";
 import { RECEIPT_BYTES_MAX, RECEIPT_FORMAT, receiptFromJson } from "./receipt";
 import { parseSaved } from "./savedJson";
 import { sealingOf } from "./sealing";
 import type { CheckStep } from "./steps";
 
 export type ProofFile = Receipt | OpenedReceipt | InclusionBundle;
+
+/** Most proof files have a few KiB. The largest is a receipt with an opened payload. */
+export const PROOF_FILE_BYTES_MAX = OPENED_BYTES_MAX;
 
 const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
 

@@ -18,6 +18,7 @@ import { isOpened, openedReceiptToText } from "@/lib/protocol/lightClient/opened
 import {
   entryOf,
   openedPayloadOf,
+  PROOF_FILE_BYTES_MAX,
   type ProofFile,
   proofFromText,
   provesEnvelope,
@@ -32,7 +33,7 @@ import { receiptOf } from "@/lib/validator/session/receipts";
 
 /** Re-exported for components, which only pass these values to a check. */
 export type { BlockDetail, InclusionBundle, ProofFile, Receipt };
-export { entryOf, openedPayloadOf, provesEnvelope, tamperedGrowth, textOfFile };
+export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth, textOfFile };
 
 type Tell = (step: CheckStep) => void;
 
