@@ -119,9 +119,9 @@ describe("P23: the rate limit for a peer's messages", () => {
     expect(limited).toEqual([ADA, ADA]);
   });
 
-  test("never admits more than the burst plus the rate for the elapsed time, whenever the messages arrive", () => {
+  test("never admits more than the burst plus the rate for the elapsed time, whenever the messages arrive", async () => {
     const pauses = fc.array(fc.tuple(fc.nat({ max: 3_000 }), fc.nat({ max: 2_500 })), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.asyncProperty(pauses, async (turns) => {
         const { allowances, pass } = createStage();
         let [judged, passedMs] = [0, 0];

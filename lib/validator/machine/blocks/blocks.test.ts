@@ -14,6 +14,7 @@ import {
   proposal,
 } from "@/lib/protocol/consensus/testing/testMessages";
 import { FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
+import { admit } from "@/lib/validator/machine/admit";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
@@ -304,8 +305,11 @@ describe("P13: a validator that is still downloading a proposed block", () => {
 
   test("P23: sends nothing to a peer that has not completed the handshake", () => {
     const node = linked();
-    all(node, propose(node, BLOCK));
     node.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
-    expect(effectsOf(propose(node, BLOCK), "send").flatMap(({ to }) => to)).not.toContain(peerOf(9));
+    const receivers = effectsOf(all(node, propose(node, BLOCK)), "send").flatMap(({ to }) => to);
+    expect(receivers).toContain(peerOf(PROPOSER));
+    expect(receivers).not.toContain(peerOf(9));
+    const request = { type: "wantBlock", blockId: BLOCK.blockId } as const;
+    expect(admit(node.node, peerOf(9), request, 0)).toMatchObject({ action: "ignore", code: "wrong-network" });
   });
 });
