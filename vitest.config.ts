@@ -64,6 +64,8 @@ export default defineConfig({
     hookTimeout: 240_000,
     // The default of one second is too short for a first import or real cryptography on a busy machine.
     expect: { poll: { timeout: 20_000 } },
+    // Otherwise the name of a `test.each` case is cut off after 40 characters.
+    chaiConfig: { truncateThreshold: 200 },
     tags: [{ name: "long", description: "The slowest tests, which `npm test -- long` selects." }],
     reporters: ["default", "./tools/testing/vitestRemarks.ts"],
     projects: TIERS.flatMap(projectsOf),
