@@ -193,7 +193,7 @@ test("the changing sentence of the Learn view adds no tab stop", async ({ page }
   await page.keyboard.press("Tab");
   await expect(learn.getByRole("region", { name: "Learn" })).toBeFocused();
   await page.keyboard.press("Tab");
-  await expect(learn.getByRole("radio", { name: "Plain" })).toBeFocused();
+  await expect(learn.getByRole("region", { name: "Why" }).getByRole("link").first()).toBeFocused();
 });
 
 test("in the lobby of a narrow page nothing scrolls sideways", async ({ network }) => {
