@@ -70,7 +70,7 @@ test("after 5 of 12 validators leave, the remaining 7 start a new table, and 2 l
   for (const { page } of all.slice(7)) await page.context().close();
 
   await expect(button(notices(teacher.page), "Start over")).toBeVisible({ timeout: 2 * JOIN_MS });
-  await expect(notices(teacher.page)).not.toContainText("firewall");
+  await expect(notices(teacher.page)).not.toContainText("The server still lists them");
   await press(teacher.page, "Start over");
   async function join(actor: Actor): Promise<void> {
     await press(actor.page, "Join the new table");
