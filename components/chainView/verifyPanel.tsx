@@ -1,7 +1,8 @@
 "use client";
+/** Verifies a block in this page, step by step, also after a chosen change to its bytes. */
+
 import { ShieldCheck } from "lucide-react";
 import { useEffect, useId, useRef, useState } from "react";
-/** Verifies a block in this page, step by step, also after a chosen change to its bytes. */
 import { takeVerifyRequest } from "@/components/chain/verifyRequest";
 import { Button } from "@/components/ui/button";
 import { type BlockDetail, checkBlock } from "@/lib/page/state/chain/checking";

@@ -1,10 +1,11 @@
 "use client";
+/** Counts of what this tab has verified since the page was opened. */
+
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { countOf } from "@/lib/base/words";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import type { CheckedView } from "@/lib/trace/view";
-/** Counts of what this tab has verified since the page was opened. */
 import { RuleLinks } from "./ruleLinks";
 
 const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [

@@ -1,8 +1,9 @@
 "use client";
+/** The displayed step of a held round, with Back, Next and Go live. */
+
 import { ChevronLeft, ChevronRight, Radio, ShieldCheck } from "lucide-react";
 import { useEffect } from "react";
 import { useChainPage } from "@/components/chain/chainAddress";
-/** The displayed step of a held round, with Back, Next and Go live. */
 import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";

@@ -1,7 +1,8 @@
 "use client";
+/** The tally of a vote in words: the count, the quorum, and who signed. */
+
 import { Glyph } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-/** The tally of a vote in words: the count, the quorum, and who signed. */
 import { countOf } from "@/lib/base/words";
 import { missingVoteWords, tallyOf } from "@/lib/page/selectors/rounds";
 import { useShown } from "@/lib/page/state/display/useShown";

@@ -1,4 +1,6 @@
 "use client";
+/** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
+
 import { Maximize2 } from "lucide-react";
 import { useEffect } from "react";
 import { ChainsView } from "@/components/lab/chainsView";
@@ -10,7 +12,6 @@ import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useMedia } from "@/components/shell/useWide";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
-/** The sandbox for a frame of 640 × 400 px: the ring, the edge cases and their steps. A taller frame adds the grid. */
 import { cn } from "@/components/ui/cn";
 import { loadToasts } from "@/components/ui/toaster";
 import { useWalk } from "@/lib/page/state/history/useWalk";

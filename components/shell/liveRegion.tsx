@@ -1,8 +1,9 @@
 "use client";
+/** Announcements for screen readers: at most one sentence a round, and immediately if this validator has stopped. */
+
 import { useEffect, useState } from "react";
 import { countOf } from "@/lib/base/words";
 import { announcement } from "@/lib/page/selectors/explain";
-/** Announcements for screen readers: at most one sentence a round, and immediately if this validator has stopped. */
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useTab";
 import { useViewId } from "./address";

@@ -26,7 +26,7 @@ export interface Column {
   readonly endMs: number | null;
   /** `left`: it ended, but these events do not show how. */
   readonly outcome: "open" | "final" | "failed" | "skipped" | "carried" | "left";
-  /** "✓ 3/4 in 1.42 s", "✕ no commitment (seat 2)" */
+  /** "✓ 3/4 in 1.42 s", "✕ no commitment from Ada" */
   readonly words: string;
   readonly seq: number;
 }
