@@ -3,7 +3,6 @@
 #   docker compose up --build --detach
 #
 # See the manual, which every server has at /docs/guides/compose.
-# The tests read each `command`, `environment` and `volumes` of a service as JSON.
 name: roundtable
 
 x-service: &service

@@ -9,7 +9,7 @@ import { dirname, join } from "node:path";
 /** The start of each file's SHA-256. After an edit, templates.test.ts prints the new value. */
 const HASHES = {
   Dockerfile: "1e9f5a93ea5ed98c",
-  "examples/compose/compose.yaml": "dab5bd5296522a7b",
+  "examples/compose/compose.yaml": "0413a93146a632e1",
   "examples/compose/createTable.mjs": "68ac9b4016061833",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",
   "examples/systemd/roundtable-server.service": "f503a36b47e713df",
@@ -27,7 +27,9 @@ export function writeTemplates(root: string, folder: string): readonly string[] 
     const text = existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "";
     const hash = createHash("sha256").update(text).digest("hex").slice(0, known.length);
     if (hash !== known) {
-      warnings.push(`The package omits ${source}, because an edit may have added a secret. Its hash is now ${hash}.`);
+      warnings.push(
+        `The package omits ${source}, because an edit may have added a secret. Its hash is now ${hash}. To include the file, undo the edit and run \`npm run build\`.`,
+      );
       continue;
     }
     const isImage = source === "Dockerfile";

@@ -1,4 +1,7 @@
-/** Reads the services of the Compose file without a YAML parser. compose.system.test.ts compares the result with Compose's own. */
+/**
+ * Reads the services of the Compose file without a YAML parser, so each `command`, `environment` and `volumes` must be written
+ * as JSON. compose.system.test.ts compares the result with Compose's own.
+ */
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";

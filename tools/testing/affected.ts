@@ -11,7 +11,7 @@ import { sourcePaths, tierOf } from "./tiers";
 type Sources = readonly { readonly path: string; readonly text: string }[];
 
 /** These tests read sources and docs as files, so any change can affect them. */
-const READERS = /^tools\/(checks\/|docs\/|bench\/pages\.|build\/wasm\.|sim\/mutantList\.)/;
+const READERS = /^tools\/(checks\/|docs\/|bench\/pages\.|build\/(wasm|templates)\.|sim\/mutantList\.)/;
 const EVERYTHING = /^(package(-lock)?\.json|vitest\.config\.ts|tools\/testing\/)/;
 /** A test may compute the path of a fixture, so the text does not say which tests read it. */
 const FIXTURE = /\/testing\/(?!.*\.tsx?$)/;
