@@ -36,13 +36,16 @@ type EntryPoint = (typed: string) => unknown;
 
 function table(kind: string, plain: unknown, spellings: readonly string[], entries: Record<string, EntryPoint>): void {
   describe(kind, () => {
-    test.each(Object.entries(entries))("is accepted in every typed or pasted spelling by %s", async (_name, enter) => {
-      for (const typed of spellings) {
-        // Refills the bucket of the rate limit.
-        server.pass(1_000);
-        expect(await enter(typed), JSON.stringify(typed)).toEqual(plain);
-      }
-    });
+    test.each(Object.entries(entries))(
+      "is accepted with copy-paste noise, such as spaces or invisible characters, by %s",
+      async (_name, enter) => {
+        for (const typed of spellings) {
+          // Refills the bucket of the rate limit.
+          server.pass(1_000);
+          expect(await enter(typed), JSON.stringify(typed)).toEqual(plain);
+        }
+      },
+    );
   });
 }
 
@@ -82,7 +85,7 @@ const ask = async (endpoint: Endpoint, code: string, body?: unknown, query = "")
   (await server.ask(endpoint, body, { code, query })).text();
 
 table(
-  "a name",
+  "a display name",
   "Zo\u00eb L\u00e9vi",
   [
     "Zoe\u0308 Le\u0301vi",
@@ -100,7 +103,7 @@ table(
   },
 );
 
-test("a signed or stored name is checked as it is, and never normalised", () => {
+test("a display name in signed or stored data is validated exactly as written, without trimming or Unicode normalization", () => {
   for (const name of ["Ada  Lovelace ", "Ada\u200b", "\u2062", "A\ufffc"]) {
     expect([recordedNameFault(name), parse(nameField, name)]).toEqual([undefined, { ok: true, value: name }]);
   }
@@ -116,7 +119,7 @@ table("a room code", CODE, copiedCode(CODE), {
   "the SDK's `table` option": (typed) => tableOf({ table: typed }).table,
 });
 
-test("GET /api/rooms/<code> accepts every typed or pasted spelling of a room code", async () => {
+test("GET /api/rooms/<code> accepts a room code with copy-paste noise, such as spaces or invisible characters", async () => {
   const { code } = await server.room();
   for (const typed of copiedCode(code)) expect(JSON.parse(await ask("room", typed)), typed).toMatchObject({ code });
 });
@@ -190,7 +193,7 @@ test("an integer flag accepts 1e3 and 0x10, and refuses a blank value, 2.000 and
   expect(["", " ", "2.000", "1.5"].filter((typed) => read(typed).ok)).toEqual([]);
 });
 
-test("the ID of a shared trace excerpt is accepted in every spelling, in its URL and at /api/moments/<id>", async () => {
+test("the ID in a link to a tab's shared event history is accepted with copy-paste noise, such as spaces or quotes", async () => {
   const { id } = await server.tell<{ readonly id: string }>("moments", "encrypted");
   for (const typed of copiedCode(id))
     expect([momentIdIn(typed), await ask("moment", typed)]).toEqual([id, "encrypted"]);

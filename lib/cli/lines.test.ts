@@ -47,7 +47,10 @@ describe("the line reader", () => {
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(await read(bytes));
   });
 
-  test.each([true, false])("decodes UTF-16 with a byte order mark (little-endian: %s)", async (isLittle) => {
+  test.each([
+    ["little-endian", true],
+    ["big-endian", false],
+  ])("decodes %s UTF-16 with a byte order mark", async (_, isLittle) => {
     const bytes = utf16("\uFEFFpay é 5\r\n∑\n", isLittle);
     expect(await read(bytes)).toEqual(["pay é 5", "∑"]);
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(["pay é 5", "∑"]);

@@ -39,8 +39,8 @@ async function emptyContainer() {
   return { HOSTNAME: "127.0.0.1", PORT: `${web}`, GATEWAY_PORT: `${gateway}`, METRICS_PORT: `${metrics}` };
 }
 
-describe("operating processes", () => {
-  test("a validator is ready only with a quorum, stays healthy without one, and counts its blocks", async () => {
+describe("running a validator or gateway as a service", () => {
+  test("a validator passes /ready only with a quorum, passes /health without a quorum, and counts signed blocks in /metrics", async () => {
     const { code } = await server.room({ seats: 2, preset: "fast" });
     const env = await emptyContainer();
     const ask = (path: string) => fetch(`http://127.0.0.1:${env.METRICS_PORT}${path}`);
@@ -74,7 +74,7 @@ describe("operating processes", () => {
     expect(ada.out.map((line) => JSON.parse(line))).toContainEqual(expect.objectContaining(logged));
   });
 
-  test("the health check finds a gateway, whose JSON log includes its console output", async () => {
+  test("a running gateway passes the health check, and prints its startup message as JSON with LOG_FORMAT=json", async () => {
     const { code } = await server.room({ seats: 1 });
     const env = await emptyContainer();
     const gateway = run("gateway", code, { ...env, LOG_FORMAT: "json" });

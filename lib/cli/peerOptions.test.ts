@@ -32,6 +32,6 @@ test.each([
   ["--listen 127.0.0.1:80", "want a port from 1024 to 65535"],
   ["--listen 127.0.0.1:7100,127.0.0.1:7101", "got 2 addresses for --listen, want at most 1"],
   ["--advertise 10.0.0.7:7100", "--advertise needs --listen"],
-])("%s is refused", (args, error) => {
+])("the invalid network option `%s` is refused with the error '%s'", (args, error) => {
   expect(read(args)).toEqual({ ok: false, error: expect.stringContaining(error) });
 });

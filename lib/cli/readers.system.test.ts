@@ -67,7 +67,7 @@ async function agree(validators: readonly Headless[], ask: (seats: Seats) => Pro
   return from() - 1;
 }
 
-test("once a table restricts reading, only validators and nodes with a listed or vouched-for key stay connected and get blocks", {
+test("once a table restricts reading, only validators and nodes with a listed or operator-approved key stay connected and get blocks", {
   timeout: 6 * PATIENCE.timeout,
 }, async () => {
   const [ofGateway, ofReader] = [await keyFile("gateway"), await keyFile("reader")];

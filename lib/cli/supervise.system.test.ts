@@ -32,7 +32,7 @@ function run(command: "validator" | "gateway", code: string, flags: readonly str
 }
 
 describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
-  test("validator: no line and no block is lost, doubled or reordered by a crash", async () => {
+  test("validator: a crash does not lose, duplicate or reorder transactions from stdin or blocks printed to stdout", async () => {
     const { code } = await server.room({ seats: 1, preset: "fast" });
     const validator = run("validator", code, ["--stdin", "--json"]);
     const lines = Array.from({ length: 1_500 }, (_, i) => (i % 500 === 499 ? "" : `pay ${i}`));
@@ -65,7 +65,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     for (const type of ["joined", "sealed", "table", "stopped"] as const) expect(validator.of(type)).toHaveLength(1);
   });
 
-  test("validator: reports that it waits for the table to start, and exits with 1 if interrupted with unsubmitted input", {
+  test("validator: exits with 1 if interrupted while transactions from stdin still wait for the table to start", {
     tags: "long",
   }, async () => {
     const { code } = await server.room({ seats: 2 });
@@ -90,7 +90,7 @@ describe("a supervised command", { timeout: 4 * PATIENCE.timeout }, () => {
     },
   );
 
-  test("gateway: returns to its port after a crash, and leaves no process when it is killed", async () => {
+  test("gateway: restarts on the same port after a crash, and exits when its supervisor is killed", async () => {
     const { code } = await server.room({ seats: 2 });
     const gateway = run("gateway", code);
     await vi.waitFor(() => expect(gateway.out.join("\n")).toContain("joined room"), PATIENCE);

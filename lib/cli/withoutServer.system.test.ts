@@ -8,7 +8,7 @@ import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 
-test("killed validators restart without the server and without flags, and a new observer joins through one of them", {
+test("killed validators reconnect without the server or --peer flags, and a new non-validator node joins through one of them", {
   timeout: 4 * PATIENCE.timeout,
 }, async () => {
   const workspace = openWorkspace("without-server");

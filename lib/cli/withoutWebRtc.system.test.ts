@@ -12,7 +12,7 @@ import { openWorkspace } from "@/tools/harness/workspace";
 const PATIENCE = { timeout: 60_000 };
 
 test.runIf(process.platform === "linux")(
-  "with --no-webrtc, a devnet, an observer and a gateway load no WebRTC module and open no UDP socket",
+  "with --no-webrtc, a devnet, a non-validator node and a gateway load no WebRTC module and open no UDP socket",
   { timeout: 4 * PATIENCE.timeout },
   async () => {
     const devnet = startEvmDevnet(["--evm", "--seats", "2", "--no-webrtc"]);
@@ -42,7 +42,7 @@ process.dlopen = (module, path, ...flags) => {
   return dlopen(module, path, ...flags);
 };`;
 
-test("if WebRTC does not load, a devnet runs, and an observer warns and follows it", {
+test("if the WebRTC module fails to load, a devnet still runs, and a non-validator node warns but still receives blocks", {
   timeout: 4 * PATIENCE.timeout,
 }, async () => {
   const workspace = openWorkspace("broken-webrtc");

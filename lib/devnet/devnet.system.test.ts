@@ -48,7 +48,7 @@ test("a second censor(address) call adds to the censored addresses instead of re
   await net.heal();
 });
 
-test("heal() keeps pending transactions that cannot execute, and settle() drops them", async () => {
+test("a devnet keeps underpriced and nonce-gapped transactions pending after heal(), and drops them on settle()", async () => {
   const net = await ready;
   const l1 = present(net.l1, "the Layer 1").rpc;
   const stuck = [await pay({ nonce: "0x9" }), await pay({ from: other, maxFeePerGas: "0x7" })];
@@ -65,7 +65,7 @@ test("heal() keeps pending transactions that cannot execute, and settle() drops 
   expect([await find(stuck[0]), await find(stuck[1]), await find(onL1, l1)]).toEqual([null, null, null]);
 });
 
-test("a request during a devnet's restart waits until the faults apply again, and dropped transactions stay dropped", async () => {
+test("a stalled devnet stays stalled even for a transaction sent during its restart, and does not restore dropped transactions", async () => {
   const net = await ready;
   await net.stall();
   const restarted = net.restart();

@@ -18,6 +18,6 @@ test.each([
   ['{"args":"--l1"}', "must be an array"],
   ["4", "got 4, want an object"],
   ["null", "got null, want an object"],
-])("startDevnet refuses the invalid options %s", async (json, message) => {
+])("startDevnet(%s) is refused with an error that says: %s", async (json, message) => {
   await expect(startDevnet(JSON.parse(json))).rejects.toThrow(message);
 });

@@ -5,7 +5,7 @@ import { LISTED_MS } from "./archive/pending";
 
 afterEach(() => vi.useRealTimers());
 
-test("a gateway renews the database entries of its pending transactions until they are final, even after a database failure", async () => {
+test("a gateway keeps its pending transactions from expiring in the database until they are final, even after a database outage", async () => {
   vi.useFakeTimers();
   const [network, first, second] = ["n" as NetworkId, "first" as TxId, "second" as TxId];
   const listedMs = new Map<TxId, number>();

@@ -14,21 +14,25 @@ const ROTATED: Past = (chain, hosts) => [
   ...Array.from({ length: TIP - 5 }, () => () => chain.add(1)),
 ];
 
-test("an observer downloads the bodies of blocks that former validators have certified", TIMEOUT, async (context) => {
-  const { network, host, fill } = await aged(context, ROTATED);
-  fill(7, TIP);
-  pruneIn(host(7).tables, 20);
-  host(7).options = { inOrder: true };
-  network.restart(7, createArchivedBodies(() => null).wrap);
-  const hasPeer = () => [...host(7).runner.node.peers.values()].some(({ network }) => network === "ours");
-  await context.expect.poll(hasPeer, TIMEOUT).toBe(true);
-  const read = [];
-  while (read.length < TIP) {
-    const next = await host(7).runner.whole.blocks(read.length + 1, TIP, 1e9);
-    if (next.length === 0) break;
-    read.push(...next);
-  }
-  context
-    .expect(read.map(({ body }) => body?.length))
-    .toEqual(held(host(0).tables.blocks).map(({ body }) => body?.length));
-});
+test(
+  "a non-validator node downloads missing block bodies, even those finalized by an earlier validator set",
+  TIMEOUT,
+  async (context) => {
+    const { network, host, fill } = await aged(context, ROTATED);
+    fill(7, TIP);
+    pruneIn(host(7).tables, 20);
+    host(7).options = { inOrder: true };
+    network.restart(7, createArchivedBodies(() => null).wrap);
+    const hasPeer = () => [...host(7).runner.node.peers.values()].some(({ network }) => network === "ours");
+    await context.expect.poll(hasPeer, TIMEOUT).toBe(true);
+    const read = [];
+    while (read.length < TIP) {
+      const next = await host(7).runner.whole.blocks(read.length + 1, TIP, 1e9);
+      if (next.length === 0) break;
+      read.push(...next);
+    }
+    context
+      .expect(read.map(({ body }) => body?.length))
+      .toEqual(held(host(0).tables.blocks).map(({ body }) => body?.length));
+  },
+);

@@ -16,7 +16,7 @@ import { startSite } from "./testing/testSite";
 const WAIT = { timeout: 45_000, interval: 250 };
 const COUNT = 2 * BODIES_KEPT;
 
-test("a gateway's observer deletes its copy of archived block bodies, serves them from the archive, and refetches them if that is lost", async () => {
+test("a gateway serves block bodies to peers from its archive without a second copy, and downloads them again if the archive is lost", async () => {
   const { site, gateway, code, data, ada, head, copy } = await dropBodies();
 
   // With the validator away, the gateway is a newcomer's only source.

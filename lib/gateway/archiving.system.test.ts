@@ -60,7 +60,7 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
 }
 
 test.each(["the gateway", "the observer"])(
-  "P24: a fork that is detected after a restart of %s halts the table, which stays halted after another restart",
+  "P24: a gateway permanently halts a table if its observer (embedded node) detects a fork after %s has restarted",
   async (who) => {
     const gateway = await startTestGateway();
     onTestFinished(gateway.close);

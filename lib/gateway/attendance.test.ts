@@ -18,7 +18,7 @@ function setUp() {
   return { said, clock, table, attendance: createAttendance(() => clock.nowMs, 2) };
 }
 
-test("at the limit of observed tables, a running table evicts abandoned tables first, then unstarted ones, but never a running one", () => {
+test("a gateway at its table limit makes room for a running table by dropping abandoned tables, then unstarted ones, but no running one", () => {
   const { said, table, attendance } = setUp();
   for (const each of [table("lobby", false, true), table("deserted", true, false)]) attendance.request(each);
   expect(attendance.isFull()).toBe(false);
@@ -30,7 +30,7 @@ test("at the limit of observed tables, a running table evicts abandoned tables f
   expect([attendance.isFull(), attendance.request(table("lobby", false, true))]).toEqual([true, false]);
 });
 
-test("at the limit of observed tables, a table that has stopped making blocks is evicted for another table", () => {
+test("a gateway at its table limit drops a table that has stopped making blocks, to follow another table", () => {
   const { said, clock, table, attendance } = setUp();
   const [running, stalled, next] = [
     table("running", true, true),
@@ -45,7 +45,7 @@ test("at the limit of observed tables, a table that has stopped making blocks is
   expect([attendance.request(next), said.slice(2)]).toEqual([true, ["-stalled", "+next"]]);
 });
 
-test("at the limit of observed tables, an abandoned table evicts the least recently requested one, but only after a minimum time", () => {
+test("a gateway that is full of abandoned tables drops the least recently requested one for a new table, but only after a minimum time", () => {
   const { said, clock, table, attendance } = setUp();
   const [a, b, c] = [table("a", true, false), table("b", true, false), table("c", true, false)];
   expect([a, b, c].map(attendance.request)).toEqual([true, true, false]);
@@ -56,7 +56,7 @@ test("at the limit of observed tables, an abandoned table evicts the least recen
   ]);
 });
 
-test("the gateway stops observing a table one day after it last saw a validator there", () => {
+test("the gateway stops following a table one day after it last saw a validator there", () => {
   const { said, clock, table, attendance } = setUp();
   const visited = table("visited", true, false);
   attendance.request(visited);

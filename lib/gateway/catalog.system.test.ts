@@ -56,7 +56,7 @@ async function squat(code: string, attempt: number): Promise<string> {
 }
 
 describe("a gateway", () => {
-  test("does not observe tables that no validator has joined, and reports ready whether or not such tables exist", async () => {
+  test("does not follow tables that no validator has joined, and reports ready whether or not such tables exist", async () => {
     const gateway = await site.gateway();
     expect(await gateway.ask("/ready")).toMatchObject({ http: 200 });
     const lobbies: string[] = [];
@@ -137,7 +137,7 @@ describe("a gateway", () => {
     expect(gateway.log).toEqual(expect.arrayContaining([`${bad.code} not-served`, `${bad.code} recovered`]));
   });
 
-  test("serves only tables that enabled the API after the server loses all data, even if attackers reuse their room codes", async () => {
+  test("still serves exactly the API-enabled tables after the server loses all data, even if attackers reuse their room codes", async () => {
     const before = await site.gateway();
     const [first, second] = await Promise.all([runningTable(before), runningTable(before)]);
     const closed = await site.room({ api: false });

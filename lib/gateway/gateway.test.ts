@@ -28,7 +28,7 @@ async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<bool
   return existsSync(join(folder, "archive.db"));
 }
 
-test("on close, a web server's gateway without tables deletes its data folder, or only its own files if the folder has others", async () => {
+test("on close, a web server's gateway that has no tables deletes its data folder, but leaves unrelated files in place", async () => {
   expect(await staysAfterUse(join(home, "3000"), true)).toBe(false);
   expect(existsSync(join(home, "3000"))).toBe(false);
   const other = join(home, "shared", "other");

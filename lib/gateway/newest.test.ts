@@ -53,7 +53,7 @@ function track(hasSeat: boolean | null = true) {
   };
 }
 
-test("a gateway that is one block behind the validators does not count as synced, and must sync again after its observer restarts", () => {
+test("a gateway counts as synced only once it reaches the validators' height, and must sync again after its embedded node restarts", () => {
   const { height, report, reach, pass, isListening, startSession } = track();
   expect(height()).toBeNull();
   for (const seat of [0, 1, 2]) report(seat, 11);
@@ -89,15 +89,12 @@ test("if only one validator reports its height, the gateway trusts that height a
 });
 
 test.each([
-  [true, null, null],
-  [false, 10, 10],
-  [null, null, 10],
-])(
-  "without height reports, a gateway trusts its own tip only if no validator is known to be online (online: %s, now: %s, later: %s)",
-  (hasSeat, first, later) => {
-    const { height, pass } = track(hasSeat);
-    expect(height()).toBe(first);
-    pass(60_000);
-    expect(height()).toBe(later);
-  },
-);
+  ["does not count as synced while a validator is online", true, null, null],
+  ["counts as synced at once if no validator is online", false, 10, 10],
+  ["counts as synced after a timeout if it cannot tell whether a validator is online", null, null, 10],
+])("a gateway to which no validator has reported a height %s", (_, hasSeat, first, later) => {
+  const { height, pass } = track(hasSeat);
+  expect(height()).toBe(first);
+  pass(60_000);
+  expect(height()).toBe(later);
+});

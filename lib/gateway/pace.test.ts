@@ -8,7 +8,7 @@ const LATE = TRAILING_MS + 1;
 
 test.each<[string, Look[]]>([
   [
-    "is not up to date until it has first reached the newest height",
+    "is not up to date until it has reached the validators' height for the first time",
     [
       [0, null, 0, false],
       [1, 600, 0, false],
@@ -42,7 +42,7 @@ test.each<[string, Look[]]>([
     ],
   ],
   [
-    "must catch up again after its own height or the newest height becomes unknown",
+    "must catch up again after its own height or the validators' height becomes unknown",
     [
       [0, 5, 5, true],
       [1, 5, null, false],

@@ -88,7 +88,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
   }
   const sealing = (at: number, more?: Partial<SealedOptions>) => clientOf(privateKeyToAccount(keyOf(at)), more);
 
-  test("no request reveals a sealed swap, and the swap executes before an unsealed swap that was submitted later", async () => {
+  test("a sealed swap's calldata appears in no HTTP request, and a later unsealed swap cannot front-run it", async () => {
     const env = { ...process.env, RPC_URL: devnet.rpc, PRIVATE_KEY: keyOf(0) };
     const { stdout } = await run(process.execPath, ["examples/dapp/swap.mjs"], { cwd: ROOT, env });
     const address: Hex = `0x${/^Pool: 0x(\w+)/m.exec(stdout)?.[1]}`;
@@ -157,7 +157,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
     expect(submissions()).toBe(before + 1);
   });
 
-  test("the guide's program runs with the installed package, and the package's types compile", async () => {
+  test("the example in the Ethereum guide runs against the packed SDK, and the SDK's types compile", async () => {
     const installed = join(folder, "node_modules", "roundtable-sdk");
     mkdirSync(installed, { recursive: true });
     writeFileSync(join(folder, "sdk.tgz"), (await packSdk()).tarball);
@@ -180,8 +180,8 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
   });
 
   test.each([
-    ["continues its chain", false],
-    ["derives the same chain again from its archive", true],
+    ["continues its Ethereum chain", false],
+    ["rebuilds a deleted Ethereum chain from its block archive", true],
   ])("a restarted gateway %s", async (_, isDeleted) => {
     const before = await reader().getBlock();
     await stop();

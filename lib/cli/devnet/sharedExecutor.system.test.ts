@@ -65,7 +65,7 @@ describe("a devnet with --evm", { tags: "long" }, () => {
     await expectSigners(4);
   });
 
-  test("responds on behalf of each validator when an observer requests state signatures", async () => {
+  test("lets a non-validator node request Ethereum state signatures from each of the four validators", async () => {
     const table = { origin: about.url, roomCode: about.code, networkId: null, addresses: { isTcpOnly: true } };
     const folder = join(workspace.folder, "observer");
     const opened = await openHeadless({ ...table, folder, name: "observer", watch: true, linksWithAll: true });

@@ -4,7 +4,7 @@ import { NO_LINK } from "@/lib/gateway/testing/noLink";
 import { createTableLink } from "@/lib/validator/session/tableLink";
 import { offerLinks, receiveLinks, type ToExecutor } from "./sharedExecutor";
 
-test("E17: a validator forwards its peers and their messages to the shared executor, except the gateway, but not new blocks", () => {
+test("E17: a devnet's shared EVM executor gets a validator's peer list and peer messages, but no update for each new block", () => {
   const validator = createTableLink(() => undefined);
   const gateway = receiveLinks(1, () => undefined);
   const sent: ToExecutor["type"][] = [];

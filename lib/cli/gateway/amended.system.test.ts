@@ -92,7 +92,7 @@ const ask = async (path: string) => (await fetch(`${url}/api/v1${path}`)).json()
 const untilReadiness = (want: object) => until(async () => expect(await ask("/ready")).toMatchObject(want));
 
 test(
-  "a gateway follows amendments that grant and revoke its right to submit, and a revival after all validators lost their disks",
+  "a gateway can submit only while the amended parameters list its key, and keeps working after the table is revived",
   LONG,
   async () => {
     const key = ofGateway.identity.signingKey;

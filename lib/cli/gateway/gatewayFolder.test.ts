@@ -39,14 +39,14 @@ test("a server reuses its gateway's folder after a port change, and ignores a st
   expect(warnings).toEqual([]);
 });
 
-test("the folder of an earlier release is used in place, on any port", async () => {
+test("a gateway folder that an earlier release named after its port is reused without renaming, even on another port", async () => {
   const { root, run } = rootWith("3000");
   expect(await run(3000)).toBe("3000");
   expect(readdirSync(root)).toEqual(["3000"]);
   expect([await run(8080), await run(3000)]).toEqual(["3000", "3000"]);
 });
 
-test("servers that run side by side have their own folders, in whichever order they restart", async () => {
+test("two servers that share a data directory each keep their own gateway folder, in whichever order they restart", async () => {
   const { start, run, warnings } = rootWith();
   const first = await start(3000);
   expect(await run(4000)).toBe("server-2");
@@ -80,14 +80,14 @@ test("a server reports that its port has changed only if no other server shares 
   expect(moves).toEqual(["3000 to 8080", "8080 to 3000"]);
 });
 
-test("a running server of an earlier release keeps its folder", async () => {
+test("a server does not take over a gateway folder that a running server of an earlier release has locked", async () => {
   const { root, run } = rootWith("3000");
   const observer = await acquireLock(join(root, "3000", TABLE, "lock"));
   expect(await run(4000)).toBe("server");
   await observer.release();
 });
 
-test("a server still gets a gateway folder's path if server.port is damaged or the folder cannot be created", async () => {
+test("choosing a gateway folder does not throw if the server.port file is damaged or the folder cannot be created", async () => {
   const { root, run } = rootWith("server");
   writeFileSync(join(root, "server.port"), "\0?");
   expect(await run(3000)).toBe("server");

@@ -107,7 +107,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     await lend(client);
   });
 
-  test("is also handed to the gateway after calls to a devnet's /rpc, which the gateway routes to the table", async () => {
+  test("is handed to the gateway after repeated calls to a devnet's /rpc, and later calls are still routed to the devnet's table", async () => {
     const client = await open();
     const call =
       "POST /rpc HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 2\r\n\r\n{}";
@@ -149,7 +149,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     ["with an unknown Expect header", headOf("GET /health", { expect: "x" }), "unsupported Expect"],
     ["with an unknown API key", headOf("GET /health", { authorization: "Bearer x" }), "unknown API key"],
   ])(
-    "gets the same response after a handover to the gateway, and is handed back, for a request %s",
+    "is handed back by the gateway, and gets the usual response, if it sends a request %s",
     async (_what, request, expected) => {
       const [before] = await (await open()).ask(request);
       const client = await lend(await open());
@@ -159,7 +159,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
   );
 
   test.each([{ "user-agent": "Mozilla/5.0" }, { "x-forwarded-for": "192.0.2.1" }])(
-    "is not handed to the gateway if its requests have the header %o",
+    "is not handed to the gateway if a header shows that the client is a browser or proxy: %o",
     async (headers) => {
       const client = await open();
       const request = headOf("GET /health", headers);
@@ -168,7 +168,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     },
   );
 
-  test("gets responses to an HTTP/2 upgrade offer and then to a WebSocket handshake, after a handover to the gateway", async () => {
+  test("still gets responses to HTTP/2 and WebSocket upgrade requests after it is handed to the gateway", async () => {
     const client = await lend(await open());
     const offer = headOf("GET /health", { connection: "upgrade", upgrade: "h2c" });
     const handshake = headOf("GET /tables/7QK4MZ2X/rpc", { connection: "upgrade", upgrade: "websocket" });
@@ -179,7 +179,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     ["a client without an Origin header", ""],
     ["a client with an Origin header", "origin: http://localhost\r\n"],
   ])(
-    "is routed to the table, after a handover to the gateway, when %s opens a WebSocket at /rpc",
+    "that was handed to the gateway is routed to the devnet's table when %s opens a WebSocket at /rpc",
     async (_what, more) => {
       const handshake = `GET /rpc HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n${more}\r\n`;
       // This gateway serves no table, so it refuses the handshake, and names the table that it has looked for.
@@ -200,7 +200,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     },
   );
 
-  test("stays open at the web server after a handover to the gateway, until the client closes it", async () => {
+  test("that was handed to the gateway also keeps its socket in the web server's process, until the client disconnects", async () => {
     const { socket, atServer } = await lend(await open());
     expect(atServer.destroyed).toBe(false);
     socket.end();

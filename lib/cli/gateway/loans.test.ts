@@ -4,7 +4,7 @@ import { createLoans, LOANS_MAX, type Loans } from "./loans";
 
 const socket = { destroyed: false } as Parameters<Loans["lend"]>[0];
 
-test("the web server hands at most LOANS_MAX connections to the gateway, and another only after one has closed", () => {
+test("the web server hands at most 1,024 connections to the gateway, and another only after one has closed", () => {
   const [send, onEvent] = [vi.fn(() => true), vi.fn()];
   const loans = createLoans(send);
   for (let id = 1; id <= LOANS_MAX; id++) {
@@ -18,7 +18,7 @@ test("the web server hands at most LOANS_MAX connections to the gateway, and ano
   expect(send).toHaveBeenCalledTimes(LOANS_MAX + 1);
 });
 
-test("a connection stays with the web server while the gateway has not yet taken the previous one", () => {
+test("the web server hands a connection to the gateway only after the gateway has acknowledged the previous connection", () => {
   const [send, onEvent] = [vi.fn(() => true), vi.fn()];
   const loans = createLoans(send);
   loans.lend(socket, () => undefined);

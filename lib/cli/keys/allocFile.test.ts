@@ -34,7 +34,7 @@ const GETH = {
   [`0x${"cc".repeat(20)}`]: { balance: "0" },
 };
 
-test("--alloc reads the same accounts from a geth genesis, an anvil state file or a bare map, and they survive chunking", () => {
+test("--alloc reads the same accounts from a geth genesis, an anvil state file or a plain map of addresses", () => {
   const { alloc = [], genesis } = pinnedOf({ config: { chainId: 1 }, alloc: GETH }, "--evm --no-faucet");
   const storage = [1, 2].map((slot) => ({ slot: word(String(slot)), value: word((9 + slot).toString(16)) }));
   expect(alloc).toEqual([
@@ -91,6 +91,9 @@ test.each<[string, object | string, string?]>([
   ["storage without code", { [A]: { storage: { "0x01": "0x01" } } }],
   ["want at most 65536", { [A]: { code: "00".repeat(65_537) } }],
   ["want at most 8388608", Object.fromEntries(many)],
-])("`genesis` refuses an invalid --alloc with an error that contains '%s'", (cause, content, options) => {
-  expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
-});
+])(
+  "`genesis` refuses an invalid, oversized or misused --alloc file, and the error says '%s'",
+  (cause, content, options) => {
+    expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
+  },
+);

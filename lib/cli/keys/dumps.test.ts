@@ -84,7 +84,7 @@ test.each<[string, object | string]>([
   [`line ${LINES.length + 1}: `, linesOf(LINES).slice(0, -9)],
   ["cut short", HEX.slice(0, -20)],
   ["without a result", { jsonrpc: "2.0", id: 1, error: { code: -32601 } }],
-])("--alloc refuses an incomplete state dump with an error that contains '%s'", (cause, content) => {
+])("--alloc refuses a truncated, inconsistent or failed state dump, and the error says '%s'", (cause, content) => {
   expect(read(content)).toEqual({ ok: false, error: expect.stringContaining(cause) });
 });
 

@@ -24,10 +24,16 @@ function pinnedOf(options: string) {
   return present(wanted.ok ? wanted.value.pinned : expect.fail(wanted.error), "a genesis");
 }
 
-test.each(Object.keys(PRESETS))("--evm gives the preset %s a chain with a faucet, and funds no account", (preset) => {
-  const { params } = pinnedOf(`--evm --preset ${preset}`).genesis;
-  expect(params).toMatchObject({ maxTxBytes: EVM_MAX_TX_BYTES, evm: { ...defaultEvm(), faucet: true, accounts: [] } });
-});
+test.each(Object.keys(PRESETS))(
+  "`genesis --evm --preset %s` configures an Ethereum chain with a faucet and no prefunded account",
+  (preset) => {
+    const { params } = pinnedOf(`--evm --preset ${preset}`).genesis;
+    expect(params).toMatchObject({
+      maxTxBytes: EVM_MAX_TX_BYTES,
+      evm: { ...defaultEvm(), faucet: true, accounts: [] },
+    });
+  },
+);
 
 test("the genesis file and its summary list the --fund accounts, sorted by address", async () => {
   const pinned = pinnedOf(`--evm --no-faucet --fund ${CHECKED}=1000 --fund ${LOW}=0.5 --param evm.blockSeconds=1`);
@@ -49,7 +55,7 @@ test.each([
   ["--evm --param evm.chainId=4242 --param evm.idleSeconds=0", { chainId: 4_242, idleSeconds: 0, keyless: true }],
   [`--evm --no-faucet --fund ${LOW}=1`, { chainId: 0, keyless: false }],
   [`--evm --no-faucet --fund ${LOW}=1 --param evm.keyless=true`, { keyless: true }],
-])("`genesis %s` sets the Ethereum chain's rules to %j", (options, rules) => {
+])("`genesis %s` writes the EVM parameters %j (keyless allows transactions without a chain ID)", (options, rules) => {
   expect(pinnedOf(options).genesis.params.evm?.rules).toMatchObject({ ...rules, development: false });
 });
 
@@ -62,7 +68,7 @@ test("`genesis --reader` records which keys may read the table, and the summary 
   );
 });
 
-test("E21: with --from, the old table's parameters are the defaults", () => {
+test("E21: `genesis --from SNAPSHOT` inherits the parameters of the snapshot's table, unless an option overrides them", () => {
   const key = "ab".repeat(32);
   const old = pinnedOf(`--evm --preset lecture --submitter ${key} --reader none --param evm.keyless=0`).genesis.params;
   function paramsOf(options: string) {
@@ -97,7 +103,7 @@ test.each([
   ["--evm --param evm.gasLimit=5", "got evm.gasLimit 5"],
   ["--evm --param maxDriftMs=3600000", "want at most 60000"],
   ["--evm --param evm.gas=5", "evm.gasLimit"],
-])("`genesis` refuses the options %s", (options, words) => {
+])("`genesis` refuses the invalid options `%s` with an error that mentions '%s'", (options, words) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(words) });
 });
 
@@ -122,7 +128,7 @@ test.each([
   ["--evm --l1-chain-id 5 --l1-deadline 9", "from 10 to 2592000"],
   ["--evm --l1-chain-id 5 --param evm.chainId=5", "want two IDs"],
   [`--evm --l1-chain-id 5 --fund ${LOW}=1`, "from deposits"],
-])("with a Layer 1, %s is refused", (options, error) => {
+])("`genesis` refuses the invalid bridge options `%s` with an error that mentions '%s'", (options, error) => {
   expect(read(options)).toEqual({ ok: false, error: expect.stringContaining(error) });
 });
 
@@ -133,8 +139,11 @@ test.each([
   ["31337 --l1-deadline 10", ["got roundMs 2000"]],
   ["31337 --param maxBlockTxs=5", ["got maxBlockTxs 5"]],
   ["31337 --param evm.workPerSecond=16000000", ["got evm.workPerSecond"]],
-])("P40: `genesis --l1-chain-id %s` prints exactly the warnings %j", (options, warnings) => {
-  expect(genesisWarnings(pinnedOf(`--evm --l1-chain-id ${options}`), {})).toEqual(
-    warnings.map((words) => expect.stringContaining(words)),
-  );
-});
+])(
+  "P40: `genesis` warns only if a parameter is risky for the bridge: `--l1-chain-id %s` gives the warnings %j",
+  (options, warnings) => {
+    expect(genesisWarnings(pinnedOf(`--evm --l1-chain-id ${options}`), {})).toEqual(
+      warnings.map((words) => expect.stringContaining(words)),
+    );
+  },
+);

@@ -4,7 +4,7 @@ import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { genesisJson, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import { genesisSummary } from "./genesisSummary";
 
-test("the summary shows every value of a genesis file", () => {
+test("the printed summary of a genesis file shows every validator and parameter in the file", () => {
   const read = readGenesisFile(
     fileURLToPath(new URL("../../validator/headless/keys/samples/genesis.json", import.meta.url)),
   );

@@ -9,7 +9,7 @@ import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { PATIENCE, startAnvil } from "@/tools/harness/settledTable";
 import { openWorkspace } from "@/tools/harness/workspace";
 
-test("B5: a relayer that starts late posts every committee change to Layer 1 in order, and skips other outputs", {
+test("B5: a relayer that starts late posts to Layer 1 only the L2 states that change the bridge committee, in order", {
   tags: "long",
 }, async () => {
   const { view, order, seat, binding, vote } = await createBoundBridge();

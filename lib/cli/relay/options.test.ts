@@ -17,11 +17,14 @@ test.each([
   [`${URLS} --room 7QK4MZ2X`, KEY, "either --room or --l2-url"],
   ["--room 7QK4MZ2X", KEY, "want --l1-url"],
   [`--room 7QK4MZ2X --l1-url wss://127.0.0.1/${KEY}`, KEY, "want --l1-url"],
-])("`relay` refuses a bad key or option without printing the secret: %s", (args, key, cause) => {
-  const wanted = readWanted(args.split(" "), { RELAYER_KEY: key });
-  expect(wanted).toEqual({ ok: false, error: expect.stringContaining(cause) });
-  expect(JSON.stringify(wanted)).not.toContain(KEY);
-});
+])(
+  "`relay` refuses an invalid key or option with an error that does not reveal the private key: %s",
+  (args, key, cause) => {
+    const wanted = readWanted(args.split(" "), { RELAYER_KEY: key });
+    expect(wanted).toEqual({ ok: false, error: expect.stringContaining(cause) });
+    expect(JSON.stringify(wanted)).not.toContain(KEY);
+  },
+);
 
 test("`relay` reads the L1's URL and a key without 0x from environment variables", () => {
   const env = { L1_URL: "http://127.0.0.1:1", RELAYER_KEY: ` ${KEY}\n` };

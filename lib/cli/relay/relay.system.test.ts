@@ -154,7 +154,7 @@ describe("roundtable relay", { tags: "long" }, () => {
     await relayer.becomes("ready");
   });
 
-  test("replaces a transaction from before a restart when fees rise, but not above its cap", async () => {
+  test("raises the fee of an L1 transaction left pending before a restart, but not above --max-fee-gwei", async () => {
     const [height, nonce] = [await l1Height(), await nonceOf(FIRST)];
     await table.l1("evm_setAutomine", [false]);
     onTestFinished(async () => void (await table.l1("evm_setAutomine", [true])));

@@ -8,7 +8,7 @@ import { laterThan, laterWarning } from "./later";
 const ask: Ask = async (form, _method, number) =>
   read(form, { number, transactions: Number(number) === 12 ? ["0xab"] : [] });
 
-test("the warning for an outdated snapshot lists the transactions after its block, and later empty blocks cause no warning", async () => {
+test("an outdated snapshot gets a warning that lists the transactions it lacks, but no warning if it lacks only empty blocks", async () => {
   const later = await Promise.all([laterThan(12, 20, ask), laterThan(12, 11, ask), laterThan(11, 12, ask)]);
   expect(later).toEqual([null, null, { blockNumber: 12, transactions: ["0xab"], isComplete: true }]);
   expect(laterWarning(present(later[2], "a loss"))).toContain("lacks 1 final transaction:\n  0xab\n");

@@ -120,7 +120,7 @@ function folderWith(...files: readonly string[]): string {
 }
 
 test.each([
-  ["an observer", [`${roomCode}-${NETWORK}.db`], ""],
+  ["a non-validator node", [`${roomCode}-${NETWORK}.db`], ""],
   ["a standalone gateway", ["archive.db"], roomCode],
   ["a gateway that stores tables by network ID", ["archive.db", `${NETWORK}/peers.json`], NETWORK],
   ["a web server", ["server.port", "server/archive.db"], `server/${roomCode}`],
@@ -134,9 +134,12 @@ test.each([
   ["several web servers", ["server/archive.db", "3001/archive.db"], ""],
   ["belongs to the table AAAAAAAA", [`AAAAAAAA-${NETWORK}.db`], ""],
   ["use the chain of its gateway", ["devnet.json", "validators/0/memory.json"], "validators/0"],
-])("restoring into a folder where no node would read the chain fails with '%s'", async (cause, files, inner) => {
-  await expect(restoreSnapshot(SAMPLE, null, join(folderWith(...files), inner))).rejects.toThrow(cause);
-});
+])(
+  "restoring a snapshot into a wrong or ambiguous data folder fails, and the error says '%s'",
+  async (cause, files, inner) => {
+    await expect(restoreSnapshot(SAMPLE, null, join(folderWith(...files), inner))).rejects.toThrow(cause);
+  },
+);
 
 test("restoring is refused while the node runs, and afterwards replaces an empty chain database, but not a filled one", async () => {
   const data = folderWith("memory.json");
@@ -152,7 +155,7 @@ test.each([
   [[], true],
   [["archive.db"], false],
 ])(
-  "a web server adopts a restored chain unless the folder has a standalone gateway's archive.db (files: %j)",
+  "a web server moves a restored chain into its own folder, unless a standalone gateway's archive.db is present (files present: %j)",
   async (files, isTaken) => {
     const data = folderWith(...files);
     await restoreSnapshot(SAMPLE, null, data);

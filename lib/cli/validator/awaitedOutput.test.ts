@@ -15,7 +15,7 @@ const certified = (number: number, deposits: number, nextCommittee: `0x${string}
   ...{ members: [], signers: [], signatures: "0x" },
 });
 
-test("a validator expects on Layer 1 only the first output, and outputs with new deposits or a committee change", () => {
+test("a validator expects the relayer to post to Layer 1 only the first L2 state, and states with new deposits or a committee change", () => {
   const views = [
     [],
     [certified(7, 3)],
@@ -27,6 +27,6 @@ test("a validator expects on Layer 1 only the first output, and outputs with new
   expect(views.map((list) => awaited({ certified: list }, { outputNumber: 7, executed: 3 }))).toEqual([0, 1, 1, 8, 11]);
 });
 
-test("after a restart, a validator expects a new output on Layer 1 if an executed deposit is not yet settled there", () => {
+test("a restarted validator expects the relayer to post a new L2 state if Layer 1 does not yet show a deposit as executed", () => {
   expect(createAwaitedOutput()({ certified: [certified(12, 4)] }, { outputNumber: 7, executed: 3 })).toBe(8);
 });

@@ -68,7 +68,7 @@ test("the bridge works across a replacement of all four validators", LONG, () =>
 );
 
 test(
-  "with two validators and restricted submitters, a departing validator signs the bridge's handover after a restart",
+  "a replaced validator signs the bridge's committee change after a restart, at a two-validator table that restricts who may submit",
   LONG,
   () =>
     withAnvil(L1_CHAIN_ID, 0, async (_, l1Url) => {

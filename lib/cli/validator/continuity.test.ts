@@ -21,7 +21,7 @@ const block = (height: number): HeadlessEvent => ({
 });
 
 test.each([1, 2, 4])(
-  "every block is reported once and in order across a crash with 2 blocks reported and %i stored",
+  "a validator prints every block once and in order, although it crashes after printing 2 blocks and storing %i",
   async (stored) => {
     const told: HeadlessEvent[] = [];
     const continuity = createContinuity((event) => told.push(event));

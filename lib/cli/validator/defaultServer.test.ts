@@ -13,7 +13,7 @@ function passed(...events: readonly HeadlessEvent[]): HeadlessEvent[] {
   return told;
 }
 
-test("the loss of the default server is reported only after that server has responded", () => {
+test("a validator warns that the default server is unreachable only if it has reached that server before", () => {
   const other = { event: "warning", code: "peer-unreached", detail: "nothing listens there" } as const;
   expect(passed(...ABSENT, other, { event: "online" }, ...ABSENT)).toEqual([other, { event: "online" }, ...ABSENT]);
 });

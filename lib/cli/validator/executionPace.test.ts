@@ -25,11 +25,14 @@ test.each<[string, (second: number) => readonly [executed: number, tip: number],
   ["trails a fast table by 100 blocks", (second) => [200 * second - 100, 200 * second], 1_000],
   ["trails by 40 s all the time", (second) => [second, second + 40], 40_000],
   ["hangs", () => [5, 6], 89_000],
-])("the lag is measured correctly for an Ethereum executor that %s", (_, heightsAt, expectedMs) => {
-  const lateMs = createLagClock();
-  const looks = Array.from({ length: 90 }, (_, second) => {
-    vi.advanceTimersByTime(1_000);
-    return lateMs(...heightsAt(second + 1));
-  });
-  expect(looks.at(-1)).toBe(expectedMs);
-});
+])(
+  "a validator measures how long execution lags behind consensus when its Ethereum executor %s",
+  (_, heightsAt, expectedMs) => {
+    const lateMs = createLagClock();
+    const looks = Array.from({ length: 90 }, (_, second) => {
+      vi.advanceTimersByTime(1_000);
+      return lateMs(...heightsAt(second + 1));
+    });
+    expect(looks.at(-1)).toBe(expectedMs);
+  },
+);

@@ -52,7 +52,7 @@ test("P36: a genesis validator may restart without a refusal or warning while th
 });
 
 test.each(PLACES)(
-  "P36: a marker file in the folder '%s' is enough to stop a validator from signing the same genesis again",
+  "P36: a validator refuses to sign the same genesis twice, even if only the folder '%s' still records the first signing",
   (kept) => {
     const { start, reset, home } = createSite();
     start().found();
@@ -64,7 +64,7 @@ test.each(PLACES)(
 );
 
 test.each(["its own", "a restored"])(
-  "P36: without a marker file, %s Ethereum database also stops a validator from signing the genesis again",
+  "P36: a validator refuses to sign a genesis if %s Ethereum database shows that the table has already started",
   (kind) => {
     const { start, folder, pinned } = createSite();
     const place = kind === "its own" ? folder : join(folder, pinned.genesis.roomCode);
@@ -80,7 +80,7 @@ test("P36: a validator that has signed one genesis may sign a different genesis 
   expect(start({ genesis: { ...pinned, genesis: { ...pinned.genesis, name: "new" } } }).refusal).toBeNull();
 });
 
-test("P36: a validator warns if only its data folder records the genesis signing, and honors a copy of that marker file", () => {
+test("P36: a validator warns if it can record its genesis signing only in its data folder, and a copy of that record prevents re-signing", () => {
   const { start, told, home, folder, reset } = createSite();
   start({ keyPath: join(home, "pipe"), genesisPath: join(home, "pipe") }).found();
   expect(told).toMatchObject([{ code: "founding-unmarked" }]);
@@ -91,7 +91,7 @@ test("P36: a validator warns if only its data folder records the genesis signing
 
 // Windows lets only administrators link to a file.
 test.skipIf(process.platform === "win32")(
-  "P36: a marker file beside a symlink to the genesis file stops a validator from signing that genesis again",
+  "P36: a validator that has lost its data refuses to sign the same genesis twice, also if the genesis path is a symlink",
   () => {
     const { start, home, reset } = createSite();
     const genesisPath = join(home, "table.json");

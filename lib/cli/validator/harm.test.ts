@@ -3,7 +3,7 @@ import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { harmWarning } from "./harm";
 
-test("P40: a ready validator warns of a large maxDriftMs only if the table has an Ethereum chain", () => {
+test("P40: a ready validator warns of a large clock drift tolerance (maxDriftMs) only if the table has an Ethereum chain", () => {
   const ready = { event: "readiness", reason: null, detail: "", missing: [] } as const;
   const params = { ...PRESETS.live, maxDriftMs: 3_600_000, evm: defaultEvm() };
   expect(harmWarning(ready, params)).toMatchObject({ code: "harmful-value" });

@@ -15,9 +15,12 @@ test.each([
   [["--keep", "5", "--keep-for", "0"], { entries: 5, ageMs: 0 }],
   [["--keep-for", "1d 12h"], { entries: 0, ageMs: 36 * HOUR_MS }],
   [["--keep-for", "1.5h"], { entries: 0, ageMs: 1.5 * HOUR_MS }],
-])("the options %j set a validator's block retention limit to %j", (args, keep) => {
-  expect(read(...args)).toMatchObject({ ok: true, value: { keep } });
-});
+])(
+  "a validator has a block retention limit only with a nonzero --keep or --keep-for: the arguments %j give %j",
+  (args, keep) => {
+    expect(read(...args)).toMatchObject({ ok: true, value: { keep } });
+  },
+);
 
 test.each([
   ["--keep", "2GB"],
@@ -25,7 +28,7 @@ test.each([
   ["--keep-for", "1M"],
   ["--keep-for", "500ms"],
   ["--keep-for", "1.000h"],
-])("%s %s is refused", (option, value) => {
+])("the malformed or ambiguous block retention limit `%s %s` is refused", (option, value) => {
   expect(read(option, value)).toEqual({ ok: false, error: expect.stringContaining(`got ${option} ${value}, want`) });
 });
 
@@ -34,7 +37,7 @@ const PRUNABLE = unboundedParams(PRESETS.live);
 const CERTIFIED = { ...PRUNABLE, evm: defaultEvm() };
 const FIRST_RULES = { ...PRUNABLE, evm: { ...defaultEvm(), rules: undefined } };
 
-test("--keep gets a warning on a table that needs every block", () => {
+test("a validator warns that it ignores --keep if the table's parameters do not allow pruning blocks", () => {
   const started = { event: "table", seat: 0, validators: [], logSize: 0 } as const;
   const ready = { event: "readiness", reason: null, detail: "", missing: [] } as const;
   expect(keepWarning(started, KEEP, PRESETS.live)).toMatchObject({ event: "warning", code: "keep-ignored" });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { lineOf } from "./lines";
 
-test("the log explains common setup errors in plain words, and includes the error code", () => {
+test("a validator's console output explains common setup errors in plain words, and includes the error code", () => {
   const detail = "room ZZZZZZZZ does not exist on this server";
   expect(lineOf({ event: "failed", code: "unknown-room", detail })).toBe(
     `failed: the server has no table with this code (unknown-room: ${detail}). To wait for the founders of a new table, pass --room CODE#NETWORK_ID.`,

@@ -22,7 +22,7 @@ function linesOf(...facts: TraceFact[]): string[] {
   return lines;
 }
 
-test("the log of a validator set change names the leaving and joining validators, and later lines use the new names", () => {
+test("a validator set change is logged with the names of the leaving and joining validators, and later lines use the new names", () => {
   const seated = {
     type: "seated",
     from: 9,
@@ -40,21 +40,18 @@ test("the log of a validator set change names the leaving and joining validators
 });
 
 test.each([
-  [[], 1, " waiting for Ada (seat 0)"],
-  [[drawn(2)], 2, " waiting for Cleo (seat 2)"],
-  [[drawn(2), proposed(2)], 2, ""],
+  ["the validator whose VRF commitment is missing", [], 1, " waiting for Ada (seat 0)"],
+  ["the proposer whose block is missing", [drawn(2)], 2, " waiting for Cleo (seat 2)"],
+  ["no validator if this node has received the proposal", [drawn(2), proposed(2)], 2, ""],
   // The voters had Ada's commitment, which only this node has missed.
-  [[], 2, ""],
-] as const)(
-  "the log of a failed round names a leader only if the voters timed out waiting for that leader (case %#)",
-  (facts, why, named) => {
-    const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
-    const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
-    expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
-  },
-);
+  ["no validator if only this node has missed the VRF commitment", [], 2, ""],
+] as const)("the log line for a timed-out round names %s", (_, facts, why, named) => {
+  const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [why] } as const;
+  const [line] = linesOf(entered(), ...facts, { type: "certified", certificate });
+  expect(line?.split(":")[0]).toBe(`round 0 of height 1 failed${named}`);
+});
 
-test("the log of a failed round names the proposer of a rejected block, and the cause if this node knows it", () => {
+test("the log line for a rejected proposal names the proposer, and the reason if this node knows it", () => {
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [3] } as const;
   const failed = { type: "certified", certificate } as const;
   const cause = { code: "clock-off", detail: "a clock is wrong", blockId: hexId(0x9f) as BlockId };
@@ -65,7 +62,7 @@ test("the log of a failed round names the proposer of a rejected block, and the 
   ]);
 });
 
-test("the log does not blame the round's proposer for another validator's out-of-turn proposal of the same block", () => {
+test("a round's proposer is not logged as rejected when another validator proposes the same block out of turn", () => {
   const certificate = { type: "nullify", height: 1, round: 0, signers: [1], signatures: [], reasons: [6] } as const;
   const failed = { type: "certified", certificate } as const;
   const cause = { code: "wrong-proposer", detail: "got a proposal by seat 3", blockId: hexId(0x9f) as BlockId };
@@ -78,7 +75,7 @@ test("the log does not blame the round's proposer for another validator's out-of
   expect(linesOf(entered(), stray, failed)[0]).toContain("; a proposal was rejected: got a proposal by seat 3");
 });
 
-test("a validator that recovers from a lost disk logs a line only when another peer has reported its height", () => {
+test("a validator that recovers from a lost disk logs its progress only when the number of peers that have responded changes", () => {
   const heard = (count: number): TraceFact => ({ type: "mode", mode: { type: "amnesiac", heard: count, needed: 3 } });
   expect(linesOf(heard(1), heard(2), heard(2), heard(3))).toHaveLength(3);
 });

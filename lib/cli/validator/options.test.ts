@@ -9,12 +9,15 @@ test.each([
   [" 7qk4 mz2x.", "http://localhost:3000", null, false],
   ["https://table.example/r/7QK4MZ2X", "https://table.example", null, false],
   [`<http://10.0.0.7:3000/r/7qk4mz2x?watch#${ID}>`, "http://10.0.0.7:3000", ID, true],
-])("--room %j is parsed into the room code, server and network ID", (room, origin, networkId, watch) => {
-  const value = { roomCode: "7QK4MZ2X", origin, networkId, watch, folder: ".data/7QK4MZ2X" };
-  expect(readWanted(["--room", room])).toMatchObject({ ok: true, value });
-  const elsewhere = readWanted(["--room", room, "--server", "http://other.example/"]);
-  expect(elsewhere).toMatchObject({ ok: true, value: { origin: "http://other.example" } });
-});
+])(
+  "--room accepts a room code or a table's link, and extracts any server and network ID: %j",
+  (room, origin, networkId, watch) => {
+    const value = { roomCode: "7QK4MZ2X", origin, networkId, watch, folder: ".data/7QK4MZ2X" };
+    expect(readWanted(["--room", room])).toMatchObject({ ok: true, value });
+    const elsewhere = readWanted(["--room", room, "--server", "http://other.example/"]);
+    expect(elsewhere).toMatchObject({ ok: true, value: { origin: "http://other.example" } });
+  },
+);
 
 test.each([
   [["--room", "somewhere"], "got --room somewhere, want a room code"],
@@ -27,6 +30,6 @@ test.each([
     "got --l1-depth 1.5, want an integer",
   ],
   [[], "missing required option --room"],
-])("the options %j are refused with an error that says what is expected", (args, error) => {
+])("`validator` refuses the arguments %j with the error '%s'", (args, error) => {
   expect(readWanted(args)).toEqual({ ok: false, error: expect.stringContaining(error) });
 });

@@ -95,7 +95,7 @@ test.each<[string, Vitals, string]>([
   ["lacks older blocks", vitalsAfter([{ type: "missing", blocks: 40 }]), "backfilling"],
 ])("a node that %s is not ready", (_, vitals, reason) => expect(reasonsOf(vitals)).toEqual([reason]));
 
-test("readiness does not wait for blocks that the peers have pruned, until their download resumes", () => {
+test("a node that lacks old blocks is ready if its peers have pruned them, and not ready once it can backfill them", () => {
   const pruned = { type: "missing", blocks: 40, pruned: true } as const;
   const vitals = vitalsAfter([pruned]);
   expect([reasonsOf(vitals), vitals.view.missing]).toEqual([[], 40]);
@@ -110,14 +110,20 @@ test("an executor that has failed makes its validator unhealthy, and one that is
 
 test.each([
   ["is almost full", vitalsAfter([], { storageFull: true })],
-  ["has stopped the validator", inMode({ type: "stopped", code: "storage-quota", detail: "full" })],
-  ["has stopped the executor", executing({}, { status: null, failure: "database or disk is full" })],
-  ["has stopped the executor with another error", { ...FAILED, view: { ...FAILED.view, storageFull: true } }],
-])("a disk that %s fails readiness and is reported, but passes the liveness check", (_, vitals) => {
+  ["is full and has stopped consensus", inMode({ type: "stopped", code: "storage-quota", detail: "full" })],
+  [
+    "is full and has stopped the Ethereum executor",
+    executing({}, { status: null, failure: "database or disk is full" }),
+  ],
+  [
+    "is almost full and the Ethereum executor has failed with an unrelated error",
+    { ...FAILED, view: { ...FAILED.view, storageFull: true } },
+  ],
+])("a validator reports a full disk, and is live but not ready, if the disk %s", (_, vitals) => {
   expect([whyUnhealthy(vitals), isDiskFull(vitals), reasonsOf(vitals).length > 0]).toEqual([null, true, true]);
 });
 
-test("a locked store passes the liveness check, and a failed store does not", () => {
+test("a validator passes the liveness check if its database is locked, but not if its database has failed", () => {
   const reasonOf = (code: string) => whyUnhealthy(inMode({ type: "stopped", code, detail: "" }))?.reason;
   expect(["storage-blocked", "storage-failed"].map(reasonOf)).toEqual([undefined, "stopped"]);
 });
@@ -133,18 +139,15 @@ test("a validator of a stalled table stays healthy, and names the validators tha
 });
 
 test.each([
-  [[null, 5_000, null, null], null],
-  [[null, -4_000, -5_000, 9_000], 4_000],
-  [[null, 4_000, 5_000, 9_000], -5_000],
-  [[null, -4_000, 5_000, null], 0],
-])(
-  "if the peers' clocks are ahead by %j ms, a validator estimates that its own clock is ahead by %s ms",
-  (offsMs, aheadMs) => {
-    expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
-  },
-);
+  ["unknown if it knows only one peer's clock", [null, 5_000, null, null], null],
+  ["4 s ahead if two of three peers are at least 4 s behind", [null, -4_000, -5_000, 9_000], 4_000],
+  ["5 s behind if two of three peers are at least 5 s ahead", [null, 4_000, 5_000, 9_000], -5_000],
+  ["zero if one peer is ahead and another is behind", [null, -4_000, 5_000, null], 0],
+])("a validator estimates its own clock's offset as %s", (_, offsMs, aheadMs) => {
+  expect(clockAheadMs(withClocks(...offsMs).view)).toBe(aheadMs);
+});
 
-test("P43: a restored validator with too few connected peers for a revival reports no-quorum instead of stuck", () => {
+test("P43: a validator that has lost its data and has no connected peers reports `no-quorum`, not that the table needs a revival", () => {
   const agenda = { ...STUCK.view.agenda, stuck: { lost: [0], apart: [], absent: [1, 2, 3], isCertain: false } };
   expect(reasonsOf({ ...STUCK, view: { ...STUCK.view, agenda, peers: [] } })).toEqual(["no-quorum"]);
 });

@@ -75,7 +75,7 @@ test("a restored validator votes again without a restart and without a server", 
 });
 
 test(
-  "a validator that has lost its data folder and its server signs the same genesis again only with --found-again",
+  "after a validator and the server have lost their data, the validator signs the same genesis again only with --found-again",
   PATIENCE,
   async () => {
     const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));

@@ -13,7 +13,7 @@ function linesFor(...statuses: readonly Partial<ExecutorStatus>[]): readonly str
   return lines;
 }
 
-test("the log reports a snapshot's download progress at intervals, and completion only when the chain has opened", () => {
+test("a node logs a snapshot's download progress at intervals, and logs completion only once the Ethereum chain is running", () => {
   const waiting = "it loads a snapshot";
   const steps = [1, 2, 3].map((pieces) => ({
     waiting,
@@ -27,7 +27,7 @@ test("the log reports a snapshot's download progress at intervals, and completio
   ]);
 });
 
-test("E19: the log names a validator whose state differs, and the node's own divergence, once each", () => {
+test("E19: a node logs one warning when a validator signs a different Ethereum state, and one when its own state diverges", () => {
   const differing = tableOf()
     .validators.slice(3)
     .map((each) => ({ ...each, tableHeight: 5 }));
@@ -39,7 +39,7 @@ test("E19: the log names a validator whose state differs, and the node's own div
   ]);
 });
 
-test("the log warns of stalled state certificates only if a node that has caught up gets none for a while", () => {
+test("a node warns that no quorum has signed a recent Ethereum state only if the node is synced and the stall persists", () => {
   const old = { certified: { ...CERTIFIED, timestampMs: CERTIFIED.timestampMs - 200_000 } };
   expect(linesFor(old, old, {}, ...Array(9).fill({ ...old, isReady: false }))).toEqual([]);
   expect(linesFor(...Array(9).fill(old), {}, {})).toEqual([

@@ -94,7 +94,7 @@ test("a short input line does not overtake a long line when the mempool's byte l
   expect(taken).toEqual(lines.map(({ length }) => length));
 });
 
-test("an unanswered submission is retried with the log size from before that attempt, so that duplicates can be detected", async () => {
+test("the retry of an unanswered submission carries the chain's transaction count from before that attempt, to detect a duplicate", async () => {
   const attempts: (number | undefined)[] = [];
   const faults = ["pool-full", "not-started", "not-started", "expired"];
   const told: HeadlessEvent[] = [];

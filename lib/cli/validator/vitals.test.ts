@@ -32,7 +32,7 @@ function watched(execution: Vitals["execution"] = null) {
   return { state, lines, watch, reasons: () => whyNotReady(watch.read()).map(({ reason }) => reason) };
 }
 
-test("the log reports a stalled table once and then its recovery, and a jump of the wall clock does not count as a stall", async () => {
+test("a validator logs a stalled table once and then its recovery, and a jump of the wall clock does not count as a stall", async () => {
   const { state, lines, reasons } = watched();
   await vi.advanceTimersByTimeAsync(1_000);
   vi.setSystemTime(Date.now() + 3_600_000);

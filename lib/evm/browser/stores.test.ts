@@ -7,8 +7,8 @@ afterEach(() => {
 });
 
 test.each([
-  ["any of its chain stores", 64, null],
-  ["two of its chain stores", 2, { number: 2, name: "ethereum-ab-2" }],
+  ["any of the stored Ethereum databases", 64, null],
+  ["two of the stored Ethereum databases", 2, { number: 2, name: "ethereum-ab-2" }],
 ])("a tab stops retrying after three seconds in total if the browser cannot read %s", async (_, refused, slot) => {
   vi.useFakeTimers({ toFake: ["setTimeout", "performance"] });
   async function getDirectoryHandle(name: string): Promise<never> {
@@ -24,7 +24,7 @@ test.each([
   expect(onTaken.mock.calls).toEqual([[slot]]);
 });
 
-test("a tab gets its previous chain store back even if every Web Lock request that has a timeout expires", async () => {
+test("a tab reclaims its previous Ethereum database if its lock is free, even when Web Lock requests time out", async () => {
   vi.stubGlobal("navigator", {
     locks: {
       request: async (name: string, { signal }: LockOptions, onLock: (lock: unknown) => void) =>

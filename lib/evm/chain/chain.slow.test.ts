@@ -48,7 +48,7 @@ test("after a restart, the chain finds its stored blocks and transactions, and r
   expect(absent).toEqual([null, null, null, null, null]);
 });
 
-test("the chain writes once per append and rarely for empty blocks, and reopening a longer chain needs no more reads", async () => {
+test("two blocks appended together need one disk write, empty blocks rarely need any, and startup reads do not grow with the chain", async () => {
   const { storage, disk } = observedStorage();
   const { chain, order, reopen } = await createTestChain({}, storage);
   const readsToOpen = () => {
@@ -65,21 +65,24 @@ test("the chain writes once per append and rarely for empty blocks, and reopenin
   expect(readsToOpen()).toBe(readsAtFirst);
 });
 
-test.each([0, 1] as const)("a failing write leaves the chain unchanged (blockSeconds %i)", async (blockSeconds) => {
-  const { storage, disk } = observedStorage();
-  const { chain } = await createTestChain({ blockSeconds }, storage);
-  const sources = [tableBlock(1, [await pay(0)], GENESIS_TIME_MS + 1), tableBlock(2, [await pay(1)])];
-  chain.append(sources.slice(0, 1));
-  const head = chain.head();
-  disk.full = true;
-  expect(() => chain.append(sources.slice(1))).toThrow("the disk is full");
-  expect([chain.head(), chain.tableHeight(), chain.block(head.number + 1)]).toEqual([head, 1, null]);
-  disk.full = false;
-  chain.append(sources.slice(1));
-  const undisturbed = await createTestChain({ blockSeconds });
-  undisturbed.chain.append(sources);
-  expect(chain.head()).toEqual(undisturbed.chain.head());
-});
+test.each([0, 1] as const)(
+  "a failed disk write leaves the chain unchanged, with a minimum block interval of %i s",
+  async (blockSeconds) => {
+    const { storage, disk } = observedStorage();
+    const { chain } = await createTestChain({ blockSeconds }, storage);
+    const sources = [tableBlock(1, [await pay(0)], GENESIS_TIME_MS + 1), tableBlock(2, [await pay(1)])];
+    chain.append(sources.slice(0, 1));
+    const head = chain.head();
+    disk.full = true;
+    expect(() => chain.append(sources.slice(1))).toThrow("the disk is full");
+    expect([chain.head(), chain.tableHeight(), chain.block(head.number + 1)]).toEqual([head, 1, null]);
+    disk.full = false;
+    chain.append(sources.slice(1));
+    const undisturbed = await createTestChain({ blockSeconds });
+    undisturbed.chain.append(sources);
+    expect(chain.head()).toEqual(undisturbed.chain.head());
+  },
+);
 
 test("an append that skips a consensus height is refused, and none of its blocks is applied", async () => {
   const { chain } = await createTestChain();

@@ -93,19 +93,16 @@ test("E5: an endless loop fails at its gas limit, and a transaction beyond the b
 });
 
 test.each([
-  [63, [2]],
-  [64, [1, 1]],
-])(
-  "E5: %i skipped transactions of 128 KiB between two payments give blocks with the transaction counts %j",
-  async (count, expected) => {
-    const { order } = await createTestChain();
-    const data: Hex = `0x${"00".repeat(128 * 1024)}`;
-    const large = await sign(bob, { nonce: 9, to: carol.address, data, gas: 2_000_000n });
-    expect(lengths(order([await pay(0), ...Array<Bytes>(count).fill(large), await pay(1)]))).toEqual(expected);
-  },
-);
+  ["share a block with 63 × 128 KiB skipped between them", 63, [2]],
+  ["get separate blocks with 64 × 128 KiB skipped between them", 64, [1, 1]],
+])("E5: skipped transactions count towards a block's size limit, so two payments %s", async (_, count, expected) => {
+  const { order } = await createTestChain();
+  const data: Hex = `0x${"00".repeat(128 * 1024)}`;
+  const large = await sign(bob, { nonce: 9, to: carol.address, data, gas: 2_000_000n });
+  expect(lengths(order([await pay(0), ...Array<Bytes>(count).fill(large), await pay(1)]))).toEqual(expected);
+});
 
-test("E4: with blockSeconds 1, queued transactions wait for a consensus block in a later second, even across a restart", async () => {
+test("E4: with at most one block a second, queued transactions wait for a consensus block in a later second, even across a restart", async () => {
   const { order, reopen } = await createTestChain({ blockSeconds: 1, gasLimit: 84_000 });
   const all = await payments(10);
   expect(lengths(order(all.slice(0, 1), GENESIS_TIME_MS + 1_100))).toEqual([1]);

@@ -37,7 +37,7 @@ test("E9: the faucet makes at most 256 payments a minute", async () => {
   expect(paid(order([ask(999)], GENESIS_TIME_MS + 61_000))).toMatchObject([{ index: GRANTS_MAX }]);
 });
 
-test("E9: with blockSeconds 1, a faucet payment waits for a block in a later second, even across a restart", async () => {
+test("E9: with at most one block a second, a faucet payment waits for a block in a later second, even across a restart", async () => {
   const { order, reopen } = await createTestChain({ blockSeconds: 1 });
   expect(order([ask(1)], GENESIS_TIME_MS + 10).blocks).toEqual([]);
   expect(paid(reopen().append([tableBlock(2, [])]))).toMatchObject([{ address: addressOf(1) }]);

@@ -36,7 +36,7 @@ test("a sealed transaction executes at its original position once decrypted, and
   expect(steady.chain.block(2)?.transactions).toHaveLength(2);
 });
 
-test("a sealed transaction is decrypted by the validator set of its block, and is ignored if encrypted for a former set", async () => {
+test("a sealed transaction is decrypted by the validators that ordered it, and is ignored if encrypted for an earlier validator set", async () => {
   const table = await createSealedTable();
   const late = table.seal(second);
   const before = table.add(at(1), [table.seal(first)]);
@@ -53,7 +53,7 @@ test("a sealed transaction is decrypted by the validator set of its block, and i
   expect([chain.tableHeight(), chain.head().hash]).toEqual([6, await hashOf([first], [], [], [second])]);
 });
 
-test("a sealed transaction that is never decrypted delays execution by 256 heights, unless it is in another namespace", async () => {
+test("a sealed Ethereum transaction that is never decrypted delays execution by 256 blocks, but another application's causes no delay", async () => {
   const table = await createSealedTable();
   table.add(at(1), [table.seal(second, 7)]);
   table.add(at(2), [table.plain(first), table.seal(second)]);

@@ -37,7 +37,7 @@ const burns = (from: typeof alice, count: number) =>
 const has = (chain: EvmChain, raw: Bytes): boolean => chain.locate(keccak256(raw)) !== null;
 const gasOf = ({ blocks }: Derived): number => blocks.reduce((sum, { gasUsed }) => sum + gasUsed, 0);
 
-test("E1, E2: the chain ID is the configured one or a derived one below 2³¹, and block 0 has its pinned hash", async () => {
+test("E1, E2: a chain uses its configured chain ID or else derives one below 2³¹, and block 0 has the expected hash", async () => {
   const { chain } = await open();
   expect(chain.chainId).toBe(chainId);
   expect(chain.head().hash).toBe("0x4a42c05c5240ee2a7de08ec9bbdc8e1ae594f710b6423e0ef22727fd5266c0ab");
@@ -45,19 +45,19 @@ test("E1, E2: the chain ID is the configured one or a derived one below 2³¹, a
   expect([derived >= 2 ** 30, derived < 2 ** 31]).toEqual([true, true]);
 });
 
-test.each([true, false])(
-  "E5: a transaction without a chain ID executes only if the `keyless` rule is on (keyless: %s)",
-  async (keyless) => {
-    const { chain, order } = await open({ keyless });
-    const word = `0x${"33".repeat(32)}` as const;
-    const fields = { type: "legacy", gasPrice: 10n ** 11n, gas: 100_000n, data: "0x60015ff3" } as const;
-    const serializedTransaction = serializeTransaction(fields, { r: word, s: word, v: 27n });
-    const to = await recoverTransactionAddress({ serializedTransaction });
-    const raw = fromHex(serializedTransaction.slice(2));
-    order([await pay(alice, 0, { to, value: 10n ** 17n }), raw]);
-    expect(has(chain, raw)).toBe(keyless);
-  },
-);
+test.each([
+  ["executes if the `keyless` parameter is on", true],
+  ["is skipped if the `keyless` parameter is off", false],
+])("E5: a transaction without a chain ID %s", async (_, keyless) => {
+  const { chain, order } = await open({ keyless });
+  const word = `0x${"33".repeat(32)}` as const;
+  const fields = { type: "legacy", gasPrice: 10n ** 11n, gas: 100_000n, data: "0x60015ff3" } as const;
+  const serializedTransaction = serializeTransaction(fields, { r: word, s: word, v: 27n });
+  const to = await recoverTransactionAddress({ serializedTransaction });
+  const raw = fromHex(serializedTransaction.slice(2));
+  order([await pay(alice, 0, { to, value: 10n ** 17n }), raw]);
+  expect(has(chain, raw)).toBe(keyless);
+});
 
 describe("E11: a chain with an execution budget per second", () => {
   test("limits the gas that a flood of transactions uses, and executes a later payment within eight seconds", async () => {
@@ -75,7 +75,7 @@ describe("E11: a chain with an execution budget per second", () => {
     expect(chain.settledHeight()).toBe(chain.tableHeight());
   });
 
-  test("stops decoding a flood of junk, and reports an already known transaction behind the junk as `queue-full`", async () => {
+  test("skips a payment behind a flood of undecodable transactions as `queue-full`, and executes it when it is resubmitted", async () => {
     const { chain, order } = await open({ workPerSecond: 10_000_000 });
     const payment = await pay(bob, 0);
     chain.recover(payment);
@@ -132,16 +132,13 @@ describe("E11: a chain with an execution budget per second", () => {
 
 describe("E12: block timing", () => {
   test.each([
-    [10, [10, 20]],
-    [0, []],
-  ])(
-    "with idleSeconds %i, a chain that is idle for 25 seconds makes empty blocks at the seconds %j",
-    async (idleSeconds, seconds) => {
-      const { order } = await open({ idleSeconds });
-      const blocks = Array.from({ length: 25 }, () => order([]).blocks).flat();
-      expect(blocks.map(({ timestamp }) => timestamp - SECOND)).toEqual(seconds);
-    },
-  );
+    ["an empty block every 10 seconds with idleSeconds 10", 10, [10, 20]],
+    ["no empty blocks with idleSeconds 0", 0, []],
+  ])("an idle chain makes %s", async (_, idleSeconds, seconds) => {
+    const { order } = await open({ idleSeconds });
+    const blocks = Array.from({ length: 25 }, () => order([]).blocks).flat();
+    expect(blocks.map(({ timestamp }) => timestamp - SECOND)).toEqual(seconds);
+  });
 
   test("after a burst, the chain makes an empty block each second until the base fee is back to 1 gwei or less", async () => {
     const { chain, order } = await open({ idleSeconds: 0, workPerSecond: 100_000_000 });
@@ -152,7 +149,7 @@ describe("E12: block timing", () => {
     expect(blocks.join("")).toMatch(/^1{6,7}0+$/);
   });
 
-  test("with blockSeconds 1, a consensus timestamp in the future does not stall the chain, and block times later realign", async () => {
+  test("at one block a second, a consensus timestamp in the future does not stall the chain, and block times later realign", async () => {
     const { chain, order } = await open({ idleSeconds: 1 }, { blockSeconds: 1 });
     const aheadMs = GENESIS_TIME_MS + 55_000;
     order([], aheadMs);
@@ -229,7 +226,7 @@ describe("E14: devnet commands", () => {
     ["mine", 1_001, "at most 1000"],
     ["increaseTime", TIMESTAMP_MAX, "must not exceed"],
     ["setNextTimestamp", SECOND, "not later"],
-  ] as const)("are refused if out of range: %s with the argument %i", async (type, amount, reason) => {
+  ] as const)("refuse the out-of-range call %s(%i) with an error that says '%s'", async (type, amount, reason) => {
     const { chain, order } = await open({ development: true });
     const before = { ...chain.steering() };
     expect(present(order([control(type, amount)]).controls[0], "an outcome").refusal).toContain(reason);

@@ -7,7 +7,7 @@ import stored from "./testing/secondRulesStorage.json";
 import { ACCOUNTS, secondRules, sign, tableBlock } from "./testing/testChain";
 import { STORAGE_TABLES } from "./types";
 
-test("a chain resumed from a storage fixture of rules version 2 matches a full replay, and still refuses a skipped sealed transaction", async () => {
+test("a chain resumed from a storage fixture reaches the same head as a fresh chain, and never executes a sealed transaction it had skipped", async () => {
   const [alice, bob, carol] = ACCOUNTS;
   const chainId = 1_234;
   const table = await createSealedTable(secondRules({ chainId }));

@@ -5,7 +5,7 @@ import { developmentNode } from "./development";
 import { createHolds, setHolds } from "./holds";
 import { DEVELOPMENT_ACCOUNTS } from "./keys";
 
-test("waiting eth_sendTransaction and roundtable_heal calls both return when a new fault is injected", async () => {
+test("eth_sendTransaction and roundtable_heal stop waiting for a block when a new fault is injected into the devnet", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   const [holds, from] = [createHolds(), parseAddress(DEVELOPMENT_ACCOUNTS[0].address, "from")];

@@ -96,7 +96,7 @@ test.each([30_000_000n, 2n ** 53n - 1n])(
   },
 );
 
-test("roundtable_settle drops stuck transactions: an underpriced one, its successor, and one behind a nonce gap", async () => {
+test("roundtable_settle drops transactions that are stuck because of a low fee or a nonce gap", async () => {
   const { server } = await openNode();
   const send = (fields: object) => server.call("eth_sendTransaction", { from: account, to, gas: "0x5208", ...fields });
   for (const fields of [{ nonce: "0x3" }, { nonce: "0x1" }, { nonce: "0x0", maxFeePerGas: "0x7" }]) await send(fields);

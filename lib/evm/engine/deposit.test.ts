@@ -78,9 +78,9 @@ test.each<[string, Fields & { code?: Hex }, number, string]>([
   ["cannot pay for its data", { gas: 21_020n, data: "0xff" }, 21_020, "failed deposit: intrinsic-gas"],
   ["exceeds the gas cap per transaction", { gas: 20_000_000n }, 20_000_000, "failed deposit: gas-limit"],
   ["calls too slow a precompile", { code: TOO_MUCH_WORK }, 1_000_000, "failed deposit: too-much-work"],
-  ["logs too much", { code: LOG_TOO_MUCH, gas: 9_000_000n }, 9_000_000, "failed deposit: too-much-work"],
+  ["emits too much log data", { code: LOG_TOO_MUCH, gas: 9_000_000n }, 9_000_000, "failed deposit: too-much-work"],
 ])(
-  "a deposit that %s fails but still mints and increments the nonce, and a replay gives the same state",
+  "a deposit that %s fails but still mints and increments the nonce, and re-execution gives the same state",
   (_, { code, ...fields }, gas, error) => {
     const { execute, deploy } = setUp();
     const to = code === undefined ? TO : deploy(code);

@@ -88,7 +88,7 @@ describe("sender recovery", () => {
     expect(engine.recover(signedWith(38 - parity, r, 1n))).not.toBeNull();
   });
 
-  test("finds keys for which the last addition doubles a point, or starts from the point at infinity", () => {
+  test("is correct in the elliptic curve edge cases of adding a point to itself or to the point at infinity", () => {
     // curve.rs adds a small odd multiple of λ·R last. These keys are once or twice such a multiple.
     const lambda = 0x5363ad4cc05c30e0a5261c028812645a122e22ea20816678df02967c1b23bd72n;
     for (const nonce of [1n, 2n, 3n, 4n]) {
@@ -145,18 +145,18 @@ describe("block execution", () => {
     expect(BigInt(logsBloom).toString(2).replaceAll("0", "")).toHaveLength(6);
   });
 
-  test.each<[SkipReason, TransactionLike]>([
-    ["nonce-too-low", { nonce: 0 }],
-    ["nonce-too-high", { nonce: 2 }],
-    ["insufficient-funds", { value: FUNDS }],
-    ["fee-too-low", { maxFeePerGas: 6n }],
-    ["intrinsic-gas", { gasLimit: 20_999 }],
-    ["gas-limit", { gasLimit: 2 ** 24 + 1 }],
-    ["gas-limit", { gasLimit: BLOCK.gasLimit + 1 }],
-    ["wrong-chain", { chainId: 1 }],
-    ["wrong-chain", { type: 0, chainId: 0 }],
-    ["invalid", { type: 4, authorizationList: [] }],
-  ])("a transaction that is skipped as `%s` does not affect the block or the state (case %#)", (reason, fields) => {
+  test.each<[string, SkipReason, TransactionLike]>([
+    ["a used nonce", "nonce-too-low", { nonce: 0 }],
+    ["a nonce gap", "nonce-too-high", { nonce: 2 }],
+    ["an unaffordable value", "insufficient-funds", { value: FUNDS }],
+    ["a fee cap below the base fee", "fee-too-low", { maxFeePerGas: 6n }],
+    ["less than 21,000 gas", "intrinsic-gas", { gasLimit: 20_999 }],
+    ["more than 2²⁴ gas", "gas-limit", { gasLimit: 2 ** 24 + 1 }],
+    ["more gas than the block", "gas-limit", { gasLimit: BLOCK.gasLimit + 1 }],
+    ["another chain's ID", "wrong-chain", { chainId: 1 }],
+    ["no chain ID", "wrong-chain", { type: 0, chainId: 0 }],
+    ["an empty EIP-7702 authorization list", "invalid", { type: 4, authorizationList: [] }],
+  ])("a transaction with %s is skipped as `%s`, and does not affect the block or the state", (_, reason, fields) => {
     const expected = createTestState().run({ to: TO }, { to: TO });
     const actual = createTestState().run({ to: TO }, { to: TO, ...fields }, { to: TO, nonce: 1 });
     expect(actual.outcomes[1]).toEqual({ type: "skipped", reason });

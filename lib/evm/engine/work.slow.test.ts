@@ -82,7 +82,7 @@ describe("the metered CPU cost (work) of an included transaction", () => {
     expect(meter([{ to: call.to, data }]).surcharge).toBe((weightOf(precompile) - 1) * Number(frame?.gasUsed));
   });
 
-  test("has a surcharge only on the fixed price of a failing precompile call, and none if the call lacks the gas for that price", () => {
+  test("weights only a failed precompile call's fixed price, not all the gas it burns, and adds nothing if the call cannot pay that price", () => {
     const { meter } = setUp();
     const failed = meter([{ to: address(0x0a), data: zeros(192) }]);
     expect(failed).toMatchObject({ outcomes: [{ success: false }], surcharge: (weightOf(0x0a) - 1) * 50_000 });
@@ -171,9 +171,12 @@ describe("executing a batch of transactions", () => {
     [null, "skipped"],
     [{ keyless: false }, "skipped"],
     [{ keyless: true }, "included"],
-  ])("with the metering options %j reports a transaction without a chain ID as %s", (metering, type) => {
-    expect(setUp().meter([{ type: 0, chainId: 0, to: TO }], metering).outcomes).toMatchObject([{ type }]);
-  });
+  ])(
+    "includes a transaction without a chain ID only if the `keyless` option is on: with the options %j, it is %s",
+    (metering, type) => {
+      expect(setUp().meter([{ type: 0, chainId: 0, to: TO }], metering).outcomes).toMatchObject([{ type }]);
+    },
+  );
 
   test("records the first 1,024 bytes of revert data, and no return data of a successful transaction", () => {
     const { meter, deploy } = setUp();

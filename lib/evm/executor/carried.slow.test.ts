@@ -48,7 +48,7 @@ async function carryOver() {
   return { table: await createTestTable(SEATS, genesis), seeded, head: old.nodes.get("old")?.chain?.head() };
 }
 
-test("E21: validators of a new table wait for the old table's Ethereum state, load it from an observer, and continue the chain", async () => {
+test("E21: validators of a new table wait for the old table's Ethereum state, load it from a peer, and continue the chain", async () => {
   const { table, seeded, head } = await carryOver();
   const seats = SEATS.map((name) => table.start(name, { history: "none" }));
   table.order([await pay(1), await pay(2)]);

@@ -72,7 +72,7 @@ describe("E17: state certificates", () => {
     expect(table.status("b")).toMatchObject({ certified: { blockHash: hash }, keepFrom: 3 });
   });
 
-  test("two of four validators and an observer certify nothing, but three validators do, even if the fourth never starts", async () => {
+  test("an Ethereum state is certified once three of four validators run, but not with two validators and a non-validator", async () => {
     const table = await startTable({}, {}, ["a", "b", "observer"]);
     await table.pay(4);
     expect(table.status("a")).toMatchObject({ certified: null, keepFrom: 0 });

@@ -7,7 +7,7 @@ import { STORAGE_TABLES } from "@/lib/evm/chain/types";
 import stored from "./testing/snapshotStorage.json";
 import { createTestTable } from "./testing/testTable";
 
-test("a node opens a storage fixture that began with a snapshot, serves the state to a new node, and agrees with a full replay", async () => {
+test("a node resumes from the storage fixture of a snapshot-synced chain, serves its state to a new node, and neither node diverges", async () => {
   const table = await createTestTable(["a"]);
   for (const { address } of ACCOUNTS.slice(1)) table.order([faucetRequest(address)]);
   const storage = createMemoryStorage();

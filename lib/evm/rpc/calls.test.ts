@@ -25,14 +25,14 @@ async function setUp() {
 
 test.each([
   ["no fields", {}, word(7)],
-  ["the slot that it reads", { stateDiff: { [word(0)]: word(9) } }, word(9)],
+  ["the slot that the call reads", { stateDiff: { [word(0)]: word(9) } }, word(9)],
   ["an unrelated slot", { stateDiff: { [word(1)]: word(9) } }, word(7)],
   ["the whole storage", { state: { [word(1)]: word(9) } }, word(0)],
   // Returns SELFBALANCE.
   ["code and balance", { code: "0x475f5260205ff3", balance: "0x5" }, word(5)],
   ["code and nonce", { code: "0x", nonce: "0x0" }, "0x"],
 ])(
-  "eth_call with a state override of %s returns the matching result, and leaves the stored state unchanged",
+  "eth_call applies a state override that sets %s, and leaves the stored state unchanged",
   async (_what, override, output) => {
     const { call } = await setUp();
     expect(await call("eth_call", get, "latest", { [store]: override })).toBe(output);
@@ -54,10 +54,13 @@ test.each([
   ["at most 64 bits", [{ [store]: { nonce: numberToHex(2n ** 64n) } }]],
   ["invalid opcode", [{ [store]: { code: "0xef0100" } }]],
   ["the block override withdrawals is not supported", [null, { withdrawals: [] }]],
-])("eth_call with an invalid override fails with an error that contains `%s`", async (text, overrides) => {
-  const { call } = await setUp();
-  await expect(call("eth_call", get, "latest", ...overrides)).rejects.toThrow(text);
-});
+])(
+  "eth_call with a contradictory, invalid or unsupported override fails, and the error says `%s`",
+  async (text, overrides) => {
+    const { call } = await setUp();
+    await expect(call("eth_call", get, "latest", ...overrides)).rejects.toThrow(text);
+  },
+);
 
 test("an eth_call override can replace a precompile with code, and move the precompile to another address", async () => {
   const { call } = await setUp();
@@ -74,7 +77,7 @@ test.each([
   ["prevRandao", "44"],
   ["baseFeePerGas", "48"],
   ["blobBaseFee", "4a"],
-])("eth_call and eth_estimateGas apply the block override %s", async (name, opcode) => {
+])("eth_call and eth_estimateGas apply an override of the block field `%s`", async (name, opcode) => {
   const { call } = await setUp();
   // Reverts unless the instruction gives 0x123456.
   const code = { [stranger]: { code: `0x${opcode}6212345614600c575f5ffd5b` } };

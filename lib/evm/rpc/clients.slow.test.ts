@@ -96,7 +96,7 @@ test("ethers can deploy, write and read a contract, fetch events, and recognize 
 });
 
 test.each([20, 200, 280, 450, 700])(
-  "over a WebSocket, ethers' wait() gets the receipt despite its cache if the block comes after %i ms and none follows",
+  "over a WebSocket, ethers' wait() does not hang if the transaction's block arrives after %i ms and no further block follows",
   async (ms) => {
     const { rpc, order } = await createTestServer();
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });

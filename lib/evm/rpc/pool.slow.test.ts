@@ -109,7 +109,7 @@ test("transactions that were skipped because an earlier nonce was lost are resub
   expect([table.submissions, await nonce()]).toEqual([[3, 3], 3]);
 });
 
-test("the pool holds back a new transaction while an earlier nonce is in flight and is bound to be skipped", async () => {
+test("after consensus reorders a sender's transactions, the pool holds back the sender's next one until the earlier nonces are resubmitted", async () => {
   const { sendAll, table, nonce, order } = await setUp();
   await sendAll(...(await payments(3)));
   const sent = table.mempool.splice(0);

@@ -48,7 +48,7 @@ test.each<[string, string, number]>([
   ["eth_subscribe outside a WebSocket", JSON.stringify(requestOf("eth_subscribe", ["newHeads"])), -32601],
   ["too long a batch", JSON.stringify(Array(limits.BATCH_REQUESTS_MAX + 1).fill(requestOf("eth_chainId"))), -32600],
   ["too long a body", " ".repeat(limits.REQUEST_BYTES_MAX + 1), -32600],
-])("a request with %s gets the matching JSON-RPC error code", async (_, text, code) => {
+])("a request with %s fails with the standard JSON-RPC error code for that mistake", async (_, text, code) => {
   const { rpc } = await createTestServer();
   expect(JSON.parse(await rpc().handle(text))).toMatchObject({ jsonrpc: "2.0", error: { code } });
 });
@@ -101,7 +101,7 @@ test.each<[string, unknown[], string]>([
   ["eth_call", [{ chainId: "0x1" }], "chainId does not match"],
   ["eth_call", [{ blobs: ["0x00"] }], "blobs are not supported"],
   ["eth_estimateGas", [{ maxFeePerGas: "0x1", maxPriorityFeePerGas: "0x2" }], "higher than max fee"],
-])("%s with %j fails with: %s", async (method, params, text) => {
+])("%s refuses the invalid parameters %j with an error that says '%s'", async (method, params, text) => {
   const { call } = await setUp();
   await expect(call(method, ...params)).rejects.toThrow(text);
 });
@@ -111,7 +111,7 @@ test.each<[string, unknown[], unknown]>([
   ["eth_getStorageAt", [STORE, "0x"], pad("0x00")],
   ["eth_getBlockByNumber", ["0xfffffffffffffff", false], null],
   ["eth_feeHistory", ["0x0", "latest", []], { oldestBlock: "0x0", baseFeePerGas: [], gasUsedRatio: [] }],
-])("%s with %j returns %j", async (method, params, result) => {
+])("%s returns an empty result instead of an error for the edge-case parameters %j", async (method, params, result) => {
   const { call } = await setUp();
   expect(await call(method, ...params)).toEqual(result);
 });

@@ -92,24 +92,36 @@ const paying = { from: alice.address, to: SCRATCH, maxFeePerGas: numberToHex(1e1
 const burning = { calls: [{ data: "0xfe" }] };
 
 test.each([
-  [-38010, [{ calls: [{ ...paying, nonce: "0x2" }] }], true],
-  [-38011, [{ calls: [{ ...paying, nonce: "0x4" }] }], true],
-  [-38012, [{ calls: [{ from: alice.address, to: SCRATCH }] }], true],
-  [-38013, [{ calls: [{ ...paying, gas: "0x1" }] }], false],
-  [-38014, [{ calls: [{ from: SCRATCH, value: "0x1" }] }], false],
-  [-38015, [{ blockOverrides: { gasLimit: "0x6000" }, calls: [paying, { ...paying, gas: "0x5208" }] }], false],
-  [-38020, [{ blockOverrides: { number: "0x1" } }], false],
-  [-38021, [{ blockOverrides: { time: "0x1" } }], false],
-  [-38026, [{ blockOverrides: { number: "0x1000" } }], false],
-  [-38026, [{ calls: Array(2501).fill({}) }], false],
-  [-38026, [burning, burning, burning], false],
-  [-32603, [{ stateOverrides: { [SCRATCH]: { nonce: "0xffffffffffffffff" } }, calls: [{ from: SCRATCH }] }], false],
-  [-32602, [], false],
-  [-32602, [{ stateOverrides: { "0x000f3df6d732807ef1319fb7b8bb8522d0beac02": { code: "0x5b5f56" } } }], false],
-])(
-  "an invalid eth_simulateV1 request fails with the error code %i (case %#)",
-  async (code, blockStateCalls, validation) => {
-    const { call } = await setUp();
-    await expect(call("eth_simulateV1", { blockStateCalls, validation })).rejects.toMatchObject({ code });
-  },
-);
+  ["too low a nonce", -38010, [{ calls: [{ ...paying, nonce: "0x2" }] }], true],
+  ["too high a nonce", -38011, [{ calls: [{ ...paying, nonce: "0x4" }] }], true],
+  ["a fee below the base fee", -38012, [{ calls: [{ from: alice.address, to: SCRATCH }] }], true],
+  ["less than the intrinsic gas", -38013, [{ calls: [{ ...paying, gas: "0x1" }] }], false],
+  ["insufficient funds", -38014, [{ calls: [{ from: SCRATCH, value: "0x1" }] }], false],
+  [
+    "calls above the block gas limit",
+    -38015,
+    [{ blockOverrides: { gasLimit: "0x6000" }, calls: [paying, { ...paying, gas: "0x5208" }] }],
+    false,
+  ],
+  ["a past block number", -38020, [{ blockOverrides: { number: "0x1" } }], false],
+  ["a past timestamp", -38021, [{ blockOverrides: { time: "0x1" } }], false],
+  ["too many blocks", -38026, [{ blockOverrides: { number: "0x1000" } }], false],
+  ["too many calls", -38026, [{ calls: Array(2501).fill({}) }], false],
+  ["too much gas in total", -38026, [burning, burning, burning], false],
+  [
+    "a nonce overflow",
+    -32603,
+    [{ stateOverrides: { [SCRATCH]: { nonce: "0xffffffffffffffff" } }, calls: [{ from: SCRATCH }] }],
+    false,
+  ],
+  ["no blocks", -32602, [], false],
+  [
+    "an endless loop in a system contract",
+    -32602,
+    [{ stateOverrides: { "0x000f3df6d732807ef1319fb7b8bb8522d0beac02": { code: "0x5b5f56" } } }],
+    false,
+  ],
+])("an eth_simulateV1 request with %s fails with the error code %i", async (_, code, blockStateCalls, validation) => {
+  const { call } = await setUp();
+  await expect(call("eth_simulateV1", { blockStateCalls, validation })).rejects.toMatchObject({ code });
+});

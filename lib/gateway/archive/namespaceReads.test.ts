@@ -39,7 +39,7 @@ const wanted = (namespace: number) =>
   }));
 
 test.each([1, 9, 7])(
-  "first and repeated reads of namespace %i return only its transactions, with the proof entries of all namespaces",
+  "reading blocks filtered by namespace %i returns only that namespace's transactions, with the data to prove that none is missing",
   async (namespace) => {
     for (let time = 0; time < 2; time++)
       expect(await table.namespaceBlocks(namespace, 1, 256)).toEqual(wanted(namespace));

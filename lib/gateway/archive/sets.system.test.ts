@@ -77,7 +77,7 @@ test.each([1, 3, 4])(
   },
 );
 
-test("at startup the archive reads only blocks that changed the validator set, even if clients wrote to the namespace for such changes", async () => {
+test("at startup the archive reads only the blocks that changed the validator set, even if other blocks contain fake change transactions", async () => {
   const chain = await growingChain();
   const changes = [1, 2, 40, 64];
   for (let height = 1; height <= 64; height++)

@@ -22,7 +22,7 @@ const PATIENCE = { timeout: 40_000, interval: 100 };
 let lastId = 0;
 const chainThat = (isUnused: boolean) => ({ id: `chain ${++lastId}`, isUnused: () => isUnused, stop: vi.fn() });
 
-test("at the limit of running Ethereum chains, only a client request evicts a chain, and only an unused chain is evicted at once", () => {
+test("a gateway at its limit of Ethereum chains stops an unused chain only when a client requests another, and keeps a chain in use", () => {
   const capacity = createCapacity({ evmChains: 2 }, false);
   const [used, unused, third] = [chainThat(false), chainThat(true), chainThat(false)];
   expect([used, unused, third].map((chain) => capacity.take(chain, false))).toEqual([true, true, false]);

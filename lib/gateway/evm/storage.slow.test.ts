@@ -97,7 +97,7 @@ describe.each([
   });
 
   test.each(["cast(x'08' || substr(value, 2) as blob)", "7"])(
-    "detects and reports a value that was corrupted with the SQL expression %s",
+    "detects and reports a corrupted value (overwritten in SQL with %s)",
     (value) => {
       const { database, storage, faults } = open();
       storage.write([["state", bytes(1), bytes(7)]]);
@@ -108,7 +108,7 @@ describe.each([
     },
   );
 
-  test.each(["x'81'", "7"])("refuses to open if a key in the database table `marks` was corrupted to %s", (key) => {
+  test.each(["x'81'", "7"])("refuses to open if a metadata key is corrupted (overwritten in SQL with %s)", (key) => {
     const { database, storage } = open();
     storage.write([["marks", bytes(1), bytes(7)]]);
     database.exec(`update marks set key = ${key}`);

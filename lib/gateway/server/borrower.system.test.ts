@@ -28,7 +28,7 @@ async function lend() {
   return { server, report, ask };
 }
 
-test("on a socket handed over by the web server, a request split across packets is served after a header with no space after its colon", async () => {
+test("on a socket handed over by the web server, a header without a space after its colon does not break later, fragmented requests", async () => {
   const { ask } = await lend();
   const page = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
   for (const bytes of [page.replace(": ", ":"), page + page[0], page.slice(1)])

@@ -131,7 +131,7 @@ test("if headers have no namespace root, a namespace query returns the whole blo
   await old.close();
 });
 
-test("the proofs from /consistency (the log is append-only) and /inclusion (a transaction is in the log) verify", async () => {
+test("the Merkle proofs from /consistency (history is append-only) and /inclusion (a transaction is final) verify", async () => {
   const head = await read(headSchema, "/head");
   const { older, newer, proof } = await read(consistencySchema, `/consistency?first=1&second=${head.header.height}`);
   const signed = ({ header, certificate }: typeof older) => ({

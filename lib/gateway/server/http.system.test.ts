@@ -220,7 +220,7 @@ test.each<readonly [string, number, string]>([
   ["ftp://table.example/api/v1/tables/CODE/transactions", 400, "a.example"],
   ["/api/v1/tables/CODE/transactions", 400, "a/b"],
 ])(
-  "a submission with an unusual URL or Host header is routed like any other request: POST %s gets %i",
+  "an unusual URL or Host header is normalized or refused: POST %s gets %i with the Host %s",
   async (url, status, host) => {
     const body = JSON.stringify({ text: url });
     const line = `POST ${url.replace("CODE", gateway.table.room.toLowerCase())} HTTP/1.1`;

@@ -88,7 +88,7 @@ test.each<readonly [string, string, unknown, number, string]>([
   ["an unknown path", "/block", undefined, 404, "unknown-endpoint"],
   ["an unsupported HTTP method", "/head", {}, 405, "method-not-allowed"],
 ])(
-  "a request with %s is refused with the matching HTTP status and error code",
+  "a request with %s is refused with a 4xx status and an error code that names the kind of mistake",
   async (_what, path, body, status, code) => {
     const response = await gateway.ask(`${at}${path}`, body);
     expect(await codeOf(response)).toEqual([status, code]);

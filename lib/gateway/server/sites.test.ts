@@ -10,7 +10,7 @@ test.each([
   ["http://localhost:3000", "cross-site", "foreign-origin"],
   ["https://other.example", undefined, "foreign-origin"],
 ])(
-  "behind a proxy, only the server's own pages pass the origin check (Origin: %s, Sec-Fetch-Site: %s, error: %s)",
+  "behind a proxy, the origin check accepts the server's own pages and refuses other sites (Origin: %s, Sec-Fetch-Site: %s)",
   (origin, site, code) => {
     const headers = { ...PROXIED, origin, "sec-fetch-site": site };
     expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);

@@ -35,7 +35,7 @@ describe("with wait=final", () => {
     }
   });
 
-  test("a batch that spans several blocks returns consecutive log positions in request order, and an error for an invalid entry", async () => {
+  test("a batch that spans several blocks is finalized in request order, and only its malformed entry gets an error", async () => {
     const transactions = [...numbered("first", 15), { txt: "wrong" }, ...numbered("second", 10)];
     const { results } = batchResponseSchema.parse(
       await gateway.tell("/transactions/batch?wait=final", { transactions }),
