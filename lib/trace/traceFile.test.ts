@@ -23,8 +23,8 @@ const sorted = (value: unknown): unknown =>
           .map(([key, held]) => [key, sorted(held)]),
       );
 
-describe("a trace file", () => {
-  test("round-trips through writing and reading", async () => {
+describe("a trace file (a node's exported events)", () => {
+  test("is read back with the header, events and inputs that were written", async () => {
     const file = await readTraceFile(textOf(LINES));
     expect(file).toEqual({
       ok: true,
@@ -38,45 +38,73 @@ describe("a trace file", () => {
   });
 
   test.each([
-    [1, "{", "got a value over several lines, want each on one line: the file was indented"],
-    [1, "{]", "got {], want JSON"],
+    ["indented JSON", 1, "{", "got a value over several lines, want each on one line: the file was indented"],
+    ["invalid JSON", 1, "{]", "got {], want JSON"],
     [
+      "an unknown version",
       1,
       '{"type":"roundtable-trace","version":9}',
       "got roundtable-trace of version 9, want roundtable-trace of version 1",
     ],
-    [1, LINES[0]?.replace('"seat":2', '"seat":"two"'), 'got header.seat "two", want a whole number up to 63'],
-    [1, LINES[0]?.replace('"genesis":null', '"genesis":{}'), "got header.genesis.version nothing, want a whole number"],
-    [1, LINES[0]?.replace('"roomCode":"7QK4MZ2X",', ""), "got header.roomCode nothing, want a text"],
-    [1, LINES[0]?.replace('"seat":2', '"seat":2,"more":1'), "got header.more, want only "],
-    [2, '{"type":"base","view":{"seq":1}}', "got no base.at, want what was there before the first event"],
-    [2, '{"type":"base"}', "got no base, want the view before the first event"],
-    [10, "not a line", "got not a line, want an event, a step or the end"],
-    [11, toText({ type: "event", event: EVENTS[7] }), "got event number 8, want 109"],
-    [12, '{"type":"event","event":{"type":"voted"}}', /got an event of type voted, want one of entered,/],
     [
+      "a non-numeric seat",
+      1,
+      LINES[0]?.replace('"seat":2', '"seat":"two"'),
+      'got header.seat "two", want a whole number up to 63',
+    ],
+    [
+      "an empty genesis",
+      1,
+      LINES[0]?.replace('"genesis":null', '"genesis":{}'),
+      "got header.genesis.version nothing, want a whole number",
+    ],
+    ["no room code", 1, LINES[0]?.replace('"roomCode":"7QK4MZ2X",', ""), "got header.roomCode nothing, want a text"],
+    ["an unknown field", 1, LINES[0]?.replace('"seat":2', '"seat":2,"more":1'), "got header.more, want only "],
+    [
+      "an incomplete initial state",
+      2,
+      '{"type":"base","view":{"seq":1}}',
+      "got no base.at, want what was there before the first event",
+    ],
+    ["no initial state", 2, '{"type":"base"}', "got no base, want the view before the first event"],
+    ["plain text", 10, "not a line", "got not a line, want an event, a step or the end"],
+    ["an event out of sequence", 11, toText({ type: "event", event: EVENTS[7] }), "got event number 8, want 109"],
+    [
+      "an unknown event type",
+      12,
+      '{"type":"event","event":{"type":"voted"}}',
+      /got an event of type voted, want one of entered,/,
+    ],
+    [
+      "a field of the wrong type",
       13,
       toText({ type: "event", event: { type: "behind", by: "far", seq: 111, at: 1, causeSeq: null } }),
       'got behind.by "far", want a whole number',
     ],
-    [304, "", "got , want an event, a step or the end"],
-    [305, '{"type":"end","events":299,"recorded":2}', "got 300 events and 2 steps, want 299 and 2"],
-  ])(
-    "with a corrupt line %i is rejected with the line number and the reason (case %#)",
-    async (line, text = "", detail) => {
-      const file = await readTraceFile(replaced(line, text));
-      expect(file).toMatchObject({ ok: false, error: { line } });
-      if (!file.ok) expect(file.error.detail).toMatch(detail);
-    },
-  );
+    ["nothing", 304, "", "got , want an event, a step or the end"],
+    [
+      "a wrong event count",
+      305,
+      '{"type":"end","events":299,"recorded":2}',
+      "got 300 events and 2 steps, want 299 and 2",
+    ],
+  ])("with %s in line %i is rejected with the line number and the reason", async (_, line, text = "", detail) => {
+    const file = await readTraceFile(replaced(line, text));
+    expect(file).toMatchObject({ ok: false, error: { line } });
+    if (!file.ok) expect(file.error.detail).toMatch(detail);
+  });
 
   test.each([
-    ["", "got an empty file, want a trace"],
-    ["\n\n", "got an empty file, want a trace"],
-    ['{"type":{"toString":1}}', "got no header, want roundtable-trace of version 1"],
-    ['{"type":"run","version":{"toString":1}}', "got run of version fields, want roundtable-trace of version 1"],
-    ["[]", "got no header, want roundtable-trace of version 1"],
-  ])("that is empty or has no valid header, %j, is rejected with the reason", async (text, detail) => {
+    ["is empty", "", "got an empty file, want a trace"],
+    ["has only blank lines", "\n\n", "got an empty file, want a trace"],
+    ["has an object as its type", '{"type":{"toString":1}}', "got no header, want roundtable-trace of version 1"],
+    [
+      "has an object as its version",
+      '{"type":"run","version":{"toString":1}}',
+      "got run of version fields, want roundtable-trace of version 1",
+    ],
+    ["has an array as its header", "[]", "got no header, want roundtable-trace of version 1"],
+  ])("that %s is rejected with the reason", async (_, text, detail) => {
     expect(await readTraceFile(text)).toEqual({ ok: false, error: { line: 1, detail } });
   });
 
@@ -89,7 +117,7 @@ describe("a trace file", () => {
     ["with line ends of an old Mac", textOf(LINES).replaceAll("\n", "\r")],
     ["with blank lines at its end", `${textOf(LINES)}\n\n`],
     ["without a final newline", textOf(LINES).trimEnd()],
-    ["after a byte order mark", `\uFEFF${textOf(LINES)}`],
+    ["with a byte order mark", `\uFEFF${textOf(LINES)}`],
   ])("that was re-saved %s parses to the same content", async (_what, text) => {
     const [was, is] = [await readTraceFile(textOf(LINES)), await readTraceFile(text)];
     if (!(was.ok && is.ok)) return expect(is).toEqual(was);
@@ -110,7 +138,7 @@ describe("a trace file", () => {
     });
   });
 
-  test("without a rules version defaults to the first version", async () => {
+  test("that names no version of the consensus rules is read as using the first version", async () => {
     const old = replaced(1, (LINES[0] ?? "").replace(`,"rules":${RULES_VERSION}`, ""));
     expect(await readTraceFile(old)).toMatchObject({ ok: true, value: { of: { rules: RULES_FIRST } } });
   });

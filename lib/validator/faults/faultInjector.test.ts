@@ -39,30 +39,32 @@ function conducted(seat: number | null = 1) {
   };
 }
 
-const BAD: readonly (readonly [string, Fault, number])[] = [
-  ["out-of-range", { type: "delay", delayMs: 0 }, 1_000],
-  ["out-of-range", { type: "loss", percent: 101 }, 1_000],
-  ["out-of-range", { type: "cut", seats: [1] }, 1_000],
-  ["out-of-range", { type: "cut", seats: [4] }, 1_000],
-  ["out-of-range", { type: "cut", seats: [] }, 1_000],
-  ["out-of-range", { type: "withhold", what: "commitment", rounds: 0 }, 1_000],
+const BAD: readonly (readonly [string, string, Fault, number])[] = [
+  ["a delay of 0 ms", "out-of-range", { type: "delay", delayMs: 0 }, 1_000],
+  ["a message loss of 101 percent", "out-of-range", { type: "loss", percent: 101 }, 1_000],
+  ["a disconnect from the validator itself", "out-of-range", { type: "cut", seats: [1] }, 1_000],
+  ["a disconnect from an unknown validator", "out-of-range", { type: "cut", seats: [4] }, 1_000],
+  ["a disconnect from no validator", "out-of-range", { type: "cut", seats: [] }, 1_000],
+  [
+    "a fault that withholds messages for 0 rounds",
+    "out-of-range",
+    { type: "withhold", what: "commitment", rounds: 0 },
+    1_000,
+  ],
   // Scripts are not type-checked, so any type may come.
-  ["out-of-range", { type: "explode" } as never, 1_000],
-  ["out-of-range", { type: "pause" }, FAULT_MS_MAX + 1],
-  ["not-practice", { type: "lie", how: "equivocate proposal" }, 1_000],
+  ["a fault of an unknown type", "out-of-range", { type: "explode" } as never, 1_000],
+  ["a pause that is too long", "out-of-range", { type: "pause" }, FAULT_MS_MAX + 1],
+  ["double signing into a real validator", "not-practice", { type: "lie", how: "equivocate proposal" }, 1_000],
 ];
 
-test.each(BAD)(
-  "the injector returns the error %s for the fault %j lasting %d ms, and records nothing",
-  (code, fault, forMs) => {
-    const { injector, facts } = conducted();
-    const injected = injector.inject(fault, forMs);
-    expect(injected.ok ? null : injected.error.code).toBe(code);
-    expect(facts).toEqual([]);
-  },
-);
+test.each(BAD)("injecting %s fails with the error `%s`, and records nothing", (_, code, fault, forMs) => {
+  const { injector, facts } = conducted();
+  const injected = injector.inject(fault, forMs);
+  expect(injected.ok ? null : injected.error.code).toBe(code);
+  expect(facts).toEqual([]);
+});
 
-test("injecting a fault into an observer fails with no-seat", () => {
+test("injecting a fault into a non-validator node fails with the error `no-seat`", () => {
   const injected = conducted(null).injector.inject({ type: "pause" }, 1_000);
   expect(injected.ok ? null : injected.error.code).toBe("no-seat");
 });

@@ -61,7 +61,7 @@ describe("a validator with a withhold fault", () => {
       expect(alter(effect), part).toEqual(part !== what ? [effect] : what === "commitment" ? [] : [without(effect)]);
   });
 
-  test("still writes the data that it would have stored with the withheld vote (P16)", () => {
+  test("still makes the disk write that goes with a vote, although it does not send the vote (P16)", () => {
     const { alter } = tampered({ type: "withhold", what: "attestation", rounds: null });
     expect(alter(vote("attest"))).toEqual([without(vote("attest"))]);
   });

@@ -12,7 +12,7 @@ function failedAfter(facts: readonly TraceFact[]) {
 }
 
 test.each([0, 2])(
-  "P44: a failed round is attributed to its own proposer, even if the proposer of round %i was selected in between",
+  "P44: the failure of round 1 is attributed to that round's proposer, even if the node learned the proposer of round %i later",
   (other) => {
     const facts = [drawn(3, 1), drawn(0, other), entered(1, "nullified")];
     expect(failedAfter(facts)).toMatchObject({ skipped: false, waitedFor: { seat: 3 } });

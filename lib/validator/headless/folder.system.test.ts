@@ -114,7 +114,7 @@ test("a data folder lists validator stores by room code, and a closed store reop
   again.close();
 });
 
-test("the session storage outlives the process, and an invalid file counts as empty", async () => {
+test("a data folder keeps its key-value file (memory.json) when it is reopened, and treats a corrupt file as empty", async () => {
   folder.memory.setItem("a", "1");
   folder.memory.setItem("b", "2");
   folder.memory.removeItem("a");

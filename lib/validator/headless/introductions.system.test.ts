@@ -163,7 +163,7 @@ function knock(port: number, ...messages: readonly Uint8Array[]) {
   return { socket, closed: new Promise((closed) => socket.once("close", closed)) };
 }
 
-test("a node that knows one peer's address connects to all peers, and saves the addresses of validators but not of observers", async () => {
+test("a node that knows one peer's address connects to all peers, and saves the addresses of validators only", async () => {
   const ada = await start(ADA);
   const ben = await start(BEN, { peers: [ada.port] });
   await expectMesh(ada, ben);
@@ -199,7 +199,7 @@ test("a validator that restarts keeps its port, and links at once although its p
   await expectMesh(ada, again);
 });
 
-test("a validator's saved address is dialled only while it is in the validator set, and a foreign node there is not accepted", async () => {
+test("a node stops dialling a validator that has left the validator set, and does not link to another network's node at that address", async () => {
   const elsewhere = await start(null, { networkId: "22".repeat(32) as NetworkId });
   const ada = await start(ADA);
   const ben = await start(BEN, { peers: [ada.port], advertise: elsewhere.port });
@@ -213,7 +213,7 @@ test("a validator's saved address is dialled only while it is in the validator s
   expect([again.called.length, again.introduced, elsewhere.introduced]).toEqual([1, [], []]);
 });
 
-test("a peer of another network gets no response, and its operator gets one warning", async () => {
+test("a node that dials a peer of another network gets no response, and logs one warning", async () => {
   const ada = await start(ADA);
   const { greeting } = await identify(BEN, "22".repeat(32) as NetworkId);
   for (const message of [greeting, { ...greeting, networkId: NETWORK }, { networkId: NETWORK }]) {

@@ -58,26 +58,30 @@ test.each<readonly [number, (path: string) => OutgoingHttpHeaders, string]>([
 );
 
 test.each([
-  [429, { "retry-after": "7" }, "rate-limited", 7_000],
+  ["Retry-After: 7, no request is sent for 7 seconds", 429, { "retry-after": "7" }, "rate-limited", 7_000],
   [
+    "a Retry-After date, no request is sent until that date",
     503,
     { date: "Mon, 01 Jan 2024 00:00:00 GMT", "retry-after": "Mon, 01 Jan 2024 00:00:09 GMT" },
     "unreachable",
     9_000,
   ],
-  [503, { "retry-after": "86400" }, "unreachable", 300_000],
-  [502, {}, "unreachable", 0],
-])(
-  "after status %i with the headers %j, no request is sent until any Retry-After delay has passed",
-  async (status, headers, code, retryAfterMs) => {
-    const { origin, asked } = await serve(status, () => headers);
-    let nowMs = 0;
-    const fetch = createServerFetch({ origin }, () => nowMs);
-    const problem = { code, retryable: true, retryAfterMs, detail: expect.stringContaining(`got status ${status}`) };
-    expect(await (await fetch(`${origin}/api/a`, POST)).json()).toMatchObject(problem);
-    await fetch(`${origin}/api/events`);
-    nowMs = retryAfterMs;
-    await fetch(`${origin}/api/events`);
-    expect(asked).toHaveLength(retryAfterMs === 0 ? 3 : 2);
-  },
-);
+  [
+    "a Retry-After of one day, requests pause for only 5 minutes",
+    503,
+    { "retry-after": "86400" },
+    "unreachable",
+    300_000,
+  ],
+  ["no Retry-After, the next request is sent at once", 502, {}, "unreachable", 0],
+])("after a response with %s (status %i)", async (_, status, headers, code, retryAfterMs) => {
+  const { origin, asked } = await serve(status, () => headers);
+  let nowMs = 0;
+  const fetch = createServerFetch({ origin }, () => nowMs);
+  const problem = { code, retryable: true, retryAfterMs, detail: expect.stringContaining(`got status ${status}`) };
+  expect(await (await fetch(`${origin}/api/a`, POST)).json()).toMatchObject(problem);
+  await fetch(`${origin}/api/events`);
+  nowMs = retryAfterMs;
+  await fetch(`${origin}/api/events`);
+  expect(asked).toHaveLength(retryAfterMs === 0 ? 3 : 2);
+});

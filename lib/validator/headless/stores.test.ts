@@ -106,7 +106,7 @@ test("a node takes over pending transactions from abandoned stores in its folder
   expect((await open({ type: "return", signingKey })).image.pool).toEqual([one, two]);
 });
 
-test("an observer has the pending transactions of all observers' stores, whichever it opens", async () => {
+test("a non-validator node that finds several of its earlier stores loads the pending transactions from all of them", async () => {
   const pools = ["a", "b", "c"].map((name) => [samplePoolEntry(name)]);
   for (const [i, pool] of pools.entries()) await leaveStore(`store ${i}`, { signedGenesis, pool });
   await leaveStore("never started", {});

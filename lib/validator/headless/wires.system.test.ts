@@ -132,7 +132,7 @@ describe("an untrusted TCP peer", () => {
     expect(heard).toEqual([]);
   });
 
-  test("cannot switch its connection to another link ID: messages with another ID are dropped", async () => {
+  test("has its messages dropped if they carry another link ID than its first message did", async () => {
     const message = (id: number) => [0, 0, 0, 1, ...new Uint8Array(16).fill(id), 7];
     const { heard, socket } = await knock(Uint8Array.from([...message(1), ...message(2), ...message(1)]));
     expect(await until(() => heard.length === 2)).toBe(true);

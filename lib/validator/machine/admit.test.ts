@@ -155,7 +155,7 @@ describe("P23: when a validator screens incoming messages,", () => {
     expect(verdict(node, of(attestation(2, hashOf<BlockId>("b"), at(0))))).toBe("verify");
   });
 
-  test("further evidence against the same seat at the same height is ignored", () => {
+  test("evidence of double signing is ignored if that validator already has evidence against it at that height", () => {
     const node = linked();
     const [first, second] = [nullifyVote(2, at(0)), finalityVote(2, A.blockId, at(0))];
     const message: WireMessage = { type: "evidence", evidence: { first, second } };
@@ -193,7 +193,7 @@ test("P23: only one unverified proposal for the next height is buffered per peer
   expect([kinds?.length, kinds?.filter((kind) => kind === "proposal").length]).toEqual([10, 1]);
 });
 
-test("P5: a commitment is buffered up to two heights ahead", () => {
+test("P5: an early VRF commitment is buffered if it is at most two heights ahead", () => {
   const node = linked();
   const [soon, late] = [commitment(table, 3, at(0, H + 2)), commitment(table, 3, at(0, H + 3))];
   for (const message of [of(soon), of(late), of(attestation(2, A.blockId, at(0, H + 2)))]) verdict(node, message);
@@ -203,7 +203,7 @@ test("P5: a commitment is buffered up to two heights ahead", () => {
 describe("P25: the first message on a link", () => {
   const foreign = { genesis: { ...table.genesis, name: "another table" }, attempt: 0, acknowledgements: [] };
 
-  test("must be a hello with this network's genesis, or later messages are ignored", () => {
+  test("must be a handshake with this network's genesis, or later messages are ignored", () => {
     const node = createTestNode();
     node.dispatch({ type: "peerUp", peer: peerOf(2), seat: 2 });
     expect(verdict(node, of(status()))).toBe("ignore wrong-network");

@@ -36,7 +36,7 @@ const connect = (validator: TestNode, key: PublicKey | null = null): NodeEffect[
 
 const typesTo = (effects: readonly NodeEffect[], to: number | PeerId) => sentTo(effects, to).map(({ type }) => type);
 
-test("P23: an observer that keeps changing its protocol version gets one status message, and other peers get nothing", () => {
+test("P23: a non-validator peer that keeps changing its protocol version gets one status message, and other peers get nothing", () => {
   const validator = linkedValidator();
   validator.node.amendingAt = 1;
   connect(validator);
@@ -51,7 +51,7 @@ test("P23: when an allowlisted reader proves its key, the validator sends its st
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
 });
 
-test("P23: when a peer gains read access because a validator vouches for it, only that peer is sent a status message", () => {
+test("P23: when a validator grants a peer read access by endorsing the peer's key, only that peer is sent a status message", () => {
   const validator = linkedValidator({ readers: [] });
   connect(validator, GUEST_KEY);
   const standing = { type: "standing", release: "1", lostUntil: 0, motions: [], revival: null, bound: null } as const;
@@ -60,7 +60,7 @@ test("P23: when a peer gains read access because a validator vouches for it, onl
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
 });
 
-test("P23: when an operator vouches for 40 keys in a row, broadcasts are rate-limited, and peers still learn the last key", () => {
+test("P23: when an operator endorses 40 candidates' keys in a row, broadcasts are rate-limited, and peers still learn the last key", () => {
   const validator = linkedValidator();
   const keys = Array.from({ length: 40 }, (_, at) => at.toString(16).padStart(64, "0") as PublicKey);
   const standingsIn = (effects: readonly NodeEffect[]) =>
@@ -99,7 +99,7 @@ test("P23: after a peer has sent another network's genesis, even its correct han
   expect(admissions).toMatchObject(["deliver", { code: "wrong-network" }, { code: "wrong-network" }]);
 });
 
-test("P23: after an initial burst, a validator forwards an observer's transactions in at most 50 batches a second", () => {
+test("P23: after an initial burst, a validator forwards a non-validator's transactions in at most 50 batches a second", () => {
   const validator = linkedValidator();
   connect(validator);
   const delays = Array.from({ length: 2 * FORWARD_RATE.burst }, (_, at) => {

@@ -55,7 +55,7 @@ describe("P18: evidence of double signing", () => {
     expect(responseTo(restarted, evidenceAt(1, 3))).toEqual([1, 1, 1]);
   });
 
-  test("beyond the limit per key is reported but not stored, and evidence against the seat's next owner is still stored", () => {
+  test("is reported but not stored once a validator has reached the evidence limit, which does not carry over to its seat's next owner", () => {
     const test = validator();
     for (let height = 1; height <= EVIDENCE_PER_KEY_MAX; height++) responseTo(test, evidenceAt(height));
     expect([20, 20].map((height) => responseTo(test, evidenceAt(height)))).toEqual([
@@ -107,7 +107,7 @@ describe("P33: a validator", () => {
     expect(admit(node, peerOf(0), { type: "vote", vote }, 0)).toBe(WAITS);
   });
 
-  test("recognizes the VRF commitments and evidence that an honest peer may have checked against the previous validator set", () => {
+  test("recognizes early VRF commitments and evidence that may date from before a validator set change", () => {
     const test = validator();
     const early = (height: Height, round: number) =>
       ({ type: "commitment", commitment: commitment(test.table, 0, { height, round }) }) as const;

@@ -27,7 +27,7 @@ const bringsTo = (effects: readonly NodeEffect[], to: number) =>
 const remindsOf = (effects: readonly NodeEffect[], to: number) =>
   sentTo(effects, to).flatMap((message) => (message.type === "announce" ? message.ids : []));
 
-test("an observer connected only to observers sends its submissions to them, and announces them again", () => {
+test("an observer (non-validator node) sends its submissions to other observers until it is connected to a validator", () => {
   const node = createTestNode({ seat: null });
   node.link(ONE);
   expect(bringsTo(all(node, node.dispatch({ type: "submit", request: 1, txs: [TX] })), ONE)).toEqual([TX]);
@@ -38,7 +38,7 @@ test("an observer connected only to observers sends its submissions to them, and
   expect([remindsOf(reminded, 2), remindsOf(reminded, ONE)]).toEqual([[ID], []]);
 });
 
-test("an observer relays other observers' submissions repeatedly until they are final", () => {
+test("an observer (non-validator node) relays other observers' submissions repeatedly until they are final", () => {
   const node = createTestNode({ seat: null });
   for (const other of [ONE, 2]) node.link(other);
   all(node, node.hear(ONE, { type: "transactions", txs: [TX] }));
@@ -47,7 +47,7 @@ test("an observer relays other observers' submissions repeatedly until they are 
   expect(remindsOf(node.link(3), 3)).toEqual([ID]);
 });
 
-test("an observer's full mempool queue does not block other observers, and stays full for the next connection that reuses it", () => {
+test("a non-validator peer that fills its mempool queue does not block other peers, and disconnecting does not empty the queue", () => {
   const node = createTestNode();
   for (const other of [ONE, OTHER]) node.link(other);
   const large = LANE_LIMITS.other.bytes / 128;
@@ -70,7 +70,7 @@ test.each([
   ["a quorum asks one validator", [0, 1, 2], [], [undefined, true, true]],
   ["all responsive validators asks no validator", [0, 1, 2], [3], [true, true, true]],
   ["all validators asks no validator", [0, 1, 2, 3], [], [true, true, true, true]],
-])("an observer that is connected to %s to forward its transactions", (_, seats, silentSeats, flags) => {
+])("a non-validator node that is connected to %s to forward its transactions", (_, seats, silentSeats, flags) => {
   const node = createTestNode({ seat: null });
   for (const seat of seats) {
     node.link(seat);
@@ -87,7 +87,7 @@ test.each([
   );
 });
 
-test("a validator forwards an observer's transactions unless the observer has sent them to all validators", () => {
+test("a validator forwards a non-validator peer's transactions unless that peer has sent them to all validators", () => {
   const node = createTestNode();
   for (const other of [ONE, 2]) node.link(other);
   const other = txOf("pay ben");
@@ -97,7 +97,7 @@ test("a validator forwards an observer's transactions unless the observer has se
   expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([other]);
 });
 
-test("a validator notes that an observer is connected to all validators when its transactions carry the toAll flag", () => {
+test("a validator records that a non-validator peer reaches all validators when the peer marks its gossip as sent to all (`toAll`)", () => {
   const node = createTestNode();
   node.link(ONE);
   const linkedAt = () => [...node.node.core.peers.values()].map((peer) => peer.linkedAt);

@@ -55,7 +55,7 @@ const hidden = ({ seq, at, causeSeq }: TraceEvent): TraceEvent => ({ ...NOTHING_
 const atEnd = (fact: TraceFact, last = (events.at(-1) as TraceEvent).seq): TraceEvent =>
   ({ ...fact, seq: last + 1, at: 0, causeSeq: null }) as TraceEvent;
 
-describe("checking a trace against a replay of the recorded inputs", () => {
+describe("checking a validator's event log (trace) by re-running its recorded inputs", () => {
   test.each([0, 1, 2, 3])("succeeds for the unmodified trace of validator %i", (seat) => {
     const { events, recording } = exports[seat] as Exported;
     const checked = checkTrace({ events, recording });
@@ -80,7 +80,7 @@ describe("checking a trace against a replay of the recorded inputs", () => {
     }
   });
 
-  test("reports a verified range that excludes events from before the recording and from an incomplete last step", () => {
+  test("does not count events as verified if they precede the recorded inputs, or if the trace ends partway through their input", () => {
     const { seq } = JSON.parse(recording[0] ?? "") as { seq: number };
     expect(checkTrace({ events, recording })).toMatchObject({ ok: true, from: seq + 1 });
     const final = lastOf("final").seq;
@@ -88,7 +88,7 @@ describe("checking a trace against a replay of the recorded inputs", () => {
     expect(checked.ok && checked.until).toBeLessThan(final);
   });
 
-  test("counts the events missing from the trace's end, and does not count an appended event as replayed", () => {
+  test("reports that events are missing from a truncated trace, and does not count an appended event as verified", () => {
     const { seq } = lastOf("final");
     expect(checkTrace({ events, recording })).toMatchObject({ ok: true, left: 0 });
     for (const some of [events.filter((event) => event.seq < seq), events.slice(0, 2), []]) {
@@ -100,7 +100,7 @@ describe("checking a trace against a replay of the recorded inputs", () => {
   });
 
   test.each(["counted", "drawn", "final", "entered"] as const)(
-    "fails at an altered %j event, and reports its sequence number",
+    "fails if an event of type %j was altered, and reports that event's sequence number",
     (type) => {
       const { seq } = lastOf(type);
       const told = withOther(seq, (event) =>
@@ -140,7 +140,7 @@ describe("checking a trace against a replay of the recorded inputs", () => {
     });
   });
 
-  test("fails if an event has been moved to another step", () => {
+  test("fails if an event is attributed to another input", () => {
     const at = events.findLastIndex(({ type }) => type === "final");
     const to = events.findLastIndex(({ type }, i) => i < at && type === "message");
     const swapped = events.map((event, i) => {
@@ -151,7 +151,7 @@ describe("checking a trace against a replay of the recorded inputs", () => {
   });
 });
 
-describe("P24: a trace that ends with a halt on a fork", () => {
+describe("P24: an event log that ends with a halt on a fork", () => {
   const certificate = (digit: string, signers: readonly number[]): FinalityCertificate => ({
     type: "finality",
     height: 1,

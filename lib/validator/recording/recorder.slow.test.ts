@@ -18,7 +18,7 @@ const MIB = 1024 * 1024;
 
 const stepsIn = (recorder: Recorder): number => recorder.recording()?.steps.length ?? 0;
 
-describe("P23: the recorder keeps less than 17 MiB of a peer's flood", () => {
+describe("P23: the recorder of a validator's inputs keeps less than 17 MiB of a peer's flood", () => {
   const heard = (recorder: Recorder, message: WireMessage): void => {
     recorder.before(node);
     recorder.after(NOW, { type: "message", from: peerOf(9), message: message as Verified<WireMessage> }, []);
@@ -41,7 +41,7 @@ describe("P23: the recorder keeps less than 17 MiB of a peer's flood", () => {
   });
 });
 
-test("recording stops while the mempool is large, and resumes once the mempool has been small for a few seconds", () => {
+test("a validator stops recording its inputs while the mempool is large, and resumes once the mempool has been small for a few seconds", () => {
   const recorder = createRecorder(() => 0);
   const withPool = (size: number, monotonicMs: number) => {
     const { node: busy } = createTestNode();
@@ -55,7 +55,7 @@ test("recording stops while the mempool is large, and resumes once the mempool h
   expect([withPool(0, 6_000), withPool(0, 9_000), withPool(0, 9_001)]).toEqual([0, 0, 1]);
 });
 
-test("nothing is recorded while thousands of submissions wait, so that no state snapshot has to copy them", () => {
+test("a validator records no inputs while thousands of submissions wait, so that no state snapshot has to copy them", () => {
   const busy = createTestNode();
   const recorder = createRecorder(() => 0);
   busy.dispatch({ type: "submit", request: 0, txs: ids.map((id) => txOf(id)) });
@@ -64,7 +64,7 @@ test("nothing is recorded while thousands of submissions wait, so that no state 
   expect(stepsIn(recorder)).toBe(0);
 });
 
-test("recording stops while several downloaded block ranges are queued, and resumes a few seconds later", () => {
+test("a validator stops recording its inputs while several downloaded block ranges are queued, and resumes a few seconds later", () => {
   const { node: behind } = createTestNode();
   const recorder = createRecorder(() => 0);
   const steps = (waiting: number, monotonicMs: number) => {

@@ -105,7 +105,7 @@ describe("a recording of a validator's inputs", () => {
     expect(messageOf(at + 1_000_000)).toBeNull();
   });
 
-  test("is null if the validator's first step never completed", () => {
+  test("is null if the validator never finished processing its first input", () => {
     const recorder = createRecorder(() => 0);
     recorder.before(createTestNode({ seat: 2 }).node);
     expect(recorder.recording()).toBeNull();

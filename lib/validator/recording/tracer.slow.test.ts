@@ -35,7 +35,7 @@ function traced(): { readonly node: TestNode; readonly tracer: Tracer; tell(effe
 const ofType = <K extends TraceEvent["type"]>(tracer: Tracer, type: K) =>
   tracer.events.filter((event): event is Extract<TraceEvent, { type: K }> => event.type === type);
 
-describe("a trace", () => {
+describe("a validator's event log (trace)", () => {
   test("numbers its events without gaps, and applying them in order reproduces the displayed state", async () => {
     const four = await createTestNetwork(4);
     await Promise.all(four.hosts.map(({ runner }, i) => runner.submit(txOf(`${i}`))));
@@ -117,7 +117,7 @@ describe("a trace", () => {
 });
 
 describe("P19: a locally submitted transaction", () => {
-  test("is traced as pooled, proposed, attested and final, with its position in the log", () => {
+  test("emits an event when it enters the mempool, is proposed, is attested and is final, the last with its position", () => {
     const { node, tracer, tell } = traced();
     for (const other of [0, 1, 3]) tell(node.link(other));
     const [block] = chainOf(node.table, [["a", "mine"]]) as [TestBlock];

@@ -142,7 +142,7 @@ describe("P23: the rate limit for a peer's messages", () => {
 });
 
 test.each([
-  ["its announced state (standing)", (nonce: number) => ({ lostUntil: nonce }), 51],
+  ["its announcement of lost data", (nonce: number) => ({ lostUntil: nonce }), 51],
   ["its revival report", (nonce: number) => ({ revival: { report: { nonce } } }), 201],
 ])("P23: a peer that keeps changing %s uses up more of its rate limit with each change", (_, standingOf, cost) => {
   const allowance = fullBucket();

@@ -103,7 +103,7 @@ function holdAnswers({ keys: { signing } }: TestHost): () => void {
 }
 
 test.each([4, 16, 64])(
-  "P1: with %i validators, the smallest `maxTxBytes` fits a sealed payload of 1,000 bytes, and a batch of 32 key shares",
+  "P1: with %i validators, the smallest allowed `maxTxBytes` fits a sealed payload of 1,000 bytes, or 32 decryption shares",
   (seats) => {
     const params = { maxTxBytes: sealedTxBytesMin(seats) };
     expect(sealedPayloadMax(params, seats, 16)).toBeGreaterThanOrEqual(1_000);
@@ -113,7 +113,7 @@ test.each([4, 16, 64])(
 );
 
 describe("P38: with sealed transactions, validators", () => {
-  test("each publish their key share for a final transaction once, even with restricted `submitters` and a full disk", async () => {
+  test("each publish one decryption share for a final transaction, even with a submitter allowlist and a full disk", async () => {
     await start({ submitters: [] });
     host(2).runner.storageFull(true);
     const height = await finalize([sealed("buy")]);
@@ -123,7 +123,7 @@ describe("P38: with sealed transactions, validators", () => {
     expect(host(1).notes.filter((note) => note.type === "pooled" && note.own)).toEqual([]);
   });
 
-  test("write recordings that can be replayed and that contain no secret key", async () => {
+  test("record their inputs for debugging in a form that can be replayed and that omits the VRF secret key", async () => {
     await start();
     await answered(await finalize([sealed("buy")]));
     const lines = [...writeRecording(present(host(1).recorder.recording(), "a recording"))];
@@ -135,7 +135,7 @@ describe("P38: with sealed transactions, validators", () => {
       expect(text).not.toContain(form);
   });
 
-  test("put no key share into a recording or a trace before its transaction is final", async () => {
+  test("leak no decryption share into their exported events or inputs before the transaction is final", async () => {
     await start();
     const { runner, recorder, tracer, keys } = host(1);
     // Without its links, the validator holds the envelope but cannot finalize it.
@@ -153,7 +153,7 @@ describe("P38: with sealed transactions, validators", () => {
     expect(exported().includes(toHex(share)), "the search finds a published share").toBe(true);
   });
 
-  test("publish only their outstanding key shares after a restart, even if a block has a forged answer in their name", async () => {
+  test("publish only their outstanding decryption shares after a restart, even if a block has forged shares in their name", async () => {
     await start();
     const first = await finalize([sealed("first")]);
     await answered(first);
@@ -177,7 +177,7 @@ describe("P38: with sealed transactions, validators", () => {
     expect(await seatsThatAnswered(second), "the forged answer and the real one").toEqual([0, 1, 2, 3, 3]);
   });
 
-  test("publish their key shares for a block that they received by sync", async () => {
+  test("publish their decryption shares for a block that they received by sync", async () => {
     await start({ roundMs: 250 });
     for (const other of [0, 1, 2]) network.cut(3, other);
     const height = await finalize([sealed("buy")]);
@@ -187,7 +187,7 @@ describe("P38: with sealed transactions, validators", () => {
     expect(await seatsThatAnswered(height)).toEqual([0, 1, 2, 3]);
   });
 
-  test("keep a flood of malformed ones within the limit per block, and let another node's transaction overtake the flood", {
+  test("include at most `sealedMax` per block from a flood of malformed transactions, and let another node's transaction go ahead", {
     tags: "long",
   }, async () => {
     await start({ sealedMax: 4 });
@@ -205,7 +205,7 @@ describe("P38: with sealed transactions, validators", () => {
     expect((await opened()).toSorted()).toEqual(["buy", ...flood.map(() => "malformed")]);
   });
 
-  test("change the validator set only after a quorum has published its key shares, and the replaced validator still publishes", async () => {
+  test("replace a validator only after a quorum has published decryption shares, and the replaced validator still publishes its shares", async () => {
     await start({ submitters: [], roundMs: 250 }, 1);
     const [releaseOne, releaseLeaver] = [holdAnswers(host(1)), holdAnswers(host(3))];
     const height = await finalize([sealed("buy")]);

@@ -212,7 +212,7 @@ describe("P22: blocks that a node skipped during sync", () => {
     expect(own.missing).toBeNull();
   });
 
-  test("are backfilled even if a stale store read, which says that none are missing, finishes last", async () => {
+  test("are backfilled even if an outdated store read finishes late and reports that no block is missing", async () => {
     let finish = (_missing: null): void => undefined;
     const reads = [
       new Promise<null>((resolve) => {
@@ -279,7 +279,7 @@ describe("P22: blocks that a node skipped during sync", () => {
     expect(told.at(-1)).toEqual({ type: "missing", blocks: 0 });
   });
 
-  test("are verified by the next block's parent ID, so a stored block with another ID is replaced despite its certificate", async () => {
+  test("replace a stored block whose ID is not the next block's parent ID, even if the stored block has a certificate", async () => {
     const { runner, own, wait } = withoutPast();
     const [true100] = BLOCKS.slice(99);
     const false100 = { ...(true100 as (typeof BLOCKS)[0]), blockId: hashOf<BlockId>("made by former owners") };

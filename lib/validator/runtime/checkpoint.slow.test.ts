@@ -169,10 +169,10 @@ async function besideFalseChanges(context: TestContext) {
 
 describe.concurrent("P34: a new node with a trusted checkpoint", TIMEOUT, () => {
   test.for([
-    ["a validator set change below the anchor", 6],
-    ["an ordinary block below the anchor", 10],
-    ["a validator set change above the anchor", 30],
-  ] as const)("starts at a recent block (anchor) if the checkpoint is %s", async ([, height], context) => {
+    ["a validator set change before that block", 6],
+    ["an ordinary block before that block", 10],
+    ["a validator set change after that block", 30],
+  ] as const)("skips ahead to a recent starting block if the checkpoint is %s", async ([, height], context) => {
     const { network, host, untilVoted } = await aged(context);
     prolongHold(host(4));
     host(4).options = { checkpoint: checkpointOf(host(0), height), retention: MAY_SKIP };
@@ -181,7 +181,7 @@ describe.concurrent("P34: a new node with a trusted checkpoint", TIMEOUT, () => 
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
   });
 
-  test("skips old blocks only after it has tried to confirm the validator set change before the checkpoint", async (context) => {
+  test("waits for peers to confirm the validator set change before the checkpoint, and only then skips old blocks", async (context) => {
     const { network, host, joiner } = await besideFalseChanges(context);
     await context.expect.poll(() => joiner.runner.node.joining.trial, TIMEOUT).not.toBeNull();
     context.expect(joiner.tables.kept.height).toBe(1);

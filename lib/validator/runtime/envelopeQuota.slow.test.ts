@@ -83,7 +83,7 @@ test("P38: sealed transactions count against the quota before they are stored, a
   expect(accepted(await outcomes(flood(2, 20)))).toBe(SEALED_MAX / 2);
 });
 
-test("P19: the quota does not apply to a tab's own sealed transactions, even with `sealedMax` 1", async () => {
+test("P19: transactions submitted in a validator's own tab are exempt from the quota on sealed transactions", async () => {
   const { runner, healUntilFinal } = await start(1);
   const own = flood(1, 3);
   expect(await Promise.all(own.map((tx) => runner.submit(tx)))).toMatchObject(own.map(() => ({ ok: true })));

@@ -9,7 +9,7 @@ import { finalHeight } from "./testing/testNetwork";
 const params = { ...PARAMS, evm: defaultEvm() };
 
 test(
-  "E19: nodes neither skip nor prune blocks that the EVM executor needs (keepFrom), and a validator syncs from block 1",
+  "E19: nodes neither skip nor prune blocks that the EVM executor still needs, and a validator syncs from block 1",
   TIMEOUT,
   async (context) => {
     const { expect } = context;
@@ -37,7 +37,7 @@ test(
 );
 
 test(
-  "P22: a new node skips the bodies of a long log, reads them on demand, and backfills later",
+  "P22: a new node on a long chain skips block bodies during sync, fetches them on demand, and backfills later",
   TIMEOUT,
   async (context) => {
     const { expect } = context;

@@ -98,7 +98,7 @@ describe("P34: the EVM executor", () => {
   });
 });
 
-test("E19: a node that is low on storage prunes only below the executor's keepFrom height, and retries as that height rises", () => {
+test("E19: a node that is low on storage prunes only blocks that the EVM executor no longer needs, and retries as the executor advances", () => {
   const it = start({ chain });
   expect(ioOf(it.dispatch({ type: "storageFull", full: false, prune: true }))).toEqual([]);
   expect(ioOf(report(it, 2))).toMatchObject([{ type: "findAnchor", until: 3 }]);
@@ -111,23 +111,20 @@ test("E19: a node that is low on storage prunes only below the executor's keepFr
 });
 
 test.each([
-  [true, 0, true],
-  [false, 120_000, false],
-  [null, 119_999, false],
-  [null, 120_000, true],
-])(
-  "E19: a newcomer asks for a seat once its executor is ready or silent for 2 minutes (isReady: %s, after %i ms, asks: %s)",
-  (isReady, ms, asks) => {
-    const it = start({ seat: null, chain: chain.slice(0, 1) });
-    Object.assign(it.node, { newcomer: { signingKey: hashOf("key"), vrfKey: hashOf("vrf"), name: "new" } });
-    if (isReady !== null) report(it, 0, isReady);
-    it.wait(ms);
-    if (ms > 0) it.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
-    expect(it.node.seating.own !== null).toBe(asks);
-  },
-);
+  ["requests a validator seat once its EVM executor is ready", true, 0, true],
+  ["requests no validator seat while its EVM executor reports that it is not ready", false, 120_000, false],
+  ["requests no validator seat while its EVM executor has been silent for under 2 minutes", null, 119_999, false],
+  ["requests a validator seat once its EVM executor has been silent for 2 minutes", null, 120_000, true],
+])("E19: a newcomer %s", (_, isReady, ms, asks) => {
+  const it = start({ seat: null, chain: chain.slice(0, 1) });
+  Object.assign(it.node, { newcomer: { signingKey: hashOf("key"), vrfKey: hashOf("vrf"), name: "new" } });
+  if (isReady !== null) report(it, 0, isReady);
+  it.wait(ms);
+  if (ms > 0) it.dispatch({ type: "timer", timer: { type: "seating" }, lateMs: 0 });
+  expect(it.node.seating.own !== null).toBe(asks);
+});
 
-test("P22: a new node downloads whole blocks while the log is short", () => {
+test("P22: a new node downloads whole blocks if the chain has few transactions", () => {
   const it = start({ seat: null });
   it.link(0);
   it.dispatch({ type: "ahead", peer: peerOf(0), height: 100 });
@@ -149,10 +146,10 @@ describe("P22: after blocks were skipped during sync,", () => {
   }
 
   test.each<[string, (it: TestNode) => unknown]>([
-    ["its executor is ready", (it) => report(it, 0)],
+    ["its EVM executor is ready", (it) => report(it, 0)],
     ["two minutes have passed", (it) => it.wait(120_000)],
-    ["a read has failed", failRead],
-  ])("an observer backfills only when %s", (_, release) => {
+    ["a block read has failed", failRead],
+  ])("a non-validator node delays the backfill until %s", (_, release) => {
     const it = skipping(null);
     report(it, 0, false);
     expect(ioOf(pass(it, 2_000))).toEqual([]);

@@ -47,7 +47,7 @@ describe("P23: messages from one peer", () => {
     expect(inbound.delivered.map(({ message }) => message)).toEqual(votes);
   });
 
-  test("are processed in their order of arrival across priorities while the peer is within its CPU limit", async () => {
+  test("are processed in order of arrival, whatever their priority, while the peer is within its CPU budget", async () => {
     const inbound = createTestInbound();
     const [first, late, bodies] = [0, 1, 2].map((round) =>
       wire.encode(of(attestation(2, A, { round }))),
@@ -61,7 +61,7 @@ describe("P23: messages from one peer", () => {
     ]);
   });
 
-  test("are processed votes first while block data waits for the peer's CPU limit", async () => {
+  test("are reordered so that votes overtake block data while the peer is over its CPU budget", async () => {
     const inbound = createTestInbound();
     const [bodies, late] = [1, 2].map((round) => wire.encode(of(attestation(2, A, { round })))) as Uint8Array[];
     const steps: (() => void)[] = [];
@@ -175,7 +175,7 @@ describe("P26: a peer", () => {
     expect([inbound.blamed, inbound.delivered]).toEqual([[`${peerOf(2)} bad-signature`], []]);
   });
 
-  test("is not blamed for a late, early or duplicate vote, or for a hello without a genesis", async () => {
+  test("is not blamed for a late, early or duplicate vote, or for a handshake message without a genesis", async () => {
     const inbound = createTestInbound();
     const vote = of(attestation(2, A, { round: 0 }));
     inbound.send(2, vote);

@@ -117,19 +117,22 @@ describe.concurrent("P22: a node that joins a long chain", TIMEOUT, () => {
     certificate: { ...it.certificate, signatures: it.certificate.signatures.toReversed() },
   });
   const LIES: Record<string, readonly [string, (anchor: Anchor, liar: TestHost) => Anchor]> = {
-    "another Merkle edge": ["bad-log", inStart(({ edge }) => ({ edge: edge.map((tile) => tile.map(() => 1)) }))],
-    "a short Merkle edge": ["bad-log", inStart(({ edge }) => ({ edge: edge.slice(1) }))],
-    "another body": [
+    "a wrong Merkle frontier": ["bad-log", inStart(({ edge }) => ({ edge: edge.map((tile) => tile.map(() => 1)) }))],
+    "a truncated Merkle frontier": ["bad-log", inStart(({ edge }) => ({ edge: edge.slice(1) }))],
+    "a wrong block body": [
       "bad-namespaces",
       inStart(({ block }) => ({ block: { ...block, body: block.body.toReversed() } })),
     ],
-    "an unsigned head": ["bad-signature", inStart(({ head }) => ({ head: unsigned(head) }))],
-    "an unsigned change": ["bad-signature", (anchor) => ({ ...anchor, steps: anchor.steps.map(unsigned) })],
-    "other validators": [
+    "a latest block with invalid signatures": ["bad-signature", inStart(({ head }) => ({ head: unsigned(head) }))],
+    "a validator set change with invalid signatures": [
+      "bad-signature",
+      (anchor) => ({ ...anchor, steps: anchor.steps.map(unsigned) }),
+    ],
+    "a wrong validator set": [
       "wrong-set",
       (anchor) => ({ ...anchor, steps: anchor.steps.map((step) => ({ ...step, seats: step.seats.toReversed() })) }),
     ],
-    "an anchor inside the window": [
+    "a starting block too recent to cover the deduplication window": [
       "bad-log",
       (anchor, { tables }) => {
         const { header, certificate } = present(blockIn(tables, TIP - 1), "an older head");
@@ -139,7 +142,7 @@ describe.concurrent("P22: a node that joins a long chain", TIMEOUT, () => {
   };
 
   test.for(Object.entries(LIES))(
-    "blames a peer that sends %s, and joins through another",
+    "blames a peer that sends %s, and joins through another peer",
     async ([, [code, lie]], context) => {
       const { expect } = context;
       const { network, host, untilVoted } = await aged(context, CHANGING, WINDOW);
@@ -171,7 +174,7 @@ describe.concurrent("P22: a node that joins a long chain", TIMEOUT, () => {
     context.expect([host(4).tables.kept.height, host(4).blamed]).toEqual([ANCHOR, []]);
   });
 
-  test("does not start at an old block whose successors are pruned, if it can choose its starting block only once", async (context) => {
+  test("and must deliver blocks without gaps ignores a faulty peer's old starting block, after which the blocks are pruned", async (context) => {
     const { network, host, fill } = await aged(context, CHANGING, WINDOW);
     let lateAnchors = 0;
     const hasTakenPart = () => host(4).runner.node.joining.trial?.anchorHeight === ANCHOR;
@@ -264,7 +267,7 @@ describe.concurrent("P22: a validator that is behind by more than the deduplicat
     context.expect([host(4).tables.kept.height, notes(host(4), "expired")]).toEqual([1, []]);
   });
 
-  test("does not discard blocks that exceed the retention age only by its own clock, and not by the chain's timestamps", async (context) => {
+  test("keeps blocks that are within the retention period by the chain's timestamps, even if its own clock is far ahead", async (context) => {
     const { network, host, fill } = await aged(context);
     // The timestamps of the whole chain span 32 ms, so the system clock is soon far ahead of them.
     const ageMs = 2 * TIP;
@@ -279,7 +282,7 @@ describe.concurrent("P22: a validator that is behind by more than the deduplicat
     context.expect(host(4).tables.kept.height).toBe(1);
   });
 
-  test("drops its plan to skip ahead once a peer has served one full response of large transactions", async (context) => {
+  test("keeps downloading every block instead of skipping ahead once a peer has delivered a block of about 900 kB", async (context) => {
     const large = (at: number) => Array.from({ length: 15 }, (_, i) => txOf(`${at} ${i}`.padEnd(60_000)));
     const past: Past = (chain) => [...blocks(chain, 1), () => chain.add(large(0)), ...blocks(chain, 20)];
     const { network, host, fill } = await aged(context, past);
@@ -332,27 +335,24 @@ describe.concurrent("P20: a peer that serves blocks with a repeated transaction"
   const again = [txOf("again")];
 
   test.for([
-    [WINDOW, []],
-    [WINDOW - 1, ["duplicate-transaction"]],
-  ] as const)(
-    "is blamed only within the deduplication window (%i entries in between, faults: %j)",
-    async ([between, codes], context) => {
-      // The first newcomer gets both occurrences in one range. The second has stored the first occurrence already.
-      const past: Past = (chain) => [() => chain.add(again), () => chain.add(between), () => chain.add(again)];
-      const { network, host, fill } = await aged(context, past);
-      fill(5, 1);
-      for (const at of [4, 5]) {
-        host(at).options = { inOrder: true };
-        network.restart(at);
-        await network.until(() => finalHeight(host(at)) === 3 || host(at).blamed.length > 0);
-        context
-          .expect(
-            host(at)
-              .blamed.slice(0, 1)
-              .map(({ code }) => code),
-          )
-          .toEqual(codes);
-      }
-    },
-  );
+    ["is not blamed if the first copy is just outside the deduplication window", WINDOW, []],
+    ["is blamed if the first copy is just inside the deduplication window", WINDOW - 1, ["duplicate-transaction"]],
+  ] as const)("%s", async ([, between, codes], context) => {
+    // The first newcomer gets both occurrences in one range. The second has stored the first occurrence already.
+    const past: Past = (chain) => [() => chain.add(again), () => chain.add(between), () => chain.add(again)];
+    const { network, host, fill } = await aged(context, past);
+    fill(5, 1);
+    for (const at of [4, 5]) {
+      host(at).options = { inOrder: true };
+      network.restart(at);
+      await network.until(() => finalHeight(host(at)) === 3 || host(at).blamed.length > 0);
+      context
+        .expect(
+          host(at)
+            .blamed.slice(0, 1)
+            .map(({ code }) => code),
+        )
+        .toEqual(codes);
+    }
+  });
 });

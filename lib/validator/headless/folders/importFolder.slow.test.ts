@@ -13,8 +13,8 @@ import { importFolder } from "./importFolder";
 
 /** Each with all of {@link sampleHistory} but its last write. */
 const FOLDERS = [
-  ["whose log lists all keys", folderWithKeyLists],
-  ["whose log has an index in pages", folderWithIndexPages],
+  ["whose log file has a flat list of record keys", folderWithKeyLists],
+  ["whose log file has a paged index", folderWithIndexPages],
 ] as const;
 const SHAPE = { runIds: 4, bucketIds: 2, levels: 3 };
 const STORY = sampleHistory();

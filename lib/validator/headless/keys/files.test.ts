@@ -87,7 +87,7 @@ describe("a key file", () => {
     ["root's own world-readable copy", 0o644, 0, true, "open"],
     ["a file that the group can write", 0o660, 0, false, "open"],
   ])(
-    "with the permissions of %s is classified correctly as private, mounted or open to other users",
+    "with the permissions of %s gets the right access rating: private, a mounted secret, or exposed to other users",
     (_, mode, uid, canWrite, exposure) => {
       expect(exposureOf("", { mode, uid }, () => canWrite)).toBe(exposure);
     },
@@ -111,7 +111,7 @@ describe("a key file", () => {
     },
   );
 
-  test("stays as it was if its replacement cannot be read back", async () => {
+  test("is left unchanged if a rewrite produces a file that cannot be read back", async () => {
     const path = fileWith(PLAIN);
     const before = readdirSync(home);
     expect(await replaceDocument(path, {}, async () => err("damaged"))).toEqual(err("damaged"));
@@ -191,7 +191,7 @@ describe("a genesis file", () => {
   });
 });
 
-test("P36: a folder is bound to its key and its network, and holds no secret of the key file", async () => {
+test("P36: a data folder refuses another key or network than it was first used with, and stores no secret from the key file", async () => {
   const identity = generateKeyPair();
   const use: FolderUse = { folder: newPath(), roomCode: "R00MC0DE", networkId: "a".repeat(64) as NetworkId, identity };
   const folder = await openFolder(use.folder);

@@ -13,7 +13,7 @@ const RECORDS: readonly (readonly [table: TableName, key: string, hex: string])[
   readFileSync(new URL("../testing/anchoredSeat.json", import.meta.url), "utf8"),
 );
 
-test("a store that starts at an anchor block opens with its validator set change, log, and pending and expired transactions", async () => {
+test("the store of a node that skipped old blocks opens with its validator set change, Merkle tree, and pending and expired transactions", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-anchored-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const path = join(folder, "seat.db");

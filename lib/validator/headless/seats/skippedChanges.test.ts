@@ -10,7 +10,7 @@ import { createAgedChain } from "@/lib/validator/runtime/testing/agedChain";
 import { foundTable, keysOf } from "@/lib/validator/runtime/testing/testNetwork";
 import { createSqliteSeat, openSqliteSeat } from "./sqliteSeat";
 
-test("P22: a node that starts at an anchor block keeps an earlier validator set change across a restart, and can serve it", async () => {
+test("P22: a node that skipped old blocks keeps a validator set change from those blocks across a restart, and can serve it", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-steps-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const keys = await Promise.all([0, 1, 2, 3, 4].map(keysOf));

@@ -54,7 +54,7 @@ describe("a store in a SQLite file", () => {
   test.each(CONTRACT)("$sentence", (check) => check.run(subject));
 
   test.each([1, 2, 3, 4, 5, 6, 7, 8])(
-    "matches the reference model after a random sequence of writes (seed %i)",
+    "holds the same data as a reference implementation after a random sequence of writes (seed %i)",
     async (seed) => {
       await follow(subject, `history/${seed}`, randomHistory(randomFrom(seed)));
     },
@@ -241,7 +241,7 @@ describe("a store in a SQLite file", () => {
     file.close();
   });
 
-  test("P32: erases the signing key from the file when the validator retires, and reopens as an observer's store", async () => {
+  test("P32: erases the signing key when the validator leaves the validator set, and reopens as a non-validator's store", async () => {
     const path = pathFor();
     const store = await create(path);
     const { signingKey } = sampleIdentity("ada");

@@ -289,7 +289,7 @@ describe("P7: a block that this validator builds", () => {
     expect(header.timestampMs).toBe(table.genesis.genesisTimeMs + 1);
   });
 
-  test("does not use the log space that is reserved for validator set changes", () => {
+  test("leaves the last of the chain's transaction capacity (`maxLogSize`) free for validator set changes", () => {
     expect(proposed({ params: { maxLogSize: 3 } }, fill).header).toMatchObject({ txCount: 2, logSize: 2 });
   });
 });

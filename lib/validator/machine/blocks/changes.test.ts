@@ -81,7 +81,7 @@ describe("P29: a proposer that has validator set changes in its mempool", () => 
   });
 
   test.each([{ maxBlockTxs: 1 }, { maxBlockBytes: 4_096 }])(
-    "puts an approved change ahead of 200 earlier transactions, and keeps the block limit %j",
+    "puts an approved change ahead of 200 earlier transactions, without exceeding the block limit %j",
     (limits) => {
       const node = linked(limits);
       const id = changeIdOf(table.networkId, REMOVAL);
@@ -112,7 +112,7 @@ describe("P31: fake requests to change the validator set", () => {
     return node;
   }
 
-  test("evict neither a connected candidate's own request nor the record of when its keys were first seen", () => {
+  test("cannot make a validator forget a connected candidate's real request, or how long it has known the candidate", () => {
     const node = withEve();
     node.hear(EVE, askOf("eve"));
     for (let i = 0; i < 5 * ASKS_MAX; i++) node.hear(STRANGER, askOf(`made up ${i}`));
@@ -121,7 +121,7 @@ describe("P31: fake requests to change the validator set", () => {
     expect([...knownSince.keys()][0]).toContain(keyOf("eve"));
   });
 
-  test("that a candidate has forwarded do not use up the rate limit for its own request", () => {
+  test("that a candidate has relayed do not get the candidate's real request rate-limited", () => {
     const { node } = withEve();
     for (let i = 0; i < ASK_RATE.burst; i++) admit(node, peerOf(EVE), askOf(`made up ${i}`), 1_000);
     expect(admit(node, peerOf(EVE), askOf("one more"), 1_000)).toMatchObject({ code: "rate-limited" });

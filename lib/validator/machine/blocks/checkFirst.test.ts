@@ -55,7 +55,7 @@ describe("P8: no transactions are requested for a block", () => {
   test.each([
     ["that has a wrong parent", { parentId: hashOf("elsewhere") }, "wrong-parent"],
     ["whose seed does not match the VRF output", { seedAfter: hashOf("chosen") }, "wrong-seed"],
-    ["whose log does not extend its parent's log", { logSize: 7 }, "bad-log"],
+    ["whose header has a wrong total of the chain's transactions", { logSize: 7 }, "bad-log"],
   ] as const)("%s", (_, change, code) => {
     const node = linked();
     const effects = propose(node, nextBlock(table, AT_GENESIS, BODY, change as Partial<TestBlock["header"]>));
@@ -90,7 +90,7 @@ test("P23: the download of a block stops at the block size limit", () => {
   ]);
 });
 
-test("P23: in one minute, 5,000 unavailable transactions are requested 7 times, but 100 are requested at every retry", () => {
+test("P23: retries for a block's missing transactions slow down if many are missing: 7 requests a minute for 5,000, but 151 for 100", () => {
   const askedFor = (count: number): number => {
     const node = linked();
     const body = Array.from({ length: count }, (_, i) => txOf(`${i}`));

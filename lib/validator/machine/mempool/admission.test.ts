@@ -56,7 +56,7 @@ describe("P19: on an idle node", () => {
     expect(timersIn(seen)).toEqual([]);
   });
 
-  test("simultaneous submissions are stored in one write, in arrival order, whichever lookup ends first", () => {
+  test("simultaneous submissions are stored in one write, in arrival order, even if their duplicate checks finish in reverse", () => {
     const { ask, settle, writes } = open();
     settle([ask(ADA, "a"), ask(ADA, "b"), ask(ADA, "c")].reverse().flat());
     expect(writes()).toEqual(["abc"]);
@@ -82,18 +82,15 @@ describe("P19: on an idle node", () => {
 });
 
 test.each([
-  ["ab", 5],
-  ["abcdef", 20],
-])(
-  "P19: after storing the batch %j (one letter per transaction), a node delays its next write by %i ms",
-  (letters, gapMs) => {
-    const { node, submit, give, seen, writes } = open({ maxBlockTxs: 10 });
-    for (const each of [letters, "X", "Y"]) submit(ADA, each, 0);
-    node.wait(gapMs);
-    give(TIMER);
-    expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
-  },
-);
+  ["2 transactions, a node delays its next mempool write by 5 ms", "ab", 5],
+  ["6 transactions, a node delays its next mempool write by 20 ms", "abcdef", 20],
+])("P19: after storing a batch of %s", (_, letters, gapMs) => {
+  const { node, submit, give, seen, writes } = open({ maxBlockTxs: 10 });
+  for (const each of [letters, "X", "Y"]) submit(ADA, each, 0);
+  node.wait(gapMs);
+  give(TIMER);
+  expect([writes(), timersIn(seen)]).toEqual([[letters, "XY"], [gapMs]]);
+});
 
 test("P23: 1,000 single submissions within one second are batched into 100 to 300 writes", () => {
   const { node, give, writes } = open({ maxBlockTxs: 1_000 });
@@ -106,7 +103,7 @@ test("P23: 1,000 single submissions within one second are batched into 100 to 30
   expect(writes().length).toBeLessThan(300);
 });
 
-test("P19: after a large write on a busy machine, the next write waits for the longer of the two delays, not their sum", () => {
+test("P19: if both a large write and a busy CPU delay the next mempool write, only the longer delay applies", () => {
   const { node, submit, seen } = open({ maxBlockTxs: 10 });
   node.node.latenessMs = 3;
   for (const letters of ["abcdef", "X"]) submit(ADA, letters, 0);

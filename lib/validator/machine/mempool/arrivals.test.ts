@@ -39,7 +39,7 @@ const submit = (node: TestNode, txs: readonly (typeof A)[]) =>
   txs.map((tx, request) => node.dispatch({ type: "submit", request, txs: [tx] }));
 const nextBlock = ({ node }: TestNode) => takeFromPool(node.pool, { txs: 9, bytes: 9_999 }, 0).map(({ id }) => id);
 
-test("a node announces ordering support and its protocol version before its genesis, and again when a connected peer restarts", () => {
+test("a node announces its protocol version and its support for ordered gossip to a new peer, and again when a peer restarts", () => {
   const level = { type: "level", level: 2 };
   const node = linked();
   const hello = { type: "hello", sealed: node.signedGenesis } as const;
@@ -47,7 +47,7 @@ test("a node announces ordering support and its protocol version before its gene
   expect(sentTo(node.hear(NEW, hello), NEW)).toEqual([GREETING, level]);
 });
 
-test("a node remembers each transaction's predecessor across a restart, and sends it only to peers that support ordering", () => {
+test("a node remembers the submission order of transactions across a restart, and sends it only to peers that support ordered gossip", () => {
   const before = linked();
   all(before, submit(before, [A, B, C]).flat());
   const node = linked({ tables: before.tables, restarted: true });
@@ -56,7 +56,7 @@ test("a node remembers each transaction's predecessor across a restart, and send
   expect(answerTo(OLD)).toStrictEqual([{ type: "transactions", txs: [C, A, B] }]);
 });
 
-test("a gossiped transaction cannot be proposed until the same peer has delivered its predecessor", () => {
+test("if a peer gossips transaction B as following A, B cannot be proposed until that peer has delivered A", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [B, C], after: [ID_A, "previous"] });
   expect([nextBlock(node), node.node.core.poolWaiting]).toEqual([[], 0]);
@@ -73,7 +73,7 @@ function finalize(node: TestNode, names: string[]): NodeEffect[] {
 
 const wantsIn = (effects: NodeEffect[]) => sentTo(effects, NEW).filter(({ type }) => type === "want");
 
-test("a transaction can be proposed at once if its predecessor came from the same peer and is already final", () => {
+test("if a peer gossips transaction B as following A, B can be proposed at once if A came from that peer and is final", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A], after: ["none"] });
   finalize(node, ["a"]);
@@ -92,7 +92,7 @@ test("S16: of a peer's transactions A, B and C, C is not proposed before A, even
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
-test("a transaction's predecessors are requested from its sender, even if another peer has already delivered them", () => {
+test("if a peer gossips transaction C as following A and B, the node asks that peer for A and B, even if another peer has sent them", () => {
   const node = linked();
   hear(node, OLD, { type: "transactions", txs: [A, B] });
   const request = [{ type: "want", ids: [ID_A, ID_B] }];
@@ -102,13 +102,13 @@ test("a transaction's predecessors are requested from its sender, even if anothe
   expect(nextBlock(node)).toEqual([ID_A, ID_B, ID_C]);
 });
 
-test("a transaction that is final when it arrives does not delay its successor", () => {
+test("if a peer gossips transactions A, B and C in order and B is already final, A and C can be proposed", () => {
   const node = linked({ chain: chainOf(table, [["b"]]) });
   hear(node, NEW, { type: "transactions", txs: [A, B, C], after: ["none", "previous", "previous"] });
   expect(nextBlock(node)).toEqual([ID_A, ID_C]);
 });
 
-test("two transactions in a row can name the same pending predecessor: after the first is final, the second can be proposed", () => {
+test("if a peer gossips transaction B as following A and, once B is final, C as following A too, A and C can be proposed", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A, B], after: ["none", "previous"] });
   finalize(node, ["b"]);
@@ -125,7 +125,7 @@ test("a transaction enters the mempool even if its sender disconnects during the
   expect(nextBlock(node)).toEqual([ID_A, ID_B]);
 });
 
-test("S16: when B of the submitted transactions A, B and C is finalized first, the node gossips A as the predecessor of C", () => {
+test("S16: when B of the submitted transactions A, B and C is finalized first, the node gossips C as following A", () => {
   const node = linked();
   all(node, submit(node, [A, B, C]).flat());
   finalize(node, ["b"]);
@@ -133,7 +133,7 @@ test("S16: when B of the submitted transactions A, B and C is finalized first, t
   expect(answer).toEqual([{ type: "transactions", txs: [C], after: [ID_A] }]);
 });
 
-test("S16: after a peer has lost its mempool, transactions that it sent earlier no longer count as delivered predecessors", () => {
+test("S16: after a peer has lost its mempool, a transaction that it sent before does not let its new transactions jump the queue", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [B], after: ["none"] });
   hear(node, NEW, GREETING);
@@ -142,13 +142,13 @@ test("S16: after a peer has lost its mempool, transactions that it sent earlier 
   expect(nextBlock(node)).toEqual([ID_B]);
 });
 
-test("S16: a node that empties its mempool to skip to a recent block tells its peers with a new hello message", () => {
+test("S16: a node that empties its mempool to skip to a recent block tells its peers by repeating the handshake", () => {
   const out: NodeEffect[] = [];
   expirePending({ node: linked().node, now: { monotonicMs: 0, wallMs: 0 }, out, queue: [], features: FEATURES });
   expect(sentTo(out, NEW)).toEqual([GREETING]);
 });
 
-test("a transaction is requested again, only once, if its predecessor is final but never came from the same peer", () => {
+test("if a peer gossips transaction B as following a final transaction that the peer never sent, B is requested again, only once", () => {
   const node = linked({ chain: chainOf(table, [["a"]]) });
   const asked = () => wantsIn(hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] }));
   expect([asked(), asked(), nextBlock(node)]).toEqual([[{ type: "want", ids: [ID_B] }], [], []]);
@@ -156,16 +156,19 @@ test("a transaction is requested again, only once, if its predecessor is final b
   expect(nextBlock(node)).toEqual([ID_B]);
 });
 
-test("a transaction stays out of the mempool if its sender supports ordering but does not name its predecessor", () => {
+test("a transaction is not proposed if its sender supports ordered gossip but does not say which transaction it follows", () => {
   const node = linked();
   hear(node, NEW, { type: "transactions", txs: [A], after: ["unknown"] });
   hear(node, NEW, { type: "transactions", txs: [B] });
   expect(nextBlock(node)).toEqual([]);
 });
 
-test.each(["unknown", ID_C] as const)(
-  "a transaction that arrives with a missing predecessor (%s) is still fetched from another peer",
-  (after) => {
+test.each([
+  ["an unnamed", "unknown"],
+  ["a missing", ID_C],
+] as const)(
+  "a transaction that one peer gossips as following %s transaction is still fetched from another peer",
+  (_, after) => {
     const node = linked();
     for (const holder of [NEW, OLD]) hear(node, holder, { type: "announce", ids: [ID_A] });
     hear(node, NEW, { type: "transactions", txs: [A], after: [after] });
@@ -175,7 +178,7 @@ test.each(["unknown", ID_C] as const)(
   },
 );
 
-test("a transaction that waits for its predecessor is not requested again from the only peer that has it", () => {
+test("a gossiped transaction that waits for an earlier transaction is not requested again from the only peer that has it", () => {
   const node = linked();
   hear(node, NEW, { type: "announce", ids: [ID_B] });
   hear(node, NEW, { type: "transactions", txs: [B], after: [ID_A] });
@@ -188,7 +191,7 @@ test("submissions are accepted in order even if the store answers out of order",
   expect(ownIds(node.node.pool)).toEqual([ID_A, ID_B, ID_C]);
 });
 
-test("the wire format appends predecessors to the 1.0.0 transactions message, and rejects a malformed predecessor list", () => {
+test("the wire format appends the submission order to release 1.0.0's transactions message, and rejects a malformed order", () => {
   const wire = wireOf(table);
   const txs = [A, B, C, A];
   const message = { type: "transactions", txs, after: ["none", "previous", ID_A, "unknown"] } as const;

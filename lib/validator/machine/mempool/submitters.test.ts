@@ -68,18 +68,21 @@ const REFUSED = { ok: false, rejection: { code: "not-submitter" } };
 
 test.each([
   ["a validator", 1],
-  ["a relaying observer", null],
-])("%s accepts an observer's gossip only after that observer has proved an allowlisted submitter key", (_, seat) => {
-  const node = linked({ seat });
-  const announce = { type: "announce", ids: [idIn(founded, txOf("large"))] } as const;
-  expect([...node.hear(OBSERVER, gossip(TX)), ...node.hear(OBSERVER, announce)]).toEqual([]);
-  node.hear(OBSERVER, proofOf(LISTED));
-  all(node, node.hear(OBSERVER, gossip(TX)));
-  expect(pooled(node)).toEqual([idIn(founded, TX)]);
-  expect(sentTo(all(node, node.hear(OBSERVER, announce)), OBSERVER)).toEqual([{ ...announce, type: "want" }]);
-});
+  ["a relaying non-validator node", null],
+])(
+  "%s accepts a non-validator peer's gossip only after that peer has proved an allowlisted submitter key",
+  (_, seat) => {
+    const node = linked({ seat });
+    const announce = { type: "announce", ids: [idIn(founded, txOf("large"))] } as const;
+    expect([...node.hear(OBSERVER, gossip(TX)), ...node.hear(OBSERVER, announce)]).toEqual([]);
+    node.hear(OBSERVER, proofOf(LISTED));
+    all(node, node.hear(OBSERVER, gossip(TX)));
+    expect(pooled(node)).toEqual([idIn(founded, TX)]);
+    expect(sentTo(all(node, node.hear(OBSERVER, announce)), OBSERVER)).toEqual([{ ...announce, type: "want" }]);
+  },
+);
 
-test("a submitter's key proof must name the connection's session and be signed by that key, which need not be allowlisted yet", () => {
+test("a peer's proof of its submitter key is valid only if that key signed it for the current session", () => {
   const { node } = linked();
   const admitted = (proof: SubmitterProof) => admit(node, peerOf(OBSERVER), proof, 0);
   expect(admitted(proofOf(UNLISTED))).toBe("verify");
@@ -94,7 +97,7 @@ test("a submitter's key proof must name the connection's session and be signed b
   expect(verifies({ ...proofOf(LISTED, hashOf("another session")), session: SESSION })).toEqual([false]);
 });
 
-test("an observer accepts submissions only if its key is allowlisted, and then proves the key to its peer in the handshake", () => {
+test("a non-validator node accepts submissions only if its key is allowlisted, and then proves the key to its peer in the handshake", () => {
   const node = linked({ seat: null });
   const hello = () => sentTo(node.hear(0, { type: "hello", sealed: node.signedGenesis }), 0);
   expect(submit(node).responses[0]).toMatchObject(REFUSED);
@@ -104,7 +107,7 @@ test("an observer accepts submissions only if its key is allowlisted, and then p
   expect([submit(node).responses[0], hello()]).toMatchObject([{ ok: true }, [proofOf(LISTED)]]);
 });
 
-test("an observer sends no proof of its key on a table without a submitter allowlist", () => {
+test("a non-validator node sends no proof of its key on a table without a submitter allowlist", () => {
   const node = createTestNode({ seat: null });
   node.node.submitter = proofOf(LISTED);
   expect(sentTo(node.link(0), 0).map(({ type }) => type)).not.toContain("submitter");
@@ -163,7 +166,7 @@ describe("on a table with a submitter allowlist, a validator set change", () => 
     expect(sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0)).toEqual([gossip(tx)]);
   });
 
-  test("stops submissions at the leaving validator once more than f validators have approved", () => {
+  test("that removes a validator makes that validator refuse submissions once more than f validators have approved it", () => {
     const node = linked({ seat: 2 });
     const ask = { ...change, before: present(founded.setHash, "the hash") };
     node.hear(0, { type: "ask", change: ask, consent: NO_CONSENT });

@@ -109,7 +109,7 @@ describe("P19: a submission", () => {
     ]);
   });
 
-  test("to a nearly full log waits once the node has used its share of the free entries, but a duplicate returns at once", () => {
+  test("to a chain near its transaction limit waits once the node has used its share of the remaining capacity, unless it is a duplicate", () => {
     const params = { maxLogSize: 12 };
     const node = linked({ params, chain: chainOf(createTestNode({ params }).table, [["first"]]) });
     const told = ["b", "b", "first", "c", "d"].flatMap((text, i) => responses(submit(node, txOf(text), i)));
@@ -122,7 +122,7 @@ describe("P19: a submission", () => {
     expect(responses(submit(node, txOf("b")))).toMatchObject([{ ok: true, duplicate: true }]);
   });
 
-  test("P7: counts as proposable only if the log has room for it", () => {
+  test("P7: counts as ready to propose only while the chain is below its transaction limit (`maxLogSize`)", () => {
     const params = { maxLogSize: 3 };
     const chain = chainOf(createTestNode({ params }).table, [["first"]]);
     const node = linked({ params, chain });
@@ -226,7 +226,7 @@ describe("P19: gossip", () => {
     expect(idsIn(sentTo(all(node, node.hear(2, { type: "announce", ids: [unknown] })), 2), "want")).toEqual([]);
   });
 
-  test("adds a delivered transaction to the mempool unless it is final, and traces the addition", () => {
+  test("adds a peer's transaction to the mempool and emits an event, unless the transaction is already final", () => {
     const node = linked({ chain: chainOf(table, [["final"]]) });
     const heard = all(node, node.hear(2, { type: "transactions", txs: [TX, txOf("final"), TX] }));
     expect(poolSize(node.node.pool)).toBe(1);
@@ -234,7 +234,7 @@ describe("P19: gossip", () => {
     expect(responses(heard)).toEqual([]);
   });
 
-  test("forwards an observer's transactions, but not a validator's, because validators broadcast their own", () => {
+  test("forwards a non-validator's transactions, but not a validator's, because validators broadcast their own", () => {
     const node = linked();
     all(node, node.hear(2, { type: "transactions", txs: [txOf("from a seat")] }));
     all(node, node.hear(peerOf(9), { type: "transactions", txs: [TX] }));

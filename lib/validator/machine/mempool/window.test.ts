@@ -129,7 +129,7 @@ describe("a submission", () => {
     expect(retry(A, 0)).toMatchObject({ ok: true, duplicate: true });
   });
 
-  test("that is a retry is accepted even if the deduplication window moves past its first attempt while it waits for the disk", () => {
+  test("that is a retry does not expire if the deduplication window advances while the retry waits to be written", () => {
     const node = linked();
     const lookUp = firstOf(node.dispatch({ type: "submit", request: 1, txs: [txOf("first")] }), "lookUp");
     const write = node.dispatch(present(answerTo(lookUp, table, node.tables), "the lookup's result"));
@@ -186,10 +186,14 @@ describe("a gossiped transaction", () => {
   });
 
   test.each([
-    ["is accepted if the sender's log ends at the start of the receiver's deduplication window", gossip([A], 1), 1],
+    ["is accepted if the sender lags behind the receiver by exactly the deduplication window", gossip([A], 1), 1],
     ["is accepted if the sender is ahead of the receiver", gossip([A], 5 * WINDOW), 1],
-    ["is ignored if the sender's log ends one entry before the receiver's deduplication window", gossip([A], 0), 0],
-    ["is ignored if the sender does not state its log size", { type: "transactions", txs: [A] } as const, 0],
+    ["is ignored if the sender lags behind the receiver by more than the deduplication window", gossip([A], 0), 0],
+    [
+      "is ignored if the sender does not state how many transactions it has finalized",
+      { type: "transactions", txs: [A] } as const,
+      0,
+    ],
   ])("%s", (_, message, count) => {
     const node = linked();
     all(node, node.hear(0, message));
@@ -204,7 +208,7 @@ describe("a gossiped transaction", () => {
     expect(pooled(node)).toEqual([]);
   });
 
-  test("that waits for a predecessor is dropped when it becomes final, and its successor is requested again", () => {
+  test("that is finalized while it waits for an earlier transaction is dropped, and the transaction after it is requested again", () => {
     const node = linked();
     all(node, node.hear(0, gossip([A, B], SIZE, idIn(table, txOf("lost")))));
     const block = largeBlock(A);
@@ -215,7 +219,7 @@ describe("a gossiped transaction", () => {
     expect(pooled(node)).toEqual([]);
   });
 
-  test("is requested again if its sender no longer announces the predecessor", () => {
+  test("that waits for an earlier transaction is requested again if the sender stops announcing the earlier transaction", () => {
     const node = linked();
     const [idA, idB] = [idIn(table, A), idIn(table, B)];
     all(node, node.hear(0, gossip([B], SIZE, idA)));
@@ -226,7 +230,7 @@ describe("a gossiped transaction", () => {
     expect(pooled(node)).toEqual([idB]);
   });
 
-  test("does not name a predecessor that was final and has been submitted again", () => {
+  test("is no longer marked as following an earlier transaction once that transaction has been finalized and resubmitted", () => {
     const node = linked();
     submit(node, A);
     submit(node, B);

@@ -59,7 +59,7 @@ test("a new validator's absence is measured from when it got its seat", () => {
   expect(present(node.table.validators[2], "the newcomer").name).toBe("Eve");
 });
 
-test("liveness tracking starts when a validator set change turns the connected peers into a quorum", () => {
+test("a validator starts timing its peers' absence once a validator set change leaves it connected to a quorum", () => {
   const { node, link, dispatch } = createTestNode({ params: { awayMs: AWAY_MS } });
   link(0);
   const before = node.table;

@@ -25,7 +25,7 @@ test("P41: an operator's request for a parameter change expires after 7 days, an
   expect([7 * DAY_MS - 1, 1, 358 * DAY_MS].map(storedAfter)).toEqual([["vouch", "motion"], ["vouch"], []]);
 });
 
-test("P41: a validator still submits an approved parameter change after a faulty proposer has finalized 256 ineffective copies", () => {
+test("P41: a validator still submits an approved parameter change after a faulty proposer has included 256 copies that had no effect", () => {
   const params = { dedupWindow: DEDUP_WINDOW };
   const { table } = createTestNode({ n: 5, params });
   const motion = { type: "amend", amendment: { values: [{ name: "maxBlockTxs", value: 77 }], keys: [] } } as const;

@@ -52,7 +52,7 @@ const ownOf = ({ tables }: TestNode) => {
   return present(request?.type === "revive" ? request : null, "a stored revival");
 };
 
-test("a validator stores its promise to follow a revival plan and its state report in one write, before it sends the promise", () => {
+test("a validator stores its promise to follow a revival plan (a restart after lost disks) before it sends that promise", () => {
   const survivor = linked();
   for (const seat of OTHERS) report(survivor, seat);
   const effects = survivor.dispatch({
@@ -64,7 +64,7 @@ test("a validator stores its promise to follow a revival plan and its state repo
   expect(sentTo(survivor.settle(effects), 0).at(-1)).toMatchObject({ revival: { promised: ownOf(survivor).promised } });
 });
 
-test("a validator plans a later revival round when a peer's report changes, but updates its own report only for a new request", () => {
+test("a validator moves a planned revival to a later round if a peer reports a higher round or a new operator request", () => {
   const survivor = promising();
   report(survivor, 0, { round: 1 });
   expect([ownOf(survivor).report.round, survivor.tables.revival?.round]).toEqual([0, 3]);
@@ -85,7 +85,7 @@ test("a validator votes in a revival's round only after all participants have pr
   expect(effectsOf(opened, "write").flatMap(({ vote }) => vote ?? [])).toMatchObject([{ type: "nullify", round: 2 }]);
 });
 
-test("after a revival, a lagging peer is sent the certificate of the block to keep, not that of a later, skipped round", () => {
+test("after a revival, a lagging peer gets the certificate of the block that the revival preserves, and none from an abandoned round", () => {
   const survivor = linked();
   const [carried, skipped] = [0, 1].map((round) => attested(hashOf(`block ${round}`), OTHERS, { round }));
   for (const certificate of [carried, skipped]) if (certificate) survivor.hear(0, { type: "certificate", certificate });
@@ -95,7 +95,7 @@ test("after a revival, a lagging peer is sent the certificate of the block to ke
   expect(sent.filter(({ type }) => type === "certificate")).toEqual([{ type: "certificate", certificate: carried }]);
 });
 
-test("a table counts as stuck if a partial revival splits its validators two against two, but not on one peer's claim", () => {
+test("a table of four counts as stuck if two peers report a revival that the rest have not begun, but not if only one peer does", () => {
   const survivor = linked();
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
   survivor.hear(0, { ...BLANK, bound });
@@ -105,7 +105,7 @@ test("a table counts as stuck if a partial revival splits its validators two aga
   expect(stuckOf(survivor.node)).toEqual({ lost: [], apart: [1, 3], absent: [], isCertain: true });
 });
 
-test("if peers claim that a revival has begun, an operator can request another only by excluding a suspected liar", () => {
+test("if all peers claim that a revival has begun, a request for a second revival is refused unless it excludes a validator", () => {
   const survivor = promising();
   const { node, table } = survivor;
   const bound = { height: 1, round: 2, finalRound: null, isOpen: true, wasLost: false };
@@ -136,7 +136,7 @@ function afterFailedRound(vote: RevivalReport["vote"]): TestNode {
   return survivor;
 }
 
-test("a table is stuck again if no validator supplies the block that its revival must keep", () => {
+test("a revived table counts as stuck again if no validator supplies the possibly final block that the revival must preserve", () => {
   expect(stuckOf(afterFailedRound(null).node)).toBeNull();
   const { node } = afterFailedRound({ round: 0, blockId: hashOf("block"), hasBlock: true });
   expect(stuckOf(node)).toEqual({ lost: [2, 3], apart: [0, 1], absent: [], isCertain: true });
@@ -182,7 +182,7 @@ test.each<readonly [string, (survivor: TestNode) => void]>([
   expect(survivor.tables.revival?.round).toBeLessThan(ROUNDS_MAX / 8);
 });
 
-test("a liar's inflated round reports cannot use up the round numbers that a later revival without the liar needs", () => {
+test("a faulty validator that reports ever higher rounds cannot exhaust the round numbers: a revival that excludes it is still planned", () => {
   const survivor = promising();
   for (let round = 253; round < ROUNDS_MAX; round += 256) {
     revive(survivor);
@@ -197,7 +197,7 @@ test("a liar's inflated round reports cannot use up the round numbers that a lat
   expect(survivor.tables.revival?.round).toBe(used + 2);
 });
 
-test("after a revival has begun, each further operator request raises the highest acceptable round by only 256", () => {
+test("a revival plan may jump ahead by at most 256 rounds for each operator request, even if peers report a higher round", () => {
   const survivor = promising();
   report(survivor, 0, { round: 200 });
   const { promised } = ownOf(survivor);

@@ -39,7 +39,11 @@ test("P33: a newcomer still requests a seat when a peer claims a far greater hei
 });
 
 test.each<readonly [string, readonly (readonly [from: number, seat: number])[], readonly number[]]>([
-  ["only for the offline validator's seat, and ignores an observer's invitation to another seat", [[OBSERVER, 1]], [3]],
+  [
+    "only for the offline validator's seat, and ignores a non-validator's invitation to another seat",
+    [[OBSERVER, 1]],
+    [3],
+  ],
   ["for both the offline validator's seat and the seat that a single validator offers it", [[0, 1]], [1, 3]],
   [
     "for the seat that each validator offered last, and for the offline validator's seat",
@@ -114,7 +118,7 @@ test.each([
   expect(node.seating.mayHaveVoted).toBe(!isProven);
 });
 
-test("P36: a newcomer that checks whether its key has voted before ignores heights reported by validators that lost data", () => {
+test("P36: a newcomer whose key may have voted before ignores the chain heights reported by validators that lost data", () => {
   const { node, link, hear } = createTestNode({ seat: null, params: { awayMs: 0 } });
   node.seating.mayHaveVoted = true;
   for (const [seat, voteFloor] of [Number.MAX_SAFE_INTEGER, 4, 1].entries()) {
@@ -124,7 +128,7 @@ test("P36: a newcomer that checks whether its key has voted before ignores heigh
   expect([...node.bySeat.reported.keys()]).toEqual([2]);
 });
 
-test("P29: a leaving validator does not resubmit a removal transaction that a faulty proposer has finalized without effect", () => {
+test("P29: a leaving validator does not submit its removal if a faulty proposer has already included that transaction without effect", () => {
   const params = { awayMs: 0 };
   const { table } = createTestNode({ n: 5, params });
   const change = { type: "remove", before: table.setHash as SetHash, until: 1 + ASK_HEIGHTS_MAX, seat: 1 } as const;

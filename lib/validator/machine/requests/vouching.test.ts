@@ -108,7 +108,7 @@ function askedFor(seat: number, absent?: number, params: Partial<Params> = {}) {
   };
 }
 
-test("a validator that approved replacing an absent peer signs again, as vouched, when its operator vouches for the newcomer", () => {
+test("a validator that approved a newcomer for an absent peer's seat signs a second approval when its operator endorses the newcomer", () => {
   const { approvals, look, ownerStaysAway } = askedFor(3, 3);
   expect([ownerStaysAway(), look()]).toEqual([[false], []]);
   expect(approvals({ type: "vouch", key: EVE.signingKey, seat: "any" })).toEqual([true]);
@@ -116,21 +116,24 @@ test("a validator that approved replacing an absent peer signs again, as vouched
 });
 
 test.each([
-  { seat: "handover", ifHandedOver: true, ifAbsent: false },
-  { seat: "any", ifHandedOver: true, ifAbsent: true },
-  { seat: 2, ifHandedOver: false, ifAbsent: false },
-  { seat: 4, ifHandedOver: false, ifAbsent: false },
-] as const)(
-  "P31: vouching for a newcomer with seat=$seat covers seat 3 (on handover: $ifHandedOver; if its owner is absent: $ifAbsent)",
-  ({ seat, ifHandedOver, ifAbsent }) => {
-    const [handed, absent] = [askedFor(3), askedFor(3, 3)];
-    for (const { approvals } of [handed, absent])
-      expect(approvals({ type: "vouch", key: EVE.signingKey, seat })).toEqual([]);
-    expect([handed.ownerApproves(), absent.ownerStaysAway()]).toEqual([[ifHandedOver], [ifAbsent]]);
-  },
-);
+  [
+    "a handover applies if a seat is handed over, but not if its owner is absent",
+    { seat: "handover", ifHandedOver: true, ifAbsent: false },
+  ],
+  [
+    "any seat applies if a seat is handed over or its owner is absent",
+    { seat: "any", ifHandedOver: true, ifAbsent: true },
+  ],
+  ["seat 2 does not apply to seat 3", { seat: 2, ifHandedOver: false, ifAbsent: false }],
+  ["seat 4 does not apply to seat 3", { seat: 4, ifHandedOver: false, ifAbsent: false }],
+] as const)("P31: an operator's endorsement of a newcomer for %s", (_, { seat, ifHandedOver, ifAbsent }) => {
+  const [handed, absent] = [askedFor(3), askedFor(3, 3)];
+  for (const { approvals } of [handed, absent])
+    expect(approvals({ type: "vouch", key: EVE.signingKey, seat })).toEqual([]);
+  expect([handed.ownerApproves(), absent.ownerStaysAway()]).toEqual([[ifHandedOver], [ifAbsent]]);
+});
 
-test("P31: a leaving validator approves only its successor, even if its user has vouched for another newcomer", () => {
+test("P31: a leaving validator approves only its named successor for its seat, even if its operator has endorsed another newcomer", () => {
   const { approvals, look } = askedFor(1);
   approvals({ type: "vouch", key: EVE.signingKey, seat: "any" });
   for (const successor of [FAY.signingKey, null])
@@ -154,7 +157,7 @@ test("P31: a validator that names a second successor no longer offers its seat t
   expect(look()).toEqual([]);
 });
 
-test("P31: an operator's request to replace a validator follows it to a new seat number, and is dropped if that validator leaves", () => {
+test("P31: a request to replace a validator targets the same validator after seats are renumbered, and is dropped if the target leaves", () => {
   const { node, approvals } = askedFor(0);
   approvals({ type: "vouch", key: EVE.signingKey, seat: 3 });
   approvals({ type: "vouch", key: FAY.signingKey, seat: 2 });
@@ -164,7 +167,7 @@ test("P31: an operator's request to replace a validator follows it to a new seat
   expect([...node.seating.vouches]).toEqual([[EVE.signingKey, 2]]);
 });
 
-test("P31: with genesis version 3, a connected validator counts towards the next validator set's quorum only after it has voted", () => {
+test("P31: with genesis version 3, a validator approves a replacement only if enough connected peers for the next quorum have voted", () => {
   const own = createTestNode({ params: unboundedParams({ ...PRESETS.live, awayMs: 0 }) });
   const { node } = own;
   node.table = withSet(node.table, { from: 1, seats: [0, 1, 2, 3].map(validatorOf) });
@@ -207,19 +210,16 @@ test("B2: a validator approves a validator set change only after the bridge comm
 
 const LEAVER = validatorOf(3).signingKey;
 
-test.each<[Partial<Params>, string | undefined]>([
-  [{}, undefined],
-  [{ readers: [] }, "readers"],
-  [{ readers: [LEAVER] }, undefined],
-  [{ readers: [LEAVER], submitters: [] }, "submitters"],
-  [{ readers: [], submitters: [LEAVER] }, undefined],
-])(
-  "B2: with the allowlists %j, a leaving validator that must sign the bridge handover is blocked only if it would lose access",
-  (lists, list) => {
-    const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
-    for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
-    approvals(settled(1));
-    expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
-    expect(handoverObstacle(node, 2)).toBeUndefined();
-  },
-);
+test.each<[string, Partial<Params>, string | undefined]>([
+  ["may leave if the table has no allowlists", {}, undefined],
+  ["may not leave if the reader allowlist omits it", { readers: [] }, "readers"],
+  ["may leave if the reader allowlist names it", { readers: [LEAVER] }, undefined],
+  ["may not leave if the submitter allowlist omits it", { readers: [LEAVER], submitters: [] }, "submitters"],
+  ["may leave if only the submitter allowlist names it", { readers: [], submitters: [LEAVER] }, undefined],
+])("B2: a validator that must still sign for the bridge after leaving %s", (_, lists, list) => {
+  const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
+  for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
+  approvals(settled(1));
+  expect(handoverObstacle(node, 3)?.split(" ").at(-1)).toBe(list);
+  expect(handoverObstacle(node, 2)).toBeUndefined();
+});

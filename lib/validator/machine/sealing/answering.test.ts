@@ -125,19 +125,22 @@ describe("P7, P38: a proposer", () => {
     [2, 2],
     [3, 1],
     [4, 0],
-  ])("that still owes decryption shares for %i sealed transactions includes %i more", (backlog, taken) => {
-    const node = owing();
-    const second = child(FIRST, [envelope(1)]);
-    decide(node, second);
-    decide(node, child(second, [envelope(2), envelope(3)].slice(0, backlog - 2)));
-    deliver(node, 0, txOf("a"), envelope(4), envelope(5), envelope(6));
-    expect(built(draw(node))).toEqual([txOf("a"), ...[envelope(4), envelope(5)].slice(0, taken)]);
-  });
+  ])(
+    "that has yet to publish decryption shares for %i sealed transactions adds only %i more, for a backlog of at most 4",
+    (backlog, taken) => {
+      const node = owing();
+      const second = child(FIRST, [envelope(1)]);
+      decide(node, second);
+      decide(node, child(second, [envelope(2), envelope(3)].slice(0, backlog - 2)));
+      deliver(node, 0, txOf("a"), envelope(4), envelope(5), envelope(6));
+      expect(built(draw(node))).toEqual([txOf("a"), ...[envelope(4), envelope(5)].slice(0, taken)]);
+    },
+  );
 
   test.each([
-    [32, 1],
-    [33, 0],
-  ])("whose decryption shares have been pending for %i blocks includes %i new sealed transactions", (late, taken) => {
+    ["32 blocks still includes a new sealed transaction", 32, 1],
+    ["33 blocks includes no new sealed transaction", 33, 0],
+  ])("whose decryption shares have been pending for %s", (_, late, taken) => {
     const node = owing();
     sign(node);
     for (let block = child(FIRST, []); block.tip.height <= late; block = child(block, [])) decide(node, block);
@@ -165,7 +168,7 @@ describe("P7, P38: a proposer", () => {
     expect(built(node.dispatch({ type: "timer", timer: { type: "gather" }, lateMs: 0 }))).toEqual([answerOf(SEAT)]);
   });
 
-  test("holds back a validator set change and sealed transactions until its decryption shares are final, then proposes the change", () => {
+  test("proposes a validator set change only once the proposer's decryption shares are final, and adds no sealed transaction meanwhile", () => {
     const [early, late] = [owing(), owing()];
     for (const node of [early, late]) {
       sign(node);
@@ -228,7 +231,7 @@ describe("P8, P38: a block that changes the validator set", () => {
     expect(votes(sign(node))).toEqual(["attest"]);
   });
 
-  test("but lacks a validator's outstanding decryption shares gets that validator's finality vote, not its attestation", () => {
+  test("is not attested by a validator whose decryption shares are pending, but gets its finality vote once a quorum has attested", () => {
     const node = owing();
     sign(node);
     const block = child(FIRST, [CHANGE], CHANGING);
@@ -268,24 +271,21 @@ describe("P22, P38: a validator that has skipped blocks, for which it may owe de
   }
 
   test.each([
-    [2, 2 + ANSWER_HEIGHTS_MAX, []],
-    [2, 3 + ANSWER_HEIGHTS_MAX, ["attest"]],
-    [3, 4, ["attest"]],
-  ])(
-    "and has been a validator since height %i, responds to a validator set change at height %i with the votes %j",
-    (seatedFrom, height, expected) => {
-      const node = anchored(seatedFrom);
-      let block = ANCHOR;
-      while (block.tip.height < height - 1) {
-        block = child(block, []);
-        expect(votes(decide(node, block))).toContain("attest");
-      }
-      const change = { ...ADDITION, until: height };
-      const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
-      const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
-      expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
-    },
-  );
+    ["does not attest a validator set change within 256 heights of those blocks", 2, 2 + ANSWER_HEIGHTS_MAX, []],
+    ["attests a validator set change more than 256 heights after those blocks", 2, 3 + ANSWER_HEIGHTS_MAX, ["attest"]],
+    ["attests a validator set change at once if it became a validator only after those blocks", 3, 4, ["attest"]],
+  ])("%s", (_, seatedFrom, height, expected) => {
+    const node = anchored(seatedFrom);
+    let block = ANCHOR;
+    while (block.tip.height < height - 1) {
+      block = child(block, []);
+      expect(votes(decide(node, block))).toContain("attest");
+    }
+    const change = { ...ADDITION, until: height };
+    const tx = changeTransaction({ ...present(changeIn(CHANGE), "the change"), change });
+    const seatsAfter = setHashOf(table.networkId, changedSet(table, change, height));
+    expect(votes(propose(node, child(block, [tx], { seatsAfter })))).toEqual(expected);
+  });
 
   test("P40: owes none for blocks from before sealing was turned on", () => {
     const lostIfSealingFrom = (from: number) => {

@@ -67,7 +67,10 @@ function guestOf(node: TestNode, key: PublicKey | null = null) {
 }
 
 describe("P38: the namespace reserved for decryption shares", () => {
-  test.each([JUNK, answerOf(0)])("accepts no transaction from a client or an observer (case %#)", (tx) => {
+  test.each([
+    ["junk", JUNK],
+    ["decryption shares", answerOf(0)],
+  ])("accepts no %s from a client or a non-validator peer", (_, tx) => {
     const node = owing();
     const refused = node.dispatch({ type: "submit", request: 1, txs: [tx] });
     expect(firstOf(refused, "respond").responses[0]).toMatchObject({ ok: false, rejection: { code: "malformed" } });
@@ -87,7 +90,7 @@ describe("P38: the namespace reserved for decryption shares", () => {
   });
 
   test.each(["ajb", "abj", "jab", "jba", "baj", "bja"])(
-    "drops a 1.1.0 peer's junk (j) but keeps its transactions a and b in order, if they arrive as %s",
+    "drops junk from a peer of release 1.1.0, and keeps that peer's transactions a and b in order (arrival order: %s, j is junk)",
     (order) => {
       const [a, b] = [txOf("a"), txOf("b")];
       const sent = (name: string): TransactionsMessage => {
@@ -109,7 +112,7 @@ describe("P38: the namespace reserved for decryption shares", () => {
     },
   );
 
-  test("drops junk that names itself as its predecessor, without blocking the next transaction", () => {
+  test("drops a junk transaction that claims to follow itself, without blocking the peer's next transaction", () => {
     const node = owing();
     const id = idIn(table, JUNK);
     all(node, node.hear(0, { type: "transactions", txs: [JUNK, txOf("a")], after: [id, id] }));
@@ -138,19 +141,19 @@ describe("P38: a peer's transaction with decryption shares", () => {
     return { node, send: guestOf(node, validatorOf(3).signingKey) };
   }
 
-  test.each([[undefined], [[]]])(
-    "is accepted from a former validator at most twice per block (submitter allowlist: %j)",
-    (submitters) => {
-      const { node, send } = withFormer(submitters);
-      const flood = [0, 1, 2, 3].map((mark) => answerAt(1, 3, mark));
-      all(node, send(...flood));
-      expect(pooled(node)).toEqual(flood.slice(0, 2));
-      expect(sentTo(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), 0)).toMatchObject([
-        { txs: flood.slice(0, 2) },
-      ]);
-      expect(effectsOf(send(answerAt(1, 3, 4)), "verifyAnswers")).toEqual([]);
-    },
-  );
+  test.each([
+    ["without", undefined],
+    ["with", []],
+  ])("is accepted from a former validator at most twice per block, %s a submitter allowlist", (_, submitters) => {
+    const { node, send } = withFormer(submitters);
+    const flood = [0, 1, 2, 3].map((mark) => answerAt(1, 3, mark));
+    all(node, send(...flood));
+    expect(pooled(node)).toEqual(flood.slice(0, 2));
+    expect(sentTo(node.dispatch({ type: "timer", timer: { type: "flush" }, lateMs: 0 }), 0)).toMatchObject([
+      { txs: flood.slice(0, 2) },
+    ]);
+    expect(effectsOf(send(answerAt(1, 3, 4)), "verifyAnswers")).toEqual([]);
+  });
 
   test.each([
     ["a block without sealed transactions", answerAt(2, 3)],
@@ -243,7 +246,7 @@ describe("P22, P38: a validator", () => {
     expect(firstKeptMax()).toBe(2);
   });
 
-  test("S19: counts a peer's decryption shares only once they are final, also if skipping ahead has dropped them from the mempool", () => {
+  test("S19: keeps a block until a peer's decryption shares for it are final, even if those shares have expired from the mempool", () => {
     const { node, grow } = pruning();
     sign(node);
     grow(answerOf(SEAT), answerOf(0));

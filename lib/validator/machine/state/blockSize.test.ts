@@ -122,7 +122,7 @@ describe("P7: over 200 heights, the adaptive block size limit", () => {
     expect(Math.min(...later)).toBe(10_000);
   });
 
-  test("is not changed by blocks whose rounds began with a wait for transactions", () => {
+  test("ignores slow blocks if their rounds began by waiting for transactions", () => {
     expect(new Set(sizes(() => ({ txCount: 300, tookMs: 900 }), false))).toEqual(new Set([5_000]));
   });
 });

@@ -23,7 +23,7 @@ function warningAt({ tracer }: TestHost): string | undefined {
   return logWarningOf(tracer.view)?.code;
 }
 
-test("when all validators submit more than the log can hold, each transaction is either finalized or refused as log-full", async () => {
+test("when submissions exceed the chain's transaction limit (`maxLogSize`), each is either finalized or refused as `log-full`", async () => {
   network = await createTestNetwork(4, { awayMs: 0, maxLogSize: 100 });
   const { hosts, until } = network;
   const responses = await Promise.all(hosts.flatMap((host) => submitMany(host, 100)));
@@ -36,7 +36,7 @@ test("when all validators submit more than the log can hold, each transaction is
   expect(hosts.map(warningAt)).toEqual(Array(4).fill("log-full"));
 });
 
-test("when a flood fills the log, a validator reports that its pending transaction cannot be finalized, and can still hand over its seat", {
+test("when a flood fills the chain to `maxLogSize`, a validator reports its pending transaction as stuck, and can still hand over its seat", {
   tags: "long",
 }, async () => {
   network = await createTestNetwork(4, { awayMs: 0, maxLogSize: 10 }, 1);

@@ -63,7 +63,7 @@ describe("P34: a finality certificate signed by former validators", () => {
   });
 });
 
-test("P33: a height that a peer claims without proof does not hide that a validator is behind", () => {
+test("P33: a validator reports how far a certificate proves it to be behind, even if a peer has claimed a far greater height", () => {
   const { link, dispatch, hear } = createTestNode({ params: { awayMs: 0 } });
   for (const peer of [2, 9]) link(peer);
   dispatch({ type: "ahead", peer: peerOf(9), height: 1e9 });

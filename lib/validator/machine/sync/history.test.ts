@@ -15,7 +15,7 @@ const TIP = CHAIN.length;
 const askedIn = (effects: readonly NodeEffect[]) =>
   effectsOf(effects, "send").flatMap(({ to, message }) => (message.type === "wantRange" ? to : []));
 
-test("an unresponsive observer cannot prolong the download of a damaged block by reconnecting repeatedly", () => {
+test("an unresponsive non-validator peer cannot prolong the download of a damaged block by reconnecting repeatedly", () => {
   const { node, link, dispatch, wait } = createTestNode({ chain: CHAIN });
   link(10);
   const effects = dispatch({ type: "history", input: { type: "damaged", height: TIP } });
@@ -27,7 +27,7 @@ test("an unresponsive observer cannot prolong the download of a damaged block by
   expect([askedIn(effects), node.history.job]).toEqual([[peerOf(10)], null]);
 });
 
-test("a failed read above the tip starts no repair, because only catch-up may store such a block", () => {
+test("a block that cannot be read from the store is downloaded again, unless its height is above the node's latest block", () => {
   const { link, dispatch } = createTestNode({ chain: CHAIN });
   link(2);
   const askedFor = (height: number) => askedIn(dispatch({ type: "history", input: { type: "damaged", height } }));

@@ -52,19 +52,16 @@ describe("P22: a validator that is far behind", () => {
   });
 
   test.each<readonly [string, readonly RangeBlock[]]>([
-    ["without a certificate", blocks.with(23, { ...rangeBlock(last), certificate: null })],
-    ["with the certificate of another block", blocks.with(23, { ...rangeBlock(last), certificate: first.certificate })],
-    ["that do not follow each other", blocks.with(1, rangeBlock(first))],
-    ["that start at the wrong height", blocks.slice(1)],
-    ["after an empty response", []],
-  ])(
-    "does not display newest blocks %s, and does not blame the peer, since the validator set may have changed",
-    (_, sent) => {
-      const { node, effects } = hears(sent);
-      const answered = [...effects, ...node.settle(effects)];
-      expect([notesOf(answered, "newest"), effectsOf(answered, "blame")]).toEqual([[], []]);
-    },
-  );
+    ["no certificate", blocks.with(23, { ...rangeBlock(last), certificate: null })],
+    ["the certificate of another block", blocks.with(23, { ...rangeBlock(last), certificate: first.certificate })],
+    ["blocks that do not follow each other", blocks.with(1, rangeBlock(first))],
+    ["blocks that start at the wrong height", blocks.slice(1)],
+    ["no blocks", []],
+  ])("neither displays a peer's newest blocks nor blames the peer if the response has %s", (_, sent) => {
+    const { node, effects } = hears(sent);
+    const answered = [...effects, ...node.settle(effects)];
+    expect([notesOf(answered, "newest"), effectsOf(answered, "blame")]).toEqual([[], []]);
+  });
 
   test("shows no blocks whose signatures are invalid", () => {
     const { node, effects } = hears(blocks);
