@@ -38,7 +38,7 @@ test("the CometBFT comparison has one row for each setup, with the medians of bo
   ]);
 });
 
-test("a stored run that names no setup counts as a run in browser tabs, and its row shows the lost transactions", () => {
+test("the CometBFT comparison lists a run under 'browser tabs' by default, and shows how many transactions were lost", () => {
   const old = run(50, 1, 1);
   const lossy: BesideRun = {
     ...old,
@@ -70,7 +70,7 @@ test("the README's performance table gives no latency for a load that only Round
   ]);
 });
 
-test("the README's performance table gives no throughput without an overload, and omits runs with all tabs visible", () => {
+test("the README's performance table gives no throughput without an overload, and omits runs with every tab in the foreground", () => {
   expect(headlineRows(run(50, 60, 40), run(50, 1, 40, true))).toEqual([
     "| browser tabs, no delay | 50 | 60 / 40 | none | – |",
   ]);

@@ -48,16 +48,13 @@ test("every command of the benchmark suite lists the flags that the suite passes
 });
 
 test.each([
-  [VERSION, RULES_VERSION, false, VERSION],
-  [VERSION, RULES_VERSION - 1, true, `${VERSION} (outdated)`],
-  ["1.0.0", RULES_VERSION, true, "1.0.0 (outdated)"],
-])(
-  "a stored result of release %s with rules version %s is marked as outdated only if either version is old",
-  (release, rulesVersion, stale, label) => {
-    const run = { commit: "1234567", release, rulesVersion };
-    expect([isOutdated(run), releaseLabel(run)]).toEqual([stale, label]);
-  },
-);
+  ["the current release and protocol rules is not marked as outdated", VERSION, RULES_VERSION, false, VERSION],
+  ["older protocol rules is marked as outdated", VERSION, RULES_VERSION - 1, true, `${VERSION} (outdated)`],
+  ["an older release is marked as outdated", "1.0.0", RULES_VERSION, true, "1.0.0 (outdated)"],
+])("a benchmark result from %s", (_, release, rulesVersion, stale, label) => {
+  const run = { commit: "1234567", release, rulesVersion };
+  expect([isOutdated(run), releaseLabel(run)]).toEqual([stale, label]);
+});
 
 test("a new result has the current release and rules version", () => {
   expect(originNow()).toMatchObject({ release: VERSION, rulesVersion: RULES_VERSION });

@@ -12,9 +12,9 @@ test.each([
 });
 
 test.each([
-  ["HTTPS_PROXY", true],
-  ["all_proxy", true],
-  ["HTTP_PROXY", false],
-])("the variable %s counts as a proxy for HTTPS downloads only if it covers HTTPS", (name, applies) => {
+  ["uses", "HTTPS_PROXY", true],
+  ["uses", "all_proxy", true],
+  ["ignores", "HTTP_PROXY", false],
+])("an HTTPS download %s the proxy in the variable %s", (_, name, applies) => {
   expect(hasProxyFor("https://cdn.example", { [name]: "http://proxy.example" })).toBe(applies);
 });

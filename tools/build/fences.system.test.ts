@@ -105,9 +105,9 @@ beforeAll(() => {
 afterAll(() => rmSync(tree, { recursive: true }));
 
 describe("the Biome configuration", () => {
-  test.each(PLANTS)(
-    "rejects the sample file %s if, and only if, the file breaks an import or lint rule",
-    (path, _text, rule) => {
+  test.each(PLANTS.map((plant) => [plant[2] ?? "no error", ...plant] as const))(
+    "reports %s for the sample file %s",
+    (_, path, _text, rule) => {
       const rules = refused.get(path) ?? [];
       if (rule === undefined) expect(rules).toEqual([]);
       else expect(rules).toContain(rule);

@@ -62,19 +62,20 @@ test("an interrupted step counts as unfinished even with exit code 0, and the te
 });
 
 test.each([
-  [{ exitCode: 2 }, "first-1 first-2"],
-  [{ exitCode: 1, output: null }, "1 of 2 steps ended without a result; first-2"],
-  [{ exitCode: 0, output: null }, "1 of 2 steps ended without a result; first-2"],
-])(
-  "a step that ends with %j is published as failed, does not stop other steps, and is not retried",
-  async (ended, result) => {
-    const { start, published } = createCheckout();
-    expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
-    expect(published.get("first")).toMatchObject({ passed: false, result });
-    expect(await start()).toEqual({ passed: false, ran: [] });
-    expect(published.get("first")).toMatchObject({ passed: false, result });
-  },
-);
+  ["exits with an error code", { exitCode: 2 }, "first-1 first-2"],
+  [
+    "exits with an error code and no result",
+    { exitCode: 1, output: null },
+    "1 of 2 steps ended without a result; first-2",
+  ],
+  ["exits with code 0 but no result", { exitCode: 0, output: null }, "1 of 2 steps ended without a result; first-2"],
+])("a step that %s is published as failed, does not stop other steps, and is not retried", async (_, ended, result) => {
+  const { start, published } = createCheckout();
+  expect(await start((id) => (id === "first-1" ? ended : undefined))).toEqual({ passed: false, ran: ALL });
+  expect(published.get("first")).toMatchObject({ passed: false, result });
+  expect(await start()).toEqual({ passed: false, ran: [] });
+  expect(published.get("first")).toMatchObject({ passed: false, result });
+});
 
 test("the test campaign runs every step again after the code has changed", async () => {
   const checkout = createCheckout();
@@ -100,14 +101,14 @@ test("each step prints the command that repeats it", async () => {
   expect(said).toContain("back-1 started: npm run back");
 });
 
-test("the test campaign runs the simulator with --situations, and with seeds that depend only on the release", () => {
+test("the test campaign runs the simulator's coverage check (--situations), and uses seeds that depend only on the release", () => {
   const commands = KINDS.flatMap((each) => each.commands).join("\n");
   expect(commands).toContain("sim --situations ");
   expect(commands).toContain(`--from ${firstSeedOf(VERSION)} `);
   expect(new Set(["1.0.0", "1.0.1", "1.1.0", "1.0.0"].map(firstSeedOf)).size).toBe(3);
 });
 
-test("the test campaign is planned for at most 80 minutes, at most 12 per step, and each kind of run has a stored result", () => {
+test("the test campaign is planned for at most 80 minutes, at most 12 minutes per step, and each kind of run has a stored result", () => {
   expect(minutesOf(KINDS)).toBeLessThanOrEqual(80);
   for (const { name, minutes, commands } of KINDS) expect(minutes / commands.length, name).toBeLessThanOrEqual(12);
   expect(readFigures("campaign").runs.map(({ name }) => name)).toEqual(KINDS.map(({ name }) => name));

@@ -60,7 +60,7 @@ test("a step's saved result is read back from disk, and reads as null if it was 
     expect(progress.read(step)).toBeNull();
   }));
 
-test("the fingerprint changes with the code, but not with docs, results, logs or `git add`", () =>
+test("the test campaign's hash of the checkout changes with the code, but not with docs, results, logs or `git add`", () =>
   withWorkspace("campaign", async ({ folder }) => {
     const git = (...args: string[]) => execFileSync("git", args, { cwd: folder, stdio: "ignore" });
     function changes(path: string, isAdded: boolean): boolean {

@@ -294,7 +294,7 @@ test("15 validators that join from one IP address within 8 seconds are all conne
   expect(await linkedWithinMs(15, 0, 120_000)).toBeLessThan(COMING_MS + 2_000);
 });
 
-test("45 observers that join with 15 validators from one IP address each connect to a peer within 30 seconds", {
+test("45 non-voting nodes that join with 15 validators from one IP address each connect to a peer within 30 seconds", {
   tags: "long",
   timeout: WALL_MS,
 }, async () => {

@@ -77,7 +77,7 @@ const CASES = [
 ] as const;
 
 test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, at, seats: at < 3 ? 4 : 8 }))))(
-  "the scenario $id, started $at s into a round of $seats validators, freezes the view on the failed round and explains each step",
+  "the UI freezes on the failed round of the edge case $id, and explains it ($seats validators, start delayed by $at s)",
   async ({ id, texts, at, seats }) => {
     const { lab, pass, held, read } = createPage(seats);
     await pass(2 * idleMs + 1_000 * at);

@@ -7,12 +7,12 @@ import { SETTINGS } from "@/lib/port/sandbox";
 import { phaseOf } from "@/lib/trace/phase";
 
 test.each([
-  ["steady", false],
-  ["lecture", false],
-  ["live", true],
+  ["never goes idle", "steady", false],
+  ["never goes idle", "lecture", false],
+  ["still goes idle", "live", true],
 ] as const)(
-  "P14: an open Live view prevents idle mode only with the timing presets 'steady' and 'lecture' (preset: %s)",
-  (preset, becomesIdle) => {
+  "P14: while a user watches the Live view, a table without transactions %s with the timing preset '%s'",
+  (_, preset, becomesIdle) => {
     const sandbox = createSandbox({ ...SETTINGS, preset });
     watch(sandbox, 0);
     const phases = new Set<string>();

@@ -45,13 +45,13 @@ test("every required dependency supports the minimum Node version that package.j
 });
 
 test.each([
-  [">=20.9.0", 9],
-  ["^20.19.0 || >=22.12.0", 19],
-  ["^18 || >= 20", 0],
-  ["20 || >=22", 0],
-  [">=18.14.0", 0],
-  [">=22.1", Number.POSITIVE_INFINITY],
-])("the lowest minor version of Node 20 that satisfies the range %s is %d", (range, minor) => {
+  ["Node 20 from 20.9", ">=20.9.0", 9],
+  ["Node 20 from 20.19", "^20.19.0 || >=22.12.0", 19],
+  ["every version of Node 20", "^18 || >= 20", 0],
+  ["every version of Node 20", "20 || >=22", 0],
+  ["every version of Node 20", ">=18.14.0", 0],
+  ["no version of Node 20", ">=22.1", Number.POSITIVE_INFINITY],
+])("the engines check finds that %s satisfies the range %s", (_, range, minor) => {
   expect(leastOf20(range)).toBe(minor);
 });
 

@@ -14,12 +14,28 @@ describe("release numbers and genesis versions", () => {
   });
 
   test.each([
-    ["Tables of genesis\nversions 1 and 2 stop.", ["genesis versions 1"]],
-    ["In version 3, a tab prunes.", ["version 3"]],
-    ["Release 1.0 lacks the marker, and so does 0.1.0.", ["Release 1.0", "0.1.0"]],
-    ["Foundry 1.7.1 and Node 20.19 reach 127.0.0.1 and 10.0.0.0.", []],
-    ["<!-- figures: demo -->\nRelease 1.1.0, 2 CPUs.\n<!-- /figures -->", []],
-  ])("that the docs check finds in the text %j are %j", (page, names) => {
+    [
+      "are detected in a docs page even across a line break",
+      "Tables of genesis\nversions 1 and 2 stop.",
+      ["genesis versions 1"],
+    ],
+    ["are detected in the form 'version 3'", "In version 3, a tab prunes.", ["version 3"]],
+    [
+      "are detected in the forms 'Release 1.0' and '0.1.0'",
+      "Release 1.0 lacks the marker, and so does 0.1.0.",
+      ["Release 1.0", "0.1.0"],
+    ],
+    [
+      "are not confused with IP addresses or the versions of other tools",
+      "Foundry 1.7.1 and Node 20.19 reach 127.0.0.1 and 10.0.0.0.",
+      [],
+    ],
+    [
+      "are allowed in generated benchmark results",
+      "<!-- figures: demo -->\nRelease 1.1.0, 2 CPUs.\n<!-- /figures -->",
+      [],
+    ],
+  ])("%s", (_, page, names) => {
     expect(versionsIn(page)).toEqual(names);
   });
 });

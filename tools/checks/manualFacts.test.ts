@@ -119,7 +119,7 @@ describe("the IDs of specification rules", () => {
   });
 
   test.each([...READMES, "docs/specification/README.md"])(
-    "in %s include the last rule of a series wherever a range such as 'P1 to …' is cited",
+    "that %s cites as a range starting at rule 1 include the newest rule",
     (path) => {
       const text = read(path).replace(/\s+/g, " ");
       const lasts = (text.match(/\b[PEBS](?=1 to )/g) ?? []).map((letter) => `${letter}${lastOf(letter)}`);

@@ -26,14 +26,14 @@ test("codeIn returns each line of a code block and each inline code span", () =>
 });
 
 test.each([
-  ["npm ci && npm test -- unit", [["npm", "test", " -- unit"]]],
-  ["npm run sim:model -- --json", [["npm", "sim:model", " -- --json"]]],
-  [`ICE_SERVERS='[{"urls":"a b"}]' npm start`, [["npm", "start", ""]]],
-  ["npx roundtable verify proof.json", [["roundtable", "verify", " proof.json"]]],
-  ["roundtable --version", [["roundtable", "", "--version"]]],
-  ["roundtable.submit(x)", []],
-  ["docker build -t roundtable .", []],
-  ["npm pack", []],
-])("commandsIn extracts only npm scripts and roundtable commands, if any, from the line %j", (line, commands) => {
+  ["the npm script", "npm ci && npm test -- unit", [["npm", "test", " -- unit"]]],
+  ["the npm script", "npm run sim:model -- --json", [["npm", "sim:model", " -- --json"]]],
+  ["the npm script", `ICE_SERVERS='[{"urls":"a b"}]' npm start`, [["npm", "start", ""]]],
+  ["the roundtable command", "npx roundtable verify proof.json", [["roundtable", "verify", " proof.json"]]],
+  ["the roundtable command", "roundtable --version", [["roundtable", "", "--version"]]],
+  ["no command of this project", "roundtable.submit(x)", []],
+  ["no command of this project", "docker build -t roundtable .", []],
+  ["no command of this project", "npm pack", []],
+])("commandsIn finds %s in the line %j", (_, line, commands) => {
   expect(commandsIn(line).map(({ program, name, args }) => [program, name, args])).toEqual(commands);
 });

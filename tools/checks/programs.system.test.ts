@@ -43,9 +43,9 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(tree, { recursive: true }));
 
-test.each(PLANTS)(
-  "the type checker accepts %s only if the folder's tsconfig allows the code `%s` (rejected: %s)",
-  (path, _text, expected) => {
+test.each(PLANTS.map((plant) => [plant[2] ? "rejects" : "accepts", ...plant] as const))(
+  "the type checker %s a file %s with the code `%s`",
+  (_, path, _text, expected) => {
     expect(refused.has(path)).toBe(expected);
   },
 );

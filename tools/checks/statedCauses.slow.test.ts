@@ -82,7 +82,7 @@ const MUST_FAIL = [
 ];
 
 test.each(LISTED_SCENARIOS)(
-  "in the scenario $id, the UI's explanation of any failed round matches an injected fault",
+  "in the lab scenario $id, the UI never blames a failed round on a fault that was not injected",
   async (scenario) => {
     const { play, sandbox } = playScenario(scenario, 1, [], scenario.needs.pool ? await loadDapp() : undefined);
     expect(play.state).toBe("passed");

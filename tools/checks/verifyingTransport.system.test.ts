@@ -156,7 +156,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     expect(cause).toBeInstanceOf((await import(pathToFileURL(installed("index.mjs")).href)).RoundtableError);
   });
 
-  test("returns the same blocks, receipts and logs as the gateway, but never a forged receipt status or table height", async () => {
+  test("returns the same blocks, receipts and logs as the gateway, but rejects a forged receipt and drops an unproven block field", async () => {
     const [client, direct] = [
       await clientOf(),
       createWalletClient({ transport: http(devnet.rpc) }).extend(publicActions),

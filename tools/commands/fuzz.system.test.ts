@@ -51,7 +51,7 @@ describe("the fuzzer", () => {
   });
 
   test.each(REQUESTS.map((prepare, i) => [i, prepare] as const))(
-    "starts from a valid request, which the server accepts before mutation (request %d)",
+    "has a corpus of valid requests: the server accepts entry %d before it is mutated",
     async (_, prepare) => {
       const { server, code, request } = await openRoom(() => prepare);
       const response = await server.ask(request.endpoint, request.body, { code });

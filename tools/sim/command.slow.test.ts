@@ -14,7 +14,7 @@ function planOf(...args: string[]): SimPlan {
   return plan.value;
 }
 
-test("npm run sim adds fork, genesis and crash runs to --seeds 300, but not to --seeds 3", () => {
+test("npm run sim also simulates forks, table creation and crashes in a large run (300 seeds), but not in a small one (3 seeds)", () => {
   const campaign = { from: 7, seeds: 300, twins: 0, forks: 40, sealings: 30, everyEffect: 1, effect: null };
   expect(planOf("--seeds", "300", "--from", "7")).toMatchObject(campaign);
   expect(planOf("--seeds", "3")).toMatchObject({ seeds: 3, forks: 0, sealings: 0, everyEffect: 0 });
@@ -26,26 +26,28 @@ test("npm run sim without arguments plans some runs of each basic kind", () => {
   for (const some of [seeds, changes, twins, forks, sealings, everyEffect]) expect(some).toBeGreaterThan(0);
 });
 
-test.each([
-  ["--seeds", "-1"],
-  ["--seeds", "many"],
-  ["--seeds", ""],
-  ["--seeds", "1.5"],
-  ["--nodes", "0"],
-  ["--nodes", "17"],
-  ["--situations", "1", "--seeds", "5"],
-  ["--situations", "1", "--swaps", "5"],
-  ["--swaps", "0"],
-  ["--swaps", "10", "--seeds", "5"],
-  ["--envelopes", "1", "--nodes", "3"],
-  ["--effect", "1e99"],
-  ["--effect", "99999999"],
-  ["--seeds", "99999999999999"],
-  ["--twins", "99999999999999"],
-  ["--from", "9007199254740991"],
-  ["--speed", "9"],
-  ["seeds"],
-])("npm run sim refuses an invalid argument list that starts with %s (case %#)", (...args) => {
+test.each(
+  [
+    ["--seeds", "-1"],
+    ["--seeds", "many"],
+    ["--seeds", ""],
+    ["--seeds", "1.5"],
+    ["--nodes", "0"],
+    ["--nodes", "17"],
+    ["--situations", "1", "--seeds", "5"],
+    ["--situations", "1", "--swaps", "5"],
+    ["--swaps", "0"],
+    ["--swaps", "10", "--seeds", "5"],
+    ["--envelopes", "1", "--nodes", "3"],
+    ["--effect", "1e99"],
+    ["--effect", "99999999"],
+    ["--seeds", "99999999999999"],
+    ["--twins", "99999999999999"],
+    ["--from", "9007199254740991"],
+    ["--speed", "9"],
+    ["seeds"],
+  ].map((args) => [args.join(" "), args] as const),
+)("npm run sim refuses the arguments '%s'", (_, args) => {
   expect(parseSimArgs(args).ok).toBe(false);
 });
 
@@ -97,36 +99,45 @@ const failure = (kind: Failure["kind"], seats: number | null = null, invariant =
   stack: null,
 });
 
-test.each([
-  failure("swarm"),
-  failure("swarm", 7),
-  failure("changes"),
-  failure("amendment"),
-  failure("envelope"),
-  failure("envelope", 7),
-  failure("state"),
-  failure("bridge"),
-  failure("twins"),
-  failure("fork"),
-  failure("fork", 10),
-  failure("founding"),
-  failure("effect"),
-])("the command printed for a failed $kind run repeats exactly that run (fixed validator count: $seats)", (it) => {
-  const [program, ...args] = commandOf(it).split(" -- ").join(" ").split(" ").slice(1);
-  expect([program, args.shift()]).toEqual(["run", "sim"]);
-  expect(partsOf(planOf(...args))).toEqual([{ kind: it.kind, from: it.seed, count: 1, seats: it.seats }]);
-});
+test.each(
+  [
+    failure("swarm"),
+    failure("swarm", 7),
+    failure("changes"),
+    failure("amendment"),
+    failure("envelope"),
+    failure("envelope", 7),
+    failure("state"),
+    failure("bridge"),
+    failure("twins"),
+    failure("fork"),
+    failure("fork", 10),
+    failure("founding"),
+    failure("effect"),
+  ].map((it) => [it.kind, it.seats ?? "any number of", it] as const),
+)(
+  "the command printed for a failed simulation repeats exactly that run (kind '%s', %s validators)",
+  (_kind, _seats, it) => {
+    const [program, ...args] = commandOf(it).split(" -- ").join(" ").split(" ").slice(1);
+    expect([program, args.shift()]).toEqual(["run", "sim"]);
+    expect(partsOf(planOf(...args))).toEqual([{ kind: it.kind, from: it.seed, count: 1, seats: it.seats }]);
+  },
+);
 
 test.each([
-  [[], EXIT.ok],
-  [["S1"], EXIT.safety],
-  [["S12"], EXIT.nondeterminism],
-  [["L1"], EXIT.liveness],
-  [["P13"], EXIT.liveness],
-  [["assertion"], EXIT.assertion],
-  [["L1", "S12", "assertion", "S5"], EXIT.safety],
-  [["L1", "S12", "assertion"], EXIT.assertion],
-  [["L1", "S12"], EXIT.nondeterminism],
-])("with the violations %j, npm run sim exits with code %i", (invariants, code) => {
+  ["success if there is no violation", [], EXIT.ok],
+  ["a safety violation", ["S1"], EXIT.safety],
+  ["nondeterminism", ["S12"], EXIT.nondeterminism],
+  ["a liveness violation", ["L1"], EXIT.liveness],
+  ["a violation of P13 as a liveness violation", ["P13"], EXIT.liveness],
+  ["a failed assertion", ["assertion"], EXIT.assertion],
+  ["a safety violation in preference to any other failure", ["L1", "S12", "assertion", "S5"], EXIT.safety],
+  [
+    "a failed assertion in preference to nondeterminism or a liveness violation",
+    ["L1", "S12", "assertion"],
+    EXIT.assertion,
+  ],
+  ["nondeterminism in preference to a liveness violation", ["L1", "S12"], EXIT.nondeterminism],
+])("the exit code of npm run sim reports %s", (_, invariants, code) => {
   expect(exitCodeOf(invariants.map((invariant) => ({ invariant })))).toBe(code);
 });

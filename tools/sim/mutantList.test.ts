@@ -14,18 +14,15 @@ test("the list of planted bugs has not shrunk, and has no duplicate name", () =>
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
 });
 
-test.each([...MUTANTS, ...PROMISES])(
-  "the code that the mutation $name replaces occurs exactly once in its source file",
-  ({ edits }) => {
-    const texts = new Map<string, string>();
-    for (const { file, find, replace } of edits) {
-      const before = texts.get(file) ?? readFileSync(resolve(ROOT, file), "utf8");
-      expect(before.split(find), `${file}: ${find}`).toHaveLength(2);
-      texts.set(
-        file,
-        before.replace(find, () => replace),
-      );
-      expect(texts.get(file)).not.toBe(before);
-    }
-  },
-);
+test.each([...MUTANTS, ...PROMISES])("a planted bug's patch still applies to the source code: $name", ({ edits }) => {
+  const texts = new Map<string, string>();
+  for (const { file, find, replace } of edits) {
+    const before = texts.get(file) ?? readFileSync(resolve(ROOT, file), "utf8");
+    expect(before.split(find), `${file}: ${find}`).toHaveLength(2);
+    texts.set(
+      file,
+      before.replace(find, () => replace),
+    );
+    expect(texts.get(file)).not.toBe(before);
+  }
+});

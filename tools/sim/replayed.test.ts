@@ -22,7 +22,7 @@ const MISTAKE: Broken = {
 
 test.each([
   [
-    "succeeds if the run matches the trace and has no violation",
+    "succeeds if the run has the saved events and violates no invariant",
     replayed(true, null),
     EXIT.ok,
     /^No violation: \d+ blocks in [\d.]+ virtual seconds\.$/,
@@ -52,12 +52,12 @@ test.each([
     /^S1.*\n.*altered.* line 7\.$/,
   ],
   [
-    "prints the violation and a warning if the run differs from the recording",
+    "prints the violation and a warning if the run differs from the saved one",
     replayed(false, 2, FORK),
     EXIT.safety,
     /^S1.*\nIt is no longer the recorded run/,
   ],
-])("sim --replay %s", (_what, it, code, text) => {
+])("sim --replay, which repeats a simulation from a saved trace file, %s", (_what, it, code, text) => {
   expect(replayExitCodeOf(it)).toBe(code);
   expect(replayTextOf(it)).toMatch(text);
 });

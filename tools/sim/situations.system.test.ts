@@ -17,13 +17,13 @@ const reach = (seeds: SituationSeeds, count: number) =>
     return { runs, marks, seeds: situationSeeds(file) };
   });
 
-test("the simulator searches for a seed that covers a required situation, saves the seed, and then needs only one run", async () => {
+test("the simulator searches for a seed that reaches a coverage goal, saves the seed, and then needs only one run", async () => {
   const { seeds, runs } = await reach({ [COMMON]: { kind: "twins", seed: null } }, 1_000);
   expect(runs).toBeLessThan(1_000);
   expect(await reach(seeds, 1_000)).toMatchObject({ runs: 1, seeds, marks: { [COMMON]: expect.any(Number) } });
 });
 
-test("if a saved seed no longer covers its required situation, the simulator tries a limited number of other seeds", async () => {
+test("if a saved seed no longer reaches its coverage goal, the simulator tries a limited number of other seeds", async () => {
   const seeds = { [NEVER]: { kind: "twins", seed: 9 } } as const;
   const reached = await reach(seeds, 2);
   expect(reached).toMatchObject({ runs: 3, seeds });

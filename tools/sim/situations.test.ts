@@ -4,11 +4,11 @@ import { MARKS } from "@/lib/lab/simulator/oracle/marks";
 import { EXIT, exitCodeOf, unreachedOf } from "./report";
 import { situationSeeds } from "./situations";
 
-test("bench/situationSeeds.json lists exactly the situations that the simulator must cover", () => {
+test("bench/situationSeeds.json lists exactly the simulator's coverage goals", () => {
   expect(Object.keys(situationSeeds()).sort()).toEqual(MARKS.toSorted());
 });
 
-test("npm run sim reports a required situation that no run covered and fails, but a violation's exit code takes precedence", () => {
+test("npm run sim fails if it misses a coverage goal, but the exit code of a violated invariant takes precedence", () => {
   const [missed, ...others] = MARKS;
   const unreached = unreachedOf({ ...emptyTally(), marks: Object.fromEntries(others.map((mark) => [mark, 1])) });
   expect(unreached).toEqual([missed]);

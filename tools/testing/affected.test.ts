@@ -10,10 +10,14 @@ const SOURCES = [
 ];
 
 test.each([
-  ["lib/a/low.ts", ["lib/a/high.ts", "lib/b/index.ts", "lib/c/c.test.ts"]],
-  ["lib/c/stored.json", ["lib/d/d.test.ts"]],
-  ["lib/d/d.test.ts", []],
-])("a change to %s affects that file and its dependents %j", (changed, others) => {
+  [
+    "a module affects the module and its direct and indirect importers",
+    "lib/a/low.ts",
+    ["lib/a/high.ts", "lib/b/index.ts", "lib/c/c.test.ts"],
+  ],
+  ["a JSON file affects the file and the test that uses it", "lib/c/stored.json", ["lib/d/d.test.ts"]],
+  ["a test file affects only that file", "lib/d/d.test.ts", []],
+])("a change to %s", (_, changed, others) => {
   expect([...reachedBy([changed], SOURCES)]).toEqual([changed, ...others]);
 });
 

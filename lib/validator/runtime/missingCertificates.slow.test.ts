@@ -48,7 +48,7 @@ test("if synced blocks arrive without certificates, the node fetches certificate
 });
 
 test.each(SPOILS)(
-  "a node whose stored certificates were %s gets a valid certificate from a peer to build a receipt",
+  "to prove a transaction, a node fetches a valid certificate from a peer if the certificates in its store were %s",
   async (_how, spoil) => {
     const [validator, observer] = await start();
     const id = present((await validator.runner.submit(txOf("pay ada"))).id, "the id of the transaction");

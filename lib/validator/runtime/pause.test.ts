@@ -41,7 +41,7 @@ test("P14: a validator leaves idle mode before it pauses, so that its peers noti
   expect(recorder.recording()?.steps.at(-1)?.input).toEqual({ type: "rouse" });
 });
 
-test("a message that is still queued when a paused validator stops does not appear in the trace", async () => {
+test("a validator that is stopped while paused logs no event for a message that was still queued", async () => {
   const [{ signedGenesis }, { runner, tracer }] = await alone();
   const name = "9/9" as PeerId;
   const hello = createWire(1).encode({ type: "hello", sealed: signedGenesis });
@@ -54,7 +54,7 @@ test("a message that is still queued when a paused validator stops does not appe
   expect(tracer.view.seq).toBe(seq);
 });
 
-test("P16: a vote whose write finishes during a pause is cast only on resume, and the validator's recording still replays", async () => {
+test("P16: a vote whose write finishes during a pause is cast only on resume", async () => {
   const [one, ada] = await alone();
   const stall = createStall();
   one.restart(0, stall.wrap);

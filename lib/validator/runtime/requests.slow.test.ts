@@ -76,7 +76,7 @@ test("P41: a final amendment clears only the requests for the same parameter, ev
   expect(agenda(3).requests.map(({ id }) => id)).toEqual([motionIdOf(other)]);
 });
 
-test("P41: with --ignore-older, a quorum amends the table although one validator announces an older protocol level", async () => {
+test("P41: with --ignore-older, a quorum amends the table although one validator announces an older protocol version", async () => {
   const hosts = await start(4);
   host(3).alter = (message) => (message.type === "level" ? { ...message, level: 1 } : message);
   for (const seat of [0, 1, 2]) network.restart(seat);
@@ -102,28 +102,25 @@ test("P41: a quorum removes a stopped validator, and the table keeps its amended
 });
 
 test.each([
-  [4, [2, 3], []],
-  [3, [1], []],
-  [4, [2], [3]],
-])(
-  "P43: a stuck table of %i validators is revived after validators %j have lost their stores (offline and excluded: %j)",
-  async (seats, lost, absent: number[]) => {
-    const hosts = await start(seats);
-    const present = hosts.filter(({ seat }) => !absent.includes(seat));
-    for (const seat of [...lost, ...absent]) host(seat).runner.stop();
-    for (const seat of lost) restore(seat);
-    for (const seat of absent) for (const other of present) network.cut(seat, other.seat);
-    const tip = () => host(0).runner.node.core.tip;
-    const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tip().id;
-    await expect.poll(() => present.every(isStuck)).toBe(true);
-    expect(agenda(0).stuck).toEqual({ lost, apart: [], absent, isCertain: absent.length === 0 });
-    const request = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
-    for (const { runner } of present) expect(runner.request(request)).toBeUndefined();
-    await advance(present);
-    expect(present.flatMap(({ blamed, stops, runner }) => [...blamed, ...stops, ...runner.node.accused])).toEqual([]);
-    expect([agenda(0).stuck, agenda(0).requests]).toEqual([null, []]);
-  },
-);
+  ["2 of 4 validators have lost their disks", 4, [2, 3], []],
+  ["1 of 3 validators has lost its disk", 3, [1], []],
+  ["1 of 4 validators has lost its disk, and another has gone offline", 4, [2], [3]],
+])("P43: operators revive a stuck table after %s", async (_, seats, lost, absent: number[]) => {
+  const hosts = await start(seats);
+  const present = hosts.filter(({ seat }) => !absent.includes(seat));
+  for (const seat of [...lost, ...absent]) host(seat).runner.stop();
+  for (const seat of lost) restore(seat);
+  for (const seat of absent) for (const other of present) network.cut(seat, other.seat);
+  const tip = () => host(0).runner.node.core.tip;
+  const isStuck = ({ seat, runner }: TestHost) => agenda(seat).stuck !== null && runner.node.core.tip.id === tip().id;
+  await expect.poll(() => present.every(isStuck)).toBe(true);
+  expect(agenda(0).stuck).toEqual({ lost, apart: [], absent, isCertain: absent.length === 0 });
+  const request = { type: "revive", tipId: tip().id, without: absent.map(keyOf) } as const;
+  for (const { runner } of present) expect(runner.request(request)).toBeUndefined();
+  await advance(present);
+  expect(present.flatMap(({ blamed, stops, runner }) => [...blamed, ...stops, ...runner.node.accused])).toEqual([]);
+  expect([agenda(0).stuck, agenda(0).requests]).toEqual([null, []]);
+});
 
 test.each<readonly [string, Partial<RevivalReport>]>([
   ["a round near the maximum", { round: ROUNDS_MAX - 3 }],
@@ -148,7 +145,7 @@ test.each<readonly [string, Partial<RevivalReport>]>([
   expect(honest.flatMap(({ stops }) => stops)).toEqual([]);
 });
 
-test("P23, P41: a validator that floods a peer with changes of its announced state is rate-limited, and the trace stays small", async () => {
+test("P23, P41: a node rate-limits a peer that floods it with amendment requests, and keeps its event log small", async () => {
   const { runner, tracer, notes } = present((await start(4))[0], "a host");
   const [liar] = present([...runner.node.peers][0], "a peer");
   const motions = Array.from({ length: MOTIONS_MAX }, (_, motion): Motion => {

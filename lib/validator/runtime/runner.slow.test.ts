@@ -237,7 +237,7 @@ describe("P24: a finality certificate that conflicts with an earlier final block
     ["is for another block", "foreign"],
     ["has a forged signature", "forged"],
     ["is missing", "none"],
-  ])("does not halt the validator if the unverified certificate that it stored during sync %s", async (_, kind) => {
+  ])("does not halt the validator if the earlier block's own certificate %s", async (_, kind) => {
     let asked = 0;
     const { one, ada } = await shown((store) => ({
       ...store,

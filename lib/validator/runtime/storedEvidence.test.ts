@@ -23,7 +23,7 @@ function signedTwice(owner: number, height: number) {
   return { first: vote("one"), second: vote("other") };
 }
 
-test("P18: stored evidence of double signing is attributed to the key that signed, even if the seat has changed owner since", async () => {
+test("P18: stored evidence of double signing is attributed to the key that signed, even if that validator has since been replaced", async () => {
   const founder = present(table.validators[SEAT], "a founder");
   const sets = [1, 2].map((owner) => ({
     from: 10 * owner,

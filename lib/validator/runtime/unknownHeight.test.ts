@@ -49,9 +49,9 @@ test.each([
 });
 
 test.each([
-  ["is delivered if the validator set stays the same", false, 1],
+  ["is verified only once if the validator set stays the same", false, 1],
   ["is verified again if the validator set changes", true, 0],
-])("a certificate of a later height %s during its verification", async (_, changes, delivered) => {
+])("a certificate for a future height %s during the signature check", async (_, changes, delivered) => {
   const inbound = createTestInbound({ params: { awayMs: 0 } });
   const { node } = inbound.node;
   inbound.send(3, { type: "certificate", certificate: tip });

@@ -84,7 +84,7 @@ const result = (...slots: (SlotMessage | null)[]): WriteResult => ({ slots });
 const slots = ({ batch }: { readonly batch: WriteBatch }): Slot[] => (batch.slots ?? []).map(slotOf);
 
 describe("P16: a vote", () => {
-  test("is signed, then written, and the writer reports the vote that the store holds for that round", async () => {
+  test("is signed before it is written, and gives way to a vote that is already stored for that round", async () => {
     const { write, signing, disk, written } = createBench();
     write(voteOf(0));
     await settled();
@@ -100,7 +100,7 @@ describe("P16: a vote", () => {
     expect(written).toEqual([[voteOf(0), other]]);
   });
 
-  test("and later writes reach the store in order, although signing is asynchronous", async () => {
+  test("is not overtaken by later writes while it is being signed", async () => {
     const { write, signing, disk, written } = createBench();
     write(voteOf(0));
     write(plain(7));

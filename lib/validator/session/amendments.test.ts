@@ -21,19 +21,31 @@ function outcome(texts: readonly string[], keys: AmendmentInput = {}): string {
   );
 }
 
-test.each<[string[], AmendmentInput, string]>([
-  [["sealedMax=256", " roundMs = 3,000"], {}, "roundMs: 2000 -> 3000; sealedMax: 0 -> 256"],
-  [["evm.faucet=False"], {}, "evm.faucet: true -> false"],
-  [["submitters=any"], {}, "submitters: listed -> any"],
-  [["roundMs=2000"], { revokeSubmitters: [B] }, ""],
-  [[], { revokeSubmitters: [identityLine({ signingKey: A, vrfKey: B })] }, `submitter ${A}: listed -> not listed`],
-  [[], { addReaders: [B] }, `readers: any -> listed; reader ${B}: not listed -> listed`],
-])(
-  "P40: the preview of an amendment with the parameters %j and the allowlist changes %j is %j",
-  (texts, keys, shown) => {
-    expect(outcome(texts, keys)).toBe(shown);
-  },
-);
+test.each<[string, string[], AmendmentInput, string]>([
+  [
+    "the old and new values of two changed parameters",
+    ["sealedMax=256", " roundMs = 3,000"],
+    {},
+    "roundMs: 2000 -> 3000; sealedMax: 0 -> 256",
+  ],
+  ["that the faucet is turned off", ["evm.faucet=False"], {}, "evm.faucet: true -> false"],
+  ["that the submitter allowlist is lifted", ["submitters=any"], {}, "submitters: listed -> any"],
+  ["nothing if no value changes", ["roundMs=2000"], { revokeSubmitters: [B] }, ""],
+  [
+    "a key that is removed from the submitter allowlist",
+    [],
+    { revokeSubmitters: [identityLine({ signingKey: A, vrfKey: B })] },
+    `submitter ${A}: listed -> not listed`,
+  ],
+  [
+    "that adding the first reader restricts reading to an allowlist",
+    [],
+    { addReaders: [B] },
+    `readers: any -> listed; reader ${B}: not listed -> listed`,
+  ],
+])("P40: the preview of an amendment shows %s", (_, texts, keys, shown) => {
+  expect(outcome(texts, keys)).toBe(shown);
+});
 
 test("P40: the preview of an amendment to evm.rules=2 also lists the parameter values that this version implies", () => {
   expect(outcome(["evm.rules=2"])).toMatch(
@@ -41,20 +53,20 @@ test("P40: the preview of an amendment to evm.rules=2 also lists the parameter v
   );
 });
 
-test.each<[string[], object, string]>([
-  [[], {}, "got no change"],
-  [["roundMs"], {}, "want NAME=VALUE"],
-  [["roundMs=300", "roundMs=400"], {}, "got roundMs twice"],
-  [["roundMs=-1"], {}, "want a whole number"],
-  [["roundMs=1"], {}, "want an integer from 250"],
-  [["dedupWindow=2048"], {}, "want a parameter that can be amended"],
-  [["evm.faucet=2"], {}, "want false or true"],
-  [["readers=1"], {}, "want any or listed"],
-  [["submitters=any"], { addSubmitters: [B] }, "want one of them"],
-  [[], { addSubmitters: [B], revokeSubmitters: [B] }, "twice"],
-  [[], { revokeReaders: [B] }, "has no list of readers"],
-  [[], { addReaders: ["ada"] }, "want a public identity"],
-  [[], { roundMs: 300 }, "got the field roundMs"],
-])("P40: an amendment with the parameters %j and the options %j is refused with %j", (texts, keys, cause) => {
+test.each<[string, string[], object, string]>([
+  ["is empty", [], {}, "got no change"],
+  ["names a parameter without a value", ["roundMs"], {}, "want NAME=VALUE"],
+  ["sets a parameter twice", ["roundMs=300", "roundMs=400"], {}, "got roundMs twice"],
+  ["sets a negative value", ["roundMs=-1"], {}, "want a whole number"],
+  ["sets a value below the minimum", ["roundMs=1"], {}, "want an integer from 250"],
+  ["sets a parameter that cannot be amended", ["dedupWindow=2048"], {}, "want a parameter that can be amended"],
+  ["sets a boolean parameter to 2", ["evm.faucet=2"], {}, "want false or true"],
+  ["sets `readers` to a number", ["readers=1"], {}, "want any or listed"],
+  ["both lifts and extends the submitter allowlist", ["submitters=any"], { addSubmitters: [B] }, "want one of them"],
+  ["adds and revokes the same key", [], { addSubmitters: [B], revokeSubmitters: [B] }, "twice"],
+  ["revokes a reader on a table without a reader allowlist", [], { revokeReaders: [B] }, "has no list of readers"],
+  ["names a reader by something other than a public key", [], { addReaders: ["ada"] }, "want a public identity"],
+  ["has an unknown top-level field", [], { roundMs: 300 }, "got the field roundMs"],
+])("P40: an amendment is refused if it %s", (_, texts, keys, cause) => {
   expect(outcome(texts, keys)).toContain(cause);
 });

@@ -76,7 +76,7 @@ test("status() reports the validator's current round, even if votes for a later 
   expect(createApi(joined({ type: "proof", proof: null }, view)).status()).toMatchObject({ height: 1, round: 0 });
 });
 
-test("an observer tab's role is 'observing' in a lobby or once it has loaded the table's genesis, and 'joining' otherwise", async () => {
+test("status() reports a non-voting tab as 'joining' until the tab is in a lobby or has loaded the genesis", async () => {
   const why = "seat-in-use";
   const session = joined({ type: "proof", proof: null }, viewOf([{ type: "mode", mode: { type: "observing", why } }]));
   const roleOf = (state: Partial<TabState>) => {
@@ -93,13 +93,13 @@ test("an observer tab's role is 'observing' in a lobby or once it has loaded the
   expect(roleOf({ record: started.record })).toBe("observing");
 });
 
-test.each(["exitIdle", "rouse"] as const)("%s() tells the session to leave idle mode", (name) => {
+test.each(["exitIdle", "rouse"] as const)("the page API's %s() wakes the node from idle mode", (name) => {
   let exits = 0;
   createApi({ ...joined({ type: "proof", proof: null }), rouse: () => void exits++ })[name]();
   expect(exits).toBe(1);
 });
 
-test("seats.vouch() works only in a validator's tab, with a waiting candidate's key and a valid seat number", () => {
+test("seats.vouch(), which approves a candidate validator, throws for an unknown key, an invalid index or a non-voting tab", () => {
   const eve = { name: "Eve", signingKey: hexId(7) as PublicKey, seat: 1, approvals: [], isVouched: false };
   const words: unknown[] = [];
   const seats = { ...NO_SEAT_COMMANDS, vouch: async (...given: unknown[]) => void words.push(given) };

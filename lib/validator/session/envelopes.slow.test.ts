@@ -15,7 +15,7 @@ import { createChain } from "./testing/sealingSession";
 const plainOf = (text: string) => ({ namespace: 7, salt: new Uint8Array(0), payload: new TextEncoder().encode(text) });
 const opened = (text: string) => ({ state: "opened", payload: plainOf(text).payload });
 
-test("a tab reports a sealed transaction as pending, counts its decryption shares, decrypts it, and then unsubscribes", async () => {
+test("a tab reports each stage of a sealed transaction: pending, collecting decryption shares, and decrypted", async () => {
   const { session, finals, idOf, add, answer } = createChain();
   const tx = await sealFor(session, plainOf("bid 42"));
   const seen: EnvelopeStatus[] = [];
@@ -94,9 +94,12 @@ test("a tab refuses to seal a transaction while its clock is far behind the time
   await expect(sealFor(session, plainOf("bid"))).rejects.toThrow("in the future");
 });
 
-test.each([false, true])(
-  "a tab can seal a transaction on a table that has just started from a day-old genesis file (api: %s)",
-  async (api) => {
+test.each([
+  ["disabled", false],
+  ["enabled", true],
+])(
+  "a tab can seal a transaction on a table that has just started from a day-old genesis file, with the API %s",
+  async (_, api) => {
     const { session } = createChain();
     const record = present(session.store.getState().record ?? undefined, "a record");
     const genesis = { ...record.genesis, genesisTimeMs: Date.now() - 86_400_000 };
@@ -105,7 +108,7 @@ test.each([false, true])(
   },
 );
 
-test("a lagging tab whose sealed transaction was voided by a validator set change seals it again only after catching up", async () => {
+test("a lagging tab catches up before it re-encrypts a sealed transaction that a validator set change made undecryptable", async () => {
   const { session, state, add, answer, addSeat } = createChain();
   const own = ownEnvelopesOf(session);
   const { txId } = await own.submit(plainOf("late"));

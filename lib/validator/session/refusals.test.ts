@@ -27,7 +27,7 @@ function open() {
   };
 }
 
-test("a tab that is denied read access shows the denial only once its displayed state has no connected validator", () => {
+test("a tab reports denied read access only once it is connected to no validator", () => {
   const { emit, show, isUnlisted } = open();
   emit({ type: "turnedAway" });
   expect(isUnlisted()).toBe(false);
@@ -35,7 +35,7 @@ test("a tab that is denied read access shows the denial only once its displayed 
   expect(isUnlisted()).toBe(true);
 });
 
-test("a tab's notice of denied read access is cleared by a block from a new connection, but not by a block received earlier", () => {
+test("a tab stops reporting denied read access only after it reconnects and receives a new block", () => {
   const { emit, show, isUnlisted } = open();
   show(0, false);
   emit({ type: "turnedAway" });

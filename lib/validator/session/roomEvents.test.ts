@@ -65,7 +65,7 @@ describe("P25: after a failed attempt to start a table,", () => {
     expect(said.presences).toBe(1);
   });
 
-  test("neither an observer nor a tab that refused the draft genesis asks for a seat again, even after another error", async () => {
+  test("a tab does not ask to be a validator again if it refused the draft genesis or is only watching", async () => {
     const [refusing, watching] = [tabOf(adas), tabOf(null)];
     refusing.active.hasRefused = true;
     refusing.store.setState({ trouble: userErrorOf("no-route", "got no response") });
@@ -90,15 +90,12 @@ test("P25: a tab is asked to sign a draft genesis only if the draft lists its ke
   }
 });
 
-test.each<[ProblemCode, "acknowledge" | "presence", string | null]>([
-  ["wrong-attempt", "acknowledge", null],
-  ["bad-signature", "acknowledge", "bad-signature"],
-  ["room-full", "presence", "room-full"],
-])(
-  "when the server returns %s for a tab's %s request, the error shown to the user is %j",
-  async (code, about, shown) => {
-    const { active, store } = tabOf(adas);
-    await onSignaling(active, { type: "problem", about, problem: problemOf(refuse(code, "got one more")) });
-    expect(store.getState().trouble?.code ?? null).toBe(shown);
-  },
-);
+test.each<[string, ProblemCode, "acknowledge" | "presence", string | null]>([
+  ["no error if the server says that the tab signed an outdated draft genesis", "wrong-attempt", "acknowledge", null],
+  ["an error if the server finds the tab's genesis signature invalid", "bad-signature", "acknowledge", "bad-signature"],
+  ["an error if the server says that the room is full", "room-full", "presence", "room-full"],
+])("a tab shows %s", async (_, code, about, shown) => {
+  const { active, store } = tabOf(adas);
+  await onSignaling(active, { type: "problem", about, problem: problemOf(refuse(code, "got one more")) });
+  expect(store.getState().trouble?.code ?? null).toBe(shown);
+});

@@ -45,32 +45,32 @@ function commandsOf({ perform }: SeatPlan): unknown[] {
 }
 
 test.each([
-  ["the only newcomer, without vouching for it", [waits(EVE)]],
-  ["the newcomer that is not meant for another seat", [waits(FAY, 2), waits(EVE, "handover")]],
-  ["the newcomer that is meant for this seat", [waits(FAY, "any"), waits(EVE, 1)]],
-])("a validator that leaves without naming a successor hands its seat to %s", (_, standIns) => {
+  ["the only candidate", [waits(EVE)]],
+  ["the candidate that is not reserved to replace another validator", [waits(FAY, 2), waits(EVE, "handover")]],
+  ["the candidate that was approved specifically to replace it", [waits(FAY, "any"), waits(EVE, 1)]],
+])("a validator that leaves without naming a successor picks %s", (_, standIns) => {
   const plan = planHandOver(viewWith(standIns));
   expect(commandsOf(plan)).toEqual(["handOver", EVE.signingKey]);
   expect(plan.effect).toMatch(/^Ben .* seat 1 permanently, to Eve \(key 07/);
 });
 
 test.each([
-  ["two newcomers are vouched for", [waits(FAY, "handover"), waits(EVE, "handover")], 4],
-  ["two newcomers wait, and this operator has vouched for only one", [waits(FAY, "handover"), waits(EVE)], 4],
-  ["the only newcomer is meant for another seat", [waits(FAY, 2)], 5],
-  ["no newcomer waits, and the table needs the seat", [], 4],
-])("a seat handover that names no successor is refused if %s", (_, standIns, n) => {
+  ["two candidates are approved", [waits(FAY, "handover"), waits(EVE, "handover")], 4],
+  ["two candidates are waiting, even if only one is approved", [waits(FAY, "handover"), waits(EVE)], 4],
+  ["the only candidate is reserved to replace another validator", [waits(FAY, 2)], 5],
+  ["no candidate is waiting, and the table has only four validators", [], 4],
+])("a validator cannot leave without naming a successor if %s", (_, standIns, n) => {
   expect(() => planHandOver(viewWith(standIns, n))).toThrow(expect.objectContaining({ code: "no-successor" }));
 });
 
-test("a seat handover to a named successor vouches for that key, and is refused unless the key belongs to a waiting newcomer", () => {
+test("a leaving validator can name only a waiting candidate as its successor, and thereby approves that candidate", () => {
   const view = viewWith([waits(FAY, "any"), waits(EVE)]);
   expect(commandsOf(planHandOver(view, EVE.signingKey))).toEqual(["vouch", EVE.signingKey, 1]);
   expect(() => planHandOver(view, hexId(9))).toThrow(expect.objectContaining({ code: "unknown-key" }));
   expect(() => planHandOver(view, null)).toThrow("want a signing key");
 });
 
-test("the preview of removing one's own seat states the new table size, quorum and fault tolerance, and which validator moves", () => {
+test("before a validator leaves without a successor, a preview states the new table size, quorum and fault tolerance", () => {
   for (const plan of [planHandOver(viewWith([], 5)), planHandOver(viewWith([waits(EVE)], 5), "remove")]) {
     expect(commandsOf(plan)).toEqual(["handOver", null]);
     expect(plan.effect).toMatch(
@@ -79,7 +79,7 @@ test("the preview of removing one's own seat states the new table size, quorum a
   }
 });
 
-test("vouching for a newcomer covers only a voluntary handover by default; with a seat, the preview names the replaced validator", () => {
+test("by default, an operator approves a candidate only to replace a validator that leaves voluntarily", () => {
   const view = viewWith([waits(EVE)]);
   expect(commandsOf(planVouch(view, EVE.signingKey))).toEqual(["vouch", EVE.signingKey, "handover"]);
   expect(commandsOf(planVouch(view, EVE.signingKey, "any"))).toEqual(["vouch", EVE.signingKey, "any"]);
@@ -88,7 +88,7 @@ test("vouching for a newcomer covers only a voluntary handover by default; with 
   );
 });
 
-test("P42: only on a table with a reader allowlist can an operator vouch for a newcomer that has not requested a seat yet", () => {
+test("P42: an operator can approve a candidate validator before it applies only if the table has a reader allowlist", () => {
   const open = viewWith([]);
   const view = { ...open, table: { ...tableOf(open), params: { ...tableOf(open).params, readers: [] } } };
   expect(commandsOf(planVouch(view, EVE.signingKey, 3))).toEqual(["vouch", EVE.signingKey, 3]);

@@ -4,7 +4,7 @@ import type { ToNode } from "@/lib/port/port";
 import { createNodeClient, type NodeClient } from "./node";
 import { createTableLink } from "./tableLink";
 
-test("the Ethereum executor's channel to the validator tolerates a missing worker, and resends its last progress to a new worker", async () => {
+test("progress that the EVM executor reports while the validator's worker is down is sent to the next worker", async () => {
   let node: NodeClient | undefined;
   const { link, renew } = createTableLink(() => node);
   link.send(["peer"], Uint8Array.of(1));
@@ -19,7 +19,7 @@ test("the Ethereum executor's channel to the validator tolerates a missing worke
   expect(await binding).toBeNull();
 });
 
-test("a late subscriber gets the latest table state, and then an update without key and peers when the session leaves", async () => {
+test("a late subscriber gets the latest table state, and is notified when the node leaves the table", async () => {
   const { link, take, suspend } = createTableLink(() => undefined);
   const tip = { height: 3, logSize: 0, timestampMs: 0 };
   const facts = { seats: ["key"], signingKey: "key", tip, first: 1, peers: ["peer"] };

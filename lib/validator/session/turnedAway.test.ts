@@ -28,14 +28,14 @@ const problem = (code: ProblemCode, about: ProblemSubject = "join"): SignalingEv
 
 describe("a tab that reconnects to the server", () => {
   test.each<[string, TabState, SignalingEvent, boolean]>([
-    ["becomes an observer if its seat was taken while the server was down", hopeful, problem("room-full"), true],
-    ["becomes an observer if the table started without it", hopeful, problem("room-sealed"), true],
+    ["becomes a non-voting node if the room filled up while the server was down", hopeful, problem("room-full"), true],
+    ["becomes a non-voting node if the table started without it", hopeful, problem("room-sealed"), true],
     ["stays a validator of its running table, even if the server refuses it", seated, problem("room-sealed"), false],
-    ["keeps its role in a full room if it is already an observer", watching, problem("room-full"), false],
+    ["keeps its role in a full room if it is already a non-voting node", watching, problem("room-full"), false],
     ["keeps its role in a full room if it has not loaded its keys yet", waiting, problem("room-full"), false],
     ["keeps its role if the table is only about to start", hopeful, problem("room-sealing"), false],
     [
-      "becomes an observer if another tab took its seat while it was suspended",
+      "becomes a non-voting node if another tab took its place while it was suspended",
       hopeful,
       problem("room-full", "presence"),
       true,
@@ -50,7 +50,7 @@ describe("a tab that reconnects to the server", () => {
   ])("%s", (_, state, event, expected) => expect(isTurnedAway(state, event)).toBe(expected));
 });
 
-test("a tab that wants a seat in a full room must switch to observing, unlike an observer or a tab with a clock error", () => {
+test("a tab that wants to be a validator falls back to watching if the room is full, but not if its clock is wrong", () => {
   const trouble = userErrorOf("room-full", "got one more");
   expect([hopeful, watching].map((state) => mustWatch({ ...state, trouble }))).toEqual([true, false]);
   expect(mustWatch({ ...hopeful, trouble: userErrorOf("clock-off", "got another time") })).toBe(false);

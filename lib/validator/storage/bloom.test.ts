@@ -33,7 +33,7 @@ describe.each([
   });
 });
 
-test("the filters of any log up to 2^24 ids fit in 24 MiB", () => {
+test("the Bloom filters for up to 2^24 transaction IDs fit in 24 MiB", () => {
   let largest = 0;
   for (let ids = 0; ids <= 2 ** 24; ids += SHAPE.runIds) largest = Math.max(largest, filterBytes(ids));
   expect(largest).toBeLessThanOrEqual(24 * 2 ** 20);
@@ -53,7 +53,7 @@ function filterBytes(ids: number): number {
   return bytes;
 }
 
-test("the filter key of a transaction ID depends on the index's secret, and only on the first 64 bits of the ID", () => {
+test("a transaction's Bloom filter key is derived from a secret and the first 64 bits of the transaction ID", () => {
   const other = keyMaker(bytesOf("another index"));
   const words = new Map<string, TxId>();
   for (let i = 0; i < 5_000; i++) {

@@ -50,10 +50,10 @@ const block = { ...empty, header, blockId: vote.blockId, certificate, certified:
 const flipped = (bytes: Bytes, at: number): Bytes => bytes.map((byte, i) => (i === at ? byte ^ 1 : byte));
 
 describe.each([
-  ["marks", "sealed"],
-  ["marks", setKey(set.from)],
-  ["blocks", numberKey(1)],
-])("the record %s/%s", (table, key) => {
+  ["genesis", "marks", "sealed"],
+  ["validator set", "marks", setKey(set.from)],
+  ["block", "blocks", numberKey(1)],
+])("a stored %s", (_, table, key) => {
   async function bootWith(name: string, damage: (guarded: Bytes) => Bytes) {
     const [identity, publicKey] = [sampleIdentity(name), samplePublicKey(`${name} ${key}`)];
     const created = await createSeat(identity, publicKey);
@@ -74,7 +74,7 @@ describe.each([
   });
 
   test.each([20, -30, -40])(
-    "fails to load if heavier damage at byte %i looks like a single flipped bit to the checksum",
+    "fails to load if the checksum mistakes heavier damage for one flipped bit (damage at offset %i)",
     async (at) => {
       const booted = bootWith(`heavy ${at}`, (guarded) => {
         const bytes = guarded.slice(0, -4);

@@ -185,7 +185,7 @@ describe("the index of transaction IDs", () => {
     expect(places.map((place) => place?.index)).toEqual([ids.length, ids.length + 1, undefined]);
   });
 
-  test("answers from memory for ids that are not in the log", async () => {
+  test("rarely reads the database when it looks up an unknown ID", async () => {
     await store.settled();
     const transactions = vi.spyOn(IDBDatabase.prototype, "transaction");
     const absent = Array.from({ length: 50 }, (_, i) => sampleTxId(sampleTx(`stranger/${i}`)));

@@ -90,7 +90,7 @@ async function recordsOf(seat: string, tables: readonly TableName[]): Promise<(r
 }
 
 test.each([0, 6])(
-  "one flipped bit in a record of the transaction log changes no read result (%i blocks not yet backfilled)",
+  "one flipped bit in stored transactions or their indexes changes no read result (%i blocks not yet backfilled)",
   async (skipped) => {
     const seat = await fill(`one bit ${skipped}`, skipped, false);
     const before = await resultsOf(seat);
@@ -103,7 +103,7 @@ test.each([0, 6])(
 );
 
 test.each(["slots", "certificates", "candidates", "marks"] as const)(
-  "P17: one flipped bit in the database table %s is not corrected, and the store reports that votes may be missing",
+  "P17: after one bit flips in the voting state (database table `%s`), the store reports that votes may be missing",
   async (table) => {
     const seat = await fill(`lost ${table}`, 0);
     const key = table === "marks" ? "floor" : (await recordsOf(seat, [table]))[0]?.[1];

@@ -44,7 +44,7 @@ test("a store reserves 4 MiB of disk space for votes, in small writes that do no
   expect(writes).toHaveLength(before);
 });
 
-test("a partly written disk reserve is completed, and the single-record reserve of an earlier release is kept", async () => {
+test("a store completes a partial reservation of disk space for votes, and keeps a full one from an earlier release", async () => {
   const { engine, marks, used } = stage(100 * MIB);
   marks.set("reserve/a/262144", MIB / 4);
   await createReserve(engine, 0).keep();
@@ -65,7 +65,7 @@ test("if a vote needs space while the disk reserve is being written, all of the 
   expect([await reserve.keep(), reserve.isFull(), used()]).toEqual([true, false, 4 * MIB]);
 });
 
-test("a disk reserve that does not fit leaves no partial records behind, and has no space to free", async () => {
+test("if the disk is too small to reserve space for votes, no partial reservation is left behind", async () => {
   const { engine, used } = stage(3 * MIB);
   const reserve = createReserve(engine, 0);
   expect(await reserve.keep()).toBe(false);

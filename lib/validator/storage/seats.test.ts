@@ -120,13 +120,13 @@ describe("in a validator's store, the loss", () => {
   };
 
   test.each<readonly [string, (database: Awaited<ReturnType<typeof openDB>>) => Promise<unknown>]>([
-    ["the creation marker", (database) => database.delete("seat", "born")],
+    ["the marker that was written when the store was created", (database) => database.delete("seat", "born")],
     [
       "the original identity record",
       (database) => database.put("seat", { ...identity, purpose: "practice" }, "identity"),
     ],
-    ["the vote floor (lowest height to sign)", (database) => database.delete("marks", "floor")],
-    ["the record of the last signed genesis attempt", (database) => database.delete("marks", "promised")],
+    ["the minimum voting height", (database) => database.delete("marks", "floor")],
+    ["the record of which draft genesis was last signed", (database) => database.delete("marks", "promised")],
   ])("of %s is detected at startup", async (what, change) => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle(what, change);
@@ -140,7 +140,7 @@ describe("in a validator's store, the loss", () => {
     });
   });
 
-  test("of the vote floor (lowest height to sign) blocks all votes until a new floor is written", async () => {
+  test("of the minimum voting height blocks all votes until a new minimum is written", async () => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle("marks", (database) => database.delete("marks", "floor"));
     await expect(store.write({ slots: [attestation(9, 0, "a")] })).rejects.toMatchObject({ code: "failed" });
@@ -149,7 +149,7 @@ describe("in a validator's store, the loss", () => {
     expect((await (await openSeat(name)).boot()).intact).toBe(true);
   });
 
-  test("of the record of the last signed genesis attempt blocks all further attempts", async () => {
+  test("of the record of which draft genesis was last signed prevents signing any other draft", async () => {
     await createSeat(identity, publicKey);
     const [, store] = await meddle("marks", (database) => database.delete("marks", "promised"));
     expect((await store.boot()).promisedAttempt).toBeGreaterThan(2 ** 32);
@@ -163,7 +163,7 @@ describe("in a validator's store, the loss", () => {
   };
 
   test.each(["certificates", "candidates", "bodies"])(
-    "of a record in %s that a vote depends on is detected at startup",
+    "of a record that a vote depends on is detected at startup (database table `%s`)",
     async (table) => {
       await (await createSeat(identity, publicKey)).write(voted);
       const connection = await openDB(name);

@@ -34,13 +34,13 @@ async function bootWith(
   return store.boot().finally(store.close);
 }
 
-test("a store loads its operator's requests, its promise to join a revival, and amended parameters unchanged", async () => {
+test("operator requests, the consent to revive a table, and amended parameters are read back from the store unchanged", async () => {
   const { intact, requests, revival, sets } = await bootWithMarks("whole");
   expect([intact, requests, revival]).toEqual([true, SAMPLE_REQUESTS, SAMPLE_PROMISE]);
   expect(sets).toEqual([{ from: 7, seats: [expect.objectContaining({ name: "ada" })], params: SAMPLE_PARAMS }]);
 });
 
-test("the --ignore-older flags of requests are loaded, unless release 1.2.0 has since stored requests for a newer validator set", async () => {
+test("a request's --ignore-older flag survives a restart, but does not carry over to requests stored after a downgrade", async () => {
   const noted = { ...SAMPLE_REQUESTS, ignoringOlder: ["ab".repeat(32)] };
   expect(toHex(requestNotesRecord.encode(noted))).toBe(`000000000000000700000001${"ab".repeat(32)}`);
   expect((await bootWithMarks("noted", undefined, { requests: noted })).requests).toEqual(noted);
@@ -50,7 +50,7 @@ test("the --ignore-older flags of requests are loaded, unless release 1.2.0 has 
   );
 });
 
-test("corrections of amendments in the format of commit 90defbd0 are loaded, and damage to them loses no operator request", async () => {
+test("a stored record of which amendments correct earlier ones is loaded, and operator requests survive damage to that record", async () => {
   const marks = { ...MARKS, ...CORRECTIONS };
   const amendment = { values: [{ name: "roundMs", value: 800 }], keys: [] };
   const corrections = {
@@ -64,7 +64,7 @@ test("corrections of amendments in the format of commit 90defbd0 are loaded, and
   expect([damaged.intact, damaged.requests]).toEqual([true, SAMPLE_REQUESTS]);
 });
 
-test("a damaged revival record means that votes may be missing, but damaged operator requests are only dropped", async () => {
+test("a store reports possibly missing votes if its record of a table revival is damaged, but not if operator requests are", async () => {
   expect(await bootWithMarks("promise", "revival")).toMatchObject({ intact: false, requests: SAMPLE_REQUESTS });
   const { intact, requests } = await bootWithMarks("requests", "requests");
   expect([intact, requests]).toEqual([true, undefined]);

@@ -52,7 +52,7 @@ describe("a tab's signing key", () => {
     expect(await listSeats(ROOM)).toHaveLength(1);
   });
 
-  test("is not flagged as readable by scripts if the tab is only an observer", async () => {
+  test("is not reported as exposed to scripts if the tab is not a validator", async () => {
     refuseKeys();
     const { isKeyReadable, durable, store } = await openIdentity(ROOM, { type: "watch", why: "asked" }, platform);
     expect([isKeyReadable, durable]).toEqual([false, true]);
@@ -68,7 +68,7 @@ describe("the store of a practice validator (an extra validator inside a page)",
     expect(await listSeats(ROOM)).toEqual([]);
   });
 
-  test("is the only kind with `forget`: the stores of ordinary validators and observers lack it", async () => {
+  test("is the only kind of store that offers deletion with `forget`", async () => {
     for (const wish of [
       { type: "new", purpose: "seat" },
       { type: "watch", why: "no-seat" },

@@ -72,7 +72,7 @@ test("the worker sends a message directly to a peer whose data channel it holds,
   expect(through).toMatchObject([{ type: "send", to: [BEN], bytes: new Uint8Array([1, 2]) }]);
 });
 
-test("messages on the worker's own data channel are delivered only once the link is up, and are not acknowledged via the page", () => {
+test("the worker holds back messages from a peer's data channel until the page reports that the peer is connected", () => {
   const { mesh, got, through, up, page } = open();
   const { channel, hear } = createChannel();
   page({ type: "channel", peer: ADA, channel });

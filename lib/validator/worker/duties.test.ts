@@ -9,7 +9,7 @@ import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { dutiesOf } from "./duties";
 
-test("evidence stays with a validator whose seat number changes, and a validator that has left the set counts as replaced", () => {
+test("after a validator set change, a node reports a double signer under the signer's new index, and notices its own removal", () => {
   const { node } = createTestNode({ params: { awayMs: 0 } });
   const { validators } = node.table;
   for (const seat of [1, 3])
@@ -21,7 +21,7 @@ test("evidence stays with a validator whose seat number changes, and a validator
   expect(dutiesOf(node)).toMatchObject({ isReplaced: true, accused: [1] });
 });
 
-test("a validator's delay in publishing key shares is measured from the oldest block that may still lack them", () => {
+test("a validator reports how many blocks it is behind in publishing decryption shares", () => {
   const { node } = createTestNode();
   node.core = { ...node.core, tip: { ...node.core.tip, height: 50 } };
   for (const height of [10, 49]) node.answering.unseen.add(height);
@@ -35,7 +35,7 @@ function pruningNode() {
   return node;
 }
 
-test("a node that is late with pruning names each feature that keeps old blocks", () => {
+test("a node reports why it cannot prune old blocks: pending decryption shares, or the EVM executor's needs", () => {
   const node = pruningNode();
   expect(dutiesOf(node).waits).toEqual([]);
   node.answering.unseen.add(10);
@@ -46,7 +46,7 @@ test("a node that is late with pruning names each feature that keeps old blocks"
   ]);
 });
 
-test("a node does not report that a feature delays pruning if it would retain those blocks anyway", () => {
+test("a node reports no pruning delay for blocks that its retention policy keeps anyway", () => {
   const node = pruningNode();
   node.answering.unseen.add(99);
   expect(dutiesOf(node).waits).toEqual([]);

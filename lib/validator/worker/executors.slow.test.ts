@@ -28,7 +28,7 @@ async function pair(evm = defaultEvm()) {
   return { hosts, a, b, send };
 }
 
-test("E17: messages between EVM executors are never recorded, and are dropped if oversize, during a pause or on a cut link", async () => {
+test("E17: a message between two validators' EVMs is dropped if it is too large, or either validator is paused or cut off", async () => {
   const { a, b, send } = await pair();
   await send(EXECUTOR_BYTES_MAX);
   await send(EXECUTOR_BYTES_MAX + 1);
@@ -52,7 +52,7 @@ test("E17: messages between EVM executors are never recorded, and are dropped if
     );
 });
 
-test("E17: a validator signs the binding of its key to an Ethereum address only if the address is well-formed", async () => {
+test("E17: a validator signs a statement that links its key to an Ethereum address, unless the address is malformed", async () => {
   const { a } = await pair();
   const response = await a.ask({ type: "bind", address: ADDRESS });
   const { signingKey, binding } = present(response.type === "bind" ? response.binding : null, "a binding");
@@ -74,7 +74,7 @@ test("the EVM executor is told the newest tip, and a restarted validator gets th
   expect(JSON.stringify(await a.ask({ type: "recording" }))).toContain("987654321");
 });
 
-test("under the older EVM rules, a validator sends its executor no consensus state and signs no address binding", async () => {
+test("under version 1 of the EVM rules, a validator sends its EVM no consensus state and links its key to no Ethereum address", async () => {
   const { rules, ...evm } = defaultEvm();
   const { a } = await pair(evm);
   expect([allFacts(a), await a.ask({ type: "bind", address: ADDRESS })]).toEqual([[], { type: "bind", binding: null }]);
@@ -92,7 +92,7 @@ async function finalPayloads({ ask }: TestTab) {
     : [];
 }
 
-test("B1: a validator keeps its bridge key across a restart, never records it, and submits no bridge message while paused", async () => {
+test("B1: a validator keeps its bridge key across a restart, never logs the key, and submits no bridge message while paused", async () => {
   const evm = { ...defaultEvm(), faucet: false, l1: { chainId: 900, deadlineSeconds: 60 } };
   const { hosts, a, b } = await pair(evm);
   const key = present(await keyOf(a), "a key");

@@ -52,7 +52,7 @@ async function startAt(createdAtMs: number, pinned: PinnedGenesis | null = FILE,
   return { ...lobby, isIntact: async () => (await store.boot()).intact };
 }
 
-test("P36: a validator that signed the successful genesis attempt counts as intact, and signs no later attempt", async () => {
+test("P36: once a table starts from the genesis that a validator signed, the validator trusts its store and signs no other draft", async () => {
   const founder = await startAt(START_MS);
   expect(await founder.acknowledge(genesis, FIRST)).toMatchObject({ ok: true });
   expect(await founder.take(await recordOf(FIRST), "page")).toMatchObject({ ok: true });
@@ -60,7 +60,7 @@ test("P36: a validator that signed the successful genesis attempt counts as inta
   expect(await founder.acknowledge(genesis, FIRST + 1)).toMatchObject({ ok: false });
 });
 
-test("P36: a validator with a restored key refuses to sign a genesis attempt older than its store, and assumes lost votes", async () => {
+test("P36: a validator whose store is newer than a draft genesis refuses to sign the draft, and assumes that it has lost votes", async () => {
   const restored = await startAt(START_MS + 1_000);
   expect(await restored.acknowledge(genesis, FIRST)).toMatchObject({
     error: { detail: expect.stringContaining("older than this validator's store") },
@@ -69,14 +69,14 @@ test("P36: a validator with a restored key refuses to sign a genesis attempt old
   expect(await restored.isIntact()).toBe(false);
 });
 
-test("P36: a validator assumes lost votes if the table started from a genesis attempt other than the one that it signed", async () => {
+test("P36: a validator assumes that its store has lost votes if the store has no record of signing the table's genesis", async () => {
   const founder = await startAt(START_MS);
   await founder.acknowledge(genesis, FIRST);
   await founder.take(await recordOf(FIRST + 1), "page");
   expect(await founder.isIntact()).toBe(false);
 });
 
-test("P36: a restored validator that has signed a second genesis attempt still accepts the first, and assumes lost votes", async () => {
+test("P36: a validator restored from its key file accepts the table's original genesis, even after signing a newer draft", async () => {
   const restored = await startAt(START_MS + 60_000);
   expect(await restored.acknowledge(genesis, FIRST + 60)).toMatchObject({ ok: true });
   expect(await restored.take(await recordOf(FIRST), "peer")).toMatchObject({ ok: true });
@@ -85,8 +85,13 @@ test("P36: a restored validator that has signed a second genesis attempt still a
 
 test.each<readonly [string, Genesis, number, string]>([
   ["a genesis that differs from its genesis file", { ...genesis, name: "another" }, FIRST, "of the genesis file"],
-  ["a genesis attempt that is dated in the future", genesis, FIRST + 60, "ahead of the local clock"],
-  ["a genesis attempt that enables the API against its genesis file", genesis, FIRST + 2 ** 30, '"api": false'],
+  ["a draft genesis that is dated in the future", genesis, FIRST + 60, "ahead of the local clock"],
+  [
+    "a draft genesis that enables the API although the genesis file disables it",
+    genesis,
+    FIRST + 2 ** 30,
+    '"api": false',
+  ],
 ])("P36: a validator refuses to sign %s", async (_, drafted, attempt, cause) => {
   const founder = await startAt(START_MS);
   expect(await founder.acknowledge(drafted, attempt)).toMatchObject({
@@ -99,7 +104,7 @@ test("P36: a validator with a key file but no genesis file signs no genesis", as
   expect(await founder.acknowledge(genesis, 0)).toMatchObject({ ok: false });
 });
 
-test("P36: a validator waits before it signs a genesis attempt that is a few seconds ahead of its clock", () => {
+test("P36: a validator waits before it signs a draft genesis that is dated a few seconds ahead of its clock", () => {
   const waits = [FIRST - 1, FIRST + 2, FIRST + 60].map((attempt) => waitBeforeSigningMs(FILE, attempt, START_MS));
   expect(waits).toEqual([0, 3_010, 0]);
 });

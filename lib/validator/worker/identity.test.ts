@@ -11,7 +11,7 @@ import type { Seats } from "./seats";
 const ROOM = "R00MC0DE";
 
 describe("a tab that reopens its validator's store", () => {
-  test("becomes an observer while another tab holds the store, and is notified when that tab releases it", async () => {
+  test("does not vote while another tab holds the store, and is notified when that tab releases it", async () => {
     const platform = platformOf();
     const first = await openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
     const signingKey = publicKeysOf(first).signingKey as PublicKey;

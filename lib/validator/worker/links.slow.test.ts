@@ -35,7 +35,7 @@ function open() {
   };
 }
 
-test("link statistics are recorded only every few seconds, however often they are reported", () => {
+test("peer connection statistics are logged only every few seconds, however often they are reported", () => {
   const { tracer, stats } = open();
   for (let ms = 0; ms < 4 * FIGURES_MS; ms += 500) {
     stats({ bytesIn: ms, rttMs: ms % 7 });
@@ -44,7 +44,7 @@ test("link statistics are recorded only every few seconds, however often they ar
   expect(tracer.events.map(({ type }) => type)).toEqual(["links", "links", "links", "links"]);
 });
 
-test("link statistics are recorded at once when a peer falls silent, recovers, or gets its first round-trip time", () => {
+test("peer connection statistics are logged at once when a peer falls silent, recovers, or gets its first round-trip time", () => {
   const { tracer, stats } = open();
   stats({ rttMs: null });
   stats({});
@@ -64,7 +64,7 @@ test("link statistics are recorded at once when a peer falls silent, recovers, o
   ]);
 });
 
-test("while the validator is stopped, links that break are recorded, and new ones are not", async () => {
+test("a stopped validator logs the loss of an existing peer connection, but logs no new connections", async () => {
   const { tracer, links, tell } = open();
   const network = await createTestNetwork(1);
   const [host] = network.hosts;

@@ -37,9 +37,14 @@ beforeAll(async () => {
 
 const FOLLOWED: readonly (readonly [string, () => Sitter | null, () => SignedGenesis, Introducer])[] = [
   ["a validator accepts a genesis that includes its key, even from a peer", () => ada, () => ours, "peer"],
-  ["an observer whose URL names no network accepts the genesis that its page provides", () => null, () => ours, "page"],
   [
-    "a tab that was left out of the validator set still accepts the room's genesis from its page",
+    "a non-voting node whose URL names no network ID accepts the genesis that its own page provides",
+    () => null,
+    () => ours,
+    "page",
+  ],
+  [
+    "a node accepts a genesis that omits its key if the genesis comes from the node's own page",
     () => eve,
     () => ours,
     "page",
@@ -54,7 +59,7 @@ test.each(FOLLOWED)("%s", async (_, who, record, introducedBy) => {
 describe("the genesis of another table, sent by a peer,", () => {
   test.each<[string, () => Sitter | null]>([
     ["a validator", () => ada],
-    ["an observer", () => null],
+    ["a non-voting node", () => null],
   ])("is ignored by %s", async (_, who) => {
     const lobby = await lobbyOf(who(), null);
     expect(await lobby.take(eves, "peer")).toMatchObject({
@@ -70,7 +75,7 @@ describe("the genesis of another table, sent by a peer,", () => {
 });
 
 test.each(["page", "peer", "store"] as const)(
-  "if the join URL names a network ID, a genesis of another network from the %s is refused",
+  "if the join URL names a network ID, another network's genesis is refused (source of the genesis: %s)",
   async (introducedBy) => {
     const lobby = await lobbyOf(ada, idOf(eves));
     expect(await lobby.take(ours, introducedBy)).toMatchObject({
@@ -96,7 +101,7 @@ test("a genesis with an invalid signature of one validator is refused", async ()
   expect(await lobby.take(forged, "page")).toMatchObject({ ok: false, error: { code: "bad-signature" } });
 });
 
-test("a validator that has signed a genesis attempt refuses the genesis of an earlier attempt", async () => {
+test("a validator that has signed a newer draft genesis refuses an older genesis", async () => {
   const lobby = await lobbyOf(ada, null);
   const genesis = genesisOf([ada, ben], ROOM, Date.now());
   expect(await lobby.acknowledge(genesis, 1)).toMatchObject({ ok: true });
@@ -127,7 +132,7 @@ test("a validator finishes signing one draft genesis before it accepts another g
 describe("a validator that restarts after signing a draft genesis", () => {
   const at = Date.now();
 
-  test("signs the same draft again, but no other draft of that attempt", async () => {
+  test("signs the same draft again, but no conflicting or older draft", async () => {
     const tables = await tablesOf(ada);
     const drafts = [genesisOf([ada, ben], ROOM, at), genesisOf([ada, eve], ROOM, at)] as const;
     const first = await (await lobbyOf(ada, null, tables)).acknowledge(drafts[0], 3);

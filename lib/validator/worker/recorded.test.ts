@@ -26,7 +26,7 @@ interface Seated {
 let stop: (() => Promise<void>) | null = null;
 afterEach(async () => stop?.());
 
-test("replaying a recording reproduces the validator's trace, also after a pause, a restart and an injected fault", async () => {
+test("re-running a validator's recorded inputs reproduces its events, also after a pause, a restart and an injected fault", async () => {
   const seat = await openSeat();
   await seat.reach(2);
   await expectAlike(seat);
@@ -57,7 +57,7 @@ test("P14: a wake-up request from the page and an injected fault each make the v
   expect(await roused()).toBe(2);
 });
 
-test("neither the events nor the recording contain a private key", async () => {
+test("a validator's exported events and recorded inputs contain no private key", async () => {
   const seats = seatsInMemory();
   const { ask, reach } = await openSeat(seats);
   await reach(2);

@@ -40,15 +40,10 @@ function takeOver(own: MemoryTables, other: MemoryTables) {
 const FIRST = unboundedBlock(undefined, ["first"]);
 
 test.each([
-  ["is taken over if the deduplication window shows that it is not final", ["a", "b", "c", "d"], [ENTRY], undefined],
-  ["is dropped if it is final within the deduplication window", ["pending", "b", "c", "d"], [], undefined],
-  [
-    "expires if it may have become final before the deduplication window",
-    ["pending", "b", "c", "d", "e"],
-    [],
-    [ENTRY.id],
-  ],
-])("a pending transaction in an abandoned store %s", async (_, later, pool, expired) => {
+  ["moves to another tab's mempool if it is certainly not final", ["a", "b", "c", "d"], [ENTRY], undefined],
+  ["is dropped if it is already final", ["pending", "b", "c", "d"], [], undefined],
+  ["expires if it is too old to check whether it became final", ["pending", "b", "c", "d", "e"], [], [ENTRY.id]],
+])("a pending transaction that a closed tab left behind %s", async (_, later, pool, expired) => {
   const other = observerWith([FIRST]);
   writeTo(other, { pool: [ENTRY] });
   const image = await takeOver(observerWith([FIRST, unboundedBlock(FIRST, later)]), other);

@@ -28,7 +28,7 @@ test("a warm-up transaction is never timed, but counts as lost if it does not be
   expect(ledger.figures()).toMatchObject({ tps: 10, lost: 1, finalityMs: { p50: 100, p99: 100 } });
 });
 
-test("a refused transaction does not count as lost, and does not offset a lost transaction if it becomes final anyway", () => {
+test("refused transactions do not change the count of lost transactions, even if they become final", () => {
   const ledger = createLedger(20);
   const see = ledger.addReader();
   const [early, late] = [ledger.send(0), ledger.send(0), ledger.send(0), ledger.send(0)];
@@ -76,7 +76,7 @@ test("the closed-loop load generator starts no request while too many transactio
   expect([ledger.sent, mostPending]).toEqual([10, 3]);
 });
 
-test("the sample of timed stream readers includes the first and the last reader, and at most 64 readers share an IP address", () => {
+test("the benchmark measures latency at an evenly spaced sample of its clients, and puts at most 64 clients on one IP address", () => {
   expect([...sampleOf(1)]).toEqual([0]);
   expect([...sampleOf(1_000)]).toEqual([0, 111, 222, 333, 444, 555, 666, 777, 888, 999]);
   expect([63, 64, 1_023].map(addressOf)).toEqual(["127.0.0.1", "127.0.0.2", "127.0.0.16"]);

@@ -23,7 +23,7 @@ const cellsOf = (results: Pick<LeastResults, "runs" | "product">): string[] =>
     .slice(4)
     .map((line) => line.replaceAll(/ *\| */g, "|"));
 
-test("the results list Roundtable below the protocol-only baseline with the same number of tabs, each with its medians", () => {
+test("for each number of tabs, the results show the medians of a protocol-only baseline, followed by those of the full app", () => {
   const runs = [run(4, 30, { workers: 9 }), run(7, 20, { workers: 25 }), run(4, 10, { workers: 11 }), run(4, 12, {})];
   const product = [{ ...run(4, 35, { workers: 26, pages: 6 }), finalityMs: 40 }];
   expect(cellsOf({ runs, product })).toEqual([

@@ -119,7 +119,7 @@ describe("a validator's store with a write-ahead journal", () => {
     expect(await (await open()).boot()).toMatchObject({ intact: true, voteFloor: 4 });
   });
 
-  test("reports that votes may be missing if it is opened without the journal, and has them again with the journal", async () => {
+  test("reports possibly missing votes if opened without the journal, and finds the votes once the journal is back", async () => {
     const store = await open();
     await store.write({ slots: [attestation(1, 0, "a")] });
     store.close();
