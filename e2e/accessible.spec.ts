@@ -185,7 +185,7 @@ test("when an action removes the focused control, the focus moves to the content
   await expect(page.getByRole("main")).toBeFocused();
 });
 
-test("the changing sentence of the Learn view adds no tab stop", async ({ page }) => {
+test("in the Learn view, the Tab key skips the live description of the current round", async ({ page }) => {
   await page.goto("/sandbox?preset=fast&v=learn");
   const learn = page.getByRole("main", { name: "Learn" });
   await expect(learn.getByText(/^Block \d+: .+ proposer\.$/)).toBeVisible();

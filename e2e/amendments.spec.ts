@@ -17,7 +17,9 @@ async function proposeRemoval(page: Page): Promise<void> {
   await press(page, "Propose the removal");
 }
 
-test("a page with practice validators enables sealed transactions, and removes a validator", async ({ network }) => {
+test("a user amends a table of in-page validators to enable sealed transactions, and then removes a validator", async ({
+  network,
+}) => {
   const ada = await network.tab(await network.room({ seats: 5, params: { sealedMax: 0 }, version: 3 }));
   const { page } = ada;
   await press(page, "Fill with 4 practice validators");
@@ -69,7 +71,10 @@ test("a page with practice validators enables sealed transactions, and removes a
   await expectAccessible(page, "a refused removal");
 });
 
-test("two operators restrict reading to listed peers, then admit a rejected tab", async ({ network, browser }) => {
+test("two operators restrict read access to an allowlist, then grant access to a tab that was refused", async ({
+  network,
+  browser,
+}) => {
   const [ada, ben] = (await network.open(2, { version: 3 })) as [Actor, Actor];
   await openAmendments(ada.page);
   await press(ada.page, "Propose an amendment");

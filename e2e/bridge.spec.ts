@@ -47,7 +47,7 @@ async function openOn(
 }
 
 test(
-  "a visitor runs the four bridge demos with practice validators",
+  "a visitor runs the bridge demos (deposit, withdrawal, forced transaction, escape), and all four pass",
   { tag: "@long" },
   async ({ page, network }, info) => {
     test.setTimeout(2 * STORY_MS);

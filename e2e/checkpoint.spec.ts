@@ -4,7 +4,7 @@ import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { type Actor, expectFinal, expectRole, expectSameTip, JOIN_MS, test } from "./actors";
 import { runInPage } from "./pageProgram";
 
-test("a tab joins a table of four from the checkpoint in its link, and verifies an older transaction", async ({
+test("a tab joins from the trusted block (checkpoint) in its URL, and verifies a transaction that is older than that block", async ({
   network,
   browser,
 }) => {

@@ -23,7 +23,7 @@ async function openFunction(contracts: Locator, signature: string): Promise<Loca
   return item;
 }
 
-test("a visitor deploys and calls a contract, and a second visitor attaches to it and sees its events", async ({
+test("a visitor deploys and calls a contract, and a second visitor loads the contract by address and sees its events", async ({
   network,
   browser,
 }) => {

@@ -10,7 +10,7 @@ import { startGateway } from "./processes";
 
 type Four = [Actor, Actor, Actor, Actor];
 
-test("payments continue with one of four validators paused, stall with two, and each executes once", async ({
+test("payments execute with one of four validators paused, stall with two paused, and execute exactly once after they resume", async ({
   network,
 }) => {
   const tabs = await network.open(4, { params: { ...EVM, roundMs: 1_000, idleMs: 700 } });
@@ -77,11 +77,9 @@ test("a page loads the EVM code only if its table has an Ethereum chain", { tag:
   expect(await found()).toEqual(MARKS);
 });
 
-test("tabs and a gateway agree through reloads, a late join and a killed gateway", { tag: "@long" }, async ({
-  network,
-  baseURL,
-  workspace,
-}) => {
+test("tabs and a gateway execute the same payments, although tabs reload, a tab joins late and the gateway is killed", {
+  tag: "@long",
+}, async ({ network, baseURL, workspace }) => {
   await network.context.addInitScript(recordStarts);
   const tabs = await network.open(4, { params: EVM, api: true });
   const [ada, ben, cai] = tabs as Four;

@@ -9,7 +9,7 @@ const PAYEE = `0x${"77".repeat(20)}`;
 const card = (page: Page, name: string) => page.getByRole("region", { name, exact: true });
 
 test(
-  "a sealed payment bypasses the pool, keeps its nonce across a reload, and is executed by every tab",
+  "a pending sealed payment keeps its nonce across a page reload, and is then executed by every tab",
   {
     tag: "@long",
   },

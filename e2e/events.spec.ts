@@ -59,7 +59,7 @@ test("the Events view searches older events on request, with the current query",
   await expect(older).toHaveCount(0);
 });
 
-test("the timeline shows the rounds at any point of a long trace, and pages to older and newer rounds", async ({
+test("for a long exported event history, the timeline shows the rounds at any point, and has buttons for older and newer rounds", async ({
   page,
 }, info) => {
   const { text } = await longTrace();
@@ -92,7 +92,7 @@ test("the timeline shows the rounds at any point of a long trace, and pages to o
   await expectAccessible(page, "timeline of the past");
 });
 
-test("a trace file that is chosen before hydration is still opened", async ({ page }) => {
+test("the replay page reads a file that the user selected before the page's scripts had loaded", async ({ page }) => {
   let choose = () => {};
   const chosen = new Promise<void>((resolve) => {
     choose = resolve;

@@ -6,7 +6,7 @@ import { expectAccessible } from "./axe";
 /** A check of a whole proof, on processors that other tabs use too. */
 const CHECK_MS = 15_000;
 
-test("a user finds a transaction by its text, and a second user opens its URL as an observer", async ({
+test("a user finds a transaction by its text, and a second user opens the transaction's URL without becoming a validator", async ({
   network,
   browser,
 }) => {
@@ -58,7 +58,7 @@ test("a user finds a transaction by its text, and a second user opens its URL as
   await elsewhere.close();
 });
 
-test("a block URL opens an observer tab, a transaction ID prefix resolves, and a tab mirrors a peer's screen", {
+test("a URL with a block height or a shortened transaction ID shows that item, and a tab can mirror a peer's screen", {
   tag: "@long",
 }, async ({ network }) => {
   const room = await network.room({ seats: 2 });

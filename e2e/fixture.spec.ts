@@ -57,7 +57,10 @@ for (const when of ["before", "after"])
     expect(await page.evaluate(() => Date.now())).toBe(pausedMs);
   });
 
-test("tabs validate and watch in a browser without WebRTC", async ({ roundtable, context }) => {
+test("validator tabs and non-voting tabs finalize a transaction in a browser without WebRTC", async ({
+  roundtable,
+  context,
+}) => {
   // WebKit has no idle callbacks either.
   await context.addInitScript(() => {
     for (const name of Object.getOwnPropertyNames(window))

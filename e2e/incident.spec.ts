@@ -16,7 +16,9 @@ const PROOF_MS = 60_000;
 /** Two twins at a table of four, which bears one: this seed forks. */
 const SEED = 3;
 
-test("a failed simulator run replays with the same result, and an edited line is reported", async ({ page }, info) => {
+test("the replay page reproduces a failed simulator run from its file, and reports a line of the file that was edited", async ({
+  page,
+}, info) => {
   const dials = forkOf(4, SEED);
   const invariant = run(SEED, dials).violation?.invariant ?? "none";
   const { text } = traceOfFailure(SEED, dials, invariant);

@@ -4,7 +4,7 @@ import { expectBlocks, expectGuest, expectRole, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
 import { expectValidating, startHeadless } from "./processes";
 
-test("the creator admits a tab and a headless validator by fingerprint, and a third peer only observes", async ({
+test("at an invitation-only table, only the peers whose key fingerprints the creator approves become validators", async ({
   network,
   page,
   browser,

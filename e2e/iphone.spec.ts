@@ -9,7 +9,10 @@ for (const [isGranted, notice] of [
   [true, "The screen stays on"],
   [false, "Keep your screen on"],
 ] as const)
-  test(`if a screen wake lock needs a gesture, a tap requests it and shows "${notice}"`, async ({ network, page }) => {
+  test(`a tap requests a screen wake lock, and if the lock is ${isGranted ? "granted" : "denied"}, the page shows "${notice}"`, async ({
+    network,
+    page,
+  }) => {
     await page.addInitScript((isGranted) => {
       const request = async () => {
         if (!isGranted || window.event?.type !== "click") throw new DOMException("", "NotAllowedError");
@@ -74,7 +77,7 @@ test("releasing the click that opened a seat's menu selects no item", async ({ p
   await expect(seat).toHaveAttribute("aria-pressed", "true");
 });
 
-test("Enter and Escape in an input method neither submit nor close", async ({ page }) => {
+test("during IME composition, Enter does not submit a form and Escape does not close a dialog", async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 768 });
   await page.goto("/sandbox?events=300");
   async function compose(field: Locator): Promise<void> {

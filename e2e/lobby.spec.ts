@@ -3,7 +3,9 @@ import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectRole, expectSameTip, JOIN_MS, test } from "./actors";
 import { withoutRelay } from "./walls";
 
-test("an observer in the lobby can take a free seat", async ({ network }) => {
+test("before a table starts, a tab that is only watching can take a free seat and become a validator", async ({
+  network,
+}) => {
   const code = await network.room({ seats: 3 });
   const ada = await network.tab(code, "?new");
   const guest = await network.tab(code, "?watch");

@@ -6,7 +6,7 @@ import { runInPage } from "./pageProgram";
 /** More than a newcomer may ask for at once (P22). */
 const BLOCKS = 2_500;
 
-test("an observer that syncs a long chain reports how far behind it is, and gets the newest blocks first", {
+test("a non-voting tab that syncs a long chain reports how far behind it is, and gets the newest blocks first", {
   tag: "@long",
 }, async ({ network, baseURL }) => {
   const page = await network.context.newPage();

@@ -74,7 +74,7 @@ test("the landing page matches its reference screenshots", async ({ page }) => {
   await expectLook(page, ["landing-phone", PHONE, "dark"]);
 });
 
-test("the views of a recorded table match their reference screenshots", async ({ page }) => {
+test("with a saved event history loaded, the views match their reference screenshots", async ({ page }) => {
   await page.setViewportSize(WIDE);
   await openTrace(page, "live");
   for (const view of ["live", "timeline", "chain", "validators", "events"]) {
@@ -160,7 +160,7 @@ test("in the Live view's tabular mode, the button does not cover the rows", { ta
   }
 });
 
-test("in a replay, the Lab says that a recording cannot run scenarios", async ({ page }) => {
+test("on a page that replays a saved event history, the Lab says why it cannot run scenarios", async ({ page }) => {
   await openTrace(page, "lab");
   await expect(page.getByRole("article").first()).toContainText("This is a recording");
   await expect(page.getByText("not started yet")).toHaveCount(0);

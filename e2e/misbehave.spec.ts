@@ -58,10 +58,9 @@ test("clicking a connection cuts or restores it; the split dialog predicts and c
   await expect(chips(page)).toBeHidden();
 });
 
-test("sliders set one seat's delay and all links' loss, and the URL records both", { tag: "@long" }, async ({
-  page,
-  context,
-}) => {
+test("sliders set one validator's delay and the network's packet loss, and a copied URL restores these settings", {
+  tag: "@long",
+}, async ({ page, context }) => {
   await openSandbox(page);
   await page
     .getByRole("navigation", { name: "Views" })

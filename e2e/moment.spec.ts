@@ -9,7 +9,7 @@ const FAILED_ROUND_MS = 60_000;
 const OPENS_MS = 30_000;
 const WHY = /no (commitment|proposal) from .+/;
 
-test("a user shares a replay of a failed round, and the recipient steps through it and sees the reason", async ({
+test("a user shares a link to a failed round, and the recipient steps through the round's events and sees why it failed", async ({
   network,
   browser,
 }) => {

@@ -135,9 +135,9 @@ test("notices distinguish unreachable validators from closed tabs", { tag: "@lon
   await expectRole(dee, "validating");
 });
 
-test("a table runs without its server; a tab that also has no peers is offline", { tag: "@long" }, async ({
-  context,
-}) => {
+test("with the server down, a notice says that the table keeps running, or that nothing responds if the tab also loses its peers", {
+  tag: "@long",
+}, async ({ context }) => {
   await context.addInitScript(keepLinks);
   const served = await serveBundle();
   try {

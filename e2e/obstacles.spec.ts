@@ -2,7 +2,7 @@ import { expect } from "@playwright/test";
 import { type Actor, expectRole, expectTrouble, JOIN_MS } from "./actors";
 import { test } from "./ownBrowsers";
 
-test("a tab with neither WebRTC nor the relay reports no-webrtc, and validates once the relay is back", async ({
+test("a tab without WebRTC reports an error while the server's relay is off, and validates once the relay is back", async ({
   network,
   browser,
 }) => {
@@ -59,7 +59,7 @@ test("if the server is unreachable, starting a table shows an error and can be r
   await expect(page).toHaveURL(/\/r\//, { timeout: JOIN_MS });
 });
 
-test("a tab reports blocked workers, and still validates if only the page's IndexedDB access throws", async ({
+test("a tab shows an error if Web Workers are blocked, but validates if IndexedDB is blocked only on the main thread", async ({
   network,
   browser,
 }) => {
@@ -108,7 +108,7 @@ test("the lobby shows a user's new name, and a URL with the wrong network ID joi
   await elsewhere.close();
 });
 
-test("the lobby offers at most 7 practice validators per page", { tag: "@long" }, async ({ network }) => {
+test("the lobby offers to run at most 7 extra validators inside one page", { tag: "@long" }, async ({ network }) => {
   const ada = await network.tab(await network.room({ seats: 16 }), "?new");
   await expectRole(ada, "waiting");
   await expect(ada.page.getByRole("button", { name: "Seat 7 practice validators" })).toBeEnabled();

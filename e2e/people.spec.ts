@@ -11,7 +11,7 @@ const seatsStored = ({ page }: Actor) =>
 const practiceKept = ({ page }: Actor) =>
   page.evaluate(() => Object.keys(localStorage).filter((item) => item.startsWith("roundtable/practice/")).length);
 
-test("practice validators survive a reload, yield a seat to a real tab, and are deleted with the table", async ({
+test("extra validators that run inside a page survive a reload, give up a seat to a real tab, and are deleted with the table", async ({
   network,
 }) => {
   const code = await network.room({ seats: 3, version: 3 });

@@ -58,7 +58,7 @@ test("a presenter's phone mirrors the narration on the screen, and advances the 
   await phones.close();
 });
 
-test("the presenter's phone detects that the screen closed mid-step, even if the screen's last request is lost", {
+test("a phone that remote-controls a presentation detects that the presenting tab has closed, even if that tab's last request is lost", {
   tag: "@long",
 }, async ({ network, browser }) => {
   const { page } = network.adopt(await network.context.newPage());

@@ -23,10 +23,9 @@ const storedBlocks = ({ page }: Actor): Promise<number> =>
     return count;
   });
 
-test("a pruned tab keeps voting; a newcomer syncs recent blocks and takes its seat", { tag: "@long" }, async ({
-  network,
-  browser,
-}) => {
+test("a validator keeps voting after pruning old blocks, and a new tab syncs the remaining blocks and replaces that validator", {
+  tag: "@long",
+}, async ({ network, browser }) => {
   const [ada] = (await network.open(1, { params: { dedupWindow: WINDOW } })) as [Actor];
   const old = await ada.submit("an early payment");
   await expectFinal(ada, old.id);

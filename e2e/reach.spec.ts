@@ -5,7 +5,7 @@ import { type Actor, createNetwork, expectFinal, expectOnline, expectSameOrder, 
 import { expectOneVotePerSlot } from "./votes";
 import { expectRelayed, withoutUdp } from "./walls";
 
-test("relayed validators return by themselves after the server is killed, and lose no transaction", async ({
+test("validators that connect through the server's relay reconnect after a server crash, and lose no transaction", async ({
   context,
 }) => {
   let server = await serveBundle(undefined, { STUN_PORT: "0" });

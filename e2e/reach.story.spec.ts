@@ -5,7 +5,7 @@ import { type Actor, createNetwork, expectFinal, expectRole, expectSameOrder } f
 import { expectRelayed, withoutUdp } from "./walls";
 
 base(
-  "four tabs without UDP, behind a tunnel, finalize before, during and after a pause",
+  "four tabs without UDP, behind a tunnel, finalize transactions before, during and after one validator's pause",
   async ({ context, baseURL }) => {
     const tunnel = await openTunnel(baseURL ?? "", { holdsBack: true, rewrites: ["host", "origin"] });
     try {

@@ -76,7 +76,9 @@ test("invalid signaling requests get a 4xx with a code and a reason", async ({ n
   }
 });
 
-test("a tab reports an unknown room, and joins a full table as an observer", async ({ network }) => {
+test("a tab reports an unknown room code, and a tab that joins a full table follows the chain without voting", async ({
+  network,
+}) => {
   const nowhere = await network.tab("ZZZZZZZZ", "?new");
   expect(await expectTrouble(nowhere, "unknown-room")).toMatchObject({ action: "home" });
   await expect(nowhere.submit("to nobody")).rejects.toThrow(/before the table has started/);

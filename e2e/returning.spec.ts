@@ -26,7 +26,7 @@ test("while a tab reloads, a peer shows it as offline or connecting, never as un
   expect(said).not.toContain("no link");
 });
 
-test("a duplicated tab observes while its seat is in use, and validates once the original closes", async () => {
+test("a duplicate of a validator's tab follows the chain, and votes only after the original tab closes", async () => {
   const { network, actors } = await table.begin();
   const [ada, ben] = actors as [Actor, Actor];
   const seat = (await ada.status()).seat;

@@ -87,7 +87,7 @@ test("the sandwich scenario also passes in the sandbox", { tag: "@long" }, async
   await expectStory(page);
 });
 
-test("a proposer cannot replay a sealed swap that was skipped for a low fee; the sandbox loads the EVM only on demand", {
+test("if a sealed swap is skipped for a low fee, the proposer cannot execute a decrypted copy; the sandbox loads the EVM lazily", {
   tag: "@long",
 }, async ({ page, context }) => {
   const scripts: Promise<string>[] = [];

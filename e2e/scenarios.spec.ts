@@ -18,8 +18,12 @@ const times = Number(process.env.ROUNDTABLE_SCENARIO_TIMES ?? 1);
 
 for (const scenario of chosen)
   for (let time = 1; time <= times; time++)
-    test(`${scenario.id}: ${scenario.title}, run ${time}`, { tag: "@long" }, async ({ network }, info) => {
-      const outcome: Outcome = await playOnTabs(network, scenario);
-      info.annotations.push({ type: "outcome", description: JSON.stringify(outcome) });
-      expect(outcome).toMatchObject({ state: "passed", why: null });
-    });
+    test(
+      `${scenario.id}: the Lab scenario "${scenario.title}" passes on real tabs, run ${time}`,
+      { tag: "@long" },
+      async ({ network }, info) => {
+        const outcome: Outcome = await playOnTabs(network, scenario);
+        info.annotations.push({ type: "outcome", description: JSON.stringify(outcome) });
+        expect(outcome).toMatchObject({ state: "passed", why: null });
+      },
+    );

@@ -2,7 +2,7 @@
 import { expect } from "@playwright/test";
 import { type Actor, expectBlocks, expectFinal, expectRole, openView, test } from "./actors";
 
-test("a validator that leaves permanently hands its seat to a waiting observer, and the chain continues", async ({
+test("a validator that leaves permanently hands its seat to a tab that is waiting for one, and the chain continues", async ({
   network,
   browser,
 }) => {

@@ -49,7 +49,7 @@ test("eight tabs of one browser share one signaling stream, and discover each ot
   expect((await look()).seats).toHaveLength(8);
 });
 
-test("a dial message reaches a tab of another browser over the server", async ({ browser }) => {
+test("the server forwards a WebRTC signaling message to a tab of another browser", async ({ browser }) => {
   const ada = await joined(await openTab("Ada"));
   const elsewhere = await browser.newContext();
   const ben = await joined(await openTab("Ben", { ...setting, context: elsewhere }));

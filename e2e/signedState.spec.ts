@@ -36,7 +36,9 @@ const overlookBlock = ({ page }: Actor): Promise<void> =>
     };
   });
 
-test("practice validators sign states, also while the tab's own validator is paused", async ({ network }) => {
+test("extra validators that run inside a tab sign the Ethereum state, even while the tab's own validator is paused", async ({
+  network,
+}) => {
   const code = await network.room({ seats: 4, params: { ...SIGNED, roundMs: 1_000, idleMs: 700 } });
   const ada = await network.tab(code, "?new");
   await ada.page.getByRole("button", { name: "Fill with 3 practice validators" }).click();
@@ -105,7 +107,9 @@ test("a late tab syncs from a state snapshot and loads history on demand; a tab 
   await expect(alarm(cai, "This tab cannot run the Ethereum chain")).toBeVisible(PATIENT);
 });
 
-test("E20: tabs switch to evm.rules 2 without a reload, prune, and let a late tab join", async ({ network }) => {
+test("E20: an amendment upgrades a running chain to version 2 of the EVM rules, and a new tab can still sync after pruning", async ({
+  network,
+}) => {
   const params = { evm: { ...EVM.evm, faucet: false }, dedupWindow: WINDOW };
   const [ada] = (await network.open(1, { params })) as [Actor];
   await openView(ada.page, "Ethereum");
@@ -129,7 +133,9 @@ test("E20: tabs switch to evm.rules 2 without a reload, prune, and let a late ta
   await expectHeadCertified(ben);
 });
 
-test("a diverged observer loads the certified state, and a diverged validator is reported", async ({ network }) => {
+test("a non-voting tab with a wrong Ethereum state loads the quorum-signed state, and a validator with a wrong state is reported", async ({
+  network,
+}) => {
   const [ada, ben] = (await network.open(2, { params: SIGNED })) as [Actor, Actor];
   const cai = await network.tab((await ada.status()).room, WATCH);
   const payments = await paymentsOn(ada, SIGNED);
@@ -149,7 +155,9 @@ test("a diverged observer loads the certified state, and a diverged validator is
   await expectAccessible(ada.page, "the Ethereum view with a differing seat");
 });
 
-test("a tab prunes, serves a newcomer, and gets its chain back after losing its store", async ({ network }) => {
+test("after pruning, a validator can still sync a new tab, and recovers its Ethereum state when its EVM storage is deleted", async ({
+  network,
+}) => {
   const [ada] = (await network.open(1, { params: { ...SIGNED, dedupWindow: WINDOW } })) as [Actor];
   await keepRecentOnly(ada);
   await openView(ada.page, "Ethereum");

@@ -2,7 +2,9 @@
 import { expect } from "@playwright/test";
 import { type Actor, test } from "./actors";
 
-test("the block strip pauses while hovered, resumes afterwards, and supports arrow keys", async ({ network }) => {
+test("the row of newest blocks stops updating while hovered, resumes afterwards, and supports arrow keys", async ({
+  network,
+}) => {
   const [{ page }] = (await network.open(1)) as [Actor];
   const dock = page.getByRole("region", { name: "Chain" });
   const blocks = dock.getByRole("button", { name: /^Block \d+, / });

@@ -74,7 +74,7 @@ test.describe("on a table with one validator", () => {
     );
   });
 
-  test("a dropped file is taken although the element under the pointer has just been removed", async () => {
+  test("the page opens a dropped file even if the element under the pointer is removed during the drag", async () => {
     const [{ page }] = (await table.begin()).actors as [Actor];
     await expect(page.getByRole("navigation", { name: "Views" })).toBeVisible();
     const accepted = await page.evaluate(() => {
@@ -92,7 +92,7 @@ test.describe("on a table with one validator", () => {
   });
 });
 
-test("a late observer gets the whole chain and checks all of it", async ({ network, browser }) => {
+test("a non-voting tab that joins late downloads and verifies every block", async ({ network, browser }) => {
   const actors = await network.open(2);
   const [ada] = actors as [Actor];
   const { id } = await ada.submit("long ago");

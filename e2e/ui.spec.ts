@@ -10,7 +10,7 @@ const FAILED_ROUND_MS = 60_000;
 /** More stops than any of our pages has. */
 const TAB_STOPS_MAX = 120;
 
-test("a user starts a table from the landing page, adds tabs, and fills it with practice validators", async ({
+test("a user starts a table from the landing page, adds two tabs, and fills the last seat with a validator inside the page", async ({
   page,
   context,
   network,
@@ -72,7 +72,7 @@ test.describe("on a table with four validators", () => {
     await page.getByRole("button", { name: "Go live" }).click();
   });
 
-  test("Pause marks the tab as paused and peers explain its failed round; Leave exits the table", async () => {
+  test("after Pause, a tab is shown as paused and a peer shows why a round failed; after Leave, the tab can rejoin", async () => {
     const [ada, , , dee] = (await table.begin()).actors as [Actor, Actor, Actor, Actor];
     const { page } = dee;
     await page.bringToFront();

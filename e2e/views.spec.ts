@@ -32,7 +32,7 @@ async function openBlockOf(actor: Actor, text: string): Promise<number> {
 test.describe("on a table with two validators", () => {
   const table = openOneTable(2);
 
-  test("a tab verifies a block and the log's consistency proof, and rejects a tampered block", async () => {
+  test("a tab verifies a block and a Merkle proof that the transaction history only grew, and rejects tampered copies", async () => {
     const [ada, ben] = (await table.begin()).actors as [Actor, Actor];
     const { page } = ada;
     await openBlockOf(ada, "to be verified");

@@ -13,10 +13,9 @@ for (const [where, isSecure] of [
   ["on localhost", true],
   ["over plain http", false],
 ] as const)
-  test(`a validator in WebKit outlasts a reload, a pause, a restart and a kill ${where}`, { tag: "@long" }, async ({
-    network,
-    openWebKit,
-  }) => {
+  test(`${where}, a validator in WebKit votes again after a reload, a pause, a browser restart and a browser crash`, {
+    tag: "@long",
+  }, async ({ network, openWebKit }) => {
     test.slow();
     const code = await network.room({ seats: 4 });
     const link = `${isSecure ? network.origin : plainOf(network.origin)}/r/${code}`;

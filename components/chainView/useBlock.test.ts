@@ -34,7 +34,7 @@ function pageOf(height: number) {
   };
 }
 
-test("the page requests and shows a linked block only once the block is final", async () => {
+test("a page opened at a block's URL requests and shows that block only once it is final", async () => {
   const { asked, draw } = pageOf(5);
   expect((await draw(3)).type).toBe("loading");
   expect(asked).toEqual([]);
@@ -50,7 +50,7 @@ test("a view of a past moment does not request a later block, although the valid
   expect((await draw(9)).type).toBe("ready");
 });
 
-test("a missing block is requested again when the view restarts from height 0 and reaches the block's height", async () => {
+test("a block that was not found is requested again after the page resyncs from height 0 to that block", async () => {
   const { asked, draw } = pageOf(5);
   expect((await draw(5, 4)).type).toBe("absent");
   await draw(0);

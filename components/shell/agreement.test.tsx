@@ -16,15 +16,15 @@ import { PhasePill } from "./phasePill";
 import { wordsOf } from "./testPage";
 
 describe("the page", () => {
-  test.each<[Mode, boolean]>([
-    [{ type: "validating" }, true],
-    [{ type: "paused" }, false],
-    [{ type: "listening", heard: 0, needed: 2 }, false],
-    [{ type: "amnesiac", heard: 0, needed: 2 }, false],
-    [{ type: "halted" }, false],
+  test.each<[string, Mode, boolean]>([
+    ["voting", { type: "validating" }, true],
+    ["paused", { type: "paused" }, false],
+    ["waiting to hear from peers", { type: "listening", heard: 0, needed: 2 }, false],
+    ["recovering from lost storage", { type: "amnesiac", heard: 0, needed: 2 }, false],
+    ["halted", { type: "halted" }, false],
   ])(
-    "shows the same quorum status in the top bar and in the health line when its validator's mode is %j",
-    (mode, isQuorum) => {
+    "shows the same quorum status in the top bar and in the health summary while the tab's validator is %s",
+    (_, mode, isQuorum) => {
       const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "mode", mode }]);
       const health = healthOf(
         view,
@@ -37,7 +37,7 @@ describe("the page", () => {
     },
   );
 
-  test("shows no round status to an observer that is still connecting, even after ten minutes", () => {
+  test("shows no round status in a non-voting tab that is still connecting, even after ten minutes", () => {
     const view = { ...viewOf([entered()], { seat: null }), at: STARTED_MS + 600_000 };
     expect(wordsOf(<PhasePill />, { view })).toBe("");
     expect(wordsOf(<Centre />, { view })).toMatch(/^connecting/);

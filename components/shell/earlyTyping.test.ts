@@ -26,7 +26,7 @@ function createPage() {
   return { page: page as Partial<Window> as Window, press };
 }
 
-test("characters typed before a field gets the focus are buffered for the field, but shortcuts and later keys are not", () => {
+test("characters typed just before a text field gets the focus are buffered for that field, but shortcuts are not", () => {
   const { page, press } = createPage();
   keepTyping(page);
   expect([{ key: "1" }, { key: "k", ctrlKey: true }, { key: "Shift" }, { key: "2" }].map(press)).toEqual([

@@ -15,14 +15,12 @@ describe("custom keyboard shortcuts", () => {
   });
 
   test.each([
-    ["x", undefined],
-    ["s", undefined],
-    ["?", "? is already used for “Shortcuts”."],
-    ["g", "g is reserved as the prefix of the view shortcuts."],
-    ["Enter", "Press a letter, digit or symbol."],
-    [" ", "Press a letter, digit or symbol."],
-    ["X", "Press a letter, digit or symbol."],
-  ])("accept the key %j only if it is a free lowercase letter, digit or symbol", (key, fault) =>
-    expect(keyFault(COMMANDS, "share", key)).toBe(fault),
-  );
+    ["can use a free letter", "x", undefined],
+    ["can use the command's current key", "s", undefined],
+    ["cannot use the key of another command", "?", "? is already used for “Shortcuts”."],
+    ["cannot use g, the prefix of the view shortcuts", "g", "g is reserved as the prefix of the view shortcuts."],
+    ["cannot use Enter", "Enter", "Press a letter, digit or symbol."],
+    ["cannot use Space", " ", "Press a letter, digit or symbol."],
+    ["cannot use an uppercase letter", "X", "Press a letter, digit or symbol."],
+  ])("%s", (_, key, fault) => expect(keyFault(COMMANDS, "share", key)).toBe(fault));
 });

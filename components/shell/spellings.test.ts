@@ -35,7 +35,7 @@ test.each([
   ["any", "ArrowLeft", "ArrowLeft", "", "ArrowLeft"],
   ["any", "Shift", "ShiftLeft", "Shift", "Shift"],
 ])(
-  "with the keyboard layout '%s', typing %s on the key %s with the modifiers [%s] counts as %s",
+  "on the keyboard layout '%s', typing '%s' (physical key %s, modifiers [%s]) counts as the shortcut key '%s'",
   (_, key, code, held, sign) => {
     const getModifierState = (modifier: string) => modifier === held;
     expect(signOf({ key, code, shiftKey: held === "Shift", getModifierState })).toBe(sign);

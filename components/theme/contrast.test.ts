@@ -60,7 +60,7 @@ describe.each([
       .filter(({ ratio }) => !(ratio >= 4.5));
 
   test.each(SURFACES)(
-    "all text and hash colours have a contrast of at least 4.5:1 on the %s background, also if hovered or selected",
+    "all text, including colour-coded hashes, has a contrast of at least 4.5:1 on the '%s' background, also if hovered or selected",
     (surface) => {
       for (const alpha of [0, tintOf("hover"), tintOf("chosen")])
         expect(faintOn(over(surface, "ink", alpha), [...INKS, ...hues]), `${alpha}`).toEqual([]);
@@ -68,7 +68,7 @@ describe.each([
   );
 
   test.each(["fail", "warn", "fault", "frozen", "final"])(
-    "text and hash colours have a contrast of at least 4.5:1 on a background tinted with the colour '%s'",
+    "text, including colour-coded hashes, has a contrast of at least 4.5:1 on a background tinted for the status '%s'",
     (role) => {
       for (const surface of ["page", "panel"])
         expect(faintOn(over(surface, role, ROLE_TINT), ["ink", "muted", role, ...hues]), surface).toEqual([]);

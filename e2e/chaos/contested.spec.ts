@@ -7,7 +7,7 @@ import { runInPage } from "@/e2e/pageProgram";
 
 const SLOTS = 10_000;
 
-test(`two tabs with one key race to sign conflicting votes in ${SLOTS} slots, and one vote wins per slot`, async ({
+test(`when two tabs with one key race ${SLOTS} times to sign conflicting votes, only one vote is stored each time`, async ({
   context,
 }) => {
   test.setTimeout(300_000);

@@ -39,7 +39,7 @@ async function replay(page: Page, path: string): Promise<void> {
   await page.getByLabel("Trace file").setInputFiles(path);
 }
 
-test("a user inspects a failed round, rewinds to it, exports the trace and replays it on another page", async ({
+test("a user rewinds the view to a failed round, exports the tab's event history, and replays that file on another page", async ({
   network,
 }, info) => {
   const actors = await network.open(4);

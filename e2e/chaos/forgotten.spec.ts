@@ -6,7 +6,9 @@ import { createNetwork, expectRole, JOIN_MS, test } from "@/e2e/actors";
 import { ROOT } from "@/lib/cli/tools";
 import { serveBundle } from "@/tools/browser/served";
 
-test("if the server loses a lobby, the page reports an unknown table and shows no seats", async ({ context }) => {
+test("if the server loses a table that has not started yet, the page says that the table does not exist", async ({
+  context,
+}) => {
   const first = await serveBundle();
   const { port } = new URL(first.url);
   const network = createNetwork(context, first.url);

@@ -8,7 +8,11 @@ import { bar, replay } from "@/e2e/replay";
 /** Deciding some thousand steps again on a machine that does other things as well. */
 const PROOF_MS = 60_000;
 
-test("another browser replays a tab's trace to the same digest", async ({ network, startBrowser, baseURL }, info) => {
+test("replaying a tab's exported event history in another browser gives the same results and the same digest", async ({
+  network,
+  startBrowser,
+  baseURL,
+}, info) => {
   const [ada] = (await network.open(4)) as [Actor];
   await expectBlocks(ada, 4);
   const path = info.outputPath("trace.ndjson");

@@ -35,7 +35,7 @@ test.beforeAll(async () => {
 });
 test.afterAll(() => installed.remove());
 
-test("a sole validator rotates its key, although its table is too small to recover from a lost store", async () => {
+test("the only validator of a table rotates its key, and still votes after a restart", async () => {
   for (const name of ["old", "new"]) await createKey(name);
   await command("genesis", "small.json", "--validator", `old=${identities.get("old")}`, "--preset", "fast");
   validator("old", "--genesis", "small.json");
@@ -69,7 +69,7 @@ test("four operators start a table from a genesis file, and a fifth validator is
   await expectAdaHealthy();
 });
 
-test("only the gateway with the listed key can submit", async () => {
+test("a gateway can submit transactions only if its key is on the table's allowlist", async () => {
   gateway("gateway");
   gateway("unlisted");
   stopLoad = load();
@@ -105,7 +105,7 @@ test("three operators give a stopped validator's seat to a newcomer", async () =
   await votes(3);
 });
 
-test("the newcomer restarts with the same command line, and survives the loss of its folder", async () => {
+test("a validator that joined after genesis keeps its seat across a restart, and votes again after losing its data folder", async () => {
   await stop("eve");
   validator("eve", "--watch");
   await expect.poll(() => seatOf("eve")).toBe(3);

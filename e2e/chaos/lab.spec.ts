@@ -23,7 +23,7 @@ async function withPractice(network: Network): Promise<Actor> {
 const openLab = (page: Page) =>
   page.getByRole("navigation", { name: "Views" }).getByRole("button", { name: "Lab", exact: true }).click();
 
-test.describe("at a table with practice validators", () => {
+test.describe("at a table whose validators all run in one page", () => {
   const table = shareTable(({ network }) => withPractice(network));
 
   test("a scenario started by its button is narrated, passes, and explains its failed round", async () => {
@@ -47,7 +47,7 @@ test.describe("at a table with practice validators", () => {
     await expect(page.getByRole("button", { name: "Run: Happy path" })).toBeVisible();
   });
 
-  test("with Auto off a scenario waits for Next; a reload ends a scenario and clears its faults", async () => {
+  test("with auto-advance off, a scenario waits for the Next button; a reload ends a scenario and clears its faults", async () => {
     const ada = table();
     const { page } = ada;
     await openLab(page);

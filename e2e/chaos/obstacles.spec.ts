@@ -25,7 +25,7 @@ import { expectOneVotePerSlot } from "@/e2e/votes";
 import { withoutRelay, withoutUdp } from "@/e2e/walls";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
-test("a tab with neither UDP nor WebSockets reports no-route, and the other validators keep finalizing", async ({
+test("a tab with neither UDP nor WebSockets reports that it cannot reach its peers, and the other validators keep finalizing", async ({
   network,
   browser,
 }) => {
@@ -91,7 +91,7 @@ test("on a full disk a validator rejects transactions, then stops voting, and lo
   await expectOneVotePerSlot([...actors, dee]);
 });
 
-test("if the browser blocks storage, a tab reports that it cannot validate, but can still observe", async ({
+test("if the browser blocks storage, a tab reports that it cannot validate, but can still follow the chain", async ({
   network,
   startBrowser,
   baseURL,

@@ -72,7 +72,7 @@ test("with the server down, a validator reconnects to its peers through its one 
   expect(network.mishaps).toEqual([]);
 });
 
-test("with the server down, open tabs rejoin within their browser; a restarted server relearns the table", async ({
+test("tabs of one browser rejoin their table while the server is down, and a new tab can join once the server restarts", async ({
   server,
   context,
   browser,

@@ -72,7 +72,7 @@ test("a guest on a phone gets one seat, cannot start the table, and rejoins afte
   await expectFinal(second, (await host.submit("needs both votes")).id);
 });
 
-test("a host and seven phones see three kinds of failed round, and continue after two phones sleep", async ({
+test("a table of one desktop and seven phones shows three kinds of failed round, and keeps running after two phones sleep", async ({
   page: host,
   network,
   startBrowser,

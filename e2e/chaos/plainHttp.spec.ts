@@ -6,7 +6,7 @@ import { test } from "@/e2e/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/plainHttp";
 import { expectOneVotePerSlot } from "@/e2e/votes";
 
-test("without Web Locks (plain http), a duplicated tab observes, and validates once the original closes", async ({
+test("without Web Locks (plain http), a duplicate of a validator's tab votes only after the original tab closes", async ({
   startBrowser,
   baseURL,
 }) => {

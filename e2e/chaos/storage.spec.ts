@@ -24,7 +24,7 @@ import { threeAndOne } from "./twoBrowsers";
 /** Three heights with one seat that only relays: its rounds fail meanwhile. */
 const FORGETFUL_MS = 120_000;
 
-test("a tab whose storage is wiped reports its seat as lost, also after a reload, and can observe", async ({
+test("a tab whose storage is wiped reports its seat as lost, also after a reload, and a new tab can still follow the chain", async ({
   network,
   startBrowser,
   baseURL,

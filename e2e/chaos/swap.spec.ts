@@ -16,10 +16,10 @@ const test = base.extend<{ swapping: SwappingServer }>({
 });
 
 const SWAPS: readonly (readonly [string, Swap])[] = [
-  ["in offers on their way to a tab", { kind: "offer", towards: "tab" }],
-  ["in answers on their way to a tab", { kind: "answer", towards: "tab" }],
-  ["in offers on their way to the server", { kind: "offer", towards: "server" }],
-  ["in answers on their way to the server", { kind: "answer", towards: "server" }],
+  ["in SDP offers sent to a tab", { kind: "offer", towards: "tab" }],
+  ["in SDP answers sent to a tab", { kind: "answer", towards: "tab" }],
+  ["in SDP offers sent to the server", { kind: "offer", towards: "server" }],
+  ["in SDP answers sent to the server", { kind: "answer", towards: "server" }],
 ];
 
 for (const [where, swap] of SWAPS)

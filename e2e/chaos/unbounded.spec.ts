@@ -43,7 +43,7 @@ test("a tab that was offline beyond the deduplication window shows its pending t
   await elsewhere.close();
 });
 
-test("if a table restricts its submitters, an unlisted observer's page disables submitting", async ({
+test("if a table has an allowlist of submitters, submitting is disabled in a non-voting tab that is not on the list", async ({
   network,
   browser,
 }) => {

@@ -9,7 +9,7 @@ async function throttle(page: Page): Promise<void> {
   await (await page.context().newCDPSession(page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });
 }
 
-test("a visitor pauses a validator and fails rounds, with 4× CPU throttling and a reload after each step", async ({
+test("a visitor can pause a validator and trigger failed rounds, even with a 4× slower CPU and a reload after each step", async ({
   network,
 }) => {
   const actors = await openTabs(network, 4, async (actor) => {

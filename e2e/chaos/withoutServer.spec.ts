@@ -53,7 +53,7 @@ async function expectLinked(peer: PeerProcess, count: number): Promise<void> {
   expect(tookMs, `${peer.name} links with ${count} validators`).toBeLessThan(LINKED_MS);
 }
 
-test("after staggered restarts, each accepted transaction finalizes once, and a new gateway serves it", async ({
+test("validators that restart one by one without the server finalize each accepted transaction once, also from a new gateway", async ({
   processes,
 }) => {
   const { seats, code, link } = await found(processes, ["ada", "ben", "cleo", "dan"]);

@@ -90,7 +90,7 @@ test("behind a proxy that falsifies balances, the verifying transport throws", a
   expect(read).toEqual({ plain: `${FALSE_BALANCE}`, verified: { thrown: "not-proven" } });
 });
 
-test("states are still certified while all four validators are replaced and one withholds its votes", async () => {
+test("a quorum keeps signing the Ethereum state while all four validators are replaced and one withholds its signatures", async () => {
   await mallory.ask("withhold");
   for (const [seat, name] of ["eve", "fay", "gus", "hal"].entries()) {
     expect(await signersOfNewState()).toEqual(keysOf(seats.filter((each) => each !== mallory)));

@@ -8,7 +8,7 @@ test("toHex encodes every byte value as two digits, and fromHex reverses the enc
     expect(fromHex(toHex(all.slice(7, 7 + length)))).toEqual(all.slice(7, 7 + length));
 });
 
-test("isHex rejects an odd number of digits, even if the expected length is computed from the text", () => {
+test("isHex rejects an odd number of digits, and characters that are not hex digits", () => {
   expect(["", "0", "00", "0g"].map((text) => isHex(text, text.length / 2))).toEqual([true, false, true, false]);
 });
 

@@ -106,13 +106,17 @@ describe("the parser of pasted table links", () => {
 });
 
 test.each([
-  ["", ""],
-  [`${ID}%20`, ID],
-  [`${ID}%E2%80%9D`, ID],
-  [`${ID}0`, `${ID}0`],
-  [`${ID.toUpperCase()}.140.${ID}, see`, `${ID}.140.${ID}`],
-  ["%zz", "zz"],
-])("parsing the URL fragment %j as a network ID gives %j", (fragment, identity) =>
+  ["gives an empty text for an empty fragment", "", ""],
+  ["drops a trailing space", `${ID}%20`, ID],
+  ["drops a trailing quotation mark", `${ID}%E2%80%9D`, ID],
+  ["does not shorten an ID that is too long", `${ID}0`, `${ID}0`],
+  [
+    "lowercases the ID, keeps a checkpoint and drops the text after it",
+    `${ID.toUpperCase()}.140.${ID}, see`,
+    `${ID}.140.${ID}`,
+  ],
+  ["does not throw on invalid percent-encoding", "%zz", "zz"],
+])("reading the network ID from a URL fragment %s", (_, fragment, identity) =>
   expect(identityIn(fragment)).toBe(identity),
 );
 

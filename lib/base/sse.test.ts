@@ -65,7 +65,7 @@ describe("the parser of server-sent events", () => {
   });
 });
 
-test("the parser of server-sent events calls onBlock for every message, including pings and comments", async () => {
+test("the parser of server-sent events notifies its caller of every message, including pings and comments", async () => {
   let blocks = 0;
   const text = "event: ping\ndata:\n\n: ping\n\ndata: x\n\n";
   const options = { charsMax: CHARS_MAX, onBlock: () => blocks++ };

@@ -17,7 +17,7 @@ const OWN = Object.entries(SCRIPTS).filter(
   ([name, script]) => script.startsWith("node lib/cli/run.mjs ") && !["check", "prepare", "types"].includes(name),
 );
 
-test.each(OWN)("the script of `npm run %s` starts through the shared runCommand or runWith", (_name, script) => {
+test.each(OWN)("`npm run %s` uses the shared command runner, which handles --help and errors", (_name, script) => {
   const source = readFileSync(resolve(ROOT, script.split(" ")[2] ?? ""), "utf8");
   expect(source).toMatch(/await run(Command|With)\(/);
 });

@@ -37,7 +37,7 @@ test("B4: an L2 output is certified only when a quorum of distinct committee mem
   expect(view()).toMatchObject({ open: null, certified: [{ output, signers: addressesOf(["b", "c", "d"]) }] });
 });
 
-test("B2: the old committee certifies a committee change, and the certificate is kept until a quorum reports it on the L1", async () => {
+test("B2: the old bridge committee signs a committee change, and nodes keep the signatures until a quorum has seen the change on the L1", async () => {
   const { order, binding, vote, report, seat, view } = await createBoundBridge();
   const sets = [
     ["a", "b", "c", "e"],

@@ -111,7 +111,7 @@ test("B1: the signature check of a forged bridge message is charged to the execu
   expect(chain.tip().pacing?.allowance).toBe(40_000_000 - 100 * (68_000 + 2 * forged.length));
 });
 
-test("B4: earlier reports of an L1 freeze take effect when the validator set shrinks so that they form a quorum", async () => {
+test("B4: if two of four validators report the L1 contract as frozen, the L2 freezes once the other two are removed", async () => {
   const { order, report, seat, view } = await createBoundBridge();
   order(["a", "b"].map((name) => report(name, { isFrozen: true })));
   seat(["a", "b", "c"]);
@@ -127,7 +127,7 @@ test("B3: deposits execute before the ordinary transactions of the same consensu
   expect(balance(ALICE.address)).toBe(5n);
 });
 
-test("B4: the L2 state of the newest output on the L1 is not pruned until a quorum reports a later output", async () => {
+test("B4: the L2 state last posted to the L1 is not pruned until a quorum has seen a later state on the L1", async () => {
   const { order, report, chain } = await createBoundBridge({ idleSeconds: 1 });
   const later = () => order([], { timestampMs: GENESIS_TIME_MS + 10_000 * (chain.tableHeight() + 1) });
   for (let count = 0; count < 5; count++) later();

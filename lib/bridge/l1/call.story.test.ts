@@ -23,17 +23,14 @@ test("the L1 client sends the user and password in its URL as basic authenticati
 });
 
 test.each([
-  [200, `{"error":{"code":-1,"message":"bad key\\n${KEY}"}}`, "refused eth_chainId: bad key …"],
-  [429, "slow down", "limits the rate of requests (HTTP 429)."],
-  [502, "<html>", "answered eth_chainId with HTTP 502 and no JSON-RPC result."],
-  [307, "", "did not answer eth_chainId: unexpected redirect"],
-])(
-  "when an L1 call fails with HTTP %i, the error names the cause but not the API key",
-  async (status, body, message) => {
-    const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));
-    await expect(call("eth_chainId")).rejects.toThrow(`${host} ${message}`);
-  },
-);
+  ["a JSON-RPC error", 200, `{"error":{"code":-1,"message":"bad key\\n${KEY}"}}`, "refused eth_chainId: bad key …"],
+  ["HTTP 429", 429, "slow down", "limits the rate of requests (HTTP 429)."],
+  ["HTTP 502", 502, "<html>", "answered eth_chainId with HTTP 502 and no JSON-RPC result."],
+  ["a redirect", 307, "", "did not answer eth_chainId: unexpected redirect"],
+])("when an L1 call fails with %s, the error names the cause but not the API key", async (_, status, body, message) => {
+  const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));
+  await expect(call("eth_chainId")).rejects.toThrow(`${host} ${message}`);
+});
 
 test("when the L1 endpoint drops the connection, the error says so", async () => {
   const { host, call } = await serve(({ socket }) => socket.destroy());
@@ -73,37 +70,67 @@ test.each([
 const REASON = encodeErrorResult({ abi: parseAbi(["error Error(string)"]), args: ["old output"] });
 
 test.each([
-  [3, "execution reverted: old output", REASON, "", true],
-  [3, "execution reverted", "0x", "", true],
-  [-32_000, "Execution reverted", REASON, " (old output)", true],
-  [-32_015, "VM execution error.", `Reverted ${REASON}`, " (old output)", true],
-  [-32_015, "VM execution error.", "err: old output", " (err: old output)", true],
-  [-32_000, "forbidden", `bad key ${KEY}`, " (bad key …)", false],
-])(
-  "for the JSON-RPC error %i %j, the L1 client reports any reason given, and whether the call reverted",
-  async (code, message, data, added, isRevert) => {
-    const { host, call } = await serve((_, response) =>
-      response.end(JSON.stringify({ error: { code, message, data } })),
-    );
-    await expect(call("eth_call")).rejects.toMatchObject({
-      message: `${host} refused eth_call: ${message}${added}`,
-      isRevert,
-    });
-  },
-);
+  [
+    "a revert whose reason is in the error message, without repeating the reason",
+    3,
+    "execution reverted: old output",
+    REASON,
+    "",
+    true,
+  ],
+  ["a revert that has no reason", 3, "execution reverted", "0x", "", true],
+  [
+    "a revert with the reason decoded from the error data",
+    -32_000,
+    "Execution reverted",
+    REASON,
+    " (old output)",
+    true,
+  ],
+  [
+    "a VM execution error as a revert, with its decoded reason",
+    -32_015,
+    "VM execution error.",
+    `Reverted ${REASON}`,
+    " (old output)",
+    true,
+  ],
+  [
+    "a VM execution error as a revert, with its plain-text reason",
+    -32_015,
+    "VM execution error.",
+    "err: old output",
+    " (err: old output)",
+    true,
+  ],
+  [
+    "a 'forbidden' error without the API key, and not as a revert",
+    -32_000,
+    "forbidden",
+    `bad key ${KEY}`,
+    " (bad key …)",
+    false,
+  ],
+])("the L1 client reports %s", async (_, code, message, data, added, isRevert) => {
+  const { host, call } = await serve((_, response) => response.end(JSON.stringify({ error: { code, message, data } })));
+  await expect(call("eth_call")).rejects.toMatchObject({
+    message: `${host} refused eth_call: ${message}${added}`,
+    isRevert,
+  });
+});
 
 test.each([
-  [200, -32_005, "limit exceeded", false],
-  [200, 429, "slow down", false],
-  [429, -32_000, "slow down", false],
-  [503, -32_603, "no backend", false],
-  [200, -32_007, "request limit reached", false],
-  [200, -32_000, "exceeds block gas limit", true],
-  [400, -32_000, "replacement transaction underpriced", true],
-  [200, 3, "execution reverted: over quota", true],
+  ["the endpoint", 200, -32_005, "limit exceeded", false],
+  ["the endpoint", 200, 429, "slow down", false],
+  ["the endpoint", 429, -32_000, "slow down", false],
+  ["the endpoint", 503, -32_603, "no backend", false],
+  ["the endpoint", 200, -32_007, "request limit reached", false],
+  ["the transaction", 200, -32_000, "exceeds block gas limit", true],
+  ["the transaction", 400, -32_000, "replacement transaction underpriced", true],
+  ["the transaction", 200, 3, "execution reverted: over quota", true],
 ])(
-  "HTTP %i with the error %i %j is classified as a rejected request or an endpoint failure (rejected: %s)",
-  async (status, code, message, expected) => {
+  "the L1 client blames %s for an HTTP %i response with the JSON-RPC error %i %j",
+  async (_, status, code, message, expected) => {
     const { call } = await serve((_, response) =>
       response.writeHead(status).end(JSON.stringify({ error: { code, message } })),
     );

@@ -40,7 +40,7 @@ test.each([
   ],
   ["absent if the local chain is shorter", { eth_blockNumber: "0x4" }, false],
   ["unknown if the local chain has pruned that state", { eth_getProof: null }, null],
-])("B4: the block of the newest output on the L1 is reported as %s", async (_, changes, hasBlock) => {
+])("B4: the L2 block last posted to the L1 is reported as %s", async (_, changes, hasBlock) => {
   const newest = await read(l1With(ROOT), l2With(changes), null);
   expect(newest).toEqual({ number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock });
 });

@@ -68,7 +68,7 @@ test("viem's getTimeToNextL2Output returns 0 seconds, even when the portal contr
   expect(next.seconds).toBe(0);
 });
 
-test("identical deposits in one L1 block get distinct hashes, which do not depend on the start index or confirmation depth", async () => {
+test("identical deposits in one L1 block get distinct hashes, and every read of the L1 gives the same hashes", async () => {
   const { call, mine, expectedHashes } = await createL1();
   const args = [BOB.address, 2n ** 200n, 50_000n, false, "0x00ff"] as const;
   await mine(PAYMENT, PAYMENT, PAYMENT);

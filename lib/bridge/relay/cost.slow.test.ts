@@ -146,18 +146,18 @@ test("without deposits or withdrawals, a relayer and a validator use at most 5 m
   expect(8 * (model.requests - requests)).toBeLessThanOrEqual(8_000);
 });
 
-test.each([false, true])(
-  "the relayer posts an output within two L1 blocks of a withdrawal (with a lagging L1 node: %s)",
-  async (lags) => {
-    const model = start();
-    model.lags = lags;
-    await vi.advanceTimersByTimeAsync(61_000);
-    model.withdrawnAt = second() + 1;
-    await vi.advanceTimersByTimeAsync(10 * BLOCK_MS);
-    expect(model.outputs).toHaveLength(2);
-    expect(model.outputs[1]?.atMs).toBeLessThanOrEqual(1_000 * model.withdrawnAt + 2 * BLOCK_MS);
-  },
-);
+test.each([
+  ["an up-to-date L1 node", false],
+  ["a lagging L1 node", true],
+])("the relayer posts an output within two L1 blocks of a withdrawal, with %s", async (_, lags) => {
+  const model = start();
+  model.lags = lags;
+  await vi.advanceTimersByTimeAsync(61_000);
+  model.withdrawnAt = second() + 1;
+  await vi.advanceTimersByTimeAsync(10 * BLOCK_MS);
+  expect(model.outputs).toHaveLength(2);
+  expect(model.outputs[1]?.atMs).toBeLessThanOrEqual(1_000 * model.withdrawnAt + 2 * BLOCK_MS);
+});
 
 test("the relayer resends transactions that the L1 provider has dropped, without raising the priority fee", async () => {
   const model = start();

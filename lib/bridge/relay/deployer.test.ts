@@ -18,12 +18,12 @@ test.each(["insufficient funds for gas * price + value", "InsufficientFunds", "U
 );
 
 test.each([
-  ["already known", {}],
-  ["rejected", { pending: "0x1" }],
-  ["OldNonce", { pending: "0x1", latest: "0x1", code: "0x7f" }],
+  ["as already known", "already known", {}],
+  ["while the creation is already pending", "rejected", { pending: "0x1" }],
+  ["after the deployer has been created", "OldNonce", { pending: "0x1", latest: "0x1", code: "0x7f" }],
 ])(
-  "the relayer treats the CREATE2 deployer as pending or created after the error %j with the L1 state %j",
-  async (text, state) => {
+  "the relayer reports no error if its transaction to create the CREATE2 deployer is refused %s",
+  async (_, text, state) => {
     expect(await refused(text, state)).toBeNull();
   },
 );
@@ -34,7 +34,7 @@ test.each([
   ["transaction underpriced", {}],
   ["nonce too low", { pending: "0x1", latest: "0x1" }],
 ])(
-  "when creating the CREATE2 deployer fails with %j (nonces %j), the relayer pays nothing and reports `no-deployer`",
+  "when creating the CREATE2 deployer fails with %j, the relayer pays nothing and reports the deployer as missing",
   async (text, state) => {
     await expect(refused(text, state)).rejects.toMatchObject({
       reason: "no-deployer",

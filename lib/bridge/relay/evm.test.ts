@@ -10,7 +10,7 @@ function refusing(count: number, code: number) {
 }
 
 test.each([1, 3])(
-  "the check of the L1's EVM version does not fail merely because the endpoint refuses its first %i calls",
+  "the check of the L1's EVM version still passes if the endpoint refuses the first %i of the calls",
   async (count) => {
     await expect(checkEvm(refusing(count, -32_000))).resolves.toBeUndefined();
   },

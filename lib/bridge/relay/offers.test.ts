@@ -29,7 +29,7 @@ test.each([
   ["INTERNAL_ERROR: could not replace existing tx", 0],
   ["Known transaction", 0],
 ])(
-  "the relayer raises its fee to replace a pending transaction after the error %j with the pending nonce %i",
+  "the relayer raises its fee to replace a pending transaction after the error %j, if the L1 node shows %i pending",
   async (text, pendingNonce) => {
     const { node, offer } = refusing(text, pendingNonce);
     expect([await offer(), await offer()]).toEqual([null, null]);

@@ -97,13 +97,13 @@ test("B4: when the L1's output conflicts with their chain's history, validators 
   expect(view()).toMatchObject({ certified, accepted: 1, isFrozen: true, l1OutputNumber: 0 });
 });
 
-test.each([true, null])(
-  "B4: validators keep signing if an older output on the L1 is not known to conflict with their chain (hasBlock: %s)",
-  async (hasBlock) => {
-    const { run, view, portal } = await createSeats();
-    run(10, inboxOf(1));
-    portal.newest = { ...FOREIGN, hasBlock };
-    run(10, inboxOf(2));
-    expect(view().certified.at(-1)?.output.deposits).toBe(2);
-  },
-);
+test.each([
+  ["matches their chain", true],
+  ["cannot be compared with their chain", null],
+])("B4: validators keep signing if an older L2 output on the L1 %s", async (_, hasBlock) => {
+  const { run, view, portal } = await createSeats();
+  run(10, inboxOf(1));
+  portal.newest = { ...FOREIGN, hasBlock };
+  run(10, inboxOf(2));
+  expect(view().certified.at(-1)?.output.deposits).toBe(2);
+});

@@ -8,21 +8,19 @@ const OLD: PortalReading = { outputNumber: 1, l2BlockNumber: 10, isFrozen: false
 const NEW: PortalReading = { outputNumber: 2, l2BlockNumber: 20, isFrozen: true, first: 0, deposits: [DEPOSIT] };
 
 test.each([
-  [[NEW, OLD, null]],
-  [[null, OLD, NEW]],
+  ["stale responses follow a fresh response", [NEW, OLD, null]],
+  ["a fresh response follows stale responses", [null, OLD, NEW]],
   [
+    "each response is partly stale",
     [
       { ...OLD, isFrozen: true },
       { ...NEW, isFrozen: false, deposits: [] },
       { ...OLD, deposits: [DEPOSIT] },
     ],
   ],
-])(
-  "B3: a validator keeps the newest L1 state, in whatever order fresh and stale responses arrive (case %#)",
-  (answers) => {
-    expect(answers.map(createSteadyReading()).at(-1)).toEqual(NEW);
-  },
-);
+])("B3: a validator keeps the newest L1 state if %s", (_, answers) => {
+  expect(answers.map(createSteadyReading()).at(-1)).toEqual(NEW);
+});
 
 test("B3: a validator accepts an L1 reorg only once all recent responses of its endpoint show the reorg", () => {
   const lagging = Array<PortalReading>(REORG_READINGS - 1).fill(OLD);

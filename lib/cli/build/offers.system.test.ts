@@ -94,7 +94,7 @@ test("an installed package suggests `roundtable` or `npx --no-install roundtable
   ]);
 });
 
-test("the tarball has the listed files alone, as plain files without owner or date", async () => {
+test("the package's tarball contains only the listed files, with no owner and a fixed date", async () => {
   const url = upgrade("listed");
   writeFileSync(join(folder, "dist/.env"), "API_KEYS=secret");
   const entries: unknown[] = [];
@@ -129,7 +129,7 @@ test("caches must revalidate a package, and must not keep a redirect or an error
   expect(await ask(`${origin}/packages/..%2Fpackage.json`)).toMatchObject({ status: 404, ...noStore });
 });
 
-test("a build that is replaced or unreadable while the server runs is not offered under the old name", async () => {
+test("if the build is replaced or unreadable while the server runs, downloading the package fails with 503", async () => {
   const url = upgrade("running");
   build("other");
   expect((await fetch(url)).status).toBe(503);

@@ -27,7 +27,7 @@ function upgradeTo(id: string): void {
 
 const served = (): readonly string[] => readdirSync(join(next, "static/chunks")).toSorted();
 
-test("an upgrade keeps the static files of a previous build that had not saved them itself", () => {
+test("after an upgrade the previous build's static files are still served, even if that build never cached them", () => {
   build("first");
   upgradeTo("second");
   expect(served()).toEqual(["first.js", "second.js"]);

@@ -46,7 +46,7 @@ test.concurrent("submit prints a transaction ID for each accepted line, and the 
   expect(err).toBe("line 2: malformed: got an empty line, want a transaction\n");
 });
 
-test.concurrent("submit --wait --json prints the height and log index at which a transaction became final", async () => {
+test.concurrent("submit --wait --json prints a finalized transaction's block height and its index among all transactions", async () => {
   const { code, out } = await run("submit", ["--namespace", "7", "--wait", "--json"], "pay ben 2\n");
   const response = { line: 1, id: idOf("pay ben 2", 7), duplicate: false, height: 3, index: 2 };
   expect([code, out]).toEqual([0, `${JSON.stringify(response)}\n`]);
@@ -75,11 +75,17 @@ test("follow --once prints nothing and exits with 0 if the table has no block ye
 });
 
 test.concurrent.each([
-  ["submit", ["--room", "somewhere"], 64, "got --room somewhere, want a room code"],
-  ["follow", ["--room", "7QK4MZ2X", "--server", "table.example"], 64, "got --server table.example, want http"],
-  ["follow", ["--from", "0"], 64, "got --from 0, want an integer from 1"],
-  ["follow", ["--room", `SERVED/r/7QK4MZ2X#${"ab".repeat(32)}`], 1, "want abab"],
-])("%s with the wrong arguments %j exits with code %i and says why", async (command, args, code, why) => {
+  ["an invalid room code", "submit", ["--room", "somewhere"], 64, "got --room somewhere, want a room code"],
+  [
+    "a server URL without a scheme",
+    "follow",
+    ["--room", "7QK4MZ2X", "--server", "table.example"],
+    64,
+    "got --server table.example, want http",
+  ],
+  ["--from 0", "follow", ["--from", "0"], 64, "got --from 0, want an integer from 1"],
+  ["a URL with the wrong network ID", "follow", ["--room", `SERVED/r/7QK4MZ2X#${"ab".repeat(32)}`], 1, "want abab"],
+])("given %s, %s exits with an error code and says why", async (_, command, args, code, why) => {
   const ended = await run(
     command,
     args.map((arg) => arg.replace("SERVED", served.url)),

@@ -80,7 +80,7 @@ test.skipIf(!existsSync("/dev/full")).concurrent.each([
   ["follow", []],
   ["follow", ["--once"]],
   ["follow", ["--help"]],
-])("%s with the arguments %j reports a full disk in one line, and exits with 1", async (command, args) => {
+])("if stdout is on a full disk, `%s` (flags: %j) prints a one-line error and exits with 1", async (command, args) => {
   const { child, ended } = (await table()).start(command, args, { stdout: "/dev/full" });
   child.stdin?.end(numbered(1));
   expect(await ended).toMatchObject({ code: 1, err: "Cannot write the output: the disk is full\n" });
@@ -96,7 +96,7 @@ test.concurrent("submit --sealed at a table without sealing says that nothing wa
   });
 });
 
-test.concurrent("submit --wait reports the line that it waits for, and prints 50 final positions while polling only one transaction", async () => {
+test.concurrent("submit --wait polls only one of 50 transactions that share a block, and prints the final position of all 50", async () => {
   const { chain, gateway, start } = await table();
   const asked = new Set<string>();
   gateway.change = (path, response) => {
@@ -129,7 +129,7 @@ test.concurrent("follow --once waits for a gateway that is behind", async () => 
   expect(await ended).toMatchObject({ code: 0, out: expect.stringMatching(/pay ada 5\n.*pay ben 2\n$/) });
 });
 
-test.concurrent("follow --once prints the archive of a table without validators, says so, and exits with 0", async () => {
+test.concurrent("if no validator is online, follow --once prints the gateway's archived transactions and a warning, and exits with 0", async () => {
   const { gateway, start } = await table();
   const refusal = { code: "not-ready", detail: "got no link", retryable: true, deserted: true };
   gateway.change = (path, response) => (path === "ready" ? Response.json(refusal, { status: 503 }) : response);
@@ -161,7 +161,7 @@ test.concurrent("follow --once waits until the sealed transactions of its last b
   expect(await ended).toMatchObject({ code: 0, out: expect.stringMatching(/bid 42\n$/) });
 });
 
-test.concurrent("follow --once prints the archived blocks while the gateway's node for the table is down", async () => {
+test.concurrent("follow --once prints the archived blocks even while the gateway reports the table as down", async () => {
   const { gateway, start } = await table();
   gateway.change = (path, response) => (path === "ready" ? problem(503, "table-down", true) : response);
   const { said, ended } = start("follow", ["--once"]);
@@ -182,9 +182,9 @@ test
   });
 
 test.concurrent.each([
-  [["--once"], 141],
-  [[], 0],
-])("if its stdout is closed, follow with the arguments %j exits silently with code %i", async (args, code) => {
+  ["follow --once exits silently with code 141", ["--once"], 141],
+  ["follow exits silently with code 0", [], 0],
+])("if its stdout is closed, %s", async (_, args, code) => {
   const { child, ended } = (await table()).start("follow", args);
   child.stdout?.destroy();
   expect(await ended).toEqual({ code, out: "", err: "" });

@@ -24,7 +24,7 @@ const laterFetch: typeof fetch = async (...request) => {
 };
 afterEach(() => void vi.unstubAllGlobals());
 
-test("an older client that joins without the genesis HTTP header is refused only if the table has version 3", async () => {
+test("a client of an older release can join a table with an older genesis format, but not a table with genesis version 3", async () => {
   const site = await startSite();
   onTestFinished(site.close);
   const joinOf = async (code: string) => {

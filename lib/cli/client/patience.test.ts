@@ -25,7 +25,7 @@ test("a command reports the start and the end of a server outage once each, and 
   expect(told).toEqual(["Waiting for the server: got no response from http://x", "The server is responding again."]);
 });
 
-test("lasting pool-full responses are reported once as backpressure, and such a response ends a reported outage", () => {
+test("if the mempool stays full, a command says once that it is waiting, and does not treat this as a server outage", () => {
   const told: string[] = [];
   const patience = createPatience((line) => told.push(line));
   const full = new RoundtableError("pool-full", "got an envelope while 256 are pending", true);

@@ -61,7 +61,7 @@ test("follow prints sealed transactions decrypted and in order, marks an undecry
   ]);
 });
 
-test("for several sealed lines in one block, submit calls waitForOpening only once", async () => {
+test("submit waits for decryption once per block, not once per sealed transaction", async () => {
   const lines = Array.from({ length: 8 }, (_, at) => ({ payload: `line ${at}`, namespace: 5 }));
   const waitForOpening = vi.fn(client.waitForOpening);
   const openedPlaceOf = createOpenedPlaces({ ...client, waitForOpening }, 5);
@@ -77,17 +77,17 @@ test("for several sealed lines in one block, submit calls waitForOpening only on
   expect(waitForOpening).toHaveBeenCalledTimes(heights.size);
 });
 
-test.each([[[...ANSWER_TAG, 1]], [[1]]])(
-  "the SDK and the gateway refuse the payload %j in the namespace that is reserved for key shares",
-  async (bytes) => {
-    const refusal = { code: "malformed", detail: expect.stringContaining("reserved"), retryable: false };
-    const payload = Uint8Array.from(bytes);
-    await expect(client.submit(payload, ANSWERS_NAMESPACE)).rejects.toMatchObject(refusal);
-    const transactions = [ANSWERS_NAMESPACE, 7].map((namespace) => ({ payload: toHex(payload), namespace }));
-    const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
-    expect(results).toMatchObject([refusal, { id: expect.any(String) }]);
-  },
-);
+test.each([
+  ["a payload tagged as a decryption share", [...ANSWER_TAG, 1]],
+  ["an ordinary payload", [1]],
+])("the SDK and the gateway refuse %s in the namespace that is reserved for decryption shares", async (_, bytes) => {
+  const refusal = { code: "malformed", detail: expect.stringContaining("reserved"), retryable: false };
+  const payload = Uint8Array.from(bytes);
+  await expect(client.submit(payload, ANSWERS_NAMESPACE)).rejects.toMatchObject(refusal);
+  const transactions = [ANSWERS_NAMESPACE, 7].map((namespace) => ({ payload: toHex(payload), namespace }));
+  const { results } = await gateway.tell<{ results: object[] }>("/transactions/batch", { transactions });
+  expect(results).toMatchObject([refusal, { id: expect.any(String) }]);
+});
 
 test("the gateway refuses sealed transactions beyond a namespace's quota, and the SDK resends them in order", async () => {
   const flood = (mark: number) =>

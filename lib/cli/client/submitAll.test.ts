@@ -22,7 +22,7 @@ test("an empty line is refused with its line number, but empty lines at the end 
   ]);
 });
 
-test("if a line is finally refused with pool-full, submit fails and sends no further batch", async () => {
+test("if the SDK gives up on an input line because the mempool is full, submit fails and sends no further batch", async () => {
   const sizes: number[] = [];
   const full = { code: "pool-full", detail: "got much", retryable: true } as const;
   const submitBatch = async (list: readonly unknown[]) => {

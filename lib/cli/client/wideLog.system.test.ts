@@ -78,7 +78,7 @@ function run(command: string, args: readonly string[], input = "") {
   });
 }
 
-test("the client verifies blocks, namespaces and streams before and after the log reaches 2^32 transactions", async () => {
+test("the client verifies fetched and streamed blocks before and after the chain reaches 2^32 transactions", async () => {
   expect([before.header.logSize, crossing.header.logSize]).toEqual([2 ** 32 - 6, 2 ** 32 + 4]);
   expect(await client.getBlocks({ from: FIRST })).toEqual(blocks);
   expect((await client.getBlock({ height: FIRST + 1 })).header).toEqual({ ...crossing.header, version: 3 });
@@ -87,7 +87,7 @@ test("the client verifies blocks, namespaces and streams before and after the lo
   expect(await streams).toEqual([blocks, own]);
 });
 
-test("a client with a checkpoint below 2^32 transactions verifies a head above 2^32, and then the oldest archived block", async () => {
+test("a client that trusts a block from before the chain's 2^32nd transaction verifies a later head, and the oldest archived block", async () => {
   const restarted = connect();
   expect((await restarted.getHead()).header).toEqual(last.header);
   expect(saved).toMatchObject({ logSize: 2 ** 32 + 305 });
@@ -97,7 +97,7 @@ test("a client with a checkpoint below 2^32 transactions verifies a head above 2
   expect((await response.json()).proof.map(fromHex)).toEqual(reference);
 });
 
-test("in the block where the log passes 2^32 transactions, every receipt has the exact log index", async () => {
+test("in the block where the chain passes 2^32 transactions, every receipt has the exact transaction index", async () => {
   for (const [position, id] of crossing.txIds.entries()) {
     const receipt = await client.waitForReceipt({ id });
     expect(receipt).toMatchObject({ height: FIRST + 1, index: 2 ** 32 - 6 + position, position });
@@ -108,7 +108,7 @@ test("in the block where the log passes 2^32 transactions, every receipt has the
   await expect(verifyReceipt(truncated, { networkId })).rejects.toMatchObject({ code: "not-proven" });
 });
 
-test("the web UI's checks, the older proof format and `roundtable verify` accept a log index above 2^32", async () => {
+test("the web UI, the older proof format and `roundtable verify` accept a transaction index above 2^32", async () => {
   const { text } = await client.getReceipt({ id: present(last.txIds[299], "an ID") });
   const receipt = receiptFromText(text);
   if (!receipt.ok) throw new Error(receipt.error);

@@ -23,7 +23,7 @@ async function snapshot(...args: readonly string[]) {
   return JSON.parse(stdout);
 }
 
-test("E18: a snapshot file restores the only node that had the chain", async () => {
+test("E18: a devnet whose only Ethereum database is deleted recovers its state from a snapshot file", async () => {
   const { folder, close } = openWorkspace("snapshot");
   onTestFinished(close);
   const [data, file] = [join(folder, "devnet"), join(folder, "monday's state")];

@@ -114,7 +114,7 @@ test("verify accepts a receipt from a file or from stdin, also in the UTF-16 of 
   expect(await verify([file("receipt.json", text)])).toEqual({ code: 0, said });
 });
 
-test("P34: verify checks a receipt against the URL's checkpoint through a gateway, and rejects forgeries by former validators", async () => {
+test("P34: given a URL with a trusted checkpoint, verify accepts a real receipt and rejects receipts forged by former validators", async () => {
   const { chain, forged, identity } = await forgedPast();
   const [honest, lying] = await Promise.all([chain, forged].map((each) => serveGateway(createTestGateway(each))));
   onTestFinished(() => void [honest?.stop(), lying?.stop()]);

@@ -29,7 +29,7 @@ test.each([
     [stateOf(true, true), stateOf(false, false), stateOf(false, false)],
     1,
   ],
-])("P41: `amend --wait` with the table's current values %s", async (_, states, exitCode) => {
+])("P41: `amend --wait`, when asked to keep the current parameter values, %s", async (_, states, exitCode) => {
   const folder = mkdtempSync(join(tmpdir(), "control-"));
   const unread = [...states];
   const close = await serveControl(folder, async () => unread.shift());

@@ -81,10 +81,16 @@ test(
 );
 
 test.each([
-  { names: ["gus", "hal", "ida", "jo"], lost: ["ida"], absent: ["jo"], isSafe: true },
-  { names: ["kim", "lev", "max"], lost: ["kim", "lev"], absent: [], isSafe: true },
-  { names: ["ned"], lost: ["ned"], absent: [], isSafe: false },
-])("`revive` restarts the table of validators $names (lost disks: $lost, left out: $absent)", LONG, async (table) => {
+  [
+    "of four validators after one loses its disk and another stays offline",
+    { names: ["gus", "hal", "ida", "jo"], lost: ["ida"], absent: ["jo"], isSafe: true },
+  ],
+  [
+    "of three validators after two lose their disks",
+    { names: ["kim", "lev", "max"], lost: ["kim", "lev"], absent: [], isSafe: true },
+  ],
+  ["whose only validator has lost its disk", { names: ["ned"], lost: ["ned"], absent: [], isSafe: false }],
+])("`revive` restarts a table %s", LONG, async (_, table) => {
   const { names, lost, absent, isSafe } = table;
   await found(names);
   const [first = "", ...others] = names.filter((name) => !absent.some((it) => it === name));

@@ -28,7 +28,7 @@ test.each<[string, Vitals, string]>([
     settling(ALL_LOST, { newestOutput: NO_OUTPUT, l1Fault: "down" }),
     "portal-unread",
   ],
-])("a revival %s needs --accept-loss, and then prints warnings", (_, vitals, code) => {
+])("reviving a halted table %s needs --accept-loss, and then prints warnings", (_, vitals, code) => {
   expect(() => planRevival(vitals, [])).toThrow(expect.objectContaining({ code }));
   expect(planRevival(vitals, [], true).effect.match(/^Warning/gm)).toHaveLength(2);
 });
@@ -44,7 +44,7 @@ test.each<[string, Vitals]>([
   expect(planRevival(vitals, []).request).toMatchObject({ type: "revive" });
 });
 
-test("a revival can exclude a validator that claims to be voting, but only after some seconds without a block", () => {
+test("reviving a table can exclude a validator that claims to be voting, but only after some seconds without a block", () => {
   const weakened = { lost: [1], apart: [], absent: [], isCertain: false };
   const hidden = { ...STUCK, heightMs: 5_000, view: { ...view, agenda: { ...view.agenda, stuck: null, weakened } } };
   const { request, effect } = planRevival(hidden, ["3"]);

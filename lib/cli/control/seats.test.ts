@@ -46,7 +46,7 @@ test("a seat handover is refused if the successor's key has changed since the op
   expect(successors).toEqual([hexId(8)]);
 });
 
-test("P41: an amendment to the current values is requested only if the validator accepts it as undoing another amendment", async () => {
+test("P41: an amendment that changes no parameter is proposed only if it undoes another amendment", async () => {
   const params = unboundedParams(PRESETS.live);
   const { view } = vitalsAfter([], { table: { ...tableOf(), params } });
   const plan = (dryRun: () => Promise<void>) =>
@@ -75,23 +75,30 @@ test("`seats list` returns the table's URL, with the checkpoint of the last vali
 });
 
 test.each([
-  [4, 0, null],
-  [4, 1, "no other validator can be replaced, and no seat can be added; not connected: V0 (seat 0)."],
-  [6, 1, "no other validator can be replaced; not connected: V0 (seat 0)."],
-  [7, 1, null],
-])(
-  "with %i validators of which %i are offline, `seats` reports which validator set changes are blocked, if any",
-  (count, lost, words) => {
-    const seats = Array.from({ length: count }, (_, seat) => newcomer(`V${seat}`, seat)).map((it, seat) => ({
-      ...it,
-      seat,
-    }));
-    const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
-    expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
-  },
-);
+  ["prints no warning", 4, 0, null],
+  [
+    "warns that replacing and adding validators is blocked",
+    4,
+    1,
+    "no other validator can be replaced, and no seat can be added; not connected: V0 (seat 0).",
+  ],
+  [
+    "warns that replacing validators is blocked",
+    6,
+    1,
+    "no other validator can be replaced; not connected: V0 (seat 0).",
+  ],
+  ["prints no warning", 7, 1, null],
+])("`seats` %s if a table has %i validators with %i offline", (_, count, lost, words) => {
+  const seats = Array.from({ length: count }, (_, seat) => newcomer(`V${seat}`, seat)).map((it, seat) => ({
+    ...it,
+    seat,
+  }));
+  const missing = seats.slice(0, lost).map((it) => ({ ...it, why: "not-connected" as const }));
+  expect(heldUpLines({ seats, missing })).toEqual(words === null ? [] : [expect.stringContaining(words)]);
+});
 
-test("`seats list` prints what the validator is waiting for, and mentions a delay by the bridge exactly once", () => {
+test("if the bridge delays a validator set change, `seats list` says so exactly once", () => {
   const bridge = { heldUp: "the committee is late" };
   const waits = ["Blocks from height 7 on are kept.", "Changes of the seats wait: the committee is late."];
   expect(heldUpLines({ seats: [], bridge, waits })).toEqual(waits);

@@ -31,7 +31,10 @@ function folderWith(text: string, validators = table.seats): string {
 }
 
 describe("a devnet's folder", () => {
-  test.each([[[]], [["--seats=4", "--preset", "live"]]])("resumes its table with the options %j", async (args) => {
+  test.each([
+    ["no options", []],
+    ["the options that created it", ["--seats=4", "--preset", "live"]],
+  ])("resumes its table when opened with %s", async (_, args) => {
     const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(KEPT), ...args]))));
     expect(folder.kept).toMatchObject({ code: "G7RGQPQ3", seats: 4, preset: "live" });
     await folder.close();
@@ -100,13 +103,23 @@ test.each([
 test.each([
   ["0.0.0.0", "0.0.0.0", "at http://172.17.0.1:3000/rpc."],
   ["[fd00::1]", "fd00::1", "at http://[fd00::1]:3000/rpc."],
-])("--host %s replaces HOSTNAME, and the warning names the URL and the public keys", (given, want, url) => {
-  const { host } = taken(readWanted(["--evm", "--host", given]));
-  const listening = taken(readEnvironment({ NODE_ENV: "test", HOSTNAME: "127.0.0.2" }, host));
-  expect(listening).toMatchObject({ hostname: want, settings: { host: "127.0.0.1" } });
-  const bridge = { address: "172.17.0.1", family: "IPv4", internal: false, netmask: "", mac: "", cidr: null } as const;
-  expect(exposureWarning(listening, { docker0: [bridge] })).toContain(`${url} The keys of its accounts are public`);
-});
+])(
+  "--host %s overrides HOSTNAME, and a warning names the exposed RPC URL and says that the account keys are publicly known",
+  (given, want, url) => {
+    const { host } = taken(readWanted(["--evm", "--host", given]));
+    const listening = taken(readEnvironment({ NODE_ENV: "test", HOSTNAME: "127.0.0.2" }, host));
+    expect(listening).toMatchObject({ hostname: want, settings: { host: "127.0.0.1" } });
+    const bridge = {
+      address: "172.17.0.1",
+      family: "IPv4",
+      internal: false,
+      netmask: "",
+      mac: "",
+      cidr: null,
+    } as const;
+    expect(exposureWarning(listening, { docker0: [bridge] })).toContain(`${url} The keys of its accounts are public`);
+  },
+);
 
 test("commands, the SDK and the page's join field all accept a devnet's URL that includes the control secret", () => {
   const { link, url, code, networkId } = announcementOf("http://127.0.0.1:3000", table);
@@ -119,4 +132,6 @@ test.each([
   [["--l1"], "--l1 and --l1-url need --evm"],
   [["--evm", "--l1-deadline=20"], "--l1-deadline needs --l1 or --l1-url"],
   [["--evm", "--l1-url=localhost:8545"], "--l1-url must be a URL that begins with http:// or https://"],
-])("the options %j are refused", (args, error) => expect(readWanted(args)).toEqual({ ok: false, error }));
+])("a devnet refuses the options %j with the error %j", (args, error) =>
+  expect(readWanted(args)).toEqual({ ok: false, error }),
+);

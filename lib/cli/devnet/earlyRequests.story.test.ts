@@ -18,14 +18,14 @@ async function open(waitMsMax = 60_000) {
 }
 
 test.each([
-  ["/", "open", "echo"],
-  ["/api/v1/tables", "open", "echo"],
-  ["/api/devnet", "open", "echo"],
-  ["/api/v1/l1", "openL1", "echo"],
-  ["/rpc", "close", "ended before it was ready"],
+  ["the devnet is ready", "/", "open", "echo"],
+  ["the devnet is ready", "/api/v1/tables", "open", "echo"],
+  ["the devnet is ready", "/api/devnet", "open", "echo"],
+  ["the L1 is ready", "/api/v1/l1", "openL1", "echo"],
+  ["the start is aborted", "/rpc", "close", "ended before it was ready"],
 ] as const)(
-  "while a devnet starts, a request to %s is held until %s() is called, and a request over the limit is refused",
-  async (path, step, want) => {
+  "while a devnet starts, a request waits until %s (path %s), or is refused if too many are waiting",
+  async (_, path, step, want) => {
     const { early, post } = await open();
     const responses = [post(path), post(path)];
     expect(await Promise.race(responses)).toContain("still starting");

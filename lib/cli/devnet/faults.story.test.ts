@@ -48,7 +48,7 @@ describe("a devnet with injected faults", () => {
     expect(await isPaid(hash)).toBe(true);
   });
 
-  test("applies a shortened lag to transactions that are already pending", async () => {
+  test("executes an already pending payment sooner when the injected delay is shortened", async () => {
     await call("roundtable_lag", HOUR_MS);
     const hash = await pay(USER, SHOP);
     expect(await isPaid(hash)).toBe(false);
@@ -138,7 +138,7 @@ describe("a devnet with injected faults", () => {
     },
   );
 
-  test("closes sockets and streams in an outage, except the socket that has caused it", async () => {
+  test("closes WebSockets and streams in an outage, except the WebSocket that requested the outage", async () => {
     const [app, tester, stream] = await Promise.all([connect(), connect(), fetch(`${net().api}/stream/blocks`)]);
     const closed = [once(app.socket, "close"), expect(stream.text()).rejects.toThrow("terminated")];
     await Promise.all([tester.ask("roundtable_outage", "refuse"), ...closed]);

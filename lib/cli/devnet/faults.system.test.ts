@@ -26,7 +26,7 @@ afterAll(async () => {
 });
 
 describe("a devnet", { timeout: 180_000 }, () => {
-  test("keeps transactions pending across a restart with a lag in --faults, and still produces blocks", async () => {
+  test("that restarts with a transaction delay in --faults keeps earlier transactions pending, and still produces blocks", async () => {
     const args = ["--evm", "--data", folder];
     await start(...args);
     await call("roundtable_lag", HOUR_MS);

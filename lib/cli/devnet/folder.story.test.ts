@@ -9,24 +9,24 @@ import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { openDevnetFolder, removeFolder } from "./folder";
 import { readWanted } from "./options";
 
-test.each(["restart", ""])(
-  "a devnet's temporary folder is kept on exit only if stdin says 'restart' (stdin: %j)",
-  async (text) => {
-    const path = mkdtempSync(join(tmpdir(), "roundtable-folder-"));
-    const input = new PassThrough();
-    const stdin = vi.spyOn(process, "stdin", "get").mockReturnValue(input as never);
-    vi.stubEnv(OWNED_FOLDER_VARIABLE, path);
-    onTestFinished(() => {
-      stdin.mockRestore();
-      vi.unstubAllEnvs();
-      removeFolder(path);
-    });
-    const wanted = readWanted([]);
-    assert(wanted.ok, "the defaults are valid");
-    const folder = await openDevnetFolder(wanted.value);
-    assert(folder.ok, "a new folder opens");
-    await finished(input.end(text).resume());
-    await folder.value.close();
-    expect(existsSync(path)).toBe(text === "restart");
-  },
-);
+test.each([
+  ["kept if stdin says 'restart'", "restart"],
+  ["deleted if stdin is empty", ""],
+])("on exit, a devnet's temporary folder is %s", async (_, text) => {
+  const path = mkdtempSync(join(tmpdir(), "roundtable-folder-"));
+  const input = new PassThrough();
+  const stdin = vi.spyOn(process, "stdin", "get").mockReturnValue(input as never);
+  vi.stubEnv(OWNED_FOLDER_VARIABLE, path);
+  onTestFinished(() => {
+    stdin.mockRestore();
+    vi.unstubAllEnvs();
+    removeFolder(path);
+  });
+  const wanted = readWanted([]);
+  assert(wanted.ok, "the defaults are valid");
+  const folder = await openDevnetFolder(wanted.value);
+  assert(folder.ok, "a new folder opens");
+  await finished(input.end(text).resume());
+  await folder.value.close();
+  expect(existsSync(path)).toBe(text === "restart");
+});

@@ -108,7 +108,7 @@ describe("MetaMask", { tags: "long", timeout: TIMEOUT_MS }, () => {
     rmSync(folder, { recursive: true });
   });
 
-  test("finds the added network available, with EIP-1559", async () => {
+  test("reports the devnet as an available network that supports EIP-1559", async () => {
     expect(await ask("networkStatus")).toEqual({ status: "available", EIPS: { 1559: true } });
     expect(Number(await ask("eth_chainId"))).toBe(await client().getChainId());
   });
@@ -152,7 +152,7 @@ describe("MetaMask", { tags: "long", timeout: TIMEOUT_MS }, () => {
     expect(await ask("eth_getTransactionReceipt", Object(record).hash)).toMatchObject({ status: "0x0" });
   });
 
-  test("reads the state of the block that it last polled, when the chain is 200 blocks further", async () => {
+  test("can read a balance at the block that it last polled, even after 200 more blocks", async () => {
     const payee = `0x${"cd".repeat(20)}` as const;
     const { account, sendRawTransactionSync } = client();
     const fields = { chainId: devnet.chainId, to: payee, value: 1n, gas: 21_000n, maxFeePerGas: 10n ** 10n };
