@@ -31,7 +31,7 @@ async function problemIn(response: Response): Promise<[number, string]> {
 }
 
 describe("POST /api/rooms", () => {
-  test("answers with a code, a link and the starter's secret", async () => {
+  test("returns a room code, a URL for joining and the secret that allows starting the table", async () => {
     const response = await server.ask("rooms", { name: "Logic 101", seats: 7, preset: "fast" });
     expect(response.status).toBe(201);
     const { code, url, starter } = await response.json();
@@ -56,7 +56,7 @@ describe("POST /api/rooms", () => {
     expect(url).toBe(`${origin}/r/${code}`);
   });
 
-  test("lets parameters replace those of the preset", async () => {
+  test("overrides the default consensus parameters with those in the request", async () => {
     const { code } = await server.room({
       seats: 2,
       params: { roundMs: 5_000, maxDriftMs: 500 },
@@ -67,7 +67,11 @@ describe("POST /api/rooms", () => {
   });
 
   test.each<[string, unknown, string]>([
-    ["clearing and idle time beyond ¾ of the round", { params: { clearingMs: 1_400 } }, "bad-parameter"],
+    [
+      "parameters whose waits before a proposal exceed ¾ of the round timeout",
+      { params: { clearingMs: 1_400 } },
+      "bad-parameter",
+    ],
     ["whitepaper delegation for one seat (P4)", { seats: 1, delegation: "whitepaper" }, "bad-parameter"],
     ["a parameter out of range", { params: { roundMs: 1 } }, "malformed"],
     ["a name of 41 characters", { name: "é".repeat(41) }, "malformed"],
@@ -172,7 +176,7 @@ describe("every endpoint", () => {
     expect([response.status, response.headers.get("allow")]).toEqual([204, "POST, OPTIONS"]);
   });
 
-  test("rate-limits an address after 1200 tokens, until its bucket refills", async () => {
+  test("returns 429 to an IP address that has used up its 1,200 rate-limit tokens, until they refill", async () => {
     const headers = { "x-forwarded-for": "203.0.113.7" };
     const ask = () => server.ask("health", undefined, { headers });
     for (let asked = 0; asked < 1_200; asked++) expect((await ask()).status).toBe(200);
@@ -185,7 +189,7 @@ describe("every endpoint", () => {
   });
 });
 
-describe("the rate-limit cost that the front server has charged", () => {
+describe("a request that the HTTP server in front of Next.js has already charged to the rate limit", () => {
   const headers = (tokens: number, pass = server.hub.pass) => ({
     "x-forwarded-for": "203.0.113.7",
     [CHARGED_HEADER]: receiptOf(pass, tokens),
@@ -197,18 +201,21 @@ describe("the rate-limit cost that the front server has charged", () => {
     return 130;
   };
 
-  test("is not charged again", async () => expect(await rooms(headers(ENDPOINT_COST.rooms))).toBe(130));
-  test("is topped up by the route if it was too low", async () => expect(await rooms(headers(0))).toBe(120));
-  test("is ignored if the header lacks the front server's secret", async () =>
+  test("is not charged again by the route", async () => expect(await rooms(headers(ENDPOINT_COST.rooms))).toBe(130));
+  test("is charged the rest if the route costs more", async () => expect(await rooms(headers(0))).toBe(120));
+  test("is charged in full if the header that says so has a wrong secret", async () =>
     expect(await rooms(headers(ENDPOINT_COST.rooms, "0".repeat(32)))).toBe(120));
 });
 
 describe("a room that does not exist", () => {
-  test.each(["ZZZZZZZZ", "", "__proto__", "abcd", "constructor"])("%j is unknown", async (code) => {
-    expect(await problemIn(await server.ask("room", undefined, { code }))).toEqual([404, "unknown-room"]);
-    const message = { stream: streamId(1), messages: [{ type: "leave", session: ada.session }] };
-    expect(await problemIn(await server.ask("signal", message, { code }))).toEqual([404, "unknown-room"]);
-  });
+  test.each(["ZZZZZZZZ", "", "__proto__", "abcd", "constructor"])(
+    "gives 404 unknown-room for the room code %j",
+    async (code) => {
+      expect(await problemIn(await server.ask("room", undefined, { code }))).toEqual([404, "unknown-room"]);
+      const message = { stream: streamId(1), messages: [{ type: "leave", session: ada.session }] };
+      expect(await problemIn(await server.ask("signal", message, { code }))).toEqual([404, "unknown-room"]);
+    },
+  );
 
   test("can't be joined", async () => {
     const presence = await ada.presence("ZZZZZZZZ", { issuedAtMs: START_MS });
@@ -246,7 +253,7 @@ test.each([
   ["203.0.113.9, [2001:db8::6]:443", "2001:db8:0:0"],
   ["::1", "0:0:0:0"],
   ["", ""],
-])("x-forwarded-for %j is rate-limited as %j", (header, address) => {
+])("with X-Forwarded-For %j, the rate limiter takes the client's address to be %j", (header, address) => {
   const request = new Request("http://table.example", { headers: { "x-forwarded-for": header } });
   expect(addressOf(request)).toBe(address);
 });

@@ -36,12 +36,14 @@ describe("a table by invitation", () => {
   });
 
   test.each<[string, Room, string]>([
-    ["an ordinary table", room(), "malformed"],
+    ["a table that needs no invitation", room(), "malformed"],
     ["a full table", played({ ...invited, seatsMax: 1 }, [come(1), admit(1)]).room, "room-full"],
     ["a table that is starting", played(invited, [come(1), admit(1), begin]).room, "room-sealing"],
-  ])("refuses an admission to %s", (_what, before, code) => expect(refusalOf(before, admit(2))).toBe(code));
+  ])("refuses a request to admit a joiner if it is for %s", (_what, before, code) =>
+    expect(refusalOf(before, admit(2))).toBe(code),
+  );
 
-  test("adds nothing to the snapshot of an ordinary table", () => {
+  test("has a byInvitation field that the state of an open table omits", () => {
     expect(snapshotOf(room(), START_MS)).not.toHaveProperty("byInvitation");
   });
 });

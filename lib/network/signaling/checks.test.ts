@@ -23,17 +23,17 @@ describe("P25: a signed genesis", () => {
   });
 
   test.each<[string, () => SignedGenesis]>([
-    ["another attempt", () => ({ ...record, attempt: 1 })],
+    ["a changed attempt number", () => ({ ...record, attempt: 1 })],
     ["another genesis", () => ({ ...record, genesis: { ...record.genesis, genesisTimeMs: 8 } })],
-    ["one acknowledgement less", () => ({ ...record, acknowledgements: record.acknowledgements.slice(1) })],
+    ["one signature missing", () => ({ ...record, acknowledgements: record.acknowledgements.slice(1) })],
     ["signatures in another order", () => ({ ...record, acknowledgements: record.acknowledgements.toReversed() })],
-    ["no seat at all", () => ({ ...record, genesis: { ...record.genesis, validators: [] }, acknowledgements: [] })],
+    ["no validators", () => ({ ...record, genesis: { ...record.genesis, validators: [] }, acknowledgements: [] })],
   ])("with %s is rejected", async (_what, change) => {
     expect(await checks.record(change())).toMatchObject({ ok: false, error: { code: "bad-record" } });
   });
 });
 
-test("P25: an acknowledgement is valid only for its attempt, network and seat", async () => {
+test("P25: a validator's genesis signature fails verification if the attempt number, network ID or signer's key is changed", async () => {
   const [ada, ben] = people as [Person, Person];
   const acknowledgement = await ada.acknowledge({ attempt: 3, genesis: record.genesis });
   expect(await checks.acknowledgement(acknowledgement)).toMatchObject({ ok: true });

@@ -18,7 +18,7 @@ beforeAll(async () => {
   dialMessage = await ada.dialMessage(ben.session, ROOM, { body: "v=0\r\na=fingerprint:sha-256 AB:CD\r\n" });
 });
 
-describe("P26: a signed dial message", () => {
+describe("P26: a signed WebRTC signaling message", () => {
   test("verifies, and survives a JSON round trip", async () => {
     const read = parse(dialMessageSchema, JSON.parse(JSON.stringify(dialMessage)));
     expect(read).toEqual({ ok: true, value: dialMessage });

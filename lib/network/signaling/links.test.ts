@@ -39,8 +39,16 @@ describe("P25: the check that a quorum of validators is connected", () => {
       { a: "bcd", b: "acd", c: "abd", d: "abc", e: "fg", f: "eg", g: "ef" },
     ],
     [true, "four validators that never report links", { a: null, b: null, c: null, d: null }],
-    [true, "three non-reporting validators and one without links", { a: null, b: null, c: null, d: "" }],
-    [false, "one non-reporting validator and three without links", { a: null, b: "", c: "", d: "" }],
+    [
+      true,
+      "three validators that never report links and one that reports having none",
+      { a: null, b: null, c: null, d: "" },
+    ],
+    [
+      false,
+      "one validator that never reports links and three that report having none",
+      { a: null, b: "", c: "", d: "" },
+    ],
   ])("returns %s for %s", (isLinked, _what, words) => expect(isQuorumLinked(seatsOf(words))).toBe(isLinked));
 
   test("missing links are listed as pairs of seats", () =>

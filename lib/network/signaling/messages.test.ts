@@ -27,7 +27,7 @@ describe("a JSON round trip preserves", () => {
   const started = played(founding.room, [agree(1, draftOf(founding.room)), agree(2, draftOf(founding.room))]);
 
   test.each([lobby, founding, started].map((step) => [step.room.phase.type, step] as const))(
-    "the snapshot and the events of a room in the phase %s",
+    "the snapshot and the events of a room whose phase is '%s'",
     (_phase, { room: current, events }) => {
       const snapshot = snapshotOf(current, START_MS) ?? expect.fail("the room is open");
       const json = JSON.parse(JSON.stringify(toJson(snapshotSchema, snapshot)));
@@ -65,7 +65,7 @@ describe("the request body of POST /api/rooms", () => {
     [{ name: 7 }, "body.name: got a number, want a name"],
     [JSON.parse('{"__proto__": {"seats": 1}}'), 'body: got "__proto__", want no such field'],
     [{ constructor: 1 }, 'body: got "constructor", want no such field'],
-  ])("%j is refused: %s", (body, why) => {
+  ])("%j is refused with the error “%s”", (body, why) => {
     expect(detail(parse(createRoomSchema, body))).toBe(why);
   });
 });
@@ -133,7 +133,7 @@ describe("ICE_SERVERS", () => {
       '[{"urls":["turn:t.example","turns:t.example"],"username":"u","credential":"c"}]',
       [{ urls: ["turn:t.example", "turns:t.example"], username: "u", credential: "c" }],
     ],
-  ])("%j is read", (text, servers) => {
+  ])("set to %j is accepted and parsed", (text, servers) => {
     expect(readIceServers(text)).toEqual({ ok: true, value: servers });
   });
 

@@ -5,7 +5,7 @@ import { ROOM_OBSERVERS_MAX } from "./fields";
 import { roomStep } from "./room";
 import { agree, come, draftOf, leave, played, room, START_MS } from "./testing/roomFixtures";
 
-test("observers cannot take the room slots of newcomers, and newcomers cannot take those of founders", () => {
+test("a room that is full of non-voting peers still admits validator candidates, and then still a genesis validator", () => {
   const drafted = played(room({ params: { ...PRESETS.live, awayMs: 0 } }), [come(1), come(2), come(3)]).room;
   const agreements = [1, 2, 3].map((who) => agree(who, draftOf(drafted)));
   const observers = Array.from({ length: ROOM_OBSERVERS_MAX }, (_, who) => come(100 + who, { role: "observer" }));

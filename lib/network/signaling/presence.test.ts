@@ -25,8 +25,8 @@ beforeAll(async () => {
   observing = await ada.presence(ROOM, { role: "observer" });
 });
 
-describe("P26: a signed presence", () => {
-  test("verifies, with a seat and without", async () => {
+describe("P26: a peer's signed announcement of its identity", () => {
+  test("verifies for a validator and for a non-voting peer", async () => {
     expect(await code(seated)).toBe("ok");
     expect(await code(observing)).toBe("ok");
     expect(parse(presenceSchema, JSON.parse(JSON.stringify(seated)))).toEqual({ ok: true, value: seated });
@@ -52,14 +52,17 @@ describe("P26: a signed presence", () => {
     expect(await code({ ...seated, ...change() })).toBe("bad-signature");
   });
 
-  test("of an observer cannot be turned into a validator's, because role and keys are signed", async () => {
+  test("cannot be altered to turn a non-voting peer into a validator", async () => {
     const { seatKey, vrfKey, seatSignature } = seated;
     expect(await code({ ...observing, role: "seat", seatKey, vrfKey, seatSignature })).toBe("bad-signature");
   });
 
-  test.each(["session", "seatKey", "vrfKey"] as const)("with a small-order %s is refused (P1)", async (field) => {
-    expect(await code({ ...seated, [field]: "00".repeat(32) })).toBe("bad-key");
-  });
+  test.each(["session", "seatKey", "vrfKey"] as const)(
+    "whose %s field is a small-order curve point is refused (P1)",
+    async (field) => {
+      expect(await code({ ...seated, [field]: "00".repeat(32) })).toBe("bad-key");
+    },
+  );
 
   test("of another version is refused with wrong-version", async () => {
     expect(await code(await ada.presence(ROOM, { version: 2 }))).toBe("wrong-version");
@@ -80,7 +83,7 @@ describe("P26: a signed presence", () => {
   });
 });
 
-test("of two presences for one seat the later wins, and ties are broken deterministically", async () => {
+test("of two peer announcements, the later one wins, and ties are broken deterministically", async () => {
   const early = await ada.presence(ROOM, { issuedAtMs: 1 });
   const late = await ben.presence(ROOM, { issuedAtMs: 2 });
   expect([isNewer(late, early), isNewer(early, late)]).toEqual([true, false]);

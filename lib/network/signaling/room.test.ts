@@ -46,11 +46,11 @@ describe("before the table starts", () => {
     expect(events.map(({ revision }) => revision)).toEqual([1, 2]);
   });
 
-  test("an observer takes no seat", () => {
+  test("a non-voting peer takes no seat", () => {
     expect(played(room(), [come(1, { role: "observer" }), come(2)]).room.seats).toEqual(keys(2));
   });
 
-  test("a seat is freed when its validator leaves or becomes an observer", () => {
+  test("a seat is freed when its validator leaves or becomes a non-voting peer", () => {
     const lobby = played(room(), [come(1), come(2)]).room;
     expect(played(lobby, [leave(1)]).room.seats).toEqual(keys(2));
     expect(played(lobby, [come(1, { role: "observer", seq: 1 })]).room.seats).toEqual(keys(2));
@@ -74,7 +74,7 @@ describe("before the table starts", () => {
     expect(refusal(played(room(), [come(1)]).room, come(2, about))).toBe("key-taken");
   });
 
-  test("a presence with a stale sequence number is refused, also after its session has left", () => {
+  test("a join with a stale sequence number is refused, also after its session has left", () => {
     const lobby = played(room(), [come(1, { seq: 4 })]).room;
     expect(refusal(lobby, come(1, { seq: 3 }))).toBe("stale");
     const empty = played(lobby, [leave(1)]).room;
@@ -82,13 +82,13 @@ describe("before the table starts", () => {
     expect(played(empty, [come(1, { seq: 5 })]).room.seats).toEqual(keys(1));
   });
 
-  test("a session that timed out may rejoin with the same presence", () => {
+  test("a session that timed out may rejoin with the same sequence number", () => {
     const silent = played(played(room(), [come(1, { seq: 4 })]).room, [tick], START_MS + PRESENCE_MS).room;
     expect(silent.seats).toEqual([]);
     expect(played(silent, [come(1, { seq: 4 })]).room.seats).toEqual(keys(1));
   });
 
-  test("a presence expires after 45 s, and resending it renews it without an event", () => {
+  test("a member expires after 45 s of silence, and a member that repeats its join stays without causing an event", () => {
     const lobby = played(room(), [come(1), come(2)]).room;
     const later = played(lobby, [alive(1)], START_MS + PRESENCE_MS - 1).room;
     const renewed = played(later, [come(1)], START_MS + PRESENCE_MS - 1);
@@ -102,7 +102,7 @@ describe("before the table starts", () => {
     expect(refusal(room(), come(1, { networkId: draftOf(founding).networkId }))).toBe("wrong-network");
   });
 
-  test("observers cannot take the room slots of validators", () => {
+  test("a room at its limit of non-voting peers still admits a validator", () => {
     const crowd = Array.from({ length: ROOM_OBSERVERS_MAX }, (_, who) => come(100 + who, { role: "observer" }));
     const full = played(room(), crowd).room;
     expect(refusal(full, come(99, { role: "observer" }))).toBe("members-full");
@@ -133,7 +133,7 @@ describe("P25: drafting and signing the genesis", () => {
     expect(types(late.events)).toContain("freed");
   });
 
-  test("n acknowledgements form the signed genesis, which is broadcast", () => {
+  test("once all validators have signed the draft, the signed genesis is broadcast", () => {
     const { room: next, events } = played(
       founding,
       [1, 3, 2].map((who) => agree(who, draftOf(founding))),
@@ -142,7 +142,7 @@ describe("P25: drafting and signing the genesis", () => {
     expect(snapshotOf(next, START_MS)).toMatchObject({ phase: "sealed", seats: keys(1, 2, 3), draft: null });
   });
 
-  test("an acknowledgement counts once, for the current attempt, from a seat in the draft", () => {
+  test("a signature counts only once, and only if it is for the current draft and from one of that draft's validators", () => {
     const once = played(founding, [agree(1, draftOf(founding))]).room;
     expect(played(once, [agree(1, draftOf(founding))]).events).toEqual([]);
     expect(refusal(founding, agree(9, draftOf(founding)))).toBe("wrong-attempt");
@@ -152,7 +152,7 @@ describe("P25: drafting and signing the genesis", () => {
     expect(refusal(room(), agree(1, draftOf(founding)))).toBe("wrong-attempt");
   });
 
-  test("a seat that stays silent for 15 s is freed; the next attempt has the next number", () => {
+  test("a validator that does not sign within 15 s loses its seat, and the next draft omits it", () => {
     const waiting = played(founding, [agree(1, draftOf(founding)), agree(3, draftOf(founding))]).room;
     expect(played(waiting, [tick], START_MS + FOUNDING_MS - 1).events).toEqual([]);
     const { room: next, events } = played(waiting, [tick], START_MS + FOUNDING_MS);
@@ -165,7 +165,7 @@ describe("P25: drafting and signing the genesis", () => {
     expect(draftOf(again).genesis.validators.map(({ signingKey }) => signingKey)).toEqual(keys(1, 3, 4));
   });
 
-  test("a freed seat may be claimed again by its own key, with a new presence", () => {
+  test("a validator that lost its seat by not signing gets a seat again by rejoining with a higher sequence number", () => {
     const freed = played(founding, [tick], START_MS + FOUNDING_MS).room;
     expect(freed.seats).toEqual([]);
     expect(played(freed, [come(2)]).room.seats).toEqual([]);
@@ -192,7 +192,7 @@ describe("P25: drafting and signing the genesis", () => {
     expect(refusal(early, come(2, { role: "observer" }))).toBeNull();
   });
 
-  test("an early start drafts the validators present, and drafts again without those that time out", () => {
+  test("starting before all seats are taken drafts a genesis of the validators present, then another without those that do not sign", () => {
     const early = played(room(), [come(1), come(2), begin]).room;
     expect(draftOf(early).genesis.validators).toHaveLength(2);
     const second = played(early, [agree(1, draftOf(early)), tick], START_MS + FOUNDING_MS);
@@ -206,18 +206,15 @@ describe("P25: drafting and signing the genesis", () => {
   });
 
   test.each([
-    [0, "fair", "too-few-seats"],
-    [1, "fair", null],
-    [1, "whitepaper", "too-few-seats"],
-    [2, "whitepaper", null],
-  ] as const)(
-    "starting early needs enough validators (%i present, delegation '%s', error: %s)",
-    (seats, delegation, code) => {
-      const people = Array.from({ length: seats }, (_, who) => come(who));
-      const lobby = played(room({ params: { ...PRESETS.live, delegation } }), people).room;
-      expect(refusal(lobby, begin)).toBe(code);
-    },
-  );
+    ["is refused without validators", 0, "fair", "too-few-seats"],
+    ["is accepted with one validator", 1, "fair", null],
+    ["is refused with one validator under the whitepaper's proposer selection", 1, "whitepaper", "too-few-seats"],
+    ["is accepted with two validators under the whitepaper's proposer selection", 2, "whitepaper", null],
+  ] as const)("a request to start before all seats are taken %s", (_, seats, delegation, code) => {
+    const people = Array.from({ length: seats }, (_, who) => come(who));
+    const lobby = played(room({ params: { ...PRESETS.live, delegation } }), people).room;
+    expect(refusal(lobby, begin)).toBe(code);
+  });
 
   test("the room accepts the signed genesis of one of its earlier drafts", () => {
     const first = draftOf(founding);
@@ -260,14 +257,14 @@ describe("after the table has started", () => {
     );
   });
 
-  test("a second signed genesis is listed, and the first still determines the seats", () => {
+  test("if the room receives a second signed genesis, it lists both, but keeps the validators of the first", () => {
     const { room: two, events } = played(started, [recordOf(another(5))]);
     expect(types(events)).toEqual(["sealed"]);
     expect(snapshotOf(two, START_MS)).toMatchObject({ seats: keys(1, 2, 3), records: [{ genesis }, another(5)] });
     expect(played(two, [recordOf(another(5))]).events).toEqual([]);
   });
 
-  test("a full list of signed geneses evicts a network without members, but never the first network", () => {
+  test("at its limit of signed geneses, the room evicts a genesis that no member uses, but never the first", () => {
     const crowded = played(
       started,
       Array.from({ length: RECORDS_MAX - 1 }, (_, i) => recordOf(another(i))),
@@ -281,7 +278,7 @@ describe("after the table has started", () => {
     expect(refusal(started, begin)).toBe("room-sealed");
   });
 
-  test("the room closes 24 h after the last presence, and its signed genesis reopens it", () => {
+  test("the room closes 24 h after its last member left, and the signed genesis reopens it", () => {
     const empty = played(started, [leave(1), leave(2), leave(3)]).room;
     expect(played(empty, [tick], START_MS + ROOM_IDLE_MS - 1).room.phase.type).toBe("sealed");
     const closed = played(empty, [tick], START_MS + ROOM_IDLE_MS).room;

@@ -38,7 +38,7 @@ const { types, problems, messages, hello } = talkWith(() => here);
 const seats = [...emptyRoom().seats];
 
 describe("a client's request to join a room", () => {
-  test("returns the room, without the members whose presence fails verification", async () => {
+  test("returns the room, without the members whose signature is invalid", async () => {
     room = emptyRoom([adas, bens, { ...bens, name: "Mallory" }]);
     const joined = await here.client.join(adas);
     expect(joined).toMatchObject({ ok: true, value: { seat: 0, room: { code: ROOM, members: [adas, bens] } } });
@@ -67,7 +67,7 @@ describe("a client's request to join a room", () => {
     expect(here.joins).toHaveLength(1);
   });
 
-  test("may be tried again with another presence, say as an observer", async () => {
+  test("may be repeated as a non-voting peer after a refusal because all seats are taken", async () => {
     here.responses.join = ({ presence }) =>
       presence.role === "seat" ? problemResponse("room-full") : joinedResponse(room);
     await here.client.join(adas);
@@ -111,9 +111,9 @@ describe("a client's request to join a room", () => {
   });
 
   test.each([
-    ["no JSON", () => new Response("<html>", { status: 200 })],
-    ["a response of another form", () => ({ room: 1 })],
-    ["a status without a reason", () => new Response("{}", { status: 500 })],
+    ["a response that is not JSON", () => new Response("<html>", { status: 200 })],
+    ["a response with the wrong schema", () => ({ room: 1 })],
+    ["an HTTP 500 without an error code", () => new Response("{}", { status: 500 })],
   ])("treats %s as an unreachable server", async (_what, response) => {
     here.responses.join = response;
     expect(await here.client.join(adas)).toMatchObject({ ok: false, error: { code: "unreachable" } });
@@ -155,7 +155,7 @@ describe("events from the server", () => {
     ]);
   });
 
-  test("the client delivers only the dial messages for its own session and room", async () => {
+  test("the client delivers only the WebRTC signaling messages for its own session and room", async () => {
     const mine = await ben.dialMessage(ada.session, ROOM);
     for (const dialMessage of [
       mine,

@@ -39,7 +39,7 @@ const told = (): readonly number[] =>
 describe("a client that reports its peer links to the server", () => {
   beforeEach(() => here.client.reportLinks([]));
 
-  test("says so in a header when it joins, and reports at once a link that lets the table start", async () => {
+  test("declares link reporting in a header of its join, and reports at once a link that lets the table start", async () => {
     room = { ...room, seatsMax: 2 };
     await enter();
     expect(here.headers.map((headers) => headers.get(REPORTS_LINKS_HEADER))).toEqual(["1", null]);

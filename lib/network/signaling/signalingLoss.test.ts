@@ -44,7 +44,7 @@ describe("if the server loses a session, the client", () => {
     here.told.length = 0;
   });
 
-  test("rejoins when the stream's hello does not list the session", async () => {
+  test("rejoins when the event stream's first event does not list the session", async () => {
     await hello();
     expect(here.joins).toHaveLength(2);
     expect(types()).toEqual(["joined"]);
@@ -68,7 +68,7 @@ describe("if the server loses a session, the client", () => {
     expect(problems()).toEqual([]);
   });
 
-  test("rejoins with its newest presence", async () => {
+  test("rejoins with its latest peer announcement, which has its new name", async () => {
     const renamed = await ada.presence(ROOM, { seq: 1, name: "Ada L." });
     here.client.refresh(renamed);
     await hello();
@@ -124,7 +124,7 @@ describe("if the server loses a session, the client", () => {
     expect(types()).toEqual(["problem", "joined"]);
   });
 
-  test("reports a stale presence, and rejoins with a refreshed presence", async () => {
+  test("reports a join that is refused as stale, and rejoins once it has a newer peer announcement", async () => {
     here.responses.join = () => problemResponse("stale");
     await hello();
     expect(problems()).toEqual([["join", "stale"]]);
@@ -221,7 +221,7 @@ describe("tabs of one browser", () => {
     expect(here.told).toEqual([{ type: "presence", presence: bens, path: "local" }]);
   });
 
-  test("exchange dial messages without the server", async () => {
+  test("exchange WebRTC signaling messages without the server", async () => {
     await local({ type: "presence", room: ROOM, presence: bens });
     const dialMessage = await ada.dialMessage(ben.session, ROOM);
     here.client.send(dialMessage);

@@ -103,7 +103,7 @@ async function pass(ms: number): Promise<void> {
 }
 const numbers = () => requests.map((messages) => messages.map(numberOf));
 
-describe("the outbox's requests", () => {
+describe("a client's requests to the signaling server", () => {
   test("are sent one at a time, and messages queued meanwhile share the next request", async () => {
     for (let n = 0; n < 5; n++) outbox.push(leave(n));
     await settled();
@@ -171,7 +171,7 @@ describe("a failed request", () => {
     expect(requests).toHaveLength(2);
   });
 
-  test("drops and reports the dial messages whose dial has timed out", async () => {
+  test("is retried without its expired WebRTC signaling messages, which are reported as undelivered", async () => {
     answer = () => err(no("unreachable"));
     outbox.push(dialMessage(0));
     outbox.push(leave(1));
@@ -182,7 +182,7 @@ describe("a failed request", () => {
     expect(numbers().at(-1)).toEqual([1]);
   });
 
-  test("is retried with the messages of a new dial, and without those of an expired dial", async () => {
+  test("is retried with a recent WebRTC signaling message, even if a full batch of older ones has expired", async () => {
     answer = () => err(no("rate-limited", ANSWER_MS));
     for (let n = 0; n < BATCH_MAX; n++) outbox.push(dialMessage(n));
     await settled();
@@ -250,7 +250,7 @@ describe("outbox limits", () => {
     expect(refused).toEqual([[0, "unreachable"]]);
   });
 
-  test("a new presence replaces a queued presence", async () => {
+  test("a new peer announcement replaces the one that is still queued", async () => {
     outbox.pause();
     for (const message of [presence(0), leave(5), presence(1)]) outbox.push(message);
     outbox.resume();

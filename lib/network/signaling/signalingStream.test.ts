@@ -74,7 +74,7 @@ const open = (given: StreamPlatform): StreamPort => createOpenStream(given)(abou
 const enter = (name: string | null): ToStream => ({ type: "enter", ...about, lock: name });
 
 describe("the shared worker", () => {
-  test("gets a tab's 'enter' message first, then the messages that the tab queued while waiting for its Web Lock", async () => {
+  test("gets a tab's registration first, then the messages that the tab queued while waiting for its Web Lock", async () => {
     const opened = open(platform({ locks }));
     opened.post({ type: "sealed", record: "00" });
     expect(shared).toEqual([]);
@@ -166,7 +166,7 @@ describe("a worker that dies", () => {
     opened.post({ type: "sealed", record: "01" });
   });
 
-  test("is detected by its lock, and after a delay a new worker gets the latest presence and genesis", async () => {
+  test("is detected by its released Web Lock, and its replacement gets the tab's latest peer announcement and genesis", async () => {
     expect([lock?.name, heard]).toEqual([WORKERS.lock, [stream]]);
     await lock?.grant();
     expect(heard.at(-1)).toEqual({ type: "offline" });

@@ -69,7 +69,7 @@ describe("the worker's single server connection", () => {
     expect(types(cai)).toEqual(["server hello", "server snapshot"]);
   });
 
-  test("repeats the server's hello for a tab that enters later", () => {
+  test("repeats the server's initial hello event for a tab that connects later", () => {
     realm.enter("ada");
     realm.receive({ type: "hello", sessions: ["ada"] });
     expect(types(realm.enter("ben"))).toEqual(["server hello"]);
@@ -243,7 +243,7 @@ describe("tabs of one browser", () => {
     expect(events(cai)).toEqual([]);
   });
 
-  test("pass each other dial messages without the server", () => {
+  test("pass each other WebRTC signaling messages without the server", () => {
     const [ada, ben] = [realm.enter("ada"), realm.enter("ben")];
     const dialMessage = dialMessageTo("ben");
     ada.say({ type: "envelope", envelope: dialMessage });

@@ -36,18 +36,23 @@ test("sessions are kept alive with one request per room if the server lacks /api
 });
 
 test.each([
-  ["does not know one session", () => Response.json({ refused: [], unknown: ["ben"] }), [false, true]],
-  ["does not know their room", () => Response.json({ code: "unknown-room" }, { status: 404 }), [true, true]],
-  ["knows all sessions", () => Response.json({ refused: [], unknown: [] }), [false, false]],
-])(
-  "if a keep-alive shows that the server %s, the worker notifies only tabs whose session is unknown",
-  async (_what, answer, told) => {
-    const tabs = [realm.enter("ada"), realm.enter("ben")];
-    realm.server.answer = async () => answer();
-    await realm.pass(15_000);
-    expect(tabs.map(({ heard }) => heard.some(({ type }) => type === "unknown"))).toEqual(told);
-  },
-);
+  [
+    "has lost one session, the worker notifies only that session's tab",
+    () => Response.json({ refused: [], unknown: ["ben"] }),
+    [false, true],
+  ],
+  [
+    "has lost the room, the worker notifies all tabs in the room",
+    () => Response.json({ code: "unknown-room" }, { status: 404 }),
+    [true, true],
+  ],
+  ["knows all sessions, the worker notifies no tab", () => Response.json({ refused: [], unknown: [] }), [false, false]],
+])("if a keep-alive shows that the server %s", async (_what, answer, told) => {
+  const tabs = [realm.enter("ada"), realm.enter("ben")];
+  realm.server.answer = async () => answer();
+  await realm.pass(15_000);
+  expect(tabs.map(({ heard }) => heard.some(({ type }) => type === "unknown"))).toEqual(told);
+});
 
 test("if a keep-alive request fails, the worker reopens its connection", async () => {
   const ada = realm.enter("ada");

@@ -25,7 +25,7 @@ test.each([
 test.each([
   ["UTF-8 with a byte order mark", Buffer.from(`\ufeff${TEXT}`)],
   ["UTF-16, as PowerShell redirects it", Buffer.from(`\ufeff${TEXT}`, "utf16le")],
-])("reads %s", async (_, bytes) => {
+])("reads an artifact file encoded in %s", async (_, bytes) => {
   const file = new File([bytes], "a.json");
   expect(await readArtifact(file)).toMatchObject({ value: { code: { value: CODE } } });
   expect(beginsLikeArtifact(await file.text())).toBe(true);
@@ -49,18 +49,18 @@ test.each([
 });
 
 test.each([
-  [{ name: "my-project" }, "file.json has no ABI. Use out/X.sol/X.json"],
-  [null, "has no ABI"],
-  [{ _format: "hh-sol-dbg-1", buildInfo: "../a.json" }, "Hardhat's debug file"],
-  [{ id: "a", input: {}, output: {} }, "a whole build"],
-  [{ abi: "[]" }, "it is not a list"],
-  [["function f()"], "entry 1 is not an object"],
-  [[{ type: "function", name: "<b>" }], "entry 1 has no valid “name”"],
-  [taking("uint7"), "“uint7” is not an ABI type"],
-  [taking("bytes33"), "“bytes33” is not an ABI type"],
-  [taking("tuple[]"), "“tuple” is not an ABI type"],
-  [Array(2000).fill(taking("bool")[0]), "the limit is 100000"],
-])("refuses JSON that is no artifact (%#)", async (json, reason) => {
+  ["a package.json", { name: "my-project" }, "file.json has no ABI. Use out/X.sol/X.json"],
+  ["the JSON value null", null, "has no ABI"],
+  ["Hardhat's debug file", { _format: "hh-sol-dbg-1", buildInfo: "../a.json" }, "Hardhat's debug file"],
+  ["the output of a whole build", { id: "a", input: {}, output: {} }, "a whole build"],
+  ["an ABI that is a string", { abi: "[]" }, "it is not a list"],
+  ["a human-readable ABI", ["function f()"], "entry 1 is not an object"],
+  ["an ABI with an invalid function name", [{ type: "function", name: "<b>" }], "entry 1 has no valid “name”"],
+  ["an ABI with the type uint7", taking("uint7"), "“uint7” is not an ABI type"],
+  ["an ABI with the type bytes33", taking("bytes33"), "“bytes33” is not an ABI type"],
+  ["an ABI with a tuple without components", taking("tuple[]"), "“tuple” is not an ABI type"],
+  ["an oversized ABI", Array(2000).fill(taking("bool")[0]), "the limit is 100000"],
+])("importing %s as a contract artifact is refused with a reason", async (_, json, reason) => {
   expect(await read(json)).toEqual({ ok: false, error: expect.stringContaining(reason) });
 });
 
@@ -78,6 +78,6 @@ test("a contract name is truncated to one line without invisible characters", as
   expect(artifact.ok && artifact.value.name).toMatch(/^A[ -~]{1,63}…$/);
 });
 
-test("a proof and a trace are not taken for artifacts", () => {
+test("Roundtable's own proof files and event logs are not mistaken for contract artifacts", () => {
   expect(['{"format":"roundtable-receipt/2"', '{"type":"run"'].map(beginsLikeArtifact)).toEqual([false, false]);
 });

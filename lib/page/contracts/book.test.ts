@@ -39,7 +39,7 @@ test("saved contracts are per table, and survive a reload until they or the tabl
   expect([names(open()), names(open("another"))]).toEqual([[], ["Elsewhere"]]);
 });
 
-test("a deployment gets its address after a reload, unless it has been removed", () => {
+test("a pending deployment survives a reload and is then saved under its contract address, unless the user removed it", () => {
   const { open } = browser();
   open().add(HASH, { name: "Mine", abi });
   const book = open();
@@ -62,7 +62,7 @@ test("an address has one ABI, and a table has a limited number of contracts", ()
   expect(hasRoom(book.contracts())).toBe(false);
 });
 
-test("a full storage leaves the contract in memory, and damaged items are ignored", () => {
+test("if localStorage is full, a new contract is kept in memory, and corrupt stored contracts are ignored", () => {
   const { local, open } = browser();
   local.setItem(contractPrefix("table") + HASH, "{");
   local.setItem(`${contractPrefix("table")}name`, JSON.stringify({ name: "A", abi: [], addedAtMs: 1 }));

@@ -55,23 +55,36 @@ const ERRORS = ["error Error(string)", "error Panic(uint256)", "error Late(uint2
 const abi = parseAbi(ERRORS);
 
 test.each([
-  [encodeErrorResult({ abi, errorName: "Error", args: ["too low"] }), "too low"],
-  [encodeErrorResult({ abi, errorName: "Panic", args: [0x11n] }), "Panic 0x11 (arithmetic overflow or underflow)"],
-  [encodeErrorResult({ abi, errorName: "Late", args: [3n, true] }), "Late(by: 3, #2: true)"],
-  [encodeErrorResult({ abi, errorName: "Shut" }), "Shut()"],
-  ["0x08c379a0" as const, null],
-  ["0x" as const, null],
-])("formats revert data as a readable reason (%#)", (data, words) => {
+  [
+    "an Error(string) is shown as its message",
+    encodeErrorResult({ abi, errorName: "Error", args: ["too low"] }),
+    "too low",
+  ],
+  [
+    "a Panic is shown with its code and meaning",
+    encodeErrorResult({ abi, errorName: "Panic", args: [0x11n] }),
+    "Panic 0x11 (arithmetic overflow or underflow)",
+  ],
+  [
+    "a custom error is shown with its arguments",
+    encodeErrorResult({ abi, errorName: "Late", args: [3n, true] }),
+    "Late(by: 3, #2: true)",
+  ],
+  ["a custom error without arguments is shown by name", encodeErrorResult({ abi, errorName: "Shut" }), "Shut()"],
+  ["a truncated Error(string) gives no reason", "0x08c379a0" as const, null],
+  ["zero bytes gives no reason", "0x" as const, null],
+])("revert data of %s", (_, data, words) => {
   expect(revertWords(data, abiOf(...ERRORS.slice(2)).errors)).toBe(words);
 });
 
 test.each([
-  [{ message: "execution reverted", data: "0x" }, "The call reverts without a reason."],
+  ["reverted without a reason", { message: "execution reverted", data: "0x" }, "The call reverts without a reason."],
   [
+    "reverted with an error that is not in the ABI",
     { message: "execution reverted", data: "0x12345678" },
     "The call reverts with an error that is not in the ABI: 0x12345678",
   ],
-  [{ message: "out of gas" }, "Out of gas."],
-])("describes a failed call that has no decodable revert reason (%#)", (cause, words) => {
+  ["ran out of gas", { message: "out of gas" }, "Out of gas."],
+])("the error message of a failed call says that the call %s", (_, cause, words) => {
   expect(callRefusal(cause, [])).toBe(words);
 });

@@ -52,7 +52,7 @@ test("searches only the blocks that the node has, and again when it has loaded o
   expect(await read()).toEqual({ blocks: [40, 5], isAll: true });
 });
 
-test("searches a bounded number of blocks, and lists no logs from before a gap", async () => {
+test("after the chain jumps far ahead, only the logs of a bounded range of recent blocks are listed, marked as incomplete", async () => {
   const { node, read } = nodeWith([5, 40_000, 45_000], 10);
   await read();
   node.head = 50_000;

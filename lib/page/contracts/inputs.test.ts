@@ -85,7 +85,7 @@ test("the ether sent to a payable function may be blank or zero, and is refused 
   expect(read("bool", "true", "2")).toEqual({ ok: false, error: { args: [undefined], ether: "You have only 1 ETH." } });
 });
 
-test("a fixed-point number is a scaled integer, and a function has 24 bytes", () => {
+test("an argument of type fixed168x10 is ABI-encoded as a scaled integer, and one of type function as 24 bytes", () => {
   const abi = parseAbi([{ type: "constructor", inputs: [{ type: "fixed168x10" }, { type: "function" }] }]);
   const { creation } = present(abi.ok ? abi.value : undefined, "an ABI");
   const pointer = `0x${"12".repeat(24)}` as const;
@@ -94,7 +94,7 @@ test("a fixed-point number is a scaled integer, and a function has 24 bytes", ()
   expect(decodeValues(creation.inputs, args)).toMatchObject([{ text: "-1.5" }, { text: pointer }]);
 });
 
-test("1.000 of a token with two decimals is refused, not read as 1", () => {
+test("the ambiguous amount “1.000” (one or a thousand) is refused for a token with two decimals", () => {
   const amountOf = (text: string) => readAmount(text, { symbol: "EXT", decimals: 2, balance: 200_000n });
   expect([amountOf("1.000"), amountOf("1,2500")]).toMatchObject([{ ok: false }, { value: 125n }]);
 });

@@ -47,12 +47,12 @@ test("decodes the events of a token and a pool, but not the transfer of an NFT",
 });
 
 test.each([
-  ["Käse 🧀", "Käse 🧀"],
-  ["\u202eHTE", "\\u202eHTE"],
-  ["a\n\nb\u0000", "a b\ufffd"],
-  [`e${"\u0301".repeat(9)}`, `e${"\u0301".repeat(3)}`],
-  ["x".repeat(50_000), `${"x".repeat(12)}…`],
-])("a decoded string is truncated to one line without invisible characters (%#)", (text, line) => {
+  ["keeps its accents and emoji", "Käse 🧀", "Käse 🧀"],
+  ["has its bidi override escaped", "\u202eHTE", "\\u202eHTE"],
+  ["has its line breaks and NUL characters replaced", "a\n\nb\u0000", "a b\ufffd"],
+  ["keeps at most three combining marks in a row", `e${"\u0301".repeat(9)}`, `e${"\u0301".repeat(3)}`],
+  ["is truncated if it is too long", "x".repeat(50_000), `${"x".repeat(12)}…`],
+])("a string that a contract returns %s", (_, text, line) => {
   expect(decodeString(stringOf(text), 12)).toBe(line);
 });
 

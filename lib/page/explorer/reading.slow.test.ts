@@ -49,7 +49,7 @@ async function setUp(params: Parameters<typeof createTestServer>[0] = {}) {
   };
 }
 
-test("lists Ethereum blocks down to block 0, and finds the blocks derived from each table block", async () => {
+test("lists Ethereum blocks down to block 0, and finds the Ethereum blocks derived from each consensus block", async () => {
   // Two of these transactions do not fit into one block.
   const { provider, execute, order } = await setUp({ gasLimit: 1_000_000 });
   await execute({ to: BOB.address });
@@ -97,7 +97,7 @@ test.each(["eth_getBalance", "eth_call"])(
   },
 );
 
-test("tells a token from another contract, and searches an account's history in bounded ranges", async () => {
+test("recognizes which contracts are ERC-20 tokens, and searches an account's history in bounded block ranges", async () => {
   const { provider, execute, deploy } = await setUp();
   const [token, store] = [await deploy(TOKEN_CODE), await deploy(STORE_CODE)];
   expect(await readAccount(provider, token)).toMatchObject({ supply: 100n, token: { symbol: "EXT", decimals: 18 } });
@@ -131,7 +131,7 @@ test("the search finds addresses, hashes, numbers and links as people paste them
     expect(await find(text), text).toBeNull();
 });
 
-test("a row of the table's chain has a transaction's amount, its recipient and its result", async () => {
+test("an Ethereum transaction in a consensus block is summarized by its amount, recipient and execution result", async () => {
   const { provider, order, deploy } = await setUp();
   const token = await deploy(TOKEN_CODE);
   const bob = shortHex(getAddress(BOB.address));

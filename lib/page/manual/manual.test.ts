@@ -19,11 +19,16 @@ test.each([
 });
 
 test.each([
-  ["KEY backup", ["/docs/saving#keys", "/docs/saving#keys-1"], ["/docs/saving#disks"]],
-  ["“saving disks”?", ["/docs/saving#disks"], []],
-  ["DATA_DIR", [], ["/docs/saving#disks"]],
-  ["?", [], []],
-])("a search for %s finds the headings %j, and the text of %j", (query, ...wanted) => {
+  [
+    "lists matches in headings separately from matches in the text",
+    "KEY backup",
+    ["/docs/saving#keys", "/docs/saving#keys-1"],
+    ["/docs/saving#disks"],
+  ],
+  ["ignores quotation marks and punctuation", "“saving disks”?", ["/docs/saving#disks"], []],
+  ["finds a variable name in the text", "DATA_DIR", [], ["/docs/saving#disks"]],
+  ["finds nothing for a lone question mark", "?", [], []],
+])("a search of the manual %s", (_, query, ...wanted) => {
   const files = {
     "docs/README.md": "# Home\n## Keys",
     "docs/saving.md": "# Backups\n## `keys`\n## Keys\n## Disks\nkeys in `DATA_DIR`",

@@ -9,15 +9,23 @@ const pass = (ms: number) => ({ type: "pass", ms }) as const;
 
 describe("the clock face of a round", () => {
   test.each<[string, Steps, string]>([
-    ["a fresh round", [entered()], "clearing 0–0.125, commit 0.125–…"],
-    ["after the draw", [entered(), pass(1_999), drawn(2)], "clearing 0–0.125, commit 0.125–0.25, propose 0.25–…"],
+    ["at the start of the round", [entered()], "clearing 0–0.125, commit 0.125–…"],
+    [
+      "after the proposer is selected",
+      [entered(), pass(1_999), drawn(2)],
+      "clearing 0–0.125, commit 0.125–0.25, propose 0.25–…",
+    ],
     [
       "after the proposal",
       [entered(), pass(1_999), drawn(2), pass(1_999), proposed(2)],
       "clearing 0–0.125, commit 0.125–0.25, propose 0.25–0.5, attest 0.5–…",
     ],
-    ["a draw that came early", [drawn(2), entered()], "clearing 0–0.125, commit 0.125–0.125, propose 0.125–…"],
-  ])("has one arc per phase: %s", (_what, steps, expected) => {
+    [
+      "even if the proposer was selected before the round began",
+      [drawn(2), entered()],
+      "clearing 0–0.125, commit 0.125–0.125, propose 0.125–…",
+    ],
+  ])("has one arc for each phase that has begun, %s", (_what, steps, expected) => {
     const arcs = arcsOf(roundOf(steps)).map(({ kind, from, to }) => `${kind} ${from}–${to ?? "…"}`);
     expect(arcs.join(", ")).toBe(expected);
   });

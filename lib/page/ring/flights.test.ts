@@ -25,16 +25,16 @@ const message = (kind: string, about: Partial<MessageFact> = {}): TraceEvent => 
 
 describe("message animations", () => {
   test.each([
-    ["commitment", "", "commit"],
-    ["proposal", "", "propose"],
-    ["vote", "attest", "attest"],
-    ["vote", "finality", "finality"],
-    ["vote", "nullify", "nullify"],
-    ["certificate", "attest", "other"],
-    ["transactions", "", "transactions"],
-    ["status", "", undefined],
-    ["hello", "", undefined],
-  ])("a message %s %s is animated as %s", (kind, of, expected) => {
+    ["show a VRF commitment", "commitment", "", "commit"],
+    ["show a proposal", "proposal", "", "propose"],
+    ["show an attestation", "vote", "attest", "attest"],
+    ["show a finality vote", "vote", "finality", "finality"],
+    ["show a vote to skip the round", "vote", "nullify", "nullify"],
+    ["show a certificate in the generic style", "certificate", "attest", "other"],
+    ["show forwarded transactions", "transactions", "", "transactions"],
+    ["omit a status message", "status", "", undefined],
+    ["omit a hello message", "hello", "", undefined],
+  ])("%s", (_, kind, of, expected) => {
     const flights = createFlights();
     flights.take(departuresOf([message(kind, { of })]), 0);
     expect(flights.current(1)[0]?.kind).toBe(expected);

@@ -14,7 +14,7 @@ test("proposer selection is explained in three sentences, with the actual number
   ]);
 });
 
-test("in whitepaper mode, the explanation computes the committer and the proposer modulo n - 1", () => {
+test("with the whitepaper's selection formula, the page's explanation computes committer and proposer modulo n - 1", () => {
   const printed = { ...table, params: { ...table.params, delegation: "whitepaper" as const } };
   const [turn, , drawn] = drawSentences(printed, { height: 6, round: 1, beta });
   expect(turn).toContain("round 1, mod 3, is 1.");

@@ -14,7 +14,7 @@ test.each([
   expect(etherWords(wei, digitsMax)).toBe(words);
 });
 
-test("an amount that is not shortened reads back exactly", () => {
+test("any token amount that is displayed in full parses back to the same value", () => {
   fc.assert(
     fc.property(fc.bigInt(0n, 2n ** 256n - 1n), fc.nat(255), (amount, decimals) => {
       const [whole = "", fraction = ""] = unitsWords(amount, decimals).replaceAll(",", "").split(".");

@@ -130,16 +130,16 @@ describe("filtering events by a query", () => {
   const [event] = numbered([vote]);
 
   test.each([
-    ["", true],
-    ["type:attest from:v3 round:>2 ok:false", true],
-    ["type:attest from:v3 round:>3", false],
-    ["type:vote,status to:0 bytes:>=120 height:7", true],
-    ["-type:message", false],
-    ["ok:true", false],
-    ['"refused"', true],
-    ["nonsense", false],
-    ["seq:1 seat:3", true],
-  ])("the query '%s' matches a rejected attestation: %s", (text, want) => {
+    ["finds", "", true],
+    ["finds", "type:attest from:v3 round:>2 ok:false", true],
+    ["excludes", "type:attest from:v3 round:>3", false],
+    ["finds", "type:vote,status to:0 bytes:>=120 height:7", true],
+    ["excludes", "-type:message", false],
+    ["excludes", "ok:true", false],
+    ["finds", '"refused"', true],
+    ["excludes", "nonsense", false],
+    ["finds", "seq:1 seat:3", true],
+  ])("%s a rejected attestation, given the query '%s'", (_, text, want) => {
     const parsed = parseQuery(text);
     expect(parsed.ok && event !== undefined && matches(parsed.value, event, TEST_TABLE)).toBe(want);
   });

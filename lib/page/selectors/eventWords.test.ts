@@ -77,12 +77,11 @@ describe("event descriptions", () => {
       "vote attest from Ben, 180 B",
       "#1 round 0",
     ],
-  ])(
-    "event %#, of type $type, is shown with its text, and with its height and round if it has any",
-    (fact, text, place) => expect(lineOf(fact)).toMatchObject({ text, place }),
+  ])("an event of type $type is described as $1", (fact, text, place) =>
+    expect(lineOf(fact)).toMatchObject({ text, place }),
   );
 
-  test("individual votes do not count as main events", () => {
+  test("the short event list includes proposals and new peers, but not individual votes", () => {
     const telling = (fact: TraceFact) => isMainEvent({ ...fact, seq: 1, at: 0, causeSeq: null });
     expect([drawn(1), proposed(1), peerUp(1), counted("attest", 1)].map(telling)).toEqual([true, true, true, false]);
   });

@@ -17,18 +17,18 @@ import { announcement, countdown, explain, plain } from "./explain";
 const said = (steps: Parameters<typeof viewOf>[0], ms: number) =>
   plain(explain(viewOf(steps), STARTED_MS + ms), STARTED_MS + ms);
 
-describe("the status sentence", () => {
+describe("the page's status line", () => {
   test.each<[Mode, string]>([
     [{ type: "paused" }, "is paused"],
     [{ type: "halted" }, "has halted"],
     [{ type: "stopped", code: "crash", detail: "got x" }, "has stopped"],
-  ])("of an inactive validator describes only the last known state: %j", (mode, words) => {
+  ])("of a validator that is $type says so, and names the last known round", (mode, words) => {
     expect(said([entered(), drawn(2), { type: "mode", mode }], 60_000)).toBe(
       `Your validator ${words}. This was the state in round 0 of #1.`,
     );
   });
 
-  test("says that the height is unknown while an observer has no peers", () => {
+  test("says that the height is unknown while a non-voting tab has no peers", () => {
     const watching = (steps: Parameters<typeof viewOf>[0]) => explain(viewOf(steps, { seat: null }), STARTED_MS)[0];
     expect(watching([entered()])).toBe("Connecting to the validators. The table's current height is not known yet.");
     expect(watching([entered(), peerUp(1)])).toBe("The round begins with a wait of ");

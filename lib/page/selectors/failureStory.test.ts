@@ -12,14 +12,25 @@ const skipped = (reason: 1 | 2 | 5) => [
 ];
 
 test.each([
-  [[], 1, "Ada was the committer, but its VRF commitment did not arrive, so no proposer was drawn."],
-  [[drawn(2)], 2, "The VRF commitment of Ada drew Cai to propose, but no block arrived."],
   [
+    "the committer whose VRF commitment is missing",
+    [],
+    1,
+    "Ada was the committer, but its VRF commitment did not arrive, so no proposer was drawn.",
+  ],
+  [
+    "the proposer whose block is missing",
+    [drawn(2)],
+    2,
+    "The VRF commitment of Ada drew Cai to propose, but no block arrived.",
+  ],
+  [
+    "the validators whose attestations are missing",
     [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)],
     5,
     "Cai proposed a block, but it got only 2 of the 3 signatures that it needed. None arrived from Ben and Dee.",
   ],
-] as const)("edge case %#: the cause of a failed round names the silent validators", (facts, reason, cause) => {
+] as const)("the explanation of a failed round names %s", (_, facts, reason, cause) => {
   expect(failureStory(viewOf([entered(), ...facts]))).toBeNull();
   expect(causeAfter(...facts, ...skipped(reason))).toBe(cause);
 });
@@ -55,7 +66,7 @@ test("without a quorum, a round that has timed out is reported as failed and stu
   });
 });
 
-test("a synced block that was finalized after round 0 is reported as a failed round that this tab has no recording of", () => {
+test("for a synced block that was finalized after round 0, the page says that a round failed which this tab did not see", () => {
   const words = (finalRound: number) =>
     unseenFailureWords(viewOf([{ type: "final", block: block(1, { finalRound }), synced: true }]));
   expect([0, 1].map(words)).toEqual([null, "A round of #1 failed, but this tab has no recording of it."]);
@@ -64,7 +75,7 @@ test("a synced block that was finalized after round 0 is reported as a failed ro
 const forB = (seat: number) => ({ ...counted("attest", seat), blockId: hexId(0xb0) }) as TraceFact;
 const accused: TraceFact = { type: "accused", height: 1, round: 0, seat: 2 };
 
-test("votes for two blocks are told apart, and their proposer is named only if it has proposed both", () => {
+test("if attestations are split between two blocks, the explanation blames the proposer only if it proposed both", () => {
   const begun = [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)];
   expect(causeAfter(...begun, forB(1), forB(3), accused, ...skipped(5))).toBe(
     "Cai proposed two blocks: Ada and Cai attested block A; Ben and Dee attested block B. No block got the 3 signatures that it needed in time. This tab has proof that Cai signed twice.",
@@ -72,7 +83,7 @@ test("votes for two blocks are told apart, and their proposer is named only if i
   expect(causeAfter(...begun, forB(1), ...skipped(5))).toMatch(/^The attestations named different blocks: /);
 });
 
-test("a message that fails verification is called refused only if the round's leader has sent it", () => {
+test("a failed round is blamed on an invalid commitment or proposal only if the round's committer or proposer sent it", () => {
   const bad = (kind: string, from: number) => ({ ...heard(from, false), kind }) as TraceFact;
   expect(causeAfter(bad("commitment", 0), ...skipped(1))).toMatch(/commitment failed verification and was refused/);
   expect(causeAfter(bad("commitment", 1), ...skipped(1))).toMatch(/commitment did not arrive/);
@@ -89,7 +100,7 @@ test("with three validators, an attestation of a second block is blamed on the p
   expect([seatAfter(), seatAfter({ ...accused, seat: 1 }), seatAfter(accused)]).toEqual([null, null, 2]);
 });
 
-test("P5: an unverifiable commitment is called refused, not invalid, if the previous height took more than one round", () => {
+test("P5: the page calls an unverifiable VRF commitment “invalid” only if the previous block was final in round 0, else “refused”", () => {
   const wordsAfter = (finalRound: number) => {
     const atTwo = [{ ...heard(1, false), kind: "commitment" }, counted("nullify", 0)].map((it) => ({
       ...it,

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { faultProblem } from "@/lib/trace/fault";
 import { faultChoices, splitOf } from "./faultChoices";
 
-test("every offered fault is valid, and Byzantine faults are offered only for practice validators", () => {
+test("the lab offers only valid faults, and Byzantine faults only for the extra validators that run inside the page", () => {
   for (const n of [1, 2, 4, 16])
     for (const isPractice of [true, false]) {
       const choices = faultChoices({ seat: 0, n, isPractice });

@@ -21,22 +21,23 @@ describe("a block's finality", () => {
   });
 
   test.each([
-    [block(3), "Block 3, 0 transactions, proposed by Ada, final with 3 signatures"],
+    ["its number of signatures", block(3), "Block 3, 0 transactions, proposed by Ada, final with 3 signatures"],
     [
+      "a note if only a later block proves it",
       block(3, { signers: null, finalRound: null }),
       "Block 3, 0 transactions, proposed by Ada, final with a later block, signatures not checked here",
     ],
     [
+      "the two failed rounds before it",
       block(3, { finalRound: 2, txCount: 5 }),
       "Block 3, 5 transactions, proposed by Ada, final with 3 signatures, after 2 failed rounds",
     ],
     [
+      "singular nouns for one signature and one failed round",
       block(3, { finalRound: 1, txCount: 1, signers: [0] }),
       "Block 3, 1 transaction, proposed by Ada, final with 1 signature, after 1 failed round",
     ],
-  ])("is described together with how this tab knows of it (case %#)", (of, words) =>
-    expect(blockWords(of, "Ada")).toBe(words),
-  );
+  ])("is described with %s", (_, of, words) => expect(blockWords(of, "Ada")).toBe(words));
 
   test("is not shown before the certificate arrives, even if all finality votes are counted", () => {
     const votes = [0, 1, 2, 3].map((seat) => counted("finality", seat));

@@ -29,7 +29,7 @@ describe("incremental event search", () => {
     ["is from a new session", [growing, range(1, 25, 2)]],
     ["is cleared and refilled", [growing, [], range(41, 85, 2)]],
     ["is rewound and then grows past its old end", [growing, range(41, 100, 2)]],
-  ])("matches a full search when the trace %s", (_what, traces) => {
+  ])("gives the same results as a full search when the event log %s", (_what, traces) => {
     let found: FoundEvents | null = null;
     for (const trace of traces) {
       found = findEvents(trace, terms, TEST_TABLE, found);

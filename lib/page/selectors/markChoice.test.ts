@@ -53,7 +53,7 @@ describe("limiting the number of timeline marks", () => {
     [["attest", "commit"], 1, "1 vote"],
     [["attest", "commit", "commit"], 1, "1 vote and 1 other sign"],
     [["commit", "final"], 1, "1 sign"],
-  ] as const)("reduces the marks %j to %i, and reports “%s” as omitted", (signs, max, words) => {
+  ] as const)("reduces the marks %j to %i, and a caption counts the omitted marks (“%s”)", (signs, max, words) => {
     expect(chooseMarks(signs.map(mark), max).missing).toBe(words);
   });
 });

@@ -39,7 +39,7 @@ describe("validator names", () => {
     expect(ownName(remembers, () => 0.9)).toBe("Am\u00e9lie");
   });
 
-  test("a user cannot take a practice validator's name, nor a practice validator a user's name", () => {
+  test("the suffix “(practice)” is reserved for extra in-page validators, whose names avoid those of users", () => {
     expect(nameFaultWords("Ada (practice)")).toMatch(/practice validators/);
     expect(nameFaultWords("Ada")).toBeUndefined();
     expect(nameFaultWords("\u3164")).toMatch(/visible character/);
@@ -77,7 +77,7 @@ describe("validator names", () => {
     expect(ownName(null, () => 0)).toBe("Amber Badger");
   });
 
-  test("practice validators get unique names that are marked as practice", () => {
+  test("extra validators that run inside the page get unique names that end in “(practice)”", () => {
     const names: string[] = [];
     for (let seat = 0; seat < 16; seat++) names.push(practiceName(names));
     expect(new Set(names).size).toBe(16);

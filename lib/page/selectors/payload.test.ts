@@ -8,8 +8,8 @@ const WALES = "\u{1F3F4}\u{E0067}\u{E0062}\u{E0077}\u{E006C}\u{E0073}\u{E007F}";
 
 describe("displaying a payload", () => {
   test.each<[string, Uint8Array, Decoded["kind"], string]>([
-    ["plain words", utf8("hello"), "text", "hello"],
-    ["lines", utf8("pay ada 5\n\npay ben 3"), "text", "pay ada 5\n\npay ben 3"],
+    ["plain words as text", utf8("hello"), "text", "hello"],
+    ["text with its line breaks", utf8("pay ada 5\n\npay ben 3"), "text", "pay ada 5\n\npay ben 3"],
     ["JSON, indented", utf8('{"a":[1,{}],"b":[]}'), "json", '{\n  "a": [\n    1,\n    {}\n  ],\n  "b": []\n}'],
     ["multi-line JSON, unchanged", utf8('{"a":\n1}'), "json", '{"a":\n1}'],
     [
@@ -18,7 +18,7 @@ describe("displaying a payload", () => {
       "json",
       "[\n  12345678901234567890,\n  1.0\n]",
     ],
-    ["a key given twice", utf8('{"a:":1,"a:":"\\""}'), "json", '{\n  "a:": 1,\n  "a:": "\\""\n}'],
+    ["both values of a duplicate JSON key", utf8('{"a:":1,"a:":"\\""}'), "json", '{\n  "a:": 1,\n  "a:": "\\""\n}'],
     ["invalid JSON, as text", utf8("{nonsense"), "text", "{nonsense"],
     ["a number, which is text", utf8("42"), "text", "42"],
     ["invalid UTF-8, as hex", Uint8Array.of(0xff, 0xfe), "bytes", "fffe"],
@@ -30,7 +30,7 @@ describe("displaying a payload", () => {
       "text",
       `${FAMILY} ${WALES} می‌خواهم`,
     ],
-  ])("%s", (_name, bytes, kind, text) => {
+  ])("shows %s", (_name, bytes, kind, text) => {
     expect(decodePayload(bytes)).toEqual({ kind, text, isCut: false, hasMarks: false });
   });
 

@@ -12,13 +12,13 @@ function said(view: View, controlled: Attendance["controlled"] = []) {
 const LINKED = [entered(), ...[1, 2, 3].map(peerUp)];
 const watching = (...steps: Parameters<typeof viewOf>[0]) => viewOf([peerUp(0), ...LINKED, ...steps], { seat: null });
 
-test("an observer of a stalled table counts voting validators by their votes, not their links", () => {
+test("on a stalled table, a non-voting tab counts only the validators whose votes it sees, not all connected validators", () => {
   const votes = [counted("nullify", 2), counted("nullify", 3)];
   expect(said(watching())).toEqual(["4 of 4 voting, 3 needed", "present"]);
   expect(said(watching(...votes, { type: "pass", ms: 15_000 }))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
 });
 
-test("an observer does not count a validator that missed its turn until the validator signs again", () => {
+test("a non-voting tab counts a validator that missed its turn as not voting until that validator signs again", () => {
   const decides = (height: number, finalRound: number, signers: number[]): TraceFact[] => [
     { type: "final", block: block(height, { proposer: 1, finalRound, signers }), synced: false },
     entered(0, "decided", height + 1),

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs, untilUpdateMs } from "./renderInterval";
 
-test("waits that start within one render interval end at the same time", () => {
+test("renders that are requested within one 500 ms interval are scheduled for the same time", () => {
   const begin = 1_800_000_000_123;
   const moments = [0, 1, 250, 376].map((later) => begin + later + untilRenderMs(begin + later));
   expect(new Set(moments)).toEqual(new Set([1_800_000_000_500]));
 });
 
-test("a wait that starts exactly on a render tick lasts until the next tick", () => {
+test("a render that is requested exactly on an interval boundary is scheduled for the next boundary", () => {
   expect(untilRenderMs(4 * RENDER_INTERVAL_MS)).toBe(RENDER_INTERVAL_MS);
 });
 
-test("updates are batched and aligned to 100 ms ticks, which include every render tick", () => {
+test("state updates are scheduled on multiples of 100 ms, so that they line up with the periodic renders", () => {
   for (const later of [0, 1, 39, 40, 41, 99, 100, 377]) {
     const nowMs = 1_800_000_000_000 + later;
     const waitMs = untilUpdateMs(nowMs);

@@ -71,12 +71,15 @@ describe("the remaining fault tolerance", () => {
       "2 of 4 seats are in this browser: the table stops if this browser closes",
     ],
     [[], null, "2 more are needed: rounds will fail", null],
-  ] as const)("is shown as $2 with links to seats %j (seats in this browser: %j)", (seats, local, spare, browser) => {
-    const health = healthWith(seats, local);
-    expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
-  });
+  ] as const)(
+    "is shown as $2 if this validator, one of four, is connected to the validators %j (of which in this browser: %j)",
+    (seats, local, spare, browser) => {
+      const health = healthWith(seats, local);
+      expect([spareWords(health), browserWords(health)]).toEqual([spare, browser]);
+    },
+  );
 
-  test("an observer counts the validators that the server lists, or only its peers if the server is down", () => {
+  test("in a non-voting tab counts the validators that the server lists, or only the tab's peers if the server is down", () => {
     const view = viewOf([peerUp(1), peerUp(2)], { seat: null });
     const health = healthOf(view, votingOf({ view, ...HEARSAY }), rosterOf(view, HEARSAY, null), null);
     expect([health.seats.length, spareWords(health)]).toEqual([4, "can lose 1 more"]);
@@ -89,7 +92,7 @@ describe("the remaining fault tolerance", () => {
     expect([alone.seats.length, spareWords(alone)]).toEqual([2, "other validators' status unknown"]);
   });
 
-  test("an observer whose peers have all stopped voting shows the other validators as unknown", () => {
+  test("is unknown to a non-voting tab whose peers have all stopped voting", () => {
     const view = viewOf([entered(), peerUp(1), peerUp(2), { type: "pass", ms: 15_000 }], { seat: null });
     expect(rosterOf(view, HEARSAY, null).map(({ status }) => status)).toEqual([
       "unknown",

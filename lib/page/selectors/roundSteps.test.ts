@@ -14,19 +14,19 @@ import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { roundSteps } from "./roundSteps";
 
-test.each([true, false])(
-  "a round's explanation ends by saying that this tab missed the votes if the block came by sync (hasFailed: %s)",
-  (hasFailed) => {
-    const open = { ...viewOf([]), height: 1, rounds: [{ ...emptyRound(0, 0), enteredAt: 1 }] };
-    const synced = { ...open, tip: { ...open.tip, height: 1 } };
-    const [before, after] = [open, synced].map(
-      (view) => roundSteps({ first: view, events: [], view, hasFailed }, view).steps,
-    );
-    expect(after?.slice(before?.length).map(({ text }) => text)).toEqual([
-      "Then the table finalized block #1. This tab did not see the votes arrive.",
-    ]);
-  },
-);
+test.each([
+  ["a failed round", true],
+  ["a round that has not failed", false],
+])("the explanation of %s ends by saying that this tab missed the votes if the block came by sync", (_, hasFailed) => {
+  const open = { ...viewOf([]), height: 1, rounds: [{ ...emptyRound(0, 0), enteredAt: 1 }] };
+  const synced = { ...open, tip: { ...open.tip, height: 1 } };
+  const [before, after] = [open, synced].map(
+    (view) => roundSteps({ first: view, events: [], view, hasFailed }, view).steps,
+  );
+  expect(after?.slice(before?.length).map(({ text }) => text)).toEqual([
+    "Then the table finalized block #1. This tab did not see the votes arrive.",
+  ]);
+});
 
 const ATTESTED = [entered(), drawn(2), proposed(2), attestedByQuorum];
 const FINAL = [

@@ -42,7 +42,9 @@ describe("round descriptions", () => {
     ],
     ["the others had skipped it", [counted("nullify", 1, { reason: 6 })]],
     ["the others had skipped it", []],
-  ])("P10: a failure reads: %s", (words, steps) => expect(failing(...steps)?.words).toBe(words));
+  ])("P10: the cause of a failed round is given as “%s”", (words, steps) =>
+    expect(failing(...steps)?.words).toBe(words),
+  );
 
   test("P11: a round that was attested but not finalized reports too few finality votes", () => {
     const attested = [0, 1, 2].map((seat) => counted("attest", seat));
@@ -133,13 +135,13 @@ describe("round descriptions", () => {
   });
 
   test.each([
-    [0, 1_000],
-    [999, 1],
-    [1_000, 3_000],
-    [4_000, 4_000],
-    [7_999, 1],
-    [8_000, null],
-  ])("%i ms into a round, the time in ms until the displayed phase can next change is %j", (ms, next) => {
+    ["in 1 s", 0, 1_000],
+    ["in 1 ms", 999, 1],
+    ["in 3 s", 1_000, 3_000],
+    ["in 4 s", 4_000, 4_000],
+    ["in 1 ms", 7_999, 1],
+    ["no more, as the round has timed out", 8_000, null],
+  ])("the next timed change of the displayed phase, $1 ms into a round, is due %s", (_, ms, next) => {
     const view = viewOf([entered()]);
     expect(nextChangeMs(view, STARTED_MS + 1 + ms)).toBe(next);
   });

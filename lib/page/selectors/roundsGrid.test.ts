@@ -39,11 +39,17 @@ test("a final round is one column, before and after the next height begins", () 
 });
 
 test.each([
-  { reason: 1, facts: [], cells: ["noCommit", "skip", "", ""] },
-  { reason: 2, facts: [drawn(2)], cells: ["commit", "skip", "noProposal", ""] },
-  { reason: 5, facts: [], cells: ["", "skip", "", ""] },
+  { cause: "no commitment", blamed: "the committer", reason: 1, facts: [], cells: ["noCommit", "skip", "", ""] },
+  {
+    cause: "no proposal",
+    blamed: "the proposer",
+    reason: 2,
+    facts: [drawn(2)],
+    cells: ["commit", "skip", "noProposal", ""],
+  },
+  { cause: "too few votes", blamed: "no validator", reason: 5, facts: [], cells: ["", "skip", "", ""] },
 ] as const)(
-  "a leader is marked as missing its turn only if the nullify votes blame that leader (nullify reason $reason)",
+  "after a vote to skip the round for $cause, the grid marks $blamed as having missed its turn",
   ({ reason, facts, cells }) => {
     const view = viewOf([entered(), ...facts, counted("nullify", 1, { reason }), entered(1, "nullified")]);
     expect(heads(view, 9)).toEqual(["1/0 failed", "1/1 open"]);
@@ -82,7 +88,7 @@ test("after a validator set change, the grid shows a validator's votes and butto
   expect(rowsOf(viewOf(before), 1, view).map(({ control }) => control?.seat ?? null)).toEqual([null, null, 1, null]);
 });
 
-test("a selected round stays visible, and the grid freezes once that height is finalized", () => {
+test("a round that the user selects stays visible, and the grid stops advancing once that round's height is final", () => {
   const open = viewOf(HEALTHY);
   const next = viewOf([...HEALTHY, ...decided(1)]);
   const late = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
@@ -99,7 +105,7 @@ test.each([
   { screen: "a phone", widthRem: 22.3, seats: 8, isTouched: true, parts: 1, columns: 4 },
   { screen: "a laptop", widthRem: 32, seats: 4, isTouched: false, parts: 1, columns: 6 },
   { screen: "a projector", widthRem: 42, seats: 30, isTouched: false, parts: 2, columns: 5 },
-])("$screen shows $columns rounds of $seats seats", ({ parts, columns, ...room }) => {
+])("on $screen, the grid of votes has room for $columns rounds of $seats validators", ({ parts, columns, ...room }) => {
   expect(gridPlan({ ...room, digits: 3, hasButtons: true })).toMatchObject({ parts, columns });
 });
 
@@ -111,7 +117,7 @@ const cellsOfDee = (view: View, paused: number, gaps = gapsAroundMissedTurns(vie
     .map((it) => withAbsences(it, rowsOf(view, paused), gaps).cells[3]?.join(" "));
 const NOBODY = -1;
 
-test("a missing vote is called not needed only if its validator is known to follow the chain", () => {
+test("a vote that is missing from a finalized round is shown as “not needed” only if its validator is known to be online", () => {
   const facts = [entered(), drawn(2), proposed(2), ...decided(1)];
   expect(cellsOfDee(viewOf([...LINKED, ...facts]), NOBODY)).toEqual(["spareAttest spareFinality"]);
   expect(cellsOfDee(viewOf(facts), NOBODY)).toEqual([""]);

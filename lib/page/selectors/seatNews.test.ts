@@ -49,7 +49,7 @@ describe("P31: the notice about validator set changes", () => {
     expect(told([asking(1)])).toEqual([["Eve is taking over the seat of Ben. Vouch if you know Eve.", "handover"]]);
   });
 
-  test("offers one new seat at a time, because a vouch for a second newcomer would replace the first", () => {
+  test("offers only one of two waiting candidates for approval, preferring the candidate with more approvals", () => {
     const eve = { ...EVE, seat: 4, approvals: [] };
     const fay = { ...eve, name: "Fay", signingKey: hexId(8) as PublicKey };
     const own = { isVouched: true, vouchedFor: 4, approvals: [word(0)] };
@@ -81,18 +81,15 @@ describe("P31: the notice about validator set changes", () => {
   });
 
   test.each([
-    [[], 2, "In 8 min Eve takes over, if 2 more people vouch."],
-    [[word(2)], 2, "In 8 min Eve takes over, if 1 more person vouches."],
-    [[word(2), word(3)], 5.5, "In 5 min Eve takes over."],
-    [[word(2), word(3)], 11, "Eve takes over."],
-  ])(
-    "says when a newcomer replaces a validator that has been offline for $1 min, and how many vouches are missing (case %#)",
-    (approvals, afterMin, words) => {
-      expect(told([standIns(approvals, true)], { afterMs: afterMin * MINUTE_MS })).toEqual([
-        [`Ben is offline. ${words}`, 1],
-      ]);
-    },
-  );
+    ["in 8 min, given two more approvals", [], 2, "In 8 min Eve takes over, if 2 more people vouch."],
+    ["in 8 min, given one more approval", [word(2)], 2, "In 8 min Eve takes over, if 1 more person vouches."],
+    ["in 5 min, as there are enough approvals", [word(2), word(3)], 5.5, "In 5 min Eve takes over."],
+    ["now, once approved and the timeout has passed", [word(2), word(3)], 11, "Eve takes over."],
+  ])("says that a candidate replaces an offline validator %s", (_, approvals, afterMin, words) => {
+    expect(told([standIns(approvals, true)], { afterMs: afterMin * MINUTE_MS })).toEqual([
+      [`Ben is offline. ${words}`, 1],
+    ]);
+  });
 
   test("asks for a quorum of approvals if the table has no timeout for offline validators", () => {
     expect(told([standIns([], true)], { awayMs: 0 })).toEqual([

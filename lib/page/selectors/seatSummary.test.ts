@@ -108,31 +108,49 @@ describe("a validator's displayed status", () => {
     expect(linkAfter(60_000, 600_000)).toBe("reported");
   });
 
-  test("is present for an observer that has no link to the validator, if the server lists it", () => {
+  test("is “present” in a non-voting tab that is not connected to the validator, if the server lists the validator", () => {
     const view = viewOf([entered(), peerUp(2)], { seat: null });
     expect(linkOf(view, 1, { members: [memberOf(1)], online: true })).toBe("present");
     expect(linkOf(view, 1, { members: [], online: true })).toBe("away");
   });
 
-  test.each<[boolean, readonly SeatLink[]]>([
-    [false, ["linked", "present", "present", "away"]],
-    [true, ["linked", "present", "away", "away"]],
-    [false, ["linked", "unknown", "unknown", "unknown"]],
-    [true, ["self", "linked", "unknown", "unknown"]],
-    [true, ["self", "linked", "reported", "reported"]],
-    [false, ["self", "linked", "linking", "away"]],
-    [true, ["self", "linking", "away", "away"]],
-  ])("decides whether a quorum of 3 is missing (missing: %s, statuses: %j)", (short, links) =>
-    expect(isShort(links, 3)).toBe(short),
-  );
+  test.each<[string, boolean, readonly SeatLink[]]>([
+    [
+      "counts towards the quorum if a non-voting tab knows the validator only from the server",
+      false,
+      ["linked", "present", "present", "away"],
+    ],
+    ["does not count towards the quorum if it is offline", true, ["linked", "present", "away", "away"]],
+    [
+      "does not make a non-voting tab report a missing quorum if it is unknown",
+      false,
+      ["linked", "unknown", "unknown", "unknown"],
+    ],
+    [
+      "does not count towards the quorum in a validator's tab if it is unknown",
+      true,
+      ["self", "linked", "unknown", "unknown"],
+    ],
+    [
+      "does not count towards the quorum in a validator's tab if only the server lists the validator",
+      true,
+      ["self", "linked", "reported", "reported"],
+    ],
+    ["counts towards the quorum while it is connecting", false, ["self", "linked", "linking", "away"]],
+    [
+      "“connecting” does not hide a missing quorum if two of four validators are offline",
+      true,
+      ["self", "linking", "away", "away"],
+    ],
+  ])("%s", (_, short, links) => expect(isShort(links, 3)).toBe(short));
 
   test.each([
-    ["validating", { type: "validating" }, 3],
-    ["paused", { type: "paused" }, 2],
-    ["listening", { type: "listening", heard: 0, needed: 2 }, 2],
-    ["amnesiac", { type: "amnesiac", heard: 0, needed: 2 }, 2],
-    ["halted", { type: "halted" }, 2],
-  ] as const)("counts the local validator as online only while it votes: %s", (_what, mode, online) => {
+    ["online while it votes", { type: "validating" }, 3],
+    ["offline while it is paused", { type: "paused" }, 2],
+    ["offline while it waits to hear from its peers", { type: "listening", heard: 0, needed: 2 }, 2],
+    ["offline after it has lost its stored votes", { type: "amnesiac", heard: 0, needed: 2 }, 2],
+    ["offline after it has halted", { type: "halted" }, 2],
+  ] as const)("counts the local validator as %s", (_what, mode, online) => {
     expect(onlineOf(["self", "linked", "linked", "suspect"], { mode })).toBe(online);
   });
 
@@ -159,7 +177,7 @@ describe("a validator's displayed status", () => {
     expect(linkOf({ ...view, table, pool: { ...view.pool, waiting: 1 } }, 1, nobody)).toBe("linked");
   });
 
-  test("P13: allows longer gaps between Status messages long after the round's deadline", () => {
+  test("P13: in a long-overdue round, becomes silent after 40 s without a message, but not after 20 s", () => {
     expect(linkAfter(pass(40_000), heard(1), pass(20_000))).toBe("linked");
     expect(linkAfter(pass(20_000), heard(1), pass(40_000))).toBe("suspect");
   });

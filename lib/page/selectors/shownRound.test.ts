@@ -16,11 +16,11 @@ const NEXT: TraceFact[] = [...SIGNED, { type: "final", block: block(1), synced: 
 const SKIPPED: TraceFact[] = [{ type: "skipped", height: 2, round: 0, seat: 1 }, entered(1, "nullified", 2)];
 
 test.each<[string, number, TraceFact[], unknown[]]>([
-  ["the finished round in the clearing phase", 900, NEXT, [1, 0, "final"]],
+  ["the finished round during the pause that begins the next round", 900, NEXT, [1, 0, "final"]],
   ["the finished round even if the next commitment arrives early", 900, [...NEXT, drawn(3)], [1, 0, "final"]],
   ["the finished round even if a silent leader's round is skipped", 900, [...NEXT, ...SKIPPED], [1, 0, "final"]],
   ["the finished round while the next commitment is in transit", 1_100, NEXT, [1, 0, "final"]],
-  ["the next round after the clearing phase", 1_100, [...NEXT, drawn(3)], [2, 0, null]],
+  ["the next round after that round's initial pause", 1_100, [...NEXT, drawn(3)], [2, 0, null]],
   ["the next round when the commitment is late", 1_500, NEXT, [2, 0, null]],
   ["the next round once a block is proposed", 900, [...NEXT, proposed(3)], [2, 0, null]],
   ["the next round in a paused tab", 900, [...NEXT, { type: "mode", mode: { type: "paused" } }], [2, 0, null]],

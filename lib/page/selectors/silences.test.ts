@@ -42,6 +42,6 @@ test.each([
   [1, 1, "The last round failed"],
   [2, 0, "None of the last 2 rounds failed"],
   [50, 1, "1 of the last 50 rounds failed"],
-])("summarizes %i rounds, of which %i failed", (rounds, failed, words) =>
+])("a history of %i round(s) with %i failure(s) is summarized as “%s”", (rounds, failed, words) =>
   expect(failedWords({ rounds, failed, skipped: 0 })).toBe(words),
 );

@@ -19,13 +19,13 @@ const failure: TraceFact[] = [
 const skipping = [...failure, drawn(2, 1)];
 const skipped: TraceFact[] = [...skipping, { type: "skipped", height: 1, round: 1, seat: 2 }, entered(2, "nullified")];
 
-test("the first round that a silent leader misses is announced as an ordinary failure", () => {
+test("the first round that an offline proposer misses is announced to screen readers as a failed round", () => {
   expect(announcement(viewOf(failure.slice(0, 3)), viewOf(failure))).toBe(
     "Round 0 of block 1 failed: no proposal from Cai.",
   );
 });
 
-test("a skipped round says since when its leader is silent, and is not announced", () => {
+test("a round skipped for an unresponsive leader shows since when the leader is silent, without a screen reader announcement", () => {
   expect(explain(viewOf(skipping), 0)).toEqual([`${SKIPPED}.`]);
   expect(ghostBefore(viewOf(skipped), 1, null)).toMatchObject({ round: 1, words: SKIPPED, isSkipped: true });
   expect(announcement(viewOf(skipping), viewOf(skipped))).toBeNull();

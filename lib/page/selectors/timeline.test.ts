@@ -66,7 +66,7 @@ describe("a timeline", () => {
     ["nullified", 0, 3, "left", "ended: a later round was skipped"],
     ["attested", 0, 2, "left", "ended: a later round is attested"],
     ["restart", 1, 1, "left", "cut short by a restart"],
-  ] as const)("labels a round by why the next began: cause %s, from round %i to %i", (...of) => {
+  ] as const)("labels round $1 as $4 if the validator then enters round $2 with the cause $0", (...of) => {
     const [cause, before, round, outcome, words] = of;
     const next: TraceFact = { ...ENTERED, round, cause };
     const { columns } = timelineOf(events({ ...ENTERED, round: before }, next), TEST_TABLE, 1);
@@ -92,7 +92,7 @@ describe("a timeline", () => {
     expect(timelineOf(late, TEST_TABLE, 1).columns[0]?.words).toBe("✕ no commitment from Ada");
   });
 
-  test("marks each action in the lane of the validator that acted", () => {
+  test("marks each action in the row of the validator that acted", () => {
     expect(timeline.marks.map(({ seat, sign, column }) => [seat, sign, column])).toEqual([
       [1, "failed", 0],
       [2, "failed", 0],
@@ -114,7 +114,10 @@ describe("a timeline", () => {
     ["reconnects before the old link is closed", [up("old"), up("new"), down("old", "replaced")]],
     ["reconnects and then closes the old link", [up("old"), up("new"), down("old", "closed")]],
     ["reconnected before the oldest retained event", [down("old", "replaced"), entered(0)]],
-    ["has a new link and loses a link that predates the trace", [up("new"), down("old", "silent")]],
+    [
+      "has a new link and loses a link that is older than the oldest retained event",
+      [up("new"), down("old", "silent")],
+    ],
   ] as const)("does not show a validator as offline if it %s", (_which, facts) => {
     expect(timelineOf(events(...facts), TEST_TABLE, 0).stretches).toEqual([]);
   });
@@ -154,7 +157,7 @@ describe("a timeline", () => {
     ]);
   });
 
-  test("of any trace has its columns in order, and its marks inside them", () => {
+  test("of 3,000 events has its columns in time order, and every mark belongs to a column", () => {
     const any = timelineOf(manyEvents(3_000), TEST_TABLE, 0);
     for (const [i, { startMs, endMs }] of any.columns.entries()) {
       expect(endMs === null || endMs >= startMs).toBe(true);
@@ -163,7 +166,7 @@ describe("a timeline", () => {
     for (const { column } of any.marks) expect(any.columns[column]).toBeDefined();
   });
 
-  test("keeps the viewport on the trace after any pan or zoom", () => {
+  test("keeps the viewport on the recorded period after any pan or zoom", () => {
     fc.assert(
       fc.property(
         fc.constantFrom<Scale>("true", "aligned", "order"),

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { block, txId, viewOf } from "@/lib/trace/testing/samples";
 import { finalIn } from "./txWords";
 
-test("a transaction that a recent block lists is final, at its place in the log", () => {
+test("a transaction in a recent block is reported as final, with its height and its index among all transactions", () => {
   const view = viewOf([
     { type: "final", block: block(1, { txIds: [txId(7), txId(8)], txCount: 2, logSize: 5 }), synced: false },
   ]);

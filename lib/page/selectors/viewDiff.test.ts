@@ -4,7 +4,7 @@ import { counted, entered } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered } from "@/lib/trace/testing/testFacts";
 import { CHANGES_MAX, changesOf } from "./viewDiff";
 
-describe("the diff between two views", () => {
+describe("the diff between two snapshots of the page's state", () => {
   test("lists each changed field", () => {
     const [begin, vote] = numbered([entered(0), counted("attest", 2)]);
     if (begin === undefined || vote === undefined) throw new Error("two events");

@@ -43,7 +43,7 @@ describe("why a round failed", () => {
     ]);
   });
 
-  test("is taken from a nullify vote that names a cause, not from votes that only joined other validators in nullifying", () => {
+  test("is taken from the one vote to skip the round that states a cause, not from the votes that merely follow it", () => {
     const followers = [0, 3].map((seat) => counted("nullify", seat, { reason: 6 }));
     const found = why(
       entered(0),

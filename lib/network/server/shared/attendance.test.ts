@@ -30,7 +30,7 @@ test("a server expires no session until it has received keep-alives for 45 s", (
   expect(dueIn(table, lateMs, lateMs - 1_000)).toBe(lateMs - 1_000 + PRESENCE_MS);
 });
 
-test("a draft and an empty room expire on time, even if no session has expired", () => {
+test("an unsigned genesis and an empty room expire on time, even if no session has expired", () => {
   const founding = held(come(1), come(2), come(3));
   const { deadlineMs } = draftOf(founding.entry.room);
   expect(dueIn(founding, deadlineMs - 1, START_MS)).toBe(deadlineMs);

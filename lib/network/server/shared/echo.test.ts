@@ -4,15 +4,15 @@ import { createDatabaseHealth } from "@/lib/network/postgres/health";
 import { createEcho } from "./echo";
 
 test.each([
-  ["shshshshshsh", "ok", false, 0],
-  ["sshhsshhsshh", "ok", false, 0],
-  ["sss", "ok", true, 0],
-  ["sssss", "no-notifications", true, 1],
-  ["ssssshhhhssssshhh", "no-notifications", true, 2],
-  ["ssssshshsh", "ok", false, 1],
+  ["arrive one by one", "shshshshshsh", "ok", false, 0],
+  ["arrive in pairs", "sshhsshhsshh", "ok", false, 0],
+  ["are lost three times", "sss", "ok", true, 0],
+  ["are lost five times", "sssss", "no-notifications", true, 1],
+  ["are lost in two long runs", "ssssshhhhssssshhh", "no-notifications", true, 2],
+  ["are lost for a while and then arrive again", "ssssshshsh", "ok", false, 1],
 ])(
-  "after Postgres notifications in the order %s (s: sent, h: received), the database health is %s",
-  (steps, state, polls, reconnects) => {
+  "if a server's own Postgres notifications %s, it reports the database's health as $2",
+  (_, steps, state, polls, reconnects) => {
     const health = createDatabaseHealth(() => undefined, 0);
     let count = 0;
     const echo = createEcho(health, () => count++);

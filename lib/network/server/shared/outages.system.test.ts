@@ -69,7 +69,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("web servers over a failing datab
       "goes back by an hour",
       "delete from room_inputs where seq > 1; update room_clock set beat_ms = beat_ms - 3600000",
     ],
-  ])("if the database %s, the servers restore their rooms, and the room clock continues", async (_, damage) => {
+  ])("if the database %s, the servers write their rooms back, and their shared clock continues", async (_, damage) => {
     const url = await emptyUrl();
     const [one, two] = await Promise.all([start(url), start(url)]);
     const { code } = await one.room({ seats: 8 });

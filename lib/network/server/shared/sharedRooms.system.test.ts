@@ -85,7 +85,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
       (it: { problem: { code: string } }) => it.problem.code,
     );
 
-  test("a server gives up relaying a room only if the other server reports a missing recipient in that room", async () => {
+  test("if a room's relay connections are split over both servers, the server with the older connections closes them", async () => {
     const move = vi.fn();
     const deps = { move, onLastingSplit() {} };
     watchSplits(two.hub, { ...deps, newestAgeMs: (room) => (room === "SP11T000" ? 60_000 : null) });
@@ -139,7 +139,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     for (const server of [one, two, late]) expect((await look(server, code)).seats).toEqual([seatKey]);
   });
 
-  test("a table starts when its acknowledgements go to different servers", async () => {
+  test("a table starts even if its validators send their genesis signatures to different servers", async () => {
     const { code } = await one.room({ seats: 2 });
     const [ada, ben] = people;
     await Promise.all([
@@ -269,7 +269,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     await client.end();
   });
 
-  test("a shared moment and a presenter's remote-control messages reach every server", async () => {
+  test("an uploaded event recording and a phone's remote-control messages can be read from the other server", async () => {
     const remote = { code: "ab".repeat(16) };
     const hear = (server: ApiClient, side: string, after: number) =>
       server.tell("remote", undefined, { ...remote, query: `?side=${side}&after=${after}` });

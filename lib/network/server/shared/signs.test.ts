@@ -61,7 +61,7 @@ test("the keep-alives of 2,000 browsers are batched into notifications under 8,0
   expect(payloads.length).toBeLessThan(20);
 });
 
-test("after missing database notifications, a server trusts its record of keep-alives only from the next notification on", async () => {
+test("a server that missed database notifications treats its keep-alive history as complete only from the next notification", async () => {
   const [one, two] = servers as readonly [Signs, Signs];
   expect(one.sinceMs()).toBeUndefined();
   await two.tell();

@@ -73,7 +73,7 @@ describe("an event stream", () => {
     expect((await stream.nextOf("left")).session).toBe(ada.session);
   });
 
-  test("carries a dial message to the addressed session's stream alone", async () => {
+  test("delivers a WebRTC signaling message only to its recipient", async () => {
     await enter(ada, ADAS);
     await enter(ben, BENS);
     const [adas, bens] = [await server.listen(ADAS), await server.listen(BENS)];

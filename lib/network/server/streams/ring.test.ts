@@ -19,7 +19,7 @@ test("law: the ring buffer holds the longest suffix of the pushed events that fi
   );
 });
 
-test("age() drops the events from before the previous age(), and frees their space", () => {
+test("an event survives one periodic cleanup of the ring buffer, and the second cleanup frees its space", () => {
   const pool = { chars: 0 };
   const ring = createRing(7, pool);
   for (const text of ["a", "bb"]) ring.push(text);

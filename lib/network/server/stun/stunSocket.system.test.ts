@@ -50,7 +50,7 @@ describe.runIf(hasManyLoopbacks)("a response comes from the address that was ask
     for (const address of usable) expect(await responderOf(port, address)).toBe(address);
   });
 
-  test("on an address that appears later; one that disappears is released", async () => {
+  test("also on an IP address that the machine gains later, and the socket of a removed address is closed", async () => {
     const addresses = ["127.0.0.1", "127.0.0.2"];
     const { port } = await placeOf("0.0.0.0", addresses);
     addresses[1] = "127.0.0.3";
@@ -81,12 +81,12 @@ test("behind a local proxy, STUN listens on all interfaces, because the proxy fo
 });
 
 test.each([
-  [undefined, undefined, 3478],
-  [" ", "", 3478],
-  [undefined, "0", 0],
-  ["[]", undefined, null],
-  ['[{"urls":"stun:stun.example"}]', "3479", null],
-])("ICE_SERVERS=%j and STUN_PORT=%j mean port %j", (iceServers, port, meant) =>
+  ["uses port 3478 by default", undefined, undefined, 3478],
+  ["uses port 3478 if ICE_SERVERS and STUN_PORT are blank", " ", "", 3478],
+  ["accepts STUN_PORT=0", undefined, "0", 0],
+  ["is off if ICE_SERVERS is an empty list", "[]", undefined, null],
+  ["is off if ICE_SERVERS names a server, even with STUN_PORT set", '[{"urls":"stun:stun.example"}]', "3479", null],
+])("the built-in STUN server %s", (_, iceServers, port, meant) =>
   expect(readStunPort(iceServers, port)).toEqual({ ok: true, value: meant }),
 );
 

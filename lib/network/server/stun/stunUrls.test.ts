@@ -15,25 +15,45 @@ const INTERFACES = {
 const EVERYWHERE = { address: "0.0.0.0", port: 3478 };
 
 test.each([
-  ["a DNS name, from another network", "table.example", "198.51.100.7", ["stun:table.example:3478"]],
   [
-    "a name that may be only in a hosts file, from the server's LAN",
+    "its DNS name for STUN to a client on another network",
+    "table.example",
+    "198.51.100.7",
+    ["stun:table.example:3478"],
+  ],
+  [
+    "its name and its LAN address for STUN to a client on its LAN",
     "table.example",
     "192.168.1.77",
     ["stun:table.example:3478", "stun:192.168.1.5:3478"],
   ],
-  ["this machine's address", "192.168.1.5:3000", "192.168.1.77", ["stun:192.168.1.5:3478"]],
-  // The first half of an IPv6 address is what the door knows of a caller.
-  ["IPv6", "[2001:db8:1:2::5]:3000", "2001:db8:1:2", ["stun:[2001:db8:1:2::5]:3478"]],
   [
-    "localhost, with peers on the LAN",
+    "its IPv4 address for STUN to a page opened at that address",
+    "192.168.1.5:3000",
+    "192.168.1.77",
+    ["stun:192.168.1.5:3478"],
+  ],
+  // The first half of an IPv6 address is what the door knows of a caller.
+  [
+    "its IPv6 address for STUN to a page opened at that address",
+    "[2001:db8:1:2::5]:3000",
+    "2001:db8:1:2",
+    ["stun:[2001:db8:1:2::5]:3478"],
+  ],
+  [
+    "its LAN addresses for STUN to a page opened at localhost",
     "localhost:3000",
     "127.0.0.1",
     ["stun:192.168.1.5:3478", "stun:172.17.0.1:3478"],
   ],
-  ["a host that is invalid in a STUN URL", "a{b}", "192.168.1.77", ["stun:192.168.1.5:3478"]],
-  ["no host at all", null, "198.51.100.7", ["stun:127.0.0.1:3478"]],
-] as const)("the server advertises the expected STUN URLs to a page opened by %s", (_what, host, from, urls) =>
+  [
+    "its LAN address for STUN if the request's host is invalid in a STUN URL",
+    "a{b}",
+    "192.168.1.77",
+    ["stun:192.168.1.5:3478"],
+  ],
+  ["the loopback address for STUN to a remote request without a host", null, "198.51.100.7", ["stun:127.0.0.1:3478"]],
+] as const)("the server advertises %s", (_what, host, from, urls) =>
   expect(stunUrls({ host, from }, EVERYWHERE, INTERFACES)).toEqual(urls),
 );
 

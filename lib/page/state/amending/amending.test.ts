@@ -64,11 +64,11 @@ test.each([
   ["maxDriftMs", 500, "all but stop the table"],
   ["maxTxBytes", 2 ** 17, "cannot be undone"],
   ["sealedMax", 256, "cannot be undone"],
-])("a pending %s of %i has the warning: %s", (name, value, warning) => {
+])("a proposed amendment that sets %s to %i shows a warning with the words “%s”", (name, value, warning) => {
   expect(motionCards(pending(amend(name, value)))[0]?.notes.join()).toContain(warning);
 });
 
-test("a pending amendment names the request that an approval would replace, and the validators of an older release", () => {
+test("a proposed amendment warns that approving it replaces the operator's earlier request, and names outdated validators", () => {
   const own = { id: hexId(2), request: { type: "motion", motion: amend("maxBlockTxs", 500) }, expiresAtMs: 1 } as const;
   const view = viewWith({
     ...pending(amend("maxBlockTxs", 600)).agenda,
@@ -111,8 +111,8 @@ test("a block with an amendment transaction is shown as amending the table only 
 
 test.each([
   ["a validator is offered a revival of the table", 0, true, "revive"],
-  ["an observer is told that the table is stuck, and is offered no action", null, true, "none"],
-  ["an observer that may only lack links is not told that the table is stuck", null, false, undefined],
+  ["a non-voting tab is told that the table is stuck, and is offered no action", null, true, "none"],
+  ["a non-voting tab does not report a stuck table until that is certain", null, false, undefined],
 ])("P43: if too many validators may have lost their data, %s", (_, seat, isCertain, action) => {
   const view = viewWith({ seat, stuck: { lost: isCertain ? [1, 2] : [1], apart: [], absent: [3], isCertain } });
   const notices = noticesOf({ ...initialState("7QK4MZ2X", "Ada", null), online: true, view });
@@ -120,14 +120,11 @@ test.each([
 });
 
 test.each([
-  [6_000, undefined],
-  [6_001, "revive"],
-])(
-  "P43: if one validator has lost its data, a revival is offered only once a 1 s round is over 5 s overdue (at %i ms)",
-  (heardAt, action) => {
-    const known = viewWith({ seat: 0, weakened: { lost: [1], apart: [], absent: [], isCertain: false } });
-    const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);
-    const view = { ...known, peers, rounds: [{ enteredAt: 0, deadlineMs: 1_000 } as View["rounds"][number]] };
-    expect(stuckNotice({ ...initialState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
-  },
-);
+  ["no revival is offered while the round is at most 5 s overdue", 6_000, undefined],
+  ["a revival is offered once the round is over 5 s overdue", 6_001, "revive"],
+])("P43: if one validator has lost its data, %s", (_, heardAt, action) => {
+  const known = viewWith({ seat: 0, weakened: { lost: [1], apart: [], absent: [], isCertain: false } });
+  const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);
+  const view = { ...known, peers, rounds: [{ enteredAt: 0, deadlineMs: 1_000 } as View["rounds"][number]] };
+  expect(stuckNotice({ ...initialState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
+});

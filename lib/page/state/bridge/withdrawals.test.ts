@@ -37,7 +37,7 @@ function browserWith(stored: object) {
   return { items, open };
 }
 
-test("a tab keeps its account if the chosen one is no longer stored", async () => {
+test("a tab keeps its current Ethereum account if asked to switch to an account that is no longer stored", async () => {
   expect((await browserWith(STORED).open(padLeft("0x02", 20))).own.address).toBe(ADDRESS);
 });
 

@@ -4,13 +4,18 @@ import { type Motion, type MotionLevel, motionLevel, readPreferences, setPrefere
 const holding = (text: string | null) => ({ getItem: () => text });
 
 describe("preferences", () => {
-  test.each<[string | null, Motion, boolean]>([
-    [null, "system", true],
-    ["{", "system", true],
-    ["null", "system", true],
-    ['{"motion":"wild","shortcuts":"no"}', "system", true],
-    ['{"motion":"off","shortcuts":false,"projector":true}', "off", false],
-  ])("stored as %j are loaded with motion set to %s and shortcuts set to %s", (text, motion, shortcuts) => {
+  test.each<[string, string | null, Motion, boolean]>([
+    ["have their defaults if nothing is stored", null, "system", true],
+    ["have their defaults if the stored JSON is malformed", "{", "system", true],
+    ["have their defaults if the stored JSON is null", "null", "system", true],
+    ["have their defaults if the stored values are invalid", '{"motion":"wild","shortcuts":"no"}', "system", true],
+    [
+      "are loaded from storage, except for projector mode",
+      '{"motion":"off","shortcuts":false,"projector":true}',
+      "off",
+      false,
+    ],
+  ])("%s", (_, text, motion, shortcuts) => {
     expect(readPreferences(holding(text))).toMatchObject({
       motion,
       shortcuts,
@@ -46,7 +51,10 @@ describe("preferences", () => {
     ["full", true, "full"],
     ["reduced", false, "reduced"],
     ["off", false, "off"],
-  ])("motion setting %s with prefers-reduced-motion %s gives %s", (motion, reduces, level) => {
-    expect(motionLevel(motion, reduces)).toBe(level);
-  });
+  ])(
+    "with the animation setting '%s' and prefers-reduced-motion: %s, animations are '%s'",
+    (motion, reduces, level) => {
+      expect(motionLevel(motion, reduces)).toBe(level);
+    },
+  );
 });
