@@ -57,7 +57,7 @@ const storedBytes = (page: Page): Promise<string> =>
     return texts.join("\n");
   });
 
-test("a sealed transaction is unreadable until it is final; then another tab reads its text and verifies its proof", async ({
+test("a sealed transaction is unreadable until it is final; then another tab reads its text and exports a valid proof", async ({
   page,
   network,
 }) => {
