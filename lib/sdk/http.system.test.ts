@@ -88,9 +88,9 @@ test.each([301, 308])(
 );
 
 test.each([
-  ["http://table.example", "https://table.example", ["Bearer k", "Bearer k"]],
-  ["https://table.example", "http://table.example", ["Bearer k"]],
-])("the API key follows a redirect from http to https, but not the reverse (%s to %s)", async (from, to, sent) => {
+  ["follows", "http://table.example", "https://table.example", ["Bearer k", "Bearer k"]],
+  ["does not follow", "https://table.example", "http://table.example", ["Bearer k"]],
+])("the API key %s a redirect from %s to %s", async (_, from, to, sent) => {
   const keys: unknown[] = [];
   vi.stubGlobal("fetch", async (_: string, { headers }: { headers: Record<string, string> }) => {
     keys.push(headers.authorization);

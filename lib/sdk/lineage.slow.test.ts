@@ -53,17 +53,20 @@ describe.each<readonly [string, (client: Client) => Promise<unknown>, Partial<Cl
   ["a checkpoint in its `url` option", (client) => client.getTable(), { url: link, table: "7QK4MZ2X" }],
   ["a verified head", (client) => client.getHead(), {}],
 ])("a client with %s", (_how, begin, options) => {
-  test.each(CALLS)("rejects in %s a chain that the replaced genesis validators have forged", async (_name, call) => {
-    // The gateway lies about everything, or answers the requests for ancestors from the real chain.
-    for (const lie of [/./, /blocks|transactions|headers\?from=[19]&count=1$/])
-      for (const height of [1, 9]) {
-        lies = null;
-        const client = open(options);
-        await begin(client);
-        lies = lie;
-        expect(await codeOf(call(client, height))).toMatch(/^(not-proven|diverged)$/);
-      }
-  });
+  test.each(CALLS)(
+    "throws from %s if the chain was forged by genesis validators that have since been replaced",
+    async (_name, call) => {
+      // The gateway lies about everything, or answers the requests for ancestors from the real chain.
+      for (const lie of [/./, /blocks|transactions|headers\?from=[19]&count=1$/])
+        for (const height of [1, 9]) {
+          lies = null;
+          const client = open(options);
+          await begin(client);
+          lies = lie;
+          expect(await codeOf(call(client, height))).toMatch(/^(not-proven|diverged)$/);
+        }
+    },
+  );
 
   test("reads the real chain from its first block", async () => {
     const client = open(options);

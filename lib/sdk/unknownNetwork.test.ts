@@ -23,7 +23,7 @@ async function entryPoint(name: string): Promise<(options: ClientOptions) => Pro
 }
 
 test.each(["createClient", "verifyingTransport", "sealedTransport", "getChain", "getSettledChain"])(
-  "%s warns once of a URL without a network ID unless allowed, and throws if that URL is passed as networkId",
+  "%s warns once if its URL lacks a network ID, and throws if such a URL is passed as networkId",
   async (name) => {
     const [call, warn] = [await entryPoint(name), vi.spyOn(console, "warn").mockReturnValue()];
     const codeOf = (link: string, more: Partial<ClientOptions> = {}) =>

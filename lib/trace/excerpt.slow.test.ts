@@ -19,11 +19,11 @@ function historyOf(databases: IDBFactory | null = new IDBFactory()) {
   return history;
 }
 
-describe("an excerpt of the history", () => {
+describe("an excerpt of a tab's event history", () => {
   test.each([
-    ["in the archive", 9_500],
-    ["spanning the archive and memory", 14_000],
-    ["in memory", EVENTS.length],
+    ["read from IndexedDB", 9_500],
+    ["read partly from IndexedDB and partly from memory", 14_000],
+    ["read from memory", EVENTS.length],
   ])("%s has no gaps", async (_, until) => {
     const excerpt = await excerptUntil(historyOf(), until);
     expect(excerpt).toEqual(EVENTS.slice(until - excerpt.length, until));
@@ -39,11 +39,11 @@ describe("an excerpt of the history", () => {
     expect((await excerptUntil(history, 10 * EVENTS.length)).at(-1)).toEqual(EVENTS.at(-1));
   });
 
-  test("is empty if the archive has lost its events", async () => {
+  test("is empty if its events are too old for memory and IndexedDB is unavailable", async () => {
     expect(await excerptUntil(historyOf(null), 5_000)).toEqual([]);
   });
 
-  test("is centered on a given event, and shifts only in large steps", async () => {
+  test("surrounds the selected event, and stays the same for nearby selections", async () => {
     const seqs = Array.from({ length: 3_000 }, (_, i) => 5_001 + i);
     expect(new Set(seqs.map(excerptAround)).size).toBe(3);
     for (const seq of seqs) {

@@ -20,8 +20,8 @@ beforeAll(() => {
   vi.stubGlobal("IDBKeyRange", IDBKeyRange);
 });
 
-describe("the history of a tab", () => {
-  test("returns recent states from memory synchronously, and loads older states from the archive", async () => {
+describe("a tab's history of events and UI states", () => {
+  test("returns recent states from memory synchronously, and loads older states from IndexedDB", async () => {
     const history = createHistory(createArchive(new IDBFactory(), "page", () => 1));
     history.take(EVENTS);
     expect(history.range()).toEqual({ first: 1, last: EVENTS.length });
@@ -36,7 +36,7 @@ describe("the history of a tab", () => {
     );
   });
 
-  test("reuses a state that the caller has already computed only if that state is at the history's latest event", () => {
+  test("caches a state that the page supplies only if that state is for the latest event", () => {
     const history = createHistory(null);
     const marked = (seq: number) => ({ ...folded(seq), storageFull: true });
     history.take(EVENTS.slice(0, SEGMENT_EVENTS_MAX - 10));
@@ -49,7 +49,7 @@ describe("the history of a tab", () => {
     expect(history.stateAt(2 * SEGMENT_EVENTS_MAX + 1)?.storageFull).toBe(true);
   });
 
-  test("discards a state computed by the caller when a new session begins", () => {
+  test("discards the cached state when the node restarts", () => {
     const history = createHistory(null);
     history.take(EVENTS.slice(0, 500));
     history.offer({ ...folded(500), storageFull: true });
@@ -68,7 +68,7 @@ describe("the history of a tab", () => {
     expect(await history.pieceBefore(401)).toBeNull();
   });
 
-  test("P23: bounds its archive, and deletes other pages' segments after a day", async () => {
+  test("P23: keeps a bounded amount in IndexedDB, and deletes other tabs' events after a day", async () => {
     const databases = new IDBFactory();
     const archive = createArchive(databases, "old", () => 1);
     for (let piece = 0; piece <= SEGMENTS_ARCHIVED_MAX; piece++) archive.put(piece, { base: BEFORE_ALL, events: [] });

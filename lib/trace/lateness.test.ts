@@ -32,13 +32,13 @@ const DRAWN: Timed = [150, drawn(0, 0, 2)];
 const PROPOSED: Timed = [800, proposed(0, 2)];
 const ROUND = [WAITING, ENTERED, DRAWN, PROPOSED];
 
-describe("a proposal's delay", () => {
+describe("the time that a proposer takes to propose", () => {
   test.each<[string, readonly Timed[], number]>([
     ["the proposer's election", ROUND, 650],
-    ["the end of the clearing time", [WAITING, ENTERED, [10, drawn(0, 0, 2)], PROPOSED], 700],
+    ["the end of the pause at the round's start", [WAITING, ENTERED, [10, drawn(0, 0, 2)], PROPOSED], 700],
     ["the first transaction", [ENTERED, DRAWN, [500, pool(1)], [600, pool(2)], PROPOSED], 300],
-    ["a transaction after the mempool was empty", [...ROUND, [200, pool(0)], [700, pool(1)]], 100],
-  ])("counts from %s", (_, facts, delayMs) => {
+    ["the next transaction's arrival if the mempool became empty", [...ROUND, [200, pool(0)], [700, pool(1)]], 100],
+  ])("is measured from %s", (_, facts, delayMs) => {
     expect(play(facts).seats.map(({ delaysMs }) => delaysMs)).toEqual([[], [], [delayMs], []]);
   });
 
@@ -64,7 +64,7 @@ describe("a proposal's delay", () => {
     expect(play(ROUND, full).seats[2]?.delaysMs).toEqual([...times(DELAY_SAMPLES_MAX - 1, 1), 650]);
   });
 
-  test("is measured in an older trace file whose initial view lacks the delay fields", () => {
+  test("is also measured from an older exported event file that lacks the delay fields", () => {
     const { waitingSince: _, interruptedAt: __, seats, ...old } = viewOf([]);
     const base = readBase({ ...old, seats: seats.map(({ delaysMs: _, ...seat }) => seat) });
     expect(base.ok && play(ROUND, base.value).seats[2]?.delaysMs).toEqual([650]);
@@ -81,12 +81,12 @@ describe("late proposer detection", () => {
   const { roundMs } = TABLE.params;
   const [prompt, slow] = [times(8, 5), times(8, 0.8 * roundMs)];
   test.each<[string, readonly (readonly number[])[], readonly number[]]>([
-    ["the only slow seat", [prompt, prompt, slow, prompt], [2]],
-    ["two slow seats of seven", [prompt, slow, prompt, prompt, slow, prompt, prompt], [1, 4]],
-    ["no seat that has too few samples", [prompt, prompt, slow.slice(1), prompt], []],
-    ["no seat that was slow only a few times", [prompt, prompt, [...prompt, ...slow.slice(1)], prompt], []],
-    ["no seat if this node's own link is slow", [prompt, slow, slow, slow], []],
-    ["no seat if only one seat was measured", [[], [], slow, []], []],
+    ["the only slow validator", [prompt, prompt, slow, prompt], [2]],
+    ["two slow validators of seven", [prompt, slow, prompt, prompt, slow, prompt, prompt], [1, 4]],
+    ["no validator that has too few samples", [prompt, prompt, slow.slice(1), prompt], []],
+    ["no validator that was slow only a few times", [prompt, prompt, [...prompt, ...slow.slice(1)], prompt], []],
+    ["no validator if this node's own link is slow", [prompt, slow, slow, slow], []],
+    ["no validator if only one validator was measured", [[], [], slow, []], []],
   ])("flags %s", (_, delays, late) => {
     expect(seatDelays(viewWith(delays)).flatMap(({ seat, isLate }) => (isLate ? [seat] : []))).toEqual(late);
   });

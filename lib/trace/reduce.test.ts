@@ -8,7 +8,7 @@ import { txId } from "./testing/samples";
 import type { TraceEvent, TraceFact, TxStatus } from "./trace";
 import { RECENT_BLOCKS_MAX, TRACKED_TXS_MAX } from "./view";
 
-describe("the view of one height", () => {
+describe("the UI state of the current height", () => {
   const story: readonly TraceFact[] = [
     entered(0),
     drawn(0, 0, 3),
@@ -19,7 +19,7 @@ describe("the view of one height", () => {
     counted("finality", 0, 2),
   ];
 
-  test("shows draw, proposal, votes and certificates of the round, each with its time", () => {
+  test("shows the round's proposer election, proposal, votes and certificates, each with its time", () => {
     expect(viewOf(story).rounds).toEqual([
       {
         round: 0,
@@ -94,7 +94,7 @@ describe("per-validator statistics", () => {
     expect(seats(late)).toEqual(["1 0 1 0", "0 0 0 0", "0 1 0 0", "0 0 0 0"]);
   });
 
-  test("P4: if a proposal's round and draw were not seen, its committer is computed from the rotation", () => {
+  test("P4: if a proposal arrives without its round's VRF commitment, the committer whose turn it was is credited", () => {
     expect(seats([entered(0), proposed(1, 3)])).toEqual(["0 0 0 0", "1 0 0 0", "0 0 0 0", "0 1 0 0"]);
   });
 
@@ -137,7 +137,7 @@ describe("per-validator statistics", () => {
   });
 });
 
-describe("the view of peers, transactions and node status", () => {
+describe("the UI state of peers, transactions and node status", () => {
   const peer = { peer: "p", seat: 2, session: "s" };
   const link = { peer: "p" as PeerId, rttMs: 12, bytesIn: 1, bytesOut: 2, queuedBytes: 3, dropped: 0, suspect: true };
 
@@ -154,7 +154,7 @@ describe("the view of peers, transactions and node status", () => {
 
   test.each<[string, TraceFact[], { code: string; detail: string }]>([
     [
-      "by the worker, and repeated in the disconnect reason",
+      "by message validation",
       [
         { type: "blamed", peer: "p", seat: 2, code: "bad-signature", detail: "got x" },
         { type: "peerDown", peer: "p", seat: 2, code: "fault", detail: "bad-signature: got x" },
@@ -162,11 +162,11 @@ describe("the view of peers, transactions and node status", () => {
       { code: "bad-signature", detail: "got x" },
     ],
     [
-      "by the link itself",
+      "by the transport",
       [{ type: "peerDown", peer: "p", seat: 2, code: "fault", detail: "got frame kind 99, which is none" }],
       { code: "fault", detail: "got frame kind 99, which is none" },
     ],
-  ])("still blames a disconnected peer for a protocol violation detected %s", (_, facts, blamed) => {
+  ])("keeps a peer's protocol violation after the peer disconnects, if it was detected %s", (_, facts, blamed) => {
     const view = viewOf([{ type: "peerUp", ...peer }, ...facts]);
     expect(view.peers).toEqual([]);
     expect(view.seats.map((seat) => seat.blamed)).toEqual([null, null, blamed, null]);
@@ -189,7 +189,7 @@ describe("the view of peers, transactions and node status", () => {
     expect(many.transactions).toHaveLength(TRACKED_TXS_MAX);
   });
 
-  test("starts a new session from the stored chain, and lists a reconnected peer once", () => {
+  test("is rebuilt from the stored chain after a restart, and lists a reconnected peer once", () => {
     const before = viewOf([{ type: "peerUp", ...peer }, entered(0), final(1)]);
     const blocks = [blockAt(1), blockAt(2, null)];
     const tip = { height: 2, id: hashOf<BlockId>("block 2") };
@@ -236,7 +236,7 @@ describe("the view of peers, transactions and node status", () => {
   });
 });
 
-test("transaction events give the same view in a batch as one by one, also for evicted transactions", () => {
+test("transaction events give the same UI state in a batch as one by one, also for evicted transactions", () => {
   const numbers = [...Array(TRACKED_TXS_MAX + 20).keys(), 100, 0, 20, 100];
   const events = numbers.map((number, seq): TraceEvent => {
     const status: TxStatus = seq % 3 === 0 ? { type: "unknown" } : { type: "pooled", own: true };

@@ -6,8 +6,8 @@ import { BLOCK, blockAt, certified, counted, drawn, entered, final, proposed, vi
 import type { TraceFact } from "./trace";
 import { DECIDED_ROUNDS_MAX, FAILED_ROUNDS_MAX, POOL_SHOWN_MAX } from "./view";
 
-describe("the view across heights", () => {
-  test("lists failed rounds with their nullify votes, but not the deciding round", () => {
+describe("the UI state across heights", () => {
+  test("lists failed rounds with their nullify votes, but not the round that finalized the block", () => {
     const view = viewOf([
       entered(0),
       counted("nullify", 0, 2),
@@ -29,7 +29,7 @@ describe("the view across heights", () => {
     expect(viewOf(rounds.flat()).failed).toHaveLength(FAILED_ROUNDS_MAX);
   });
 
-  test("keeps the deciding rounds of the last heights, with their votes", () => {
+  test("keeps the rounds that finalized the latest blocks, with their votes", () => {
     const heights = Array.from({ length: DECIDED_ROUNDS_MAX + 2 }, (_, i) => i + 1);
     const facts = heights.flatMap((it) => [counted("attest", 0, it % 4), final(it), entered(0, "decided", it + 1)]);
     const { decided } = viewOf([entered(0), ...facts]);
@@ -59,7 +59,7 @@ describe("the view across heights", () => {
   });
 });
 
-describe("the view's list of mempool transactions", () => {
+describe("the UI state's list of mempool transactions", () => {
   const [a, b, c] = ["a", "b", "c"].map((name) => hashOf<TxId>(name)) as [TxId, TxId, TxId];
   const pooled = (ids: TxId[], own = false): TraceFact => ({
     type: "pooled",
@@ -96,7 +96,7 @@ describe("the view's list of mempool transactions", () => {
   });
 });
 
-test("the view counts the validator's verifications, excluding its own votes", () => {
+test("the UI state counts the messages, votes and blocks that the validator has verified, excluding its own votes", () => {
   const message = (verified: boolean | null): TraceFact => ({
     type: "message",
     kind: "vote",

@@ -20,7 +20,7 @@ function segmentOf(events: readonly TraceEvent[]) {
   return segment;
 }
 
-describe("a trace segment", () => {
+describe("a segment of a tab's event history", () => {
   test("returns the state that results from all events up to a given event, in any lookup order", () => {
     fc.assert(
       fc.property(fc.array(dice, { maxLength: 600 }), fc.array(fc.nat(700), { maxLength: 12 }), (thrown, looks) => {

@@ -8,8 +8,8 @@ const VIEW = manyEvents(400).reduce(reduce, BEFORE_ALL);
 const without = <T extends object>(whole: T, field: keyof T): object =>
   Object.fromEntries(Object.entries(whole).filter(([key]) => key !== field));
 
-describe("the initial view of a trace file", () => {
-  test("is parsed unchanged, including its rounds and seats", () => {
+describe("the initial UI state in an exported event file", () => {
+  test("is parsed unchanged, including its rounds and validators", () => {
     expect(VIEW.rounds.length).toBeGreaterThan(0);
     expect(VIEW.seats.length).toBeGreaterThan(0);
     expect(readBase(VIEW)).toEqual({ ok: true, value: VIEW });
@@ -31,7 +31,7 @@ describe("the initial view of a trace file", () => {
     "storageFull",
     "faults",
     "halt",
-  ] as const)("defaults the field %s if an older file lacks it", (field) => {
+  ] as const)("gets a default for the field `%s` if an older file lacks it", (field) => {
     expect(readBase(without(VIEW, field))).toEqual({ ok: true, value: { ...VIEW, [field]: BEFORE_ALL[field] } });
   });
 
@@ -55,12 +55,12 @@ describe("the initial view of a trace file", () => {
   });
 
   test.each([
-    ["no view", undefined, "got no base, want the view before the first event"],
+    ["no state at all", undefined, "got no base, want the view before the first event"],
     ["no height", without(VIEW, "height"), "got no base.height, want what was there before the first event"],
     ["a string for rounds", { ...VIEW, rounds: "many" }, 'got base.rounds "many", want a list'],
     ["null for the pool", { ...VIEW, pool: null }, "got base.pool null, want its fields"],
     ["a number for a round", { ...VIEW, rounds: [7] }, "got base.rounds.0 7, want its fields"],
-    ["a seat without its count", { ...VIEW, seats: [{}] }, /^got no base\.seats\.0\.committed, want /],
+    ["a validator without its statistics", { ...VIEW, seats: [{}] }, /^got no base\.seats\.0\.committed, want /],
   ])("is rejected with the field's path, given %s", (_, value, detail) => {
     const read = readBase(value);
     expect(read.ok).toBe(false);

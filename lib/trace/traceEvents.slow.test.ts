@@ -41,14 +41,14 @@ const PLAIN: Readonly<Record<string, readonly unknown[]>> = {
   object: ["none"],
 };
 
-describe.each(Object.entries(SAMPLES))("the event %s in a trace file", (type, facts) => {
-  test.each(facts.map((fact) => eventOf(fact, 2)))("is parsed, sample %#", async (event) => {
+describe.each(Object.entries(SAMPLES))("in an exported event file, an event of type `%s`", (type, facts) => {
+  test.each(facts.map((fact) => eventOf(fact, 2)))("is read back unchanged (example %#)", async (event) => {
     const perspectives = [{ events: [{}, event] }];
     expect(await readTraceFile(fileOf(event))).toMatchObject({ ok: true, value: { perspectives } });
   });
 
   test.each(facts.map((fact) => eventOf(fact, 2)))(
-    "is rejected with the line and field if a field is invalid, sample %#",
+    "is rejected with the line number and field name if any field is invalid (example %#)",
     async (event) => {
       for (const path of pathsOf(event)) {
         const isAsked = path.join() === "type" || path.join() === "seq";
@@ -94,19 +94,22 @@ test.each([
   ["behind", "at", 8.64e15 + 1],
   ["final", "block.timestampMs", -9e15],
   ["halted", "blockIds", [hexId(1)]],
-])("event %s: an invalid %s is rejected with the field's name: %j", (type, field, wrong) => {
-  const path = field.split(".");
-  const known = ALL.find((fact) => fact.type === type && at(eventOf(fact, 1), path) !== undefined);
-  const event = changed(eventOf(known ?? BEGAN, 1), path, wrong);
-  expect(readEvent(event, 1)).toMatchObject({ ok: false, error: expect.stringContaining(`got ${type}.${field} `) });
-});
+])(
+  "an imported `%s` event with an invalid `%s` is rejected with the field's name (value: %j)",
+  (type, field, wrong) => {
+    const path = field.split(".");
+    const known = ALL.find((fact) => fact.type === type && at(eventOf(fact, 1), path) !== undefined);
+    const event = changed(eventOf(known ?? BEGAN, 1), path, wrong);
+    expect(readEvent(event, 1)).toMatchObject({ ok: false, error: expect.stringContaining(`got ${type}.${field} `) });
+  },
+);
 
 test.each([
-  ["a seat without a validator", { n: 7, f: 2, q: 5 }, "got 7 seats and 4 validators, want as many of both"],
-  ["no seats", { n: 0, f: 0, q: 1, validators: [] }, "got 0 seats and 0 validators, want as many of both"],
+  ["a size of 7 but only 4 validators", { n: 7, f: 2, q: 5 }, "got 7 seats and 4 validators, want as many of both"],
+  ["no validators", { n: 0, f: 0, q: 1, validators: [] }, "got 0 seats and 0 validators, want as many of both"],
   ["a wrong quorum size", { q: 2 }, "got f 1 and q 2, want 1 and 3 of 4"],
   ["a roundMs of 0", { params: { ...PRESETS.fast, roundMs: 0 } }, "got roundMs 0, want an integer from 250 to 600000"],
-])("a table with %s is refused", (_, part, why) => {
+])("an imported event that describes a table with %s is refused", (_, part, why) => {
   const event = eventOf({ ...BEGAN, table: { ...tableOf(), ...part } }, 1);
   expect(readEvent(event, 1)).toEqual({ ok: false, error: `began.table: ${why}` });
 });

@@ -34,8 +34,8 @@ async function written(...of: Parameters<typeof writeTrace>) {
   return { ...exported, bytes: blob.size, recording: read.value.recording, seen };
 }
 
-describe("an exported trace", () => {
-  test("contains the events from memory and from the archive, and can be read back", async () => {
+describe("a tab's exported event file", () => {
+  test("contains the events from memory and from IndexedDB, and can be read back", async () => {
     const { events, steps, isWhole, seen, recording } = await written(HEADER, historyOf(), STEPS);
     expect({ events, steps, isWhole }).toEqual({ events: EVENTS.length, steps: 1, isWhole: true });
     expect(seen).toEqual({ name: "seat 2", base: BEFORE_ALL, events: EVENTS });
@@ -52,14 +52,14 @@ describe("an exported trace", () => {
     expect(seen?.base).toEqual(EVENTS.slice(0, -events).reduce(reduce, BEFORE_ALL));
   });
 
-  test("omits events after the last recorded input, which a replay could not verify", async () => {
+  test("ends at the last recorded consensus input, as later events could not be verified by re-execution", async () => {
     const until = EVENTS.length - SEGMENT_EVENTS_MAX - 500;
     const { events, seen, recording } = await written(HEADER, historyOf(), { lines: LINES, until });
     expect([events, recording]).toEqual([until, LINES]);
     expect(seen).toEqual({ name: "seat 2", base: BEFORE_ALL, events: EVENTS.slice(0, until) });
   });
 
-  test("contains all events if no inputs were recorded, or if the recording predates all events", async () => {
+  test("contains all events if no consensus inputs were recorded during those events", async () => {
     expect(await written(HEADER, historyOf(), NOTHING)).toMatchObject({ events: EVENTS.length, steps: 0 });
     const later = historyOf([]);
     later.restart({ ...BEFORE_ALL, seq: 50 });
@@ -68,7 +68,7 @@ describe("an exported trace", () => {
     expect(await written(HEADER, later, { lines: LINES, until: 51 })).toMatchObject({ events: 1, steps: 1 });
   });
 
-  test("omits the recorded inputs if they would leave no room for events", async () => {
+  test("omits the recorded consensus inputs if they would leave no room for events", async () => {
     const { steps, recording, events } = await written(
       HEADER,
       historyOf(),
@@ -79,7 +79,7 @@ describe("an exported trace", () => {
     expect(events).toBeGreaterThan(0);
   });
 
-  test("contains only the events in memory if the archive has lost the rest", async () => {
+  test("contains only the events in memory if IndexedDB is unavailable", async () => {
     const { events, isWhole } = await written(HEADER, historyOf(EVENTS, null), STEPS);
     expect({ events, isWhole }).toEqual({ events: EVENTS.length - 3 * SEGMENT_EVENTS_MAX, isWhole: false });
   });

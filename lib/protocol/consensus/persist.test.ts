@@ -42,7 +42,7 @@ describe("P16: votes are persisted before they are sent", () => {
     expect(said(seat.store())).toMatchObject([{ type: "attest", round: 0 }]);
   });
 
-  test("the certificates that justify a round are persisted once, with the round's first vote", () => {
+  test("the certificates that let a validator enter a round are persisted once, with its first vote in that round", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
     for (const round of [1, 2]) seat.hear(2, nullified(QUORUM, { round }));
@@ -63,10 +63,10 @@ describe("P16: votes are persisted before they are sent", () => {
   });
 });
 
-describe("P16: if its signing slot already holds a message, a validator", () => {
+describe("P16: if a vote with its key is already stored for the same round and step, a validator", () => {
   const foreign: SlotMessage = attestation(1, other.blockId, { round: 0 });
 
-  test("treats a conflicting vote as proof of a second signer, and becomes an observer", () => {
+  test("stops signing if the stored vote is for another block, as another process must be using its key", () => {
     const seat = attesting();
     const effects = seat.storeInstead(foreign);
     expect(effects).toContainEqual({ type: "standDown", reason: "another-signer" });
@@ -78,7 +78,7 @@ describe("P16: if its signing slot already holds a message, a validator", () => 
     expect(seat.asked).toEqual([]);
   });
 
-  test("accepts the same value with a different signature as its own vote", () => {
+  test("sends the stored vote instead of its new vote if only the signatures differ", () => {
     const seat = attesting();
     const effects = seat.storeInstead({ ...attestation(1, made.blockId, { round: 0 }), signature: new Uint8Array(64) });
     expect(said(effects)).toMatchObject([{ type: "attest", signature: new Uint8Array(64) }]);
@@ -93,7 +93,7 @@ describe("P16: if its signing slot already holds a message, a validator", () => 
     expect(effects).toContainEqual({ type: "standDown", reason: "another-signer" });
   });
 
-  test("accepts a nullify vote with a different reason as its own vote", () => {
+  test("sends the stored nullify vote instead of its new vote if only the reasons differ", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.fire("deadline");
     expect(said(seat.storeInstead(nullifyVote(1, { round: 0 }, 6)))).toMatchObject([{ reason: 6 }]);
@@ -114,7 +114,7 @@ describe("P16: if its signing slot already holds a message, a validator", () => 
     expect(effects.filter(({ type }) => type === "evidence")).toEqual([]);
   });
 
-  test("still responds to Status after a conflict has made it an observer", () => {
+  test("still responds to Status messages after a conflict has stopped it from signing", () => {
     const seat = attesting();
     seat.storeInstead(foreign);
     seat.hear(2, nullified(QUORUM, { round: 0 }));
@@ -122,7 +122,7 @@ describe("P16: if its signing slot already holds a message, a validator", () => 
   });
 });
 
-test("P17: below its vote floor, a validator follows the rounds but persists no vote", () => {
+test("P17: below the lowest height at which it may sign, a validator follows the rounds but does not vote", () => {
   const seat = createTestSeat({ seat: 1, voteFloor: 2 });
   seat.hear(3, proposal(table, 3, made, { round: 0 }));
   seat.check(made);

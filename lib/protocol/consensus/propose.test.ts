@@ -9,14 +9,14 @@ const types = (effects: readonly Effect[]): string[] => effects.map(({ type }) =
 /** Any input makes the rules look again. */
 const nudge = (seat: TestSeat, waiting = 0): readonly Effect[] => seat.dispatch({ type: "pool", waiting });
 
-describe("P5: the committing validator", () => {
+describe("P5: the validator whose turn it is to commit a VRF output", () => {
   test("computes its VRF proof once, as soon as it enters its round", () => {
     const seat = createTestSeat({ links: [] });
     expect(nudge(seat)).toContainEqual(expect.objectContaining({ type: "prove", height: 1, round: 0 }));
     expect(types(nudge(seat))).not.toContain("prove");
   });
 
-  test("P14: does not commit in the clearing phase", () => {
+  test("P14: does not commit during the pause at the start of a round", () => {
     const seat = createTestSeat({ links: [], params: { clearingMs: 200 } });
     expect(types(nudge(seat))).not.toContain("prove");
     expect(types(seat.fire("clearing"))).toContain("prove");
@@ -40,12 +40,12 @@ describe("P5: the committing validator", () => {
     },
   );
 
-  test("P4: is the next seat in the next round", () => {
+  test("P4: is the next validator of the set in the next round", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(types(seat.hear(2, nullified([0, 2, 3], { round: 0 })))).toContain("prove");
   });
 
-  test("computes no VRF proof as an observer, while waiting after a restart, or after the deadline", () => {
+  test("computes no VRF proof as a non-voting node, while waiting after a restart, or after the deadline", () => {
     expect(types(nudge(createTestSeat({ seat: null })))).not.toContain("prove");
     expect(types(nudge(createTestSeat({ restarted: true })))).not.toContain("prove");
     const late = createTestSeat({ links: [], params: { clearingMs: 200 } });
@@ -104,7 +104,7 @@ describe("P7: the elected proposer", () => {
     expect(types(nudge(drawn(), 1))).toContain("build");
   });
 
-  test("P14: builds nothing in the clearing phase", () => {
+  test("P14: builds nothing during the pause at the start of a round", () => {
     const seat = createTestSeat({ seat: 1, params: { clearingMs: 200 } });
     nudge(seat, 1);
     expect(types(seat.hear(0, commitment(table, 1, { round: 0 })))).not.toContain("build");
@@ -144,7 +144,7 @@ describe("P7: the elected proposer", () => {
     ]);
   });
 
-  test("sends header, ids, commitment and certificates along", () => {
+  test("sends the header, transaction IDs, VRF commitment and earlier rounds' certificates with its proposal", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, nullified([0, 2, 3], { round: 0 }));
     seat.dispatch({ type: "proved", commitment: commitment(table, 1, { round: 1 }) });
@@ -190,7 +190,7 @@ describe("P7: the elected proposer", () => {
   });
 });
 
-describe("P7: with an attested block", () => {
+describe("P7: if a quorum has attested a block", () => {
   const first = block(table, 3, { round: 0 });
 
   /** Seat 2 in round 2, where `attestedIn` are the rounds in which the first block was attested. */
@@ -218,7 +218,7 @@ describe("P7: with an attested block", () => {
     expect(message).toMatchObject({ bundle: { header: first.header, attestation: { round: carriedFrom } } });
   });
 
-  test("whose body is missing, the proposer waits for the body before proposing", () => {
+  test("whose body the proposer lacks, the proposer waits for the body before proposing", () => {
     const seat = createTestSeat({ seat: 2 });
     seat.hear(3, attested(first.blockId, [0, 1, 3], { round: 0 }));
     seat.hear(3, nullified([0, 1, 3], { round: 1 }));
@@ -234,7 +234,7 @@ describe("P7: with an attested block", () => {
   });
 });
 
-test("P7: there is no fresh block without the nullifications of all earlier rounds", () => {
+test("P7: a proposer builds a new block only once it has a nullification certificate for every earlier round", () => {
   // A restarted seat stands where its slots end; the certificates that led there may have died with the others.
   const other = block(table, 3, { round: 2 });
   const seat = createTestSeat({ seat: 2, restarted: true, slots: [attestation(2, other.blockId, { round: 2 })] });

@@ -18,7 +18,7 @@ function withBlock(options: TestSeatOptions = {}): TestSeat {
 }
 
 describe("P9: a validator", () => {
-  test("votes to finalize on its round's attestation certificate, P16: and persists both together", () => {
+  test("votes to finalize on its round's attestation certificate, and persists the vote with the certificate (P16)", () => {
     const seat = withBlock();
     seat.store();
     expect(votesAsked(seat.hear(2, certificate))).toEqual(["finality"]);
@@ -27,7 +27,7 @@ describe("P9: a validator", () => {
     expect(votesAsked(seat.hear(3, certificate))).toEqual([]);
   });
 
-  test("P2: votes to finalize after q distinct attestations of one block", () => {
+  test("P2: votes to finalize once a quorum of distinct validators has attested the same block", () => {
     const seat = withBlock();
     seat.store(); // Its own attestation is the first.
     expect(votesAsked(seat.hear(2, attestation(2, made.blockId, { round: 0 })))).toEqual([]);
@@ -79,10 +79,10 @@ describe("P9: a validator", () => {
   });
 
   test.each<readonly [string, TestSeatOptions]>([
-    ["an observer", { seat: null }],
-    ["P17: a validator that is waiting after a restart", { restarted: true }],
-    ["P17: a validator below its vote floor", { voteFloor: 2 }],
-  ])("does not vote to finalize as %s", (_, options) => {
+    ["is not in the validator set", { seat: null }],
+    ["is still waiting for peers after a restart (P17)", { restarted: true }],
+    ["may sign only from a later height on (P17)", { voteFloor: 2 }],
+  ])("does not vote to finalize if it %s", (_, options) => {
     expect(votesAsked(withBlock(options).hear(2, certificate))).toEqual([]);
   });
 });
@@ -108,14 +108,14 @@ describe("P10: a validator", () => {
         seat.check(made);
       },
     ],
-  ])("votes to nullify at the deadline, and reports %s as reason %i", (_, reason, before) => {
+  ])("votes to nullify a round that times out with %s, and gives reason code %i", (_, reason, before) => {
     const seat = createTestSeat({ seat: 1 });
     before(seat);
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
     expect(said(seat.store())).toContainEqual(expect.objectContaining({ type: "nullify", seat: 1, reason }));
   });
 
-  test("votes to nullify with reason 6 once f + 1 others have done so", () => {
+  test("votes to nullify before the deadline once f + 1 other validators have done so", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(votesAsked(seat.hear(2, nullifyVote(2, { round: 0 })))).toEqual([]);
     expect(votesAsked(seat.hear(2, nullifyVote(2, { round: 0 }, 5)))).toEqual([]);
@@ -174,10 +174,10 @@ describe("P10: a validator", () => {
   });
 
   test.each<readonly [string, TestSeatOptions]>([
-    ["an observer", { seat: null }],
-    ["P17: a validator that is waiting after a restart", { restarted: true }],
-    ["P17: a validator below its vote floor", { voteFloor: 2 }],
-  ])("does not vote to nullify as %s", (_, options) => {
+    ["is not in the validator set", { seat: null }],
+    ["is still waiting for peers after a restart (P17)", { restarted: true }],
+    ["may sign only from a later height on (P17)", { voteFloor: 2 }],
+  ])("does not vote to nullify if it %s", (_, options) => {
     expect(votesAsked(createTestSeat({ seat: 1, ...options }).fire("deadline"))).toEqual([]);
   });
 });

@@ -31,7 +31,7 @@ describe("P17: a restarted validator resumes", () => {
   const propose: SlotMessage = { ...proposal(table, 1, made, { round: 3 }).proposal };
 
   test.each<readonly [string, readonly SlotMessage[], readonly Certificate[], number]>([
-    ["round 0 when it has done nothing", [], [], 0],
+    ["round 0 if it has stored no votes or certificates", [], [], 0],
     [
       "the round of its highest vote",
       [attestation(1, made.blockId, { round: 2 }), nullifyVote(1, { round: 4 })],
@@ -47,14 +47,14 @@ describe("P17: a restarted validator resumes", () => {
       [nullified(QUORUM, { round: 2 }), attested(made.blockId, QUORUM, { round: 3 })],
       3,
     ],
-    ["round 0 when all it did was at another height", [nullifyVote(1, { round: 9, height: 7 })], [], 0],
+    ["round 0 if its only stored vote is for another height", [nullifyVote(1, { round: 9, height: 7 })], [], 0],
   ])("in %s", (_, slots, certificates, round) => {
     // Without a link nothing has happened yet that could have led it on.
     const seat = restarted({ slots, certificates, links: [] });
     expect(seat.state.current).toMatchObject({ height: 1, round });
   });
 
-  test("at the height after its tip, with its vote floor at that height", () => {
+  test("at the height after its last final block, and may not sign below that height", () => {
     const seat = restarted({ tip: tipAfter(made), tipCertificate: finalized(made.blockId, QUORUM, { round: 0 }) });
     expect(seat.state).toMatchObject({ voteFloor: 2, current: { height: 2, round: 0 } });
   });
@@ -122,7 +122,7 @@ describe("P17: a validator's wait before voting after a restart", () => {
     expect(notes(heard.at(-1)?.[0] ?? [], "voting")).toHaveLength(1);
   });
 
-  test("counts each validator once, and ignores observers and heights without a certificate", () => {
+  test("counts one Status per validator, and none from non-validators or with an unproven height", () => {
     const seat = restarted({ links: [2, 3] });
     seat.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     for (const from of [2, 2, 9]) seat.hear(from, status());
@@ -181,7 +181,7 @@ describe("P17: a validator's wait before voting after a restart", () => {
     expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
   });
 
-  test("is skipped on a first start and by observers", () => {
+  test("is skipped on a first start and by non-voting nodes", () => {
     expect(modeOf(createTestSeat({ seat: 1 }))).toBe("active");
     expect(modeOf(restarted({ seat: null }))).toBe("active");
   });

@@ -71,7 +71,7 @@ describe("P44: after a failed round", () => {
     expect(marked(afterFailure({ seat: SILENT, voteFloor: 2 }))).toEqual([]);
   });
 
-  test("an observer that missed the commitment does not mark the committer as silent if the nullify votes blame the proposer", () => {
+  test("a non-voting node that missed the commitment does not mark the committer as silent if the votes blame the proposer", () => {
     const observer = createTestSeat({ seat: null, n: N });
     observer.hear(2, { ...nullified(OTHERS, { round: 0 }), reasons: OTHERS.map(() => 2) });
     expect(marked(observer)).toEqual([]);
@@ -108,7 +108,7 @@ describe("P44: a Status message", () => {
   test.each([
     ["clears the silent mark of a validator that follows the chain", 16, 1, []],
     ["keeps a validator marked as silent if it is far behind", 17, 1, [SILENT]],
-    ["keeps a validator marked as silent if it may not vote", 0, HEIGHT + 1, [SILENT]],
+    ["keeps its sender marked as silent if the sender may not yet vote at this height", 0, HEIGHT + 1, [SILENT]],
   ])("%s", (_, lag, voteFloor, expected) => {
     const seat = withMark();
     expect(marked(seat)).toEqual([SILENT]);
@@ -131,7 +131,7 @@ describe("P44: a Status message", () => {
     expect(sentTo(seat.fire("half"), SILENT)).toMatchObject([{ type: "status" }]);
   });
 
-  test("never replaces live traffic if the node does not skip silent leaders", () => {
+  test("does not replace the consensus messages to a silent validator if skipping silent leaders is off", () => {
     const seat = withMark({ params: { clearingMs: 200 } });
     reach(seat, HEIGHT + 100);
     expect([marked(seat), followsBySync(seat.table, seat.state, SILENT)]).toEqual([[SILENT], false]);
@@ -149,19 +149,19 @@ describe("P44: a Status message", () => {
 });
 
 describe("P44: a round", () => {
-  test("of a silent committer is nullified at once, and the next committer commits ahead", () => {
+  test("whose committer is marked as silent gets a nullify vote at once, and the next committer computes its VRF proof early", () => {
     const effects = jumpTo(afterFailure(), 7);
     expect(reasons(effects)).toEqual([1]);
     expect(effects.filter(({ type }) => type === "prove")).toMatchObject([{ height: 1, round: 8 }]);
   });
 
-  test("of a silent proposer is nullified as soon as the commitment draws it", () => {
+  test("gets a nullify vote as soon as the VRF elects a proposer that is marked as silent", () => {
     const seat = afterFailure();
     expect(votesAsked(jumpTo(seat, 2))).toEqual([]);
     expect(reasons(seat.hear(2, commitment(seat.table, SILENT, { round: 2 })))).toEqual([2]);
   });
 
-  test("at a table with a clearing phase is skipped only if `alwaysSkips` is set", () => {
+  test("of a silent leader is skipped only with `alwaysSkips` if the table's rounds start with a pause", () => {
     const params = { clearingMs: 200 };
     expect([false, true].map((alwaysSkips) => reasons(jumpTo(afterFailure({ params, alwaysSkips }), 7)))).toEqual([
       [],
@@ -170,9 +170,9 @@ describe("P44: a round", () => {
   });
 
   test.each([
-    ["at once", 0, ["silent", "skipped"]],
-    ["at its deadline", 1, []],
-  ])("that peers nullify %s is reported as skipped only if it ended early", (_, rounds, expected) => {
+    ["at once is reported as skipped", 0, ["silent", "skipped"]],
+    ["at the deadline is not reported as skipped", 1, []],
+  ])("of a silent proposer that peers nullify %s", (_, rounds, expected) => {
     const seat = afterFailure({ params: { clearingMs: 200 } });
     seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));
     seat.wait(rounds * seat.table.params.roundMs);
@@ -188,7 +188,7 @@ describe("P44: a round", () => {
     expect(votes).toEqual([[2], []]);
   });
 
-  test("that is skipped does not raise the timeout, but the leader's first silent round does", () => {
+  test("that is skipped for a silent leader does not lengthen later timeouts, unlike a round that timed out", () => {
     const seat = afterFailure();
     expect(seat.state.current.leaderless).toBe(0);
     seat.hear(2, commitment(seat.table, SILENT, { round: 1 }));

@@ -34,7 +34,7 @@ describe("P13: at a large table", () => {
     expect([...all].toSorted((a, b) => a - b)).toEqual([...othersOf(2, n), OBSERVER]);
   });
 
-  test("observers receive every round's certificate and every Status", () => {
+  test("non-voting peers receive every round's certificate and every Status", () => {
     expect(roundsOf(16, 2, 1).map(([, types]) => types)).toEqual([["certificate", "status"], ["status"], ["status"]]);
   });
 

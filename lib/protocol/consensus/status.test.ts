@@ -26,7 +26,7 @@ const QUORUM = [0, 2, 3];
 const statuses = (effects: readonly Effect[]) =>
   broadcasts(effects).flatMap((message) => (message.type === "status" ? [message.status] : []));
 
-describe("P13: Status", () => {
+describe("P13: a validator's Status message", () => {
   test("reports the validator's height, round, certificates and received votes", () => {
     const seat = createTestSeat({ seat: 1, links: [0, 3] });
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
@@ -57,11 +57,11 @@ describe("P13: Status", () => {
   });
 
   test.each<readonly [string, (seat: TestSeat) => readonly Effect[]]>([
-    ["entering a round", (seat) => seat.hear(2, nullified(QUORUM, { round: 0 }))],
-    ["half the deadline", (seat) => seat.fire("half")],
-    ["the deadline", (seat) => seat.fire("deadline")],
-    ["waking up", (seat) => seat.dispatch({ type: "woke" })],
-  ])("is broadcast at %s", (_, happen) => {
+    ["when a round starts", (seat) => seat.hear(2, nullified(QUORUM, { round: 0 }))],
+    ["halfway to the round's deadline", (seat) => seat.fire("half")],
+    ["at the round's deadline", (seat) => seat.fire("deadline")],
+    ["when the node wakes from sleep", (seat) => seat.dispatch({ type: "woke" })],
+  ])("is broadcast %s", (_, happen) => {
     expect(statuses(happen(createTestSeat({ seat: 1 })))).toHaveLength(1);
   });
 
@@ -216,7 +216,7 @@ describe("P13: the response to a Status", () => {
     expect([answered(2), answered(2), answered(2)]).toEqual([true, true, false]);
   });
 
-  test("is only the missing commitment once the limit is reached", () => {
+  test("is only the missing commitment once the peer has reached its rate limit", () => {
     const seat = inRoundTwo();
     const ask = (commitment: boolean) => {
       const seen = { commitment, proposal: false, attest: [], nullify: [], finality: [] };
@@ -246,7 +246,7 @@ describe("P13: across heights", () => {
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
   });
 
-  test("P23: a peer that used up its responses while it was behind is still answered once it has caught up", () => {
+  test("P23: a peer that reached the Status rate limit while it was behind gets a response once it has caught up", () => {
     const seat = decided(createTestSeat({ seat: 1 }));
     seat.hear(3, nullified(QUORUM, { height: 2, round: 0 }));
     expect([0, 1, 2].map(() => seat.hear(2, status({ height: 1 })).length)).toEqual([1, 1, 0]);
@@ -262,7 +262,7 @@ describe("P13: across heights", () => {
     expect(createTestSeat({ seat: 1 }).dispatch({ ...asked, status: ahead })).toEqual([]);
   });
 
-  test("an observer serves finality certificates as a validator does", () => {
+  test("a non-voting node serves finality certificates as a validator does", () => {
     const effects = decided(createTestSeat({ seat: null })).hear(2, status({ height: 1 }));
     expect(effects).toEqual([{ type: "serveDecision", peer: peerOf(2), height: 1 }]);
   });

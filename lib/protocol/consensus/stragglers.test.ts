@@ -51,7 +51,7 @@ describe("P13: the Status that announces a final block", () => {
     expect(told.slice(signers.length).filter((times) => times < 3 || times > 4)).toEqual([]);
   });
 
-  test("is sent to an observer by only one validator if the observer has reported, at that height, links to all validators", () => {
+  test("reaches a non-voting peer from only one validator if that peer has just reported links to all validators", () => {
     const told = [0, 1, 2, 3].map((seat) => {
       const teller = createTestSeat({ seat, links: [0, 1, 2, 3].filter((other) => other !== seat) });
       teller.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
@@ -74,7 +74,7 @@ describe("P13: the Status that announces a final block", () => {
     expect(broadcasts(effects)).toMatchObject(news);
   });
 
-  test("goes only to other observers if the sender is an observer", () => {
+  test("is sent by a non-voting node only to other non-voting nodes", () => {
     const observer = createTestSeat({ seat: null });
     observer.dispatch({ type: "peerUp", peer: peerOf(9), seat: null });
     observer.hear(2, certificate);

@@ -19,11 +19,11 @@ describe("P15: a new block's timestamp", () => {
   const inTimeMs = 1_000 + 500;
 
   test.each([
-    [1, ["attest"]],
-    [inTimeMs, ["attest"]],
-    [inTimeMs + 1, []],
-    [inTimeMs + 1_000_000, []],
-  ])("is attested only if it is not too far in the future (%i ms after the parent's, votes: %j)", (aheadMs, votes) => {
+    ["in the past is attested", 1, ["attest"]],
+    ["exactly maxDriftMs in the future is attested", inTimeMs, ["attest"]],
+    ["1 ms beyond maxDriftMs in the future is not attested on arrival", inTimeMs + 1, []],
+    ["far in the future is not attested on arrival", inTimeMs + 1_000_000, []],
+  ])("%s", (_, aheadMs, votes) => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(aheadMs));
     expect(votesAsked(seat.check(ahead(aheadMs)))).toEqual(votes);
@@ -44,7 +44,7 @@ describe("P15: a new block's timestamp", () => {
     expect(votesAsked(seat.fire("hold"))).toEqual(["attest"]);
   });
 
-  test("too far in the future for this round starts no timer", () => {
+  test("that will still be in the future when the round ends is not waited for", () => {
     const seat = createTestSeat({ seat: 1, params });
     proposedTo(seat, ahead(inTimeMs + table.params.roundMs));
     seat.check(ahead(inTimeMs + table.params.roundMs));

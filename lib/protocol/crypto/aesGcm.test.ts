@@ -17,7 +17,7 @@ describe.each(ENGINES)("AES-GCM by %s", (_name, subtle) => {
     expect(toHex(await encryptOnce(subtle, KEY, fromHex(plain)))).toBe(encrypted);
   });
 
-  test("gives ciphertext that both engines decrypt, unless the key or the ciphertext is changed", async () => {
+  test("gives ciphertext that WebCrypto and JavaScript both decrypt, unless the key or the ciphertext is changed", async () => {
     const key = crypto.getRandomValues(new Uint8Array(AES_KEY_BYTES));
     const plain = new TextEncoder().encode("Zoë was silent");
     const encrypted = await encryptOnce(subtle, key, plain);

@@ -9,7 +9,7 @@ import { Point } from "./point";
 import { RFC_9381 } from "./testing/rfcVectors";
 import { vrfVerdicts, wrongVerdicts } from "./testing/vectors";
 
-test("proves, verifies and hashes as RFC 9381 Appendix B.3 says", () => {
+test("VRF proofs and outputs equal the test vectors of RFC 9381 Appendix B.3", () => {
   expect(wrongVerdicts(vrfVerdicts(RFC_9381))).toEqual([]);
 });
 
@@ -75,26 +75,29 @@ const PRIME_PLUS_3 = littleEndian(2n ** 255n - 19n + 3n, 32);
 test.each<[string, Bytes]>([
   ["79 bytes", PROOF.slice(0, 79)],
   ["81 bytes", concatBytes(PROOF, Uint8Array.of(0))],
-  ["nothing", new Uint8Array(0)],
+  ["no bytes", new Uint8Array(0)],
   ["a Γ off the curve", concatBytes(littleEndian(2n, 32), withoutGamma(PROOF))],
   ["a Γ whose y is not reduced", concatBytes(PRIME_PLUS_3, withoutGamma(PROOF))],
   ["a Γ with x = 0 and its sign bit set", concatBytes(IDENTITY_WITH_SIGN, withoutGamma(PROOF))],
-  ["s = q", concatBytes(PROOF.slice(0, 48), littleEndian(Point.Fn.ORDER, 32))],
-  ["s + q", concatBytes(PROOF.slice(0, 48), littleEndian(sOf(PROOF) + Point.Fn.ORDER, 32))],
-])("a proof of %s is malformed", (_, proof) => {
+  ["a scalar s equal to the group order", concatBytes(PROOF.slice(0, 48), littleEndian(Point.Fn.ORDER, 32))],
+  [
+    "the group order added to its scalar s",
+    concatBytes(PROOF.slice(0, 48), littleEndian(sOf(PROOF) + Point.Fn.ORDER, 32)),
+  ],
+])("a VRF proof with %s is rejected as malformed", (_, proof) => {
   expect(vrfVerify(KEY.publicKey, ALPHA, proof)).toEqual(err("vrf-proof-malformed"));
   expect(vrfProofToHash(proof)).toEqual(err("vrf-proof-malformed"));
 });
 
 test.each<[string, Bytes]>([
-  ["c = s = 0", concatBytes(gammaOf(PROOF), new Uint8Array(48))],
-  ["Γ the identity", concatBytes(littleEndian(1n, 32), withoutGamma(PROOF))],
-  ["all of it zero but Γ the identity", concatBytes(littleEndian(1n, 32), new Uint8Array(48))],
+  ["zero for its scalars c and s", concatBytes(gammaOf(PROOF), new Uint8Array(48))],
+  ["the identity as its point Γ", concatBytes(littleEndian(1n, 32), withoutGamma(PROOF))],
+  ["zero scalars and the identity as its point Γ", concatBytes(littleEndian(1n, 32), new Uint8Array(48))],
 ])("a VRF proof with %s fails verification", (_, proof) => {
   expect(vrfVerify(KEY.publicKey, ALPHA, proof)).toEqual(err("vrf-proof-wrong"));
 });
 
-test("a point of order 2 added to Γ leaves the output as it is and makes the proof wrong", () => {
+test("adding a point of order 2 to a VRF proof's point Γ keeps the output, but fails verification", () => {
   const order2 = Point.fromBytes(littleEndian(2n ** 255n - 20n, 32));
   const shifted = concatBytes(Point.fromBytes(gammaOf(PROOF)).add(order2).toBytes(), withoutGamma(PROOF));
   expect(vrfProofToHash(shifted)).toEqual(vrfProofToHash(PROOF));
@@ -102,14 +105,14 @@ test("a point of order 2 added to Γ leaves the output as it is and makes the pr
 });
 
 test.each<[string, Bytes]>([
-  ["the identity", littleEndian(1n, 32)],
-  ["order 2", littleEndian(2n ** 255n - 20n, 32)],
-  ["order 4", littleEndian(0n, 32)],
-  ["order 8", fromHex("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05")],
+  ["the identity point", littleEndian(1n, 32)],
+  ["a point of order 2", littleEndian(2n ** 255n - 20n, 32)],
+  ["a point of order 4", littleEndian(0n, 32)],
+  ["a point of order 8", fromHex("26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05")],
   ["a non-canonical encoding of the identity", littleEndian(2n ** 255n - 18n, 32)],
   ["a point off the curve", littleEndian(2n, 32)],
   ["31 bytes", KEY.publicKey.slice(0, 31)],
-])("refuses a key that is %s (P3)", (_, publicKey) => {
+])("VRF verification refuses a public key that is %s (P3)", (_, publicKey) => {
   expect(vrfVerify(publicKey, ALPHA, PROOF)).toEqual(err("vrf-key-invalid"));
 });
 
@@ -119,7 +122,7 @@ test("generated keys are distinct and produce valid proofs", () => {
   expect(vrfVerify(vrfKey(one).publicKey, ALPHA, vrfProve(vrfKey(one), ALPHA)).ok).toBe(true);
 });
 
-test("shares the key derivation of Ed25519", () => {
+test("a secret key gives the same public key for the VRF as for Ed25519", () => {
   const secretKey = new Uint8Array(32).fill(9);
   expect(vrfKey(secretKey).publicKey).toEqual(ed25519.getPublicKey(secretKey));
 });

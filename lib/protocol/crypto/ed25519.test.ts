@@ -36,7 +36,7 @@ test("rejects signatures and keys of the wrong length without throwing", () => {
   );
 });
 
-test("refuses S that is not below the group order", () => {
+test("refuses a signature whose scalar S is not below the group order", () => {
   const secretKey = new Uint8Array(32).fill(7);
   const message = new Uint8Array(3);
   const signature = ed25519.sign(message, secretKey);
@@ -64,7 +64,7 @@ test.each([
   ["y = 2, which no point has", littleEndian32(2n)],
   ["31 bytes", new Uint8Array(31).fill(3)],
   ["33 bytes", new Uint8Array(33).fill(3)],
-  ["nothing", new Uint8Array(0)],
+  ["no bytes", new Uint8Array(0)],
 ])("refuses a key with %s (P1)", (_, key) => {
   expect(isAcceptableKey(key)).toBe(false);
 });

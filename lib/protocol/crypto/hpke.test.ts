@@ -13,9 +13,9 @@ const recipient = { secret: v("skRm"), publicKey: v("pkRm") };
 const ciphertext = concatBytes(v("pkEm"), v("ct"));
 
 describe.each([
-  ["noble", { x25519: NOBLE_X25519, hmac: plainHmac }],
+  ["the noble library", { x25519: NOBLE_X25519, hmac: plainHmac }],
   ["WebAssembly", present(await loadWasmCurve(), "WebAssembly")],
-])("with %s", (_, engine) => {
+])("HPKE with %s", (_, engine) => {
   const { x25519, hmac } = engine;
   const peerAt = (publicKey: Bytes) => plainPeer(x25519, publicKey);
   function deriveKeyPair(ikm: Bytes) {
@@ -33,7 +33,7 @@ describe.each([
     expect(hpkeDecrypt(engine, recipient, binding, ciphertext)).toEqual(v("pt"));
   });
 
-  test("decrypts nothing that is changed or cut short", () => {
+  test("refuses a ciphertext that is changed or truncated", () => {
     for (let at = 0; at < ciphertext.length; at++) {
       // At byte 31 this is the bit that X25519 ignores. The KEM's context covers it.
       const changed = ciphertext.map((byte, i) => (i === at ? byte ^ 0x80 : byte));
@@ -42,7 +42,7 @@ describe.each([
     }
   });
 
-  test("decrypts nothing under another info, aad or key", () => {
+  test("refuses to decrypt with a different `info`, associated data or key", () => {
     expect(hpkeDecrypt(engine, recipient, { ...binding, info: v("aad") }, ciphertext)).toBeNull();
     expect(hpkeDecrypt(engine, recipient, { info: binding.info }, ciphertext)).toBeNull();
     expect(hpkeDecrypt(engine, deriveKeyPair(v("ikmE")), binding, ciphertext)).toBeNull();

@@ -16,7 +16,7 @@ test("modBytes gives the same remainder as BigInt for random VRF outputs and mod
   );
 });
 
-test("reads the bytes as a big-endian integer", () => {
+test("modBytes reads its input as a big-endian integer", () => {
   expect(modBytes(Uint8Array.of(1, 0), 1000)).toBe(256);
   expect(modBytes(new Uint8Array(0), 7)).toBe(0);
   expect(modBytes(new Uint8Array(64).fill(0xff), 1)).toBe(0);

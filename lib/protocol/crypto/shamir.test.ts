@@ -23,7 +23,7 @@ const subsets = (n: number, size: number): number[][] =>
 const combined = (xs: readonly number[], degree: number): string =>
   toHex(combineShares(new Map(xs.map((x) => [x, shareAt(secret, coefficients(degree), x)]))));
 
-test("multiplies all pairs of bytes as the field of AES does", () => {
+test("secret sharing multiplies every pair of bytes correctly in GF(256), the field of AES", () => {
   for (let x = 1; x < 256; x++)
     expect(toHex(shareAt(new Uint8Array(256), [ALL_BYTES], x))).toBe(toHex(ALL_BYTES.map((a) => naiveProduct(a, x))));
 });
@@ -32,7 +32,7 @@ test.each([
   [4, 1],
   [7, 2],
   [10, 3],
-])("of %i shares of degree %i, every subset above the degree gives the secret, and no smaller one", (n, f) => {
+])("with %i shares and f = %i, any f + 1 shares recover the secret, and f shares do not", (n, f) => {
   for (const xs of [...subsets(n, f + 1), ...subsets(n, n)]) expect(combined(xs, f)).toBe(toHex(secret));
   for (const xs of subsets(n, f)) expect(combined(xs, f)).not.toBe(toHex(secret));
 });
@@ -47,7 +47,7 @@ test("the secret is recovered from the last 22 of 64 shares, and from shares at 
   for (let x = 2; x < 256; x++) expect(combined([1, x], 1)).toBe(toHex(secret));
 });
 
-test("two shares of degree 2 take every pair of values once, whatever the secret, so they reveal nothing", () => {
+test("if three shares are needed, two shares are uniformly distributed and reveal nothing about the secret", () => {
   const linear = Uint8Array.from({ length: 2 ** 16 }, (_, i) => i >> 8);
   const square = Uint8Array.from({ length: 2 ** 16 }, (_, i) => i);
   for (const byte of [0, 0xa7]) {

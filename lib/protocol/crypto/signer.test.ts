@@ -10,7 +10,7 @@ const MESSAGE = new Uint8Array([1, 2, 3]);
 
 test.each<[string, SubtleCrypto | undefined, StoredSigningKey["type"]]>([
   ["WebCrypto", subtle, "webcrypto"],
-  ["noble", undefined, "raw"],
+  ["the noble library", undefined, "raw"],
 ])("a key made with %s signs, and signs again after it was stored", async (_, engine, type) => {
   const made = await generateSigningKey(engine);
   expect(made.stored.type).toBe(type);
@@ -23,15 +23,18 @@ test.each<[string, SubtleCrypto | undefined, StoredSigningKey["type"]]>([
 });
 
 describe.each<[string, SubtleCrypto | undefined]>([
-  ["noble", undefined],
+  ["the noble library", undefined],
   ["WebCrypto", subtle],
-])("by %s", (_, engine) => {
-  test.each(RFC_8032)("a raw key signs $name of RFC 8032 §7.1 byte for byte", async (vector) => {
-    const opened = await openSigningKey({ type: "raw", secretKey: fromHex(vector.secretKey) }, engine);
-    if (!opened.ok) throw new Error(opened.error.detail);
-    expect(toHex(opened.value.publicKey)).toBe(vector.publicKey);
-    expect(toHex(await opened.value.sign(fromHex(vector.message)))).toBe(vector.signature);
-  });
+])("with %s", (_, engine) => {
+  test.each(RFC_8032)(
+    "an imported secret key gives the signature of test vector $name of RFC 8032 §7.1",
+    async (vector) => {
+      const opened = await openSigningKey({ type: "raw", secretKey: fromHex(vector.secretKey) }, engine);
+      if (!opened.ok) throw new Error(opened.error.detail);
+      expect(toHex(opened.value.publicKey)).toBe(vector.publicKey);
+      expect(toHex(await opened.value.sign(fromHex(vector.message)))).toBe(vector.signature);
+    },
+  );
 });
 
 test("the private half of a WebCrypto key cannot be read", async () => {
@@ -46,7 +49,7 @@ test("two generated keys differ", async () => {
   expect(one.publicKey).not.toEqual(other.publicKey);
 });
 
-test("where WebCrypto has no Ed25519 the key is a raw one", async () => {
+test("if WebCrypto lacks Ed25519, a new key is stored as raw bytes and still signs", async () => {
   const platform = new Proxy(subtle, {
     get: (target, name) =>
       name === "generateKey" || name === "importKey" ? unsupported : Reflect.get(target, name, target).bind(target),

@@ -42,7 +42,7 @@ test.each<[string, SubtleCrypto | undefined]>([
   ["with a WebCrypto that accepts everything", platform({ verify: async () => true })],
   ["with a WebCrypto that does not bound S", platform({ verify: verifyAnyS })],
   ["with a WebCrypto that refuses everything", platform({ verify: async () => false })],
-])("%s, verification gives the same results", async (_, engine) => {
+])("%s, the verifier accepts valid signatures and rejects invalid ones", async (_, engine) => {
   const { verify } = createVerifier(engine);
   expect(wrongVerdicts(await ed25519Verdicts(rfc8032Cases(RFC_8032), verify))).toEqual([]);
   const [first] = rfc8032Cases(RFC_8032);

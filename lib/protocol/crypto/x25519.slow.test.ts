@@ -22,11 +22,11 @@ const bytesOf = (point: Point): Bytes => fromHex(point.toHex());
 const SECRETS = [new Uint8Array(32), new Uint8Array(32).fill(255), named("a"), named("b")];
 const TORSION = ED25519_TORSION_SUBGROUP.map((hex) => Point.fromBytes(fromHex(hex)));
 
-test("both engines give the same public keys", () => {
+test("WebAssembly and the noble library derive the same X25519 public keys", () => {
   for (const secret of SECRETS) expect(wasm.publicKey(secret)).toEqual(noble.publicKey(secret));
 });
 
-test("all engines agree on the curve, on its twist, and on encodings that are not canonical", () => {
+test("WebAssembly, native and noble X25519 give the same shared secret for curve points, twist points and non-canonical keys", () => {
   fallback.mockClear();
   const edges = [2n, 3n, 9n, P - 2n, ...Array.from({ length: 17 }, (_, i) => P + 2n + BigInt(i))].map(encoded);
   const random = Array.from({ length: 30 }, (_, i) => named(`u ${i}`));
@@ -38,7 +38,7 @@ test("all engines agree on the curve, on its twist, and on encodings that are no
   expect(fallback).not.toHaveBeenCalled();
 });
 
-test("all engines refuse every encoding of a point of small order, and keys of another length", () => {
+test("WebAssembly, native and noble X25519 all refuse keys of small order or of the wrong length", () => {
   const onCurve = TORSION.filter((point) => !point.is0()).map((point) => montgomeryKeyOf(bytesOf(point)));
   const small = [...onCurve, ...[P - 1n, P, P + 1n].map(encoded)];
   for (const u of [...small, ...small.map(withTopBit), new Uint8Array(31).fill(9), new Uint8Array(33).fill(9)])
@@ -62,7 +62,7 @@ test("key exchange gives the same result with precomputation, a negated key or a
   }
 });
 
-test("a peer key of small order gives our public key but no shared secret, also with precomputation", () => {
+test("key exchange with a peer key of small order gives no shared secret, with or without precomputation", () => {
   const want = { publicKey: noble.publicKey(named("a")), shared: null };
   for (const point of TORSION.filter((each) => !each.is0())) {
     const peer = wasm.peerOf(bytesOf(point));

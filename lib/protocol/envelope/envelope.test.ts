@@ -40,7 +40,7 @@ describe("P37: sealing", () => {
     },
   );
 
-  test.each([1, 2, 5])("f = %i seats that combine their shares themselves do not get the payload", (f) => {
+  test.each([1, 2, 5])("f = %i colluding validators cannot decrypt the payload by combining their key shares", (f) => {
     const table = sealedTable(p, 3 * f + 1);
     const { tx, seed, keys } = senderOf(table, PLAIN, SECRET);
     const checked = checkEnvelope(p, table.table, tx);
@@ -60,17 +60,20 @@ describe("P37: sealing", () => {
     [1023, 1024],
     [1024, 2048],
     [2048, 3072],
-  ])("pads %i bytes to %i, and keeps bytes that look like padding", (length, padded) => {
-    for (const byte of [0, 0x80]) {
-      const payload = new Uint8Array(length).fill(byte);
-      const tx = seal(p, t.table, { ...PLAIN, payload }, SECRET);
-      expect(tx.payload).toHaveLength(envelopeOverheadBytes(4) + padded);
-      expect(outcomeOf(tx)).toEqual(payload);
-    }
-  });
+  ])(
+    "pads a %i-byte payload to %i bytes, and decrypts it intact even if the payload looks like padding",
+    (length, padded) => {
+      for (const byte of [0, 0x80]) {
+        const payload = new Uint8Array(length).fill(byte);
+        const tx = seal(p, t.table, { ...PLAIN, payload }, SECRET);
+        expect(tx.payload).toHaveLength(envelopeOverheadBytes(4) + padded);
+        expect(outcomeOf(tx)).toEqual(payload);
+      }
+    },
+  );
 
   test.each([1024, 1200, 1668, 1669, 4096, 65_536, 262_144])(
-    "sealedPayloadMax is exact for maxTxBytes %i",
+    "sealedPayloadMax gives the largest payload that, once sealed, fits into maxTxBytes = %i",
     (maxTxBytes) => {
       const max = sealedPayloadMax({ maxTxBytes }, 4, 16);
       const bytesOf = (length: number) =>
@@ -110,7 +113,7 @@ describe("P37: sealing", () => {
     expect(new Set([SECRET, ...values].map(toHex)).size).toBe(values.length + 1);
   });
 
-  test("envelope and answer tags are recognized only with sealedMax, and only in their namespaces", () => {
+  test("sealed transactions and published key shares are recognized only if sealing is on, and only in permitted namespaces", () => {
     const answer = t.answerOf(1, 0, [present(t.entryOf(0, sender.tx), "an entry")]);
     expect([isEnvelope(SEALING, sender.tx), isAnswer(SEALING, answer)]).toEqual([true, true]);
     for (const off of [{}, { sealedMax: 0 }]) expect(isEnvelope(off, sender.tx) || isAnswer(off, answer)).toBe(false);
@@ -121,10 +124,10 @@ describe("P37: sealing", () => {
   });
 });
 
-describe("P38: an attacker gets no key share of a victim's envelope", () => {
+describe("P38: an attacker gets no key share of a victim's sealed transaction", () => {
   const isAnswered = (tx: Transaction, at = t) => at.entryOf(1, tx) !== null;
 
-  test("by changing any byte, or by cutting or extending it", () => {
+  test("by changing any byte of the transaction, or by truncating or extending it", () => {
     const { payload } = sender.tx;
     for (let at = 0; at < payload.length; at++) {
       expect(isAnswered({ ...sender.tx, payload: flipped(payload, at) })).toBe(false);
@@ -142,7 +145,7 @@ describe("P38: an attacker gets no key share of a victim's envelope", () => {
     expect(checkEnvelopes(p, t.table, [sender.tx, tx])[1]).toBe("bad-signature");
   });
 
-  test("by moving it to another namespace, salt, network or set", () => {
+  test("by replaying the transaction with another namespace, salt, network or validator set", () => {
     expect(outcomeOf({ ...sender.tx, namespace: 8 })).toBe("bad-signature");
     expect(outcomeOf({ ...sender.tx, salt: EMPTY })).toBe("bad-signature");
     const network = sealedTable(p, 4, { network: "another" }).table.networkId;
@@ -151,14 +154,14 @@ describe("P38: an attacker gets no key share of a victim's envelope", () => {
     expect([isAnswered(sender.tx, later), outcomeOf(sender.tx, [], later)]).toEqual([false, "former-set"]);
   });
 
-  test("by copying its slots into an envelope under another one-time key", () => {
+  test("by copying the encrypted shares into a transaction that the attacker signs", () => {
     const stranger = named("stranger");
     const copy = sender.signed({ oneTimeKey: p.publicKeyOf(stranger) }, stranger);
     expect([0, 1, 2, 3].map((seat) => t.entryOf(seat, copy)?.share)).toEqual([null, null, null, null]);
     expect(outcomeOf(copy)).toBe("too-few-shares");
   });
 
-  test("by taking a seat with the negation of an honest VRF key, or that key plus a torsion point", () => {
+  test("by becoming a validator with the negation of an honest VRF key, or that key plus a torsion point", () => {
     const honest = Point.fromBytes(fromHex(present(t.table.validators[1], "seat 1").vrfKey));
     for (const key of [honest.negate(), honest.add(TORSION)]) {
       const vrfKey = toHex(key.toBytes()) as PublicKey;
@@ -173,7 +176,7 @@ describe("P38: an attacker gets no key share of a victim's envelope", () => {
   });
 });
 
-describe("P39: a signed but incorrectly sealed envelope is void, whichever validators answer, if it has", () => {
+describe("P39: a validly signed sealed transaction yields no payload if it has", () => {
   const { envelope, keys, seed, signed, slotOf } = sender;
   const seats = [0, 1, 2, 3];
   const trueShare = (seat: number) => shareAt(seed, keys.coefficients(1), seat + 1);
@@ -188,27 +191,30 @@ describe("P39: a signed but incorrectly sealed envelope is void, whichever valid
   };
 
   test.each<[string, Transaction]>([
-    ["other randomness in one slot", signed({ slots: envelope.slots.with(3, slotOf(3, trueShare(3), other)) })],
     [
-      "another polynomial through the seed",
+      "one key share encrypted with randomness that is not derived from the sender's seed",
+      signed({ slots: envelope.slots.with(3, slotOf(3, trueShare(3), other)) }),
+    ],
+    [
+      "key shares from a polynomial that is not derived from the sender's seed",
       signed({ slots: seats.map((seat) => slotOf(seat, shareAt(seed, [other], seat + 1))) }),
     ],
     [
-      "a one-time key that is not derived",
+      "a one-time signing key that is not derived from the sender's seed",
       signed(
         { oneTimeKey: otherKey, slots: seats.map((seat) => slotOf(seat, trueShare(seat), keys.ikmE(seat), otherKey)) },
         other,
       ),
     ],
     ["a ciphertext that does not decrypt", signed({ ciphertext: flipped(envelope.ciphertext, 0) })],
-    ["padding without a mark", encrypted(new Uint8Array(256))],
+    ["padding without its start marker", encrypted(new Uint8Array(256))],
     ["an empty payload", encrypted(pad(EMPTY))],
     ["more padding than needed", encrypted(concatBytes(pad(PLAIN.payload), new Uint8Array(256)))],
   ])("%s", (_, tx) => {
     for (const b of seats) for (const a of seats.slice(0, b)) expect(outcomeOf(tx, [a, b])).toBe("inconsistent");
   });
 
-  test("a one-time key of small order, canonical or not, with both engines", () => {
+  test("a one-time signing key of small order, in a canonical or non-canonical encoding", () => {
     const noble = sealedTable(NOBLE_PRIMITIVES, 4);
     const canonical = Array.from({ length: 8 }, (_, k) => TORSION.multiplyUnsafe(BigInt(k)).toHex());
     expect(new Set(canonical).size).toBe(8);
@@ -220,7 +226,7 @@ describe("P39: a signed but incorrectly sealed envelope is void, whichever valid
     }
   });
 
-  test("slots whose encapsulated keys have small order", () => {
+  test("key shares that are encrypted with ephemeral keys of small order", () => {
     const slots = envelope.slots.map((slot) => ({ ...slot, sealedShare: slot.sealedShare.slice().fill(0, 0, 32) }));
     expect(outcomeOf(signed({ slots }))).toBe("too-few-shares");
   });
@@ -234,7 +240,7 @@ describe("P39: a signed but incorrectly sealed envelope is void, whichever valid
   });
 });
 
-test("batch verification of envelopes matches single checks, and falls back only on a bad signature", () => {
+test("sealed transactions get the same results in a batch as one by one, and are rechecked singly only after a bad signature", () => {
   const good = ["a", "b", "c"].map((name) => seal(p, t.table, PLAIN, named(name)));
   const faulty = [{ ...sender.tx, payload: ENVELOPE_TAG }, seal(p, sealedTable(p, 7).table, PLAIN, SECRET)];
   const verify = vi.fn(p.verify);

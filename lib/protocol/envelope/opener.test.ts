@@ -49,8 +49,8 @@ function reader() {
   };
 }
 
-describe("P39: the opener, which decrypts sealed transactions,", () => {
-  test("releases blocks in order, so a later block waits for an earlier envelope", () => {
+describe("P39: the decryption of sealed transactions", () => {
+  test("delivers blocks in order, so later blocks wait for a transaction that still lacks key shares", () => {
     const { opener, block, answers, take } = reader();
     block(4, plainTx("first"));
     block(5, plainTx("before"), A);
@@ -70,7 +70,7 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
     expect([opener.wanted(), opener.progress(t.idOf(A))]).toEqual([null, null]);
   });
 
-  test("reports which validators' answers supplied the key shares that decrypted an envelope", () => {
+  test("reports the IDs of the transactions that supplied the key shares used", () => {
     const { opener, block, answers } = reader();
     const body = [
       t.answerOf(1, 2, [{ txId: t.idOf(A), share: null }]),
@@ -86,22 +86,19 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
   });
 
   test.each([
-    [ANSWER_HEIGHTS_MAX, "a"],
-    [ANSWER_HEIGHTS_MAX + 1, "unanswered"],
-  ])(
-    "decrypts an envelope only if its last key share is final within ANSWER_HEIGHTS_MAX heights (after %i heights)",
-    (delay, result) => {
-      const { opener, block, answers, take } = reader();
-      block(10, A);
-      answers(11, answer(10, 0, A));
-      for (let height = 12; height < 10 + delay; height++) answers(height);
-      expect(opener.wanted()).toBe(delay > ANSWER_HEIGHTS_MAX ? null : 10 + delay);
-      answers(10 + delay, answer(10, 1, A));
-      expect(take()).toEqual([[10, result]]);
-    },
-  );
+    ["succeeds", ANSWER_HEIGHTS_MAX, "a"],
+    ["has already given up", ANSWER_HEIGHTS_MAX + 1, "unanswered"],
+  ])("%s if the last key share is final %i heights after the transaction", (_, delay, result) => {
+    const { opener, block, answers, take } = reader();
+    block(10, A);
+    answers(11, answer(10, 0, A));
+    for (let height = 12; height < 10 + delay; height++) answers(height);
+    expect(opener.wanted()).toBe(delay > ANSWER_HEIGHTS_MAX ? null : 10 + delay);
+    answers(10 + delay, answer(10, 1, A));
+    expect(take()).toEqual([[10, result]]);
+  });
 
-  test("counts shares separately for each block that includes the same envelope", () => {
+  test("counts key shares separately for each block that includes the same transaction", () => {
     const { block, answers, take } = reader();
     block(1, A);
     block(2, A);
@@ -114,7 +111,7 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
     expect(take()).toEqual([[2, "a"]]);
   });
 
-  test("ignores answers that are not final after the envelope's block, however early the block is added", () => {
+  test("ignores key shares that are finalized before or in the block of their sealed transaction", () => {
     const { opener, block, answers } = reader();
     block(1, A);
     block(3, B);
@@ -123,7 +120,7 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
     expect(opener.progress(t.idOf(B))).toMatchObject({ answered: 0 });
   });
 
-  test("verifies no signature of an answer that cannot count", () => {
+  test("spends no signature check on key shares that are repeated, malformed or misaddressed", () => {
     const { opener, verify, block, answers } = reader();
     block(1, A);
     answers(2, answer(1, 0, A));
@@ -145,14 +142,14 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
     expect(opener.progress(t.idOf(A))).toEqual({ shares: 1, needed: 2, answered: 1 });
   });
 
-  test("ignores an answer that was signed for another network", () => {
+  test("ignores a key share that was signed for another network", () => {
     const { opener, block, answers } = reader();
     block(1, A);
     answers(2, sealedTable(p, 4, { network: "another" }).answerOf(1, 0, [entry(0, A)]));
     expect(opener.progress(t.idOf(A))).toMatchObject({ answered: 0 });
   });
 
-  test("counts a seat once if one answer repeats an entry", () => {
+  test("counts a validator once if its message repeats a key share", () => {
     const { opener, block, answers } = reader();
     block(1, A);
     answers(2, t.answerOf(1, 0, [{ txId: t.idOf(A), share: null }, entry(0, A), entry(0, A)]));
@@ -173,20 +170,23 @@ describe("P39: the opener, which decrypts sealed transactions,", () => {
     expect(() => block(2, B)).toThrow("before the answers");
   });
 
-  test("sees no envelopes on a table without sealedMax", () => {
+  test("treats every transaction as plain if sealing is off", () => {
     const opener = createOpener(p, {});
     opener.addBlock(t.blockOf(1, [A]), null);
     expect(opener.take()[0]?.openings).toEqual([null]);
   });
 });
 
-test.each([4096, 4102, 4103, 16_384])("P38: split answers keep their entries and fit into %i bytes", (maxTxBytes) => {
-  const one = entry(0, A);
-  const entries = Array.from({ length: 260 }, () => one);
-  const parts = splitEntries({ maxTxBytes }, entries);
-  const txs = parts.map((part) => t.answerOf(1, 0, part));
-  expect(txs.flatMap((tx) => answerIn(tx)?.entries)).toEqual(entries);
-  expect(Math.max(...txs.map(encodedTxBytes))).toBeLessThanOrEqual(maxTxBytes);
-  expect(encodedTxBytes(t.answerOf(1, 0, [...(parts[0] ?? []), one]))).toBeGreaterThan(maxTxBytes);
-  expect(splitEntries({ maxTxBytes }, [])).toEqual([]);
-});
+test.each([4096, 4102, 4103, 16_384])(
+  "P38: a long list of key shares is split, without loss, into transactions of at most %i bytes",
+  (maxTxBytes) => {
+    const one = entry(0, A);
+    const entries = Array.from({ length: 260 }, () => one);
+    const parts = splitEntries({ maxTxBytes }, entries);
+    const txs = parts.map((part) => t.answerOf(1, 0, part));
+    expect(txs.flatMap((tx) => answerIn(tx)?.entries)).toEqual(entries);
+    expect(Math.max(...txs.map(encodedTxBytes))).toBeLessThanOrEqual(maxTxBytes);
+    expect(encodedTxBytes(t.answerOf(1, 0, [...(parts[0] ?? []), one]))).toBeGreaterThan(maxTxBytes);
+    expect(splitEntries({ maxTxBytes }, [])).toEqual([]);
+  },
+);

@@ -20,20 +20,23 @@ const PLAIN = { namespace: 7, salt: new Uint8Array(0), payload: ascii("swap") };
 const KINDS: readonly SlotKind[] = ["good", "garbled", "inconsistent"];
 const real = await loadPrimitives();
 
-test("P39: four seats, seat 0 faulty: only well-formed envelopes open, for any answers in any order", () => {
+test("P39: if the first of four validators is faulty, only correctly sealed transactions decrypt, for any key shares in any order", () => {
   const world = worldOf(4);
   const results = mixes(4).map((kinds) => explore(world.caseOf(kinds, [0]), byTally));
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: four seats, any one faulty: only well-formed envelopes open", { tags: ["long"], timeout: 600_000 }, () => {
+test("P39: if any one of four validators is faulty, only correctly sealed transactions decrypt", {
+  tags: ["long"],
+  timeout: 600_000,
+}, () => {
   const world = worldOf(4);
   const results = mixes(4).flatMap((kinds) => seats(4).map((seat) => explore(world.caseOf(kinds, [seat]), byTally)));
   expect(results).toHaveLength(324);
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: four seats, one false answer: only well-formed envelopes open, in every order of the validators' answers", {
+test("P39: if one of four validators lies once, only correctly sealed transactions decrypt, in every order of the key shares", {
   tags: ["long"],
   timeout: 600_000,
 }, () => {
@@ -47,7 +50,7 @@ test("P39: four seats, one false answer: only well-formed envelopes open, in eve
  * and how many faulty seats have each kind of slot: 21 · 6 classes. The first test takes one case of each class, and
  * rotates the seats from class to class. Interpolation does depend on the seats, so the second test takes every mix.
  */
-test("P39: seven seats, two faulty: only well-formed envelopes open, for any answers in any order", {
+test("P39: if two of seven validators are faulty, only correctly sealed transactions decrypt, for any key shares in any order", {
   tags: ["long"],
   timeout: 900_000,
 }, () => {
@@ -63,7 +66,7 @@ test("P39: seven seats, two faulty: only well-formed envelopes open, for any ans
   expect(outcomesOf(results)).toEqual(["inconsistent", "opened", "too-few-shares"]);
 });
 
-test("P39: seven seats: any three shares open an envelope only if all its slots are well-formed", {
+test("P39: any three of seven key shares decrypt a transaction only if the sender sealed all seven correctly", {
   tags: ["long"],
   timeout: 600_000,
 }, () => {

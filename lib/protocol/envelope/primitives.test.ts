@@ -7,21 +7,24 @@ import { flipped, named } from "./testing/sealedTable";
 
 const fast = await loadPrimitives();
 
-test("WebAssembly is used where it exists", () => expect(fast).not.toBe(noble));
+test("sealing uses WebAssembly for its cryptography if WebAssembly is available", () => expect(fast).not.toBe(noble));
 
-test.each(RFC_8032)("both engines sign as in RFC 8032 $name", ({ secretKey, publicKey, message, signature }) => {
-  const check = { key: fromHex(publicKey), bytes: fromHex(message), signature: fromHex(signature) };
-  for (const p of [noble, fast]) {
-    expect(toHex(p.publicKeyOf(fromHex(secretKey)))).toBe(publicKey);
-    expect(toHex(p.sign(fromHex(secretKey), check.bytes))).toBe(signature);
-    expect(p.verify(check)).toBe(true);
-    expect(p.verify({ ...check, signature: flipped(check.signature, 33) })).toBe(false);
-    expect(p.verify({ ...check, key: check.key.slice(1) })).toBe(false);
-    expect(p.verify({ ...check, signature: check.signature.slice(1) })).toBe(false);
-  }
-});
+test.each(RFC_8032)(
+  "WebAssembly and the noble library give the signature of RFC 8032's test vector $name",
+  ({ secretKey, publicKey, message, signature }) => {
+    const check = { key: fromHex(publicKey), bytes: fromHex(message), signature: fromHex(signature) };
+    for (const p of [noble, fast]) {
+      expect(toHex(p.publicKeyOf(fromHex(secretKey)))).toBe(publicKey);
+      expect(toHex(p.sign(fromHex(secretKey), check.bytes))).toBe(signature);
+      expect(p.verify(check)).toBe(true);
+      expect(p.verify({ ...check, signature: flipped(check.signature, 33) })).toBe(false);
+      expect(p.verify({ ...check, key: check.key.slice(1) })).toBe(false);
+      expect(p.verify({ ...check, signature: check.signature.slice(1) })).toBe(false);
+    }
+  },
+);
 
-test("P37: both engines encrypt to the same bytes, which only the VRF key's owner decrypts", () => {
+test("P37: WebAssembly and the noble library encrypt to the same bytes, which only the VRF key's owner decrypts", () => {
   const [secret, info] = [named("VRF key"), named("info")];
   const key = noble.publicKeyOf(secret);
   for (let i = 0; i < TABLE_AFTER_USES + 5; i++) {

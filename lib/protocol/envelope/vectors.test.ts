@@ -25,9 +25,9 @@ const ABOUT =
   "Each case's transaction is final at `height`, and its answers are final at the next height, in the given order.";
 
 test.each([
-  ["noble", NOBLE_PRIMITIVES],
+  ["the noble library", NOBLE_PRIMITIVES],
   ["WebAssembly", await loadPrimitives()],
-])("%s gives the published vectors", async (_, p) => {
+])("sealing with %s reproduces the published test vectors", async (_, p) => {
   const json = JSON.stringify({ about: ABOUT, tables: tablesOf(p) }, hexadecimal, 2);
   // The formatter puts a list of one hash on one line.
   const text = `${json.replace(/\[\s+("\w{64}")\s+\]/g, "[$1]")}\n`;

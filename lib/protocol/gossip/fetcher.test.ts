@@ -24,7 +24,7 @@ const asked = (fetcher: Fetcher<TxId>, nowMs: number, anyone = ""): string =>
   [...due(fetcher, nowMs, peers(anyone))].map(([to, ids]) => `${to}${ids.length}`).join(" ");
 
 describe("P23: a missing transaction", () => {
-  test("is not requested again while its holder keeps delivering, unless a block needs it or it takes too long", () => {
+  test("is re-requested later if the asked peer is still delivering others, unless a block needs the transaction", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("xy"), false);
     const askedAfterDelivery = (nowMs: number): string => {
@@ -38,7 +38,7 @@ describe("P23: a missing transaction", () => {
     expect([askedAfterDelivery(DELIVERING_MAX_MS - 1), askedAfterDelivery(DELIVERING_MAX_MS)]).toEqual(["", "y1"]);
   });
 
-  test("is requested from another holder when the announcements of the first one are dropped", () => {
+  test("is requested from a second peer once the first peer's announcements are discarded", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("x"), false);
     want(fetcher, A, peers("y"), false);
@@ -131,7 +131,7 @@ describe("P23: a missing transaction", () => {
     expect([A, B, C].map((id) => fetcher.wants.has(id))).toEqual([true, true, false]);
   });
 
-  test("frees its announcer's quota on arrival, when needed or abandoned, or if the announcer leaves", () => {
+  test("stops counting against the announcing peer's limit once it arrives, a block needs it, it is abandoned, or the peer leaves", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B, C]) want(fetcher, id, peers("xy"), false);
     expect([...fetcher.announced]).toEqual([["x", 3]]);
@@ -144,7 +144,7 @@ describe("P23: a missing transaction", () => {
     expect([...fetcher.announced]).toEqual([]);
   });
 
-  test("has at most eight recorded holders", () => {
+  test("is tracked with at most eight peers that have announced it", () => {
     const fetcher = createFetcher<TxId>();
     for (const holder of peers("abcdefghijklm")) want(fetcher, A, [holder], false);
     expect(fetcher.wants.get(A)?.holders).toEqual(peers("abcdefgh"));

@@ -39,7 +39,7 @@ describe("P20: a block verified by the light client", () => {
     signature: "signatures",
     transaction: "log root",
   };
-  test.each(TAMPERINGS)("is refused at the matching step after tampering: %s", async (what) => {
+  test.each(TAMPERINGS)("is refused after tampering (%s), and the result names the check that failed", async (what) => {
     const [holds, steps] = await checkBlock(tampered(chain.block, what));
     expect([holds, steps.at(-1)?.name, steps.at(-1)?.ok]).toEqual([false, CAUGHT[what], false]);
     expect(steps.at(-1)?.found).toMatch(/^got /);
@@ -75,7 +75,7 @@ describe("P20: a block verified by the light client", () => {
     expect([holds, steps.at(-1)?.found]).toEqual([false, "got a certificate of height 2, want 1"]);
   });
 
-  test("is refused if it exceeds maxLogSize", async () => {
+  test("is refused if it takes the chain's transaction count above maxLogSize", async () => {
     const table = { ...chain.table, params: { ...chain.table.params, maxLogSize: 4 } };
     const [holds, steps] = await stepsOf((tell) => verifyBlock(chain.block, table, verifier, clock, tell));
     expect([holds, steps.at(-1)?.found]).toEqual([false, "got log size 5, want at most 4"]);
@@ -83,8 +83,8 @@ describe("P20: a block verified by the light client", () => {
 
   test.each([
     ["one too many", [new Uint8Array(32)]],
-    ["of another length", [new Uint8Array(31)]],
-  ])("is refused if the Merkle hashes of the preceding log are malformed: %s", async (_what, rangeBefore) => {
+    ["a 31-byte hash", [new Uint8Array(31)]],
+  ])("is refused if the Merkle hashes that summarize earlier transactions include %s", async (_what, rangeBefore) => {
     const [holds, steps] = await checkBlock({ ...chain.block, rangeBefore });
     expect([holds, steps.at(-1)?.name, steps.at(-1)?.ok]).toEqual([false, "log root", false]);
     expect(steps.at(-1)?.found).toBe(
@@ -95,7 +95,7 @@ describe("P20: a block verified by the light client", () => {
 
 describe("P21: a self-contained inclusion proof", () => {
   test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))(
-    "of log entry %i passes every verification step",
+    "of transaction %i passes every verification step",
     async (_i, bundle) => {
       const [holds, steps] = await stepsOf((tell) => verifyBundle(bundle, verifier, clock, tell));
       expect([holds, steps.filter(({ ok }) => !ok)]).toEqual([true, []]);
@@ -116,7 +116,7 @@ describe("P21: a self-contained inclusion proof", () => {
     ["its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
     ["a byte order mark", `\uFEFF${file}`],
     ["slashes that are escaped", file.replace("/", "\\/")],
-    ["the seat count written as 4.0", file.replace('"seats":4', '"seats":4.0')],
+    ["the validator count written as 4.0", file.replace('"seats":4', '"seats":4.0')],
   ])("is still parsed if its file is saved with %s", (_what, text) => {
     expect(bundleFromText(text)).toEqual({ ok: true, value: third });
   });
@@ -127,9 +127,11 @@ describe("P21: a self-contained inclusion proof", () => {
   });
 
   test.each<readonly [string, string]>([
-    ...[5, 6, 7, 8].map((seats) => [`${seats} seats`, file.replace('"seats":4', `"seats":${seats}`)] as const),
-    ["a further key", file.replace(/\}$/, ',"paidTo":"ada"}')],
-    ["a key twice", file.replace("{", '{"bytes":"00",')],
+    ...[5, 6, 7, 8].map(
+      (seats) => [`a validator count of ${seats} instead of 4`, file.replace('"seats":4', `"seats":${seats}`)] as const,
+    ),
+    ["an extra JSON field", file.replace(/\}$/, ',"paidTo":"ada"}')],
+    ["a duplicate JSON field", file.replace("{", '{"bytes":"00",')],
   ])("is refused if its file has %s, even though the proof bytes are valid", (_what, text) => {
     expect(bundleFromText(text)).toMatchObject({ ok: false, error: expect.stringMatching(/^got .*, want /) });
   });
@@ -145,16 +147,28 @@ describe("P21: a self-contained inclusion proof", () => {
   });
 
   test.each([
-    ["", /got nothing, want a Roundtable proof file/],
-    ['{"format":1,}', /invalid JSON \(.*position/],
-    ['{"format":"roundtable-proof/1","seats":"4","bytes":"00"}', /got seats "4", want a number/],
-    ["[]", /got JSON without a format field, want roundtable-proof\/1/],
-    ['{"format":"roundtable-proof/3"}', /got format roundtable-proof\/3, want roundtable-proof\/1/],
-    ['{"format":"roundtable-proof/1","seats":4}', /bytes field is missing/],
-    ['{"format":"roundtable-proof/1","seats":1e9,"bytes":"00"}', /got 1000000000 seats, want 1 to 64/],
-    ['{"format":"roundtable-proof/1","seats":4,"bytes":"00"}', /proof/],
-    ["x".repeat(2_000_000), /got 2000000 characters/],
-  ])("in a malformed file is refused with the reason (case %#)", (text, why) => {
+    ["is empty", "", /got nothing, want a Roundtable proof file/],
+    ["is invalid JSON", '{"format":1,}', /invalid JSON \(.*position/],
+    [
+      "has a string as its validator count",
+      '{"format":"roundtable-proof/1","seats":"4","bytes":"00"}',
+      /got seats "4", want a number/,
+    ],
+    ["has no format field", "[]", /got JSON without a format field, want roundtable-proof\/1/],
+    [
+      "has an unknown format",
+      '{"format":"roundtable-proof/3"}',
+      /got format roundtable-proof\/3, want roundtable-proof\/1/,
+    ],
+    ["has no proof bytes", '{"format":"roundtable-proof/1","seats":4}', /bytes field is missing/],
+    [
+      "claims too many validators",
+      '{"format":"roundtable-proof/1","seats":1e9,"bytes":"00"}',
+      /got 1000000000 seats, want 1 to 64/,
+    ],
+    ["has undecodable proof bytes", '{"format":"roundtable-proof/1","seats":4,"bytes":"00"}', /proof/],
+    ["is too large", "x".repeat(2_000_000), /got 2000000 characters/],
+  ])("is refused with an explanation if its file %s", (_, text, why) => {
     const read = bundleFromText(text);
     expect(read.ok ? "accepted" : read.error).toMatch(why);
   });
@@ -162,14 +176,14 @@ describe("P21: a self-contained inclusion proof", () => {
 
 describe("the Merkle path from a leaf to the root", () => {
   test.each(chain.bundles.map((bundle) => [bundle.index, bundle] as const))(
-    "of entry %i ends at the signed root",
+    "of transaction %i ends at the signed root",
     (_i, bundle) => {
       const path = inclusionPath(bundle, null);
       expect(path.ok && [path.value.holds, path.value.steps.some(({ isWrong }) => isWrong)]).toEqual([true, false]);
     },
   );
 
-  test("has only wrong hashes if one bit of the transaction is flipped", () => {
+  test("has a wrong hash at every level if one bit of the transaction is flipped", () => {
     const path = inclusionPath(third, { type: "transaction" });
     if (!path.ok) throw new Error(path.error);
     expect([path.value.isLeafWrong, path.value.holds]).toEqual([true, false]);
@@ -187,7 +201,7 @@ describe("the Merkle path from a leaf to the root", () => {
     ]);
   });
 
-  test("is refused if its length does not match the log size", () => {
+  test("is refused if its length does not fit the size of the tree", () => {
     expect(inclusionPath({ ...third, path: third.path.slice(1) }, null)).toMatchObject({ ok: false });
   });
 });

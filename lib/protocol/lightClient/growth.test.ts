@@ -22,8 +22,8 @@ async function check(growth: Growth): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
-describe("P21: a log consistency proof", () => {
-  test("holds between heads that a quorum signed", async () => {
+describe("P21: a Merkle proof that a newer head extends an older head", () => {
+  test("is accepted if the two heads are the same certified block", async () => {
     expect(await check(same)).toEqual([true, expect.objectContaining({ name: "consistency", ok: true })]);
   });
 

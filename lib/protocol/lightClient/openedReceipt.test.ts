@@ -18,9 +18,12 @@ async function faultOf(json: object): Promise<string | null> {
   return holds ? null : found;
 }
 
-test.each([saved, amended])(
-  "the saved receipt of a sealed transaction proves the decrypted payload, and re-serializes unchanged (file %#)",
-  async (file) => {
+test.each([
+  ["an unamended table", saved],
+  ["an amended table", amended],
+])(
+  "a sealed transaction's saved receipt from %s proves the decrypted payload, and re-serializes unchanged",
+  async (_, file) => {
     expect(await faultOf(file)).toBeNull();
     const read = proofFromText(JSON.stringify(file));
     if (!read.ok || !isOpened(read.value)) throw new Error("the receipt has no opening");
@@ -39,15 +42,19 @@ const withAnswers = (...answers: readonly unknown[]) => ({ ...saved, opening: { 
 
 test.each([
   ["another payload", { ...saved, opening: { ...opening, payload: "00" } }, /another payload/],
-  ["too few answers", withAnswers(first), /do not open/],
-  ["one answer twice", withAnswers(first, first), /do not open/],
-  ["an answer at a false height", withAnswers(first, { ...second, height: 1 }), /in answer 1, place/],
+  ["too few key shares", withAnswers(first), /do not open/],
+  ["one key share twice", withAnswers(first, first), /do not open/],
+  ["a key share at a false height", withAnswers(first, { ...second, height: 1 }), /in answer 1, place/],
   ["a receipt of another network", withAnswers(first, second, other), /answer 2 of network/],
-  ["an answer in the envelope's place", { ...first, format: saved.format, opening }, /not sealed/],
+  ["a key share in place of the sealed transaction", { ...first, format: saved.format, opening }, /not sealed/],
   ["no parameters of the amendment that turned sealing on", withParams(() => undefined), /got no parameters/],
   ["other parameters", withParams((params) => `${params.slice(0, -2)}05`), /does not name/],
-  ["no opening", envelope, /got opening none/],
-  ["an opening in the older format", { ...saved, format: "roundtable-receipt/3" }, /got opening, want no such field/],
-])("a receipt with %s is refused", async (_, file, why) => {
+  ["no decryption proof", envelope, /got opening none/],
+  [
+    "a format version that predates decryption proofs",
+    { ...saved, format: "roundtable-receipt/3" },
+    /got opening, want no such field/,
+  ],
+])("a sealed transaction's receipt with %s is refused", async (_, file, why) => {
   expect(await faultOf(file)).toMatch(why);
 });

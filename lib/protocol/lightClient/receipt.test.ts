@@ -29,7 +29,7 @@ async function check(given: Receipt): Promise<readonly [boolean, CheckStep | und
   return [holds, steps.at(-1)];
 }
 
-test("a gateway's response for a final transaction parses as a receipt, unless fields differ or are extra", () => {
+test("a gateway's whole response for a final transaction parses as a receipt, unless a field is unknown or contradicts the receipt", () => {
   const { txId: id, height, index } = receipt;
   const saved = (more: object) =>
     proofFromText(JSON.stringify({ id, type: "final", height, index, receipt: JSON.parse(file), ...more }));
@@ -68,14 +68,17 @@ describe("a receipt", () => {
     ["another height", { height: 4 }, "place", "got height 4, want 3"],
     ["another position", { position: 0 }, "place", "got position 0, want 1"],
   ];
-  test.each(CHANGES)("with %s is refused at the matching step", async (_what, change, name, found) => {
-    expect(await check({ ...receipt, ...change })).toEqual([
-      false,
-      expect.objectContaining({ name, ok: false, found: expect.stringContaining(found) }),
-    ]);
-  });
+  test.each(CHANGES)(
+    "with %s is refused, and the result names the check that failed",
+    async (_what, change, name, found) => {
+      expect(await check({ ...receipt, ...change })).toEqual([
+        false,
+        expect.objectContaining({ name, ok: false, found: expect.stringContaining(found) }),
+      ]);
+    },
+  );
 
-  test("that proves a transaction against a later block is refused, because its position is unproven", async () => {
+  test("is refused if it proves inclusion under a later block's root instead of the transaction's own block", async () => {
     const later = receiptOf(chain, 3, 0);
     const entry = { tx: other.tx, txId: other.txId, index: 0, position: 0 };
     const wrong = { ...later, ...entry, path: referenceInclusion(0, leavesOf(chain.blocks.slice(0, 3))) };
@@ -91,18 +94,18 @@ describe("a receipt's file", () => {
     ["with its fields in another order", JSON.stringify(Object.fromEntries(Object.entries(fields).toReversed()))],
     ["with a byte order mark", `\uFEFF${file}`],
     ["with escapes", file.replace("/", "\\/").replace('"tx"', '"\\u0074x"')],
-    ["with 3 written as 3.0", file.replace('"height":3', '"height":3.0')],
-  ])("is read %s", (_what, text) => {
+    ["with the height 3 written as 3.0", file.replace('"height":3', '"height":3.0')],
+  ])("is parsed %s", (_what, text) => {
     expect(proofFromText(text)).toEqual({ ok: true, value: receipt });
   });
 
   test.each<readonly [string, string, string]>([
-    ["a further field", file.replace(/\}$/, ',"paidTo":"ada"}'), "got paidTo, want no such field"],
+    ["an unknown field", file.replace(/\}$/, ',"paidTo":"ada"}'), "got paidTo, want no such field"],
     ["an extra nested field", file.replace('"salt"', '"to":"ada","salt"'), "got tx.to, want no such field"],
     ["a field twice", file.replace("{", '{"height":9,'), "got height twice, want each field once"],
     ["an escaped duplicate field", file.replace("{", '{"\\u0068eight":9,'), "got height twice"],
     ["a duplicate nested field", file.replace('"salt"', '"namespace":8,"salt"'), "got namespace twice"],
-    ["a field missing", file.replace('"position":1,', ""), "got position none, want an integer"],
+    ["no position field", file.replace('"position":1,', ""), "got position none, want an integer"],
     ["a text for a number", file.replace('"height":3', '"height":"3"'), 'got height "3", want an integer'],
     ["digits in upper case", file.replace(/"txId":"\w+"/, (id) => id.toUpperCase().replace("TXID", "txId")), "want 64"],
     ["another version", file.replace("receipt/2", "receipt/3"), "want roundtable-receipt/2"],
@@ -112,8 +115,8 @@ describe("a receipt's file", () => {
     ["UTF-16", [...file].map((character) => `${character}\0`).join(""), "UTF-16"],
     ["nothing", " ", "got nothing"],
     ["a JSON array", "[1]", "got [1], want an object"],
-    ["no JSON", "{", "invalid JSON"],
-  ])("is refused with %s", (_what, text, why) => {
+    ["invalid JSON", "{", "invalid JSON"],
+  ])("is refused if it contains %s", (_what, text, why) => {
     const read = receiptFromText(text);
     expect(read.ok ? "accepted" : read.error).toContain(why);
   });

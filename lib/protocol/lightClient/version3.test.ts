@@ -13,7 +13,7 @@ const BLOCK_ID = "0e95887076edcb667cbd5c57814d866d78309657435db8bde3a1477102b127
 test.each([
   ["receipt", receipt],
   ["proof file", proof],
-])("a saved %s proves an entry above 2^32", async (_, file) => {
+])("a saved %s proves a transaction whose index is above 2^32", async (_, file) => {
   const read = proofFromText(JSON.stringify(file));
   if (!read.ok) throw new Error(read.error);
   expect(await verifyProof(read.value, createVerifier(), Date.now, () => undefined)).toBe(true);
@@ -30,10 +30,14 @@ test("a saved receipt is unchanged after parsing and serializing", () => {
 });
 
 test.each([
-  ["an older format", { ...receipt, format: "roundtable-receipt/2" }, /want roundtable-receipt\/3/],
-  ["an older format", { ...proof, format: "roundtable-proof/1" }, /do not match/],
+  [
+    "version 3 data labelled as an older receipt format",
+    { ...receipt, format: "roundtable-receipt/2" },
+    /want roundtable-receipt\/3/,
+  ],
+  ["version 3 data labelled as an older proof format", { ...proof, format: "roundtable-proof/1" }, /do not match/],
   ["no header version", { ...receipt, headers: [{ ...receipt.headers[0], version: undefined }] }, /logSize/],
-  ["an inexact position", { ...receipt, index: 2 ** 53 }, /got index 9007199254740992/],
+  ["a transaction index beyond the safe integers", { ...receipt, index: 2 ** 53 }, /got index 9007199254740992/],
 ])("a file with %s is refused", (_, file, why) => {
   expect(proofFromText(JSON.stringify(file))).toEqual({ ok: false, error: expect.stringMatching(why) });
 });

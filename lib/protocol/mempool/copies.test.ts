@@ -19,7 +19,7 @@ function forwardedBacklog(tx: Transaction) {
 }
 
 test.each([32, 480_000])(
-  "P19: %i-byte transactions that a validator forwards for an observer do not use up the validator's own mempool quota",
+  "P19: %i-byte transactions that a validator forwards for a non-voting peer do not use up the validator's own mempool quota",
   (bytes) => {
     const pool = forwardedBacklog(txOf(bytes));
     expect(roomIn(pool, "seat 1")).toBe(LANE_LIMITS.other.txs);
@@ -27,7 +27,7 @@ test.each([32, 480_000])(
   },
 );
 
-test("P23: a peer's mempool lane accepts only a limited number of transactions that other lanes already hold", () => {
+test("P23: a peer's mempool queue accepts only a limited number of transactions that other peers' queues already hold", () => {
   const [tx, id] = [txOf(32), "another" as TxId];
   const pool = forwardedBacklog(tx);
   addToPool(pool, "guest 1", id, tx);

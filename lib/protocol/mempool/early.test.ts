@@ -54,7 +54,7 @@ function createProposer() {
   };
 }
 
-test("S16: however transactions are shared, routed, lost and cut into blocks, each origin's order is kept", () => {
+test("S16: transactions submitted to one node are finalized in submission order, under random routing, loss and block sizes", () => {
   const COUNT = 8;
   const txAt = (number: number) => txOf(200 * (number % 3));
   const at = fc.nat(COUNT - 1);
@@ -105,7 +105,7 @@ test("S16: however transactions are shared, routed, lost and cut into blocks, ea
   );
 });
 
-test("S16: a relay that also submits keeps each origin's order, whichever messages are lost", () => {
+test("S16: a node that both forwards and submits transactions keeps each sender's order, whichever messages are lost", () => {
   const order = (name: string) =>
     fc.shuffledSubarray([`${name}0`, `${name}1`, `${name}2`, "s0", "s1"], { minLength: 3 });
   const steps = fc.array(fc.tuple(fc.nat(7), fc.nat(10)), { maxLength: 120, size: "max" });
@@ -142,7 +142,7 @@ test("S16: a relay that also submits keeps each origin's order, whichever messag
   );
 });
 
-test("P19: if two peers send the same transactions in different orders, a later one is still relayed and finalized after its predecessors", () => {
+test("P19: if two peers send the same transactions in different orders, a peer's next transaction is still finalized after them", () => {
   const ids = [..."abcdef"];
   const first = fc.shuffledSubarray(ids, { minLength: ids.length });
   const some = fc.shuffledSubarray(ids);
@@ -169,7 +169,7 @@ test("P19: if two peers send the same transactions in different orders, a later 
 });
 
 test.each(["c", "d"])(
-  "S16: a transaction with two independent predecessors, c and d, is forwarded only once one of them (%s) is final",
+  "S16: a transaction that must follow two unrelated transactions, c and d, is forwarded only once one of them (%s) is final",
   (final) => {
     const { pool, receive } = createProposer();
     receive("guest 0", "c", null);
@@ -183,7 +183,7 @@ test.each(["c", "d"])(
   },
 );
 
-test("S16: a relay keeps an origin's order if a shared transaction becomes final between two of its messages", () => {
+test("S16: a forwarding node keeps a sender's order if a transaction that two peers sent is finalized during the forwarding", () => {
   const [relay, proposer] = [createProposer(), createProposer()];
   relay.receive("guest 1", "w", null);
   relay.receive("guest 1", "b", "w");
@@ -205,7 +205,7 @@ test("S16: a relay keeps an origin's order if a shared transaction becomes final
   expect(proposer.log.join("")).toBe("bcwy");
 });
 
-test("P19: a relay forwards an origin's transactions at once, whichever of its links delivers each first", () => {
+test("P19: a node forwards a sender's transactions at once and in order, whichever peer delivers each one first", () => {
   const step = fc.tuple(fc.shuffledSubarray([...PEERS], { minLength: PEERS.length }), fc.nat(4));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 30, size: "max" }), (steps) => {
@@ -220,7 +220,7 @@ test("P19: a relay forwards an origin's transactions at once, whichever of its l
   );
 });
 
-test("a transaction is not delayed because its predecessor also waits behind a backlog in another peer's lane", () => {
+test("if two peers send the same transaction, the first peer's backlog does not delay the second peer's next transaction", () => {
   const { receive, decide, log } = createProposer();
   for (const id of "123456d") receive("seat 1", id, null);
   receive("seat 2", "d", null);
@@ -229,7 +229,7 @@ test("a transaction is not delayed because its predecessor also waits behind a b
   expect(log.join("")).toBe("1d2y");
 });
 
-test("a validator's own transaction does not wait behind the backlog that the validator forwards for an observer", () => {
+test("a validator's own transaction does not wait behind the backlog that the validator forwards for a non-voting peer", () => {
   const { receive, decide, log } = createProposer();
   for (const lane of ["guest 0", "seat 1"] as const)
     for (let at = 1; at <= 6; at++) receive(lane, `${at}`, at === 1 ? null : `${at - 1}`);
@@ -239,7 +239,7 @@ test("a validator's own transaction does not wait behind the backlog that the va
   expect(log.join("")).toBe("1y234567");
 });
 
-test("S16: after the mempool is reset at an anchor, earlier deliveries do not count as predecessors", () => {
+test("S16: after a mempool reset, a peer's transaction waits until that peer resends the transaction before it", () => {
   const { pool, receive, log } = createProposer();
   receive("guest 0", "x", null);
   receive("guest 0", "d", "x");
@@ -252,7 +252,7 @@ test("S16: after the mempool is reset at an anchor, earlier deliveries do not co
   expect(predecessorToSend(pool, "y" as TxId)).toBe("x");
 });
 
-test("P23: a missing predecessor is requested once, with a limited number of earlier transactions", () => {
+test("P23: a gap in a peer's sequence of transactions is requested once, with a limited number of earlier transactions", () => {
   const { pool, early, receive } = createProposer();
   receive("seat 2", "y", "d");
   for (const id of "abcd") receive("seat 1", id, null, txOf(100_000));
@@ -260,7 +260,7 @@ test("P23: a missing predecessor is requested once, with a limited number of ear
   expect([asked(), asked()]).toEqual(["bcd", ""]);
 });
 
-test("P23: a buffered transaction whose predecessor was finalized from another peer's lane is requested again, once per arrival", () => {
+test("P23: a transaction that arrived out of order is requested again if the one before it is finalized through another peer", () => {
   const { receive, decide, early } = createProposer();
   receive("seat 1", "d", null);
   receive("seat 2", "y", "d");
@@ -273,9 +273,9 @@ test("P23: a buffered transaction whose predecessor was finalized from another p
 });
 
 test.each([
-  ["becomes the next submission's predecessor if it was not yet relayed", false, "d"],
-  ["is not the next submission's predecessor if it was already relayed", true, "x"],
-])("S16: a peer's transaction that is also submitted locally %s", (_, isRelayed, expected) => {
+  ["before it is relayed, the next local submission is ordered after it", false, "d"],
+  ["after it was relayed, the next local submission does not depend on it", true, "x"],
+])("S16: if a peer's transaction is also submitted locally %s", (_, isRelayed, expected) => {
   const { pool, receive } = createProposer();
   receive("guest 0", "d", null);
   if (isRelayed) predecessorToSend(pool, "d" as TxId);
@@ -284,7 +284,7 @@ test.each([
   expect(predecessorToSend(pool, "y" as TxId)).toBe(expected);
 });
 
-test("a transaction that one peer sends with an invented predecessor is still finalized if another peer sends it correctly", () => {
+test("if a peer claims that a transaction must follow a nonexistent one, another peer's correct copy is still finalized", () => {
   const { receive, decide, log, early } = createProposer();
   expect(receive("seat 1", "a0", "invented")).toBe("held");
   expect(receive("seat 2", "a0", null)).toBe("added");
@@ -292,7 +292,7 @@ test("a transaction that one peer sends with an invented predecessor is still fi
   expect([log, early.size]).toEqual([["a0"], 0]);
 });
 
-test("P23: a peer's buffer is bounded, and does not take another peer's room", () => {
+test("P23: each peer has its own bounded buffer for transactions that arrive out of order", () => {
   const { receive, early } = createProposer();
   const large = txOf(LANE_LIMITS.other.bytes / 2 - 100);
   expect(["x", "y", "z"].map((id) => receive("seat 1", id, "invented", large))).toEqual(["held", "held", "full"]);
@@ -300,7 +300,7 @@ test("P23: a peer's buffer is bounded, and does not take another peer's room", (
   expect(receive("seat 2", "z", "invented", large)).toBe("held");
 });
 
-test("a small transaction does not overtake a large one that a full lane has no room for", () => {
+test("a peer's small transaction does not overtake its large one that waits for room in the mempool", () => {
   const { receive, decide, log } = createProposer();
   const large = txOf(LANE_LIMITS.other.bytes / 2);
   const outcomes = [receive("seat 1", "a0", null, large), receive("seat 1", "a1", "a0", large)];
@@ -310,7 +310,7 @@ test("a small transaction does not overtake a large one that a full lane has no 
   expect(log).toEqual(["a0", "a1", "a2"]);
 });
 
-test("S16: if an observer becomes a validator, its buffered transaction still waits for its predecessor, which is requested again", () => {
+test("S16: if a peer becomes a validator, its buffered transaction keeps waiting, and the one before it is requested again", () => {
   const { pool, early, receive } = createProposer();
   const large = txOf(LANE_LIMITS.other.bytes / 2);
   receive("guest 0", "a0", null, large);
@@ -319,7 +319,7 @@ test("S16: if an observer becomes a validator, its buffered transaction still wa
   expect(takeGaps(pool, early, "guest 0" as PeerId, "seat 1")).toEqual(["a0"]);
 });
 
-test("a local submission's predecessor is the last submission that was stored successfully", () => {
+test("a local submission is ordered after the last submission that was stored, skipping one whose write failed", () => {
   const pool = createPool();
   const [first, failed, third] = ["first", "failed", "third"] as [TxId, TxId, TxId];
   for (const id of [first, failed, third]) submitToPool(pool, id, txOf());
@@ -329,7 +329,7 @@ test("a local submission's predecessor is the last submission that was stored su
   expect([predecessorToSend(pool, first), predecessorToSend(pool, third)]).toEqual([null, first]);
 });
 
-test("a peer's transaction that could not be stored here keeps its place before its successor", () => {
+test("a peer's two transactions keep their order if the first is also submitted locally and that write fails", () => {
   const { pool, decide, log } = createProposer();
   const [first, second] = ["a0", "a1"] as [TxId, TxId];
   addToPool(pool, "seat 1", first, txOf());
@@ -341,7 +341,7 @@ test("a peer's transaction that could not be stored here keeps its place before 
   expect(log).toEqual([first, second]);
 });
 
-test("a local submission whose retried write completes out of order does not block the local lane", () => {
+test("a local submission whose retried write completes out of order does not block other local submissions", () => {
   const { pool, decide, log } = createProposer();
   const [twice, other] = ["twice", "other"] as [TxId, TxId];
   for (const id of [twice, other, twice]) submitToPool(pool, id, txOf());
@@ -352,7 +352,7 @@ test("a local submission whose retried write completes out of order does not blo
   expect(log.toSorted()).toEqual([other, twice]);
 });
 
-test("if a transaction's local write fails and a peer then delivers it after its successor, both are still finalized", () => {
+test("if a peer sends two transactions in reverse order, and a local write of the earlier one fails, both are still finalized", () => {
   const { pool, receive, decide, log } = createProposer();
   submitToPool(pool, "a0" as TxId, txOf());
   receive("seat 1", "a1", "a0");

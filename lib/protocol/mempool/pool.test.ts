@@ -44,13 +44,13 @@ const taken = (pool: Pool, limits: Partial<typeof ALL> = {}, turn = 0): string =
     .join("");
 
 describe("P19: from the mempool, the proposer takes", () => {
-  test("the transactions of a lane in FIFO order", () => {
+  test("the transactions of one sender in FIFO order", () => {
     const pool = createPool();
     add(pool, "own", "cab");
     expect(taken(pool)).toBe("cab");
   });
 
-  test("one transaction from each lane, round-robin", () => {
+  test("one transaction from each peer's queue, round-robin", () => {
     const pool = createPool();
     add(pool, "own", "abcd");
     add(pool, "guest 0", "e");
@@ -58,7 +58,7 @@ describe("P19: from the mempool, the proposer takes", () => {
     expect(taken(pool)).toBe("aefbgcd");
   });
 
-  test("as much from all observers together as from one validator, rotating among the observers", () => {
+  test("as much from all non-voting peers together as from one validator, rotating among those peers", () => {
     const pool = createPool();
     add(pool, "guest 0", "abc");
     add(pool, "guest 1", "de");
@@ -77,7 +77,7 @@ describe("P19: from the mempool, the proposer takes", () => {
     expect(taken(pool, { bytes: 99 })).toBe("");
   });
 
-  test("nothing after a lane's first transaction that does not fit, to keep the lane's order", () => {
+  test("nothing more from a peer's queue once a transaction does not fit, to keep the queue's order", () => {
     const pool = createPool();
     add(pool, "own", "a");
     add(pool, "own", "b", txOf(1_000));
@@ -86,7 +86,7 @@ describe("P19: from the mempool, the proposer takes", () => {
     expect(taken(pool, { bytes: 500 })).toBe("ade");
   });
 
-  test("from a different lane first each time, so that small blocks starve no lane", () => {
+  test("from a different peer's queue first each time, so that small blocks starve no peer", () => {
     const pool = createPool();
     add(pool, "own", "abc");
     add(pool, "guest 0", "x");
@@ -106,7 +106,7 @@ describe("P19: from the mempool, the proposer takes", () => {
 });
 
 describe("P19: the mempool", () => {
-  test("counts and proposes a transaction once, however many lanes have it", () => {
+  test("counts and proposes a transaction once, however many peers have sent it", () => {
     const pool = createPool();
     expect(add(pool, "guest 0", "aa")).toEqual(["added", "duplicate"]);
     expect(add(pool, "seat 1", "a")).toEqual(["duplicate"]);
@@ -114,7 +114,7 @@ describe("P19: the mempool", () => {
     expect([taken(pool), poolBytes(pool)]).toEqual(["a", encodedTxBytes(SMALL)]);
   });
 
-  test("appends a peer's transaction to the local lane if it is also submitted locally", () => {
+  test("appends a peer's transaction to the node's own queue if it is also submitted locally", () => {
     const pool = createPool();
     add(pool, "seat 1", "ab");
     add(pool, "own", "c");
@@ -135,7 +135,7 @@ describe("P19: the mempool", () => {
     expect([poolSize(pool), ownIds(pool), pooledTx(pool, idOf("b"))]).toEqual([0, [], undefined]);
   });
 
-  test("has a lane of each validator, and of each link to an observer", () => {
+  test("has one queue for each validator, and one for each connected non-voting peer", () => {
     const guest = (place: number) => ({ seat: null, key: null, guestLane: `guest ${place}` }) as const;
     const seated = { seat: 63, key: "ab" as PublicKey, guestLane: "guest 1" } as const;
     expect([laneOf(seated), laneOf(guest(3)), laneOf(undefined)]).toEqual(["seat ab", "guest 3", "guest 0"]);
@@ -145,7 +145,7 @@ describe("P19: the mempool", () => {
   });
 });
 
-describe("P23: a full mempool lane", () => {
+describe("P23: a full mempool queue", () => {
   function full(lane: LaneId, size: number, tx: Transaction): Pool {
     const pool = createPool();
     for (let i = 0; i < size; i++) addToPool(pool, lane, `${i}` as TxId, tx);
@@ -154,12 +154,12 @@ describe("P23: a full mempool lane", () => {
   }
   const refused = { code: "pool-full" };
 
-  test.each<readonly [LaneId, number, number]>([
-    ["own", LANE_LIMITS.own.bytes / 262_144, 262_144],
-    ["guest 0", LANE_LIMITS.other.bytes / 262_144, 262_144],
-    ["seat 2", LANE_LIMITS.other.bytes / 262_144, 262_144],
-    ["guest 0", LANE_LIMITS.other.txs, 14],
-  ])("(%s, with %i transactions of %i bytes) refuses more, while other lanes accept", (lane, count, bytes) => {
+  test.each<readonly [string, LaneId, number, number]>([
+    ["for local submissions, at its byte limit,", "own", LANE_LIMITS.own.bytes / 262_144, 262_144],
+    ["for a non-voting peer, at its byte limit,", "guest 0", LANE_LIMITS.other.bytes / 262_144, 262_144],
+    ["for a validator, at its byte limit,", "seat 2", LANE_LIMITS.other.bytes / 262_144, 262_144],
+    ["for a non-voting peer, at its count limit,", "guest 0", LANE_LIMITS.other.txs, 14],
+  ])("%s refuses more transactions, while other queues accept them", (_, lane, count, bytes) => {
     const pool = full(lane, count, txOf(bytes));
     expect(addToPool(pool, lane, idOf("one more"), txOf(14))).toMatchObject(refused);
     expect(pooledTx(pool, idOf("one more"))).toBeUndefined();
@@ -169,7 +169,7 @@ describe("P23: a full mempool lane", () => {
     expect(addToPool(pool, lane, idOf("one more"), txOf(14))).toBe("added");
   });
 
-  test("for local submissions refuses a peer's transaction, which stays in the peer's lane", () => {
+  test("for local submissions refuses a transaction that a peer has also sent, and the peer's copy stays", () => {
     const pool = full("own", 64, txOf(262_144));
     add(pool, "seat 1", "a");
     expect(add(pool, "own", "a")).toMatchObject([refused]);
@@ -178,7 +178,7 @@ describe("P23: a full mempool lane", () => {
   });
 });
 
-test("P19: the mempool matches a naive list implementation under random operations", () => {
+test("P19: the mempool behaves like a naive list implementation under random operations", () => {
   const lane = fc.constantFrom<LaneId>("own", "guest 0", "guest 1", "guest 2", "seat 1", "seat 2");
   const name = fc.constantFrom(..."abcdefghijklmnop");
   const operation = fc.oneof(
@@ -230,7 +230,7 @@ test("a transaction's size is its encoded length", () => {
   expect(encodedTxBytes(txOf(100))).toBe(100);
 });
 
-describe("P19: a submission that is being written", () => {
+describe("P19: a submission that is being written to disk", () => {
   const A = idOf("a");
   /** What may be proposed, how many they are said to be, and what peers are told of. */
   const seen = (pool: Pool) => [taken(pool), poolSize(pool), ownIds(pool).length];
@@ -253,7 +253,7 @@ describe("P19: a submission that is being written", () => {
     expect([pool.laneOf.size, pool.unwritten.size]).toEqual([0, 0]);
   });
 
-  test("stays when one of two writes of it succeeds", () => {
+  test("stays in the mempool if it was submitted twice and only one write succeeds", () => {
     const pool = createPool();
     for (const added of ["added", "duplicate"]) expect(submitToPool(pool, A, SMALL)).toBe(added);
     withdraw(pool, A);
@@ -262,7 +262,7 @@ describe("P19: a submission that is being written", () => {
     expect(seen(pool)).toEqual(["a", 1, 1]);
   });
 
-  test("keeps its place in the lane of the peer that had delivered it", () => {
+  test("stays in the queue of a peer that had also sent it, even if the write fails", () => {
     const pool = createPool();
     add(pool, "seat 3", "a");
     submitToPool(pool, A, SMALL);

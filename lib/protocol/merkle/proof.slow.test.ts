@@ -11,7 +11,7 @@ import { tilesOf } from "./tiles";
 /** Strings compare much faster than arrays of bytes. */
 const spelled = (proof: readonly Bytes[]): string => proof.map(toHex).join();
 
-test("inclusion proofs equal the reference's for every leaf of every log up to 130 (P21)", () => {
+test("inclusion proofs equal a reference implementation's for every leaf of every tree of up to 130 leaves (P21)", () => {
   const leaves = leavesOf(130);
   const log = createTestLog(leaves);
   for (let size = 1; size <= leaves.length; size++) {
@@ -22,7 +22,7 @@ test("inclusion proofs equal the reference's for every leaf of every log up to 1
   }
 });
 
-test("consistency proofs equal the reference's for every pair up to 64 (P21)", () => {
+test("consistency proofs equal a reference implementation's for every pair of tree sizes up to 64 (P21)", () => {
   const leaves = leavesOf(64);
   const log = createTestLog(leaves);
   for (let second = 1; second <= leaves.length; second++) {
@@ -33,7 +33,7 @@ test("consistency proofs equal the reference's for every pair up to 64 (P21)", (
   }
 });
 
-test("inclusion and consistency proofs match the reference in a larger log, also for earlier sizes", () => {
+test("proofs equal a reference implementation's in a tree of 3,000 leaves, also for the tree's earlier sizes", () => {
   const leaves = leavesOf(3000);
   const log = createTestLog(leaves);
   fc.assert(
@@ -46,7 +46,7 @@ test("inclusion and consistency proofs match the reference in a larger log, also
   );
 });
 
-test("proofs match the reference in a log with three tiers of tiles", () => {
+test("proofs equal a reference implementation's in a tree of 66,000 leaves, which spans three tiers of storage", () => {
   const leaves = leavesOf(66_000);
   const log = createTestLog(leaves);
   for (const size of [65_536, 65_537, 66_000]) {
@@ -58,12 +58,12 @@ test("proofs match the reference in a log with three tiers of tiles", () => {
   }
 });
 
-test("an empty log is consistent with every log by an empty proof", () => {
+test("the consistency proof from an empty tree is empty", () => {
   expect(planConsistency(0, 5)).toEqual({ ok: true, value: [] });
   expect(planConsistency(0, 0)).toEqual({ ok: true, value: [] });
 });
 
-test("the largest log needs at most 53 hashes, out of at most 2 tiles a tier", () => {
+test("an inclusion proof has at most 53 hashes and reads at most 14 storage records, for any tree size", () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: LOG_SIZE_MAX }), fc.maxSafeNat(), (size, at) => {
       const plan = planInclusion(at % size, size);
@@ -82,7 +82,7 @@ test.each([
   [0.5, 5, "got index 0.5, want an integer from 0 to 4"],
   [0, LOG_SIZE_MAX + 1, "got size 9007199254740992, want an integer from 1 to 9007199254740991"],
   [0, Number.NaN, "got size NaN, want an integer from 1 to 9007199254740991"],
-])("an inclusion proof for leaf %d in a log of %d is out of range", (index, size, detail) => {
+])("an inclusion proof for leaf %d in a tree of %d leaves is refused as out of range", (index, size, detail) => {
   expect(planInclusion(index, size)).toEqual(err({ code: "out-of-range", detail }));
 });
 

@@ -21,13 +21,13 @@ const CT_ROOTS = [
   "5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328",
 ];
 
-test("has the roots of the Certificate Transparency example at each size (P21)", () => {
+test("the Merkle root equals Certificate Transparency's test vector at each tree size (P21)", () => {
   const leaves = CT_ENTRIES.map((entry) => leafHash(fromHex(entry)));
   const roots = leaves.map((_, i) => toHex(rootOf(append(EMPTY_RANGE, leaves.slice(0, i + 1)))));
   expect(roots).toEqual(CT_ROOTS);
 });
 
-test("has the reference's root at every size up to 130", () => {
+test("the Merkle root equals a reference implementation's at every tree size up to 130", () => {
   const leaves = leavesOf(130);
   let range = EMPTY_RANGE;
   expect(rootOf(range)).toEqual(referenceRoot([]));
@@ -50,14 +50,14 @@ test("the root does not depend on how appended leaves are batched", () => {
   );
 });
 
-test("append does not mutate the given range", () => {
+test("append does not mutate the tree that it is given", () => {
   const before = append(EMPTY_RANGE, leavesOf(7));
   const copy = structuredClone(before);
   append(before, leavesOf(9));
   expect(before).toEqual(copy);
 });
 
-test("each perfect subtree is reported once, with its root, when its last leaf comes", () => {
+test("append reports each complete subtree once, with its root, when the subtree's last leaf is added", () => {
   const size = 150;
   const leaves = leavesOf(size);
   const reported: string[] = [];
@@ -89,17 +89,17 @@ test.each<[number, number, readonly NodeId[]]>([
       { level: 0, index: 14 },
     ],
   ],
-])("leaves %d to %d are covered by the fewest perfect subtrees", (begin, end, nodes) => {
+])("the leaf interval [%d, %d) is split into the fewest complete subtrees", (begin, end, nodes) => {
   expect(coverage(begin, end)).toEqual(nodes);
 });
 
-test("a range whose hash count does not match its size fails an assertion", () => {
+test("a tree with the wrong number of subtree hashes for its size fails an assertion", () => {
   const broken = { size: 3, hashes: leavesOf(1) };
   expect(() => append(broken, leavesOf(1))).toThrow(AssertionError);
   expect(() => rootOf(broken)).toThrow(AssertionError);
 });
 
-test("appending beyond the maximum log size fails an assertion", () => {
+test("appending beyond the maximum tree size fails an assertion", () => {
   const full = { size: LOG_SIZE_MAX, hashes: leavesOf(53) };
   expect(() => append(full, leavesOf(1))).toThrow(AssertionError);
 });

@@ -8,7 +8,7 @@ import { referenceRoot } from "./testing/reference";
 import { createTestLog, leavesOf } from "./testing/testLog";
 import { appendToTiles, dirtyTiles, readNode, TILE_BYTES_MAX, tileKey, tileOf, tilesOf } from "./tiles";
 
-test("a tile stores the hashes of even tree levels, in order of completion", () => {
+test("a tile (stored chunk of the Merkle tree) holds the hashes of even levels, in the order in which they are computed", () => {
   const leaves = leavesOf(17);
   const [root4, root16] = [4, 16].map((size) => (at: number) => referenceRoot(leaves.slice(at, at + size)));
   if (root4 === undefined || root16 === undefined) throw new Error("there are two row heights");
@@ -17,14 +17,14 @@ test("a tile stores the hashes of even tree levels, in order of completion", () 
   expect(createTestLog(leaves).tiles).toEqual(new Map([["0/0", expected]]));
 });
 
-test("a full tile has 10 880 bytes, and the root above it is an entry of the next tier", () => {
+test("a full tile (stored chunk of the tree) has 10,880 bytes, and its root is stored in the tile above", () => {
   const log = createTestLog(leavesOf(256));
   expect(TILE_BYTES_MAX).toBe(10_880);
   expect(log.tiles.get("0/0")).toHaveLength(TILE_BYTES_MAX);
   expect(log.tiles.get("1/0")).toEqual(referenceRoot(leavesOf(256)));
 });
 
-test("every perfect node of a log of 700 can be read, and no other", () => {
+test("in a tree of 700 leaves, a node can be read from storage exactly if its subtree is complete", () => {
   const size = 700;
   const leaves = leavesOf(size);
   const log = createTestLog(leaves);
@@ -37,7 +37,7 @@ test("every perfect node of a log of 700 can be read, and no other", () => {
   }
 });
 
-test("a tile that is cut short lacks the nodes that were cut off, and gives no wrong ones", () => {
+test("a truncated tile (stored chunk of the tree) never returns a wrong hash", () => {
   const log = createTestLog(leavesOf(100));
   const tile = log.tiles.get("0/0") ?? new Uint8Array(0);
   fc.assert(
@@ -55,7 +55,7 @@ const leaf0 = leavesOf(1)[0] ?? new Uint8Array(0);
 const spelled = (tiles: ReadonlyMap<string, Bytes>): readonly string[] =>
   [...tiles].map(([key, tile]) => `${key} ${toHex(tile)}`).toSorted();
 
-test("for any batch sizes, tiles are append-only and only the dirty tiles change", () => {
+test("appending leaves only extends tiles (stored chunks of the tree), and only those reported as dirty", () => {
   fc.assert(
     fc.property(fc.array(fc.nat({ max: 400 }), { maxLength: 6 }), (portions) => {
       const leaves = leavesOf(portions.reduce((sum, portion) => sum + portion, 0));
@@ -80,7 +80,7 @@ test("for any batch sizes, tiles are append-only and only the dirty tiles change
   );
 });
 
-test("a small append dirties its leaf tiles, and a tile in each higher tier where a node completes", () => {
+test("an append marks only the tiles (stored chunks of the tree) that gain a hash as dirty", () => {
   const keysOf = (before: number, after: number) => dirtyTiles(before, after).map(({ tile }) => tileKey(tile));
   expect(keysOf(5, 5)).toEqual([]);
   expect(keysOf(1000, 1001)).toEqual(["0/3"]);
@@ -89,7 +89,7 @@ test("a small append dirties its leaf tiles, and a tile in each higher tier wher
   expect(keysOf(2 ** 26 - 1, 2 ** 26)).toEqual(["0/262143", "1/1023", "2/3", "3/0"]);
 });
 
-test("a node's level and index determine its tile", () => {
+test("a node's level and index determine which tile (stored chunk of the tree) holds it", () => {
   expect(tileOf({ level: 0, index: 255 })).toEqual({ tier: 0, column: 0 });
   expect(tileOf({ level: 0, index: 256 })).toEqual({ tier: 0, column: 1 });
   expect(tileOf({ level: 7, index: 3 })).toEqual({ tier: 0, column: 1 });
@@ -104,7 +104,7 @@ test("a node at an odd level is computed from its children", () => {
   expect(createTestLog([a, b]).node({ level: 1, index: 0 })).toEqual(nodeHash(a, b));
 });
 
-test("a partial tile that is missing or has the wrong length fails an assertion", () => {
+test("an append fails an assertion if the last tile (stored chunk of the tree) is missing or has the wrong length", () => {
   const { range } = appendToTiles(EMPTY_RANGE, leavesOf(3), new Map());
   expect(() => appendToTiles(range, leavesOf(1), new Map())).toThrow(AssertionError);
   expect(() => appendToTiles(range, leavesOf(1), new Map([["0/0", new Uint8Array(64)]]))).toThrow(AssertionError);

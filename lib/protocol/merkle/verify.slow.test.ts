@@ -15,7 +15,7 @@ const ROOTS = [EMPTY_ROOT, ...LEAVES.map((_, i) => rootOf(append(EMPTY_RANGE, LE
 const leaf = (index: number): Bytes => LEAVES[index] ?? EMPTY_ROOT;
 const root = (size: number): Bytes => ROOTS[size] ?? EMPTY_ROOT;
 
-test("the inclusion proof of every leaf verifies, in every log of up to 130 entries (P21)", () => {
+test("the inclusion proof of every leaf verifies, in every tree of up to 130 leaves (P21)", () => {
   for (let size = 1; size <= 130; size++) {
     for (let index = 0; index < size; index++) {
       const proof = LOG.inclusion(index, size);
@@ -24,7 +24,7 @@ test("the inclusion proof of every leaf verifies, in every log of up to 130 entr
   }
 });
 
-test("every pair of logs up to 64, the empty one too, is proven consistent (P21)", () => {
+test("the consistency proof verifies for every pair of tree sizes from 0 to 64 (P21)", () => {
   for (let second = 0; second <= 64; second++) {
     for (let first = 0; first <= second; first++) {
       const proof = LOG.consistency(first, second);
@@ -81,7 +81,7 @@ test("a consistency proof is rejected if the proof or either root is altered", (
   );
 });
 
-test("a log that rewrote an entry is consistent with no earlier head that had it", () => {
+test("after a leaf is rewritten, consistency proofs fail against earlier roots that included the original leaf", () => {
   const rewritten = LEAVES.with(3, leaf(299));
   const forged = createTestLog(rewritten);
   for (const [first, second] of [
@@ -120,7 +120,7 @@ const verifiesAsItself = (size: number, one: Bytes, two: Bytes, proof: readonly 
   size <= LOG_SIZE_MAX && one.length === 32 && proof.length === 0 && Buffer.compare(one, two) === 0;
 
 test.each<[string, Parameters<typeof verifyInclusion>, string]>([
-  ["an index beyond the log", [leaf(0), 8, 8, [], root(8)], "out-of-range"],
+  ["an index beyond the last leaf", [leaf(0), 8, 8, [], root(8)], "out-of-range"],
   ["a size beyond every log", [leaf(0), 0, LOG_SIZE_MAX + 1, [], root(8)], "out-of-range"],
   ["a leaf hash cut short", [leaf(0).slice(1), 0, 1, [], leaf(0)], "hash-malformed"],
   ["a proof hash cut short", [leaf(0), 0, 2, [leaf(1).slice(1)], root(2)], "hash-malformed"],

@@ -31,7 +31,7 @@ describe.each([
   ["2^40", 2 ** 40 - 300],
   ["2^52", 2 ** 52 - 300],
   ["2^53 − 1", Number.MAX_SAFE_INTEGER - ADDED],
-])("a log that grows to or across %s entries", (_, start) => {
+])("a Merkle tree that grows to or across %s leaves", (_, start) => {
   const reference = wideLog(start, leaves);
   const end = start + ADDED;
   const places = [0, 1, 299, 300, 301, ADDED - 1].map((at) => start + at);
@@ -44,7 +44,7 @@ describe.each([
     return nodes.get(key);
   }
 
-  test("has the ranges, roots and tiles of the reference", () => {
+  test("has the same roots and stored hashes as a reference implementation", () => {
     let range = reference.range(start);
     for (const size of sizes.slice(1)) {
       const before = range.size;
@@ -65,7 +65,7 @@ describe.each([
     }
   });
 
-  test("has the reference's inclusion proofs, which fail if the index is off by 2^32", () => {
+  test("has a reference implementation's inclusion proofs, which fail if the index is off by 2^32", () => {
     for (const size of sizes)
       for (const index of [0, 2 ** 30 + 5, ...places].filter((each) => each < size)) {
         const [plan, proof] = [planInclusion(index, size), reference.inclusion(index, size)];
@@ -76,7 +76,7 @@ describe.each([
       }
   });
 
-  test("has the reference's consistency proofs", () => {
+  test("has a reference implementation's consistency proofs", () => {
     for (const second of sizes)
       for (const first of [1, 2 ** 31, 2 ** 32, ...places].filter((each) => each <= second)) {
         const [plan, proof] = [planConsistency(first, second), reference.consistency(first, second)];

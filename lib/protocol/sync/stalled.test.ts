@@ -66,7 +66,7 @@ describe("P22: the block range right after the tip", () => {
     expect([due(sync, 0, 2_499), due(sync, 0, 2_500), due(sync, 0, 2_600)]).toEqual([[], ["b 1+100"], []]);
   });
 
-  test("is retried sooner if another peer was fast, and with a third peer after twice that delay", () => {
+  test("is requested again after 1 s from a peer that has responded quickly, and after 2 s from a third peer", () => {
     const sync = createSync();
     for (const name of "abc") noteHead(sync, peer(name), 512);
     expect(due(sync, 0, 0)).toEqual(["a 1+256", "b 257+256"]);

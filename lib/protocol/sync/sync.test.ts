@@ -92,7 +92,7 @@ describe("P22: a validator that is behind", () => {
     expect(arrive(sync, peer("a"), rangeOf(1, 10), 0)).toBe(true);
   });
 
-  test("requests a gap that a peer could not prove together with the blocks after the gap", () => {
+  test("after an empty response, asks another peer for the missing blocks and the following blocks in one request", () => {
     const sync = syncWith({ a: 40 });
     expect(due(sync, 12)).toEqual(["a 13+28"]);
     noteHead(sync, peer("b"), 59);
@@ -194,7 +194,7 @@ describe("P22: a peer whose range fails verification", () => {
   });
 });
 
-test("P22: one honest peer suffices to sync, and only the range after the tip is requested in parallel", () => {
+test("P22: one honest peer suffices to sync, and only the next needed blocks are requested from several peers at once", () => {
   const step = fc.record({
     who: fc.constantFrom("liar", "slow", "honest"),
     does: fc.constantFrom("head", "answer", "part", "empty", "nonsense", "leave", "wait"),

@@ -150,7 +150,7 @@ describe.each(kinds)("P26: a message of kind %s", (kind) => {
   });
 });
 
-test("P26: a `level` message encodes as an empty range from height 0, which older releases drop", () => {
+test("P26: the message that announces a node's protocol level encodes as an empty block range, which older releases ignore", () => {
   const range = { type: "range", from: 0, blocks: [], prunedBelow: 1 } as const;
   expect(wire.encode({ type: "level", level: 1 })).toEqual(wire.encode(range));
 });
@@ -184,12 +184,15 @@ describe("P26: hostile bytes", () => {
   });
 
   test.each<readonly [string, Bytes]>([
-    ["nothing", new Uint8Array(0)],
+    ["empty", new Uint8Array(0)],
     ["a version alone", Uint8Array.of(WIRE_VERSION)],
     ["another version", Uint8Array.of(WIRE_VERSION + 1, ...wire.encode({ type: "hello", sealed: null }).slice(1))],
     ["a kind that does not exist", Uint8Array.of(WIRE_VERSION, 99)],
-    ["a message and a byte", concatBytes(wire.encode({ type: "hello", sealed: null }), Uint8Array.of(0))],
-  ])("that are %s are malformed", (_, bytes) => {
+    [
+      "a valid message with a trailing byte",
+      concatBytes(wire.encode({ type: "hello", sealed: null }), Uint8Array.of(0)),
+    ],
+  ])("are rejected as malformed if they are %s", (_, bytes) => {
     expect(wire.decode(bytes)).toMatchObject({ ok: false, error: { code: "malformed", action: "reject" } });
   });
 

@@ -166,26 +166,26 @@ test("when two failed submitSealed calls with equal payloads are repeated, each 
   expect(gateway.pool).toHaveLength(2);
 });
 
-test.each([true, false])(
-  "after a validator set change, a retry encrypts anew unless the first ciphertext is final (final: %s)",
-  async (wasFinal) => {
-    const chain = await sealingChain();
-    const { client, gateway } = serve(chain);
-    gateway.change = (path, answer) => (path === "transactions" ? new Response("", { status: 502 }) : answer);
-    expect(await codeOf(client.submitSealed("a", 7))).toBe("unreachable");
-    gateway.change = (_path, answer) => answer;
-    const old = present(gateway.pool.pop(), "the first envelope");
-    if (wasFinal) await chain.add([old]);
-    await chain.replace(3);
-    // The client keeps the set for two seconds.
-    const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 3_000);
-    const { id, duplicate } = await client.submitSealed("a", 7).finally(() => clock.mockRestore());
-    expect([id === txIdOf(chain.table.networkId, old), duplicate]).toEqual([wasFinal, wasFinal]);
-    expect(gateway.pool.map((tx) => txIdOf(chain.table.networkId, tx))).toEqual(wasFinal ? [] : [id]);
-  },
-);
+test.each([
+  ["reuses a ciphertext that is already final", true],
+  ["encrypts anew if the first ciphertext is not final", false],
+])("after a validator set change, a retry of submitSealed %s", async (_, wasFinal) => {
+  const chain = await sealingChain();
+  const { client, gateway } = serve(chain);
+  gateway.change = (path, answer) => (path === "transactions" ? new Response("", { status: 502 }) : answer);
+  expect(await codeOf(client.submitSealed("a", 7))).toBe("unreachable");
+  gateway.change = (_path, answer) => answer;
+  const old = present(gateway.pool.pop(), "the first envelope");
+  if (wasFinal) await chain.add([old]);
+  await chain.replace(3);
+  // The client keeps the set for two seconds.
+  const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 3_000);
+  const { id, duplicate } = await client.submitSealed("a", 7).finally(() => clock.mockRestore());
+  expect([id === txIdOf(chain.table.networkId, old), duplicate]).toEqual([wasFinal, wasFinal]);
+  expect(gateway.pool.map((tx) => txIdOf(chain.table.networkId, tx))).toEqual(wasFinal ? [] : [id]);
+});
 
-test("if the gateway does not know a sealed transaction, waitForOpening warns that a resubmission may count twice", async () => {
+test("waiting to decrypt a transaction that the gateway does not know fails with a warning that resubmitting may duplicate it", async () => {
   const { client } = serve(await sealingChain());
   await expect(client.waitForOpening({ id: "ab".repeat(32), timeoutMs: 0 })).rejects.toThrow("count twice");
 });

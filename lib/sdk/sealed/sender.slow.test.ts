@@ -99,7 +99,7 @@ test.each(["the gateway", "the outbox"])(
   },
 );
 
-test("a lost ciphertext for a former validator set delays later payloads for timeoutMs, and is not sealed again", async () => {
+test("if the gateway loses a sealed transaction and the validator set changes, the client sends the next one only after timeoutMs", async () => {
   const { chain, gateway, client } = await serve({ timeoutMs: 10_000 });
   await client.submitSealed("lost", 7);
   const acceptedMs = Date.now();

@@ -147,7 +147,7 @@ test("a forged receipt, block, header or transaction is rejected, even with an `
   expect(await receipt(paid)()).not.toHaveProperty("l1Fee");
 });
 
-test("getLogs verifies blocks that the history contract lacks through their descendants, and downloads only matching blocks", async () => {
+test("getLogs verifies blocks even if the block hash contract lacks their hashes, and downloads only blocks with matching logs", async () => {
   const { server, gateway, certify, clientOf } = await withHistory();
   for (let value = 10; value < 30; value++) await server.include({ to: STORE, data: setting(value) });
   await certify();
@@ -248,7 +248,7 @@ test("an `unverified` fallback with a method list receives only the listed metho
   expect(await failureOf(transport.subscribe({ params: ["newPendingTransactions"] }))).toMatch(/^unverifiable/);
 });
 
-test("the client verifies over 256 headers in a row, and reaches blocks older than the history contract's hashes", async () => {
+test("the client verifies logs across more than 256 blocks, and a receipt older than the block hash contract reaches", async () => {
   const { server, gateway, certify, clientOf, paid } = await withHistory();
   for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
   await server.include({ to: STORE, data: setting(10) });
@@ -285,7 +285,7 @@ async function withBothClients(...given: Parameters<typeof certifiedChain>) {
 }
 const ALL = { ...SET, fromBlock: "earliest" } as const;
 
-test("with an unrestricted `unverified` fallback, `earliest` means a pruned gateway's first block, with a warning", async () => {
+test("with a catch-all `unverified` fallback, `earliest` means a pruned gateway's first block, with a warning", async () => {
   const { gateway, plain, naming, warn } = await withBothClients();
   expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
   expect(warn).not.toHaveBeenCalled();
@@ -297,7 +297,7 @@ test("with an unrestricted `unverified` fallback, `earliest` means a pruned gate
   expect(await failureOf(naming.getLogs(ALL))).toMatch(/^unverifiable/);
 });
 
-test("with an unrestricted `unverified` fallback, the history of a halted table is still verified, with a warning", async () => {
+test("with a catch-all `unverified` fallback, the history of a halted table is still verified, with a warning", async () => {
   const { gateway, certify, clientOf, server, plain, naming, warn, failed } = await withBothClients(
     undefined,
     Date.now() - 3_600_000,
@@ -313,7 +313,7 @@ test("with an unrestricted `unverified` fallback, the history of a halted table 
     expect(failure).toMatch(/^stale/);
 });
 
-test("an unrestricted `unverified` fallback serves the history of a halted chain without state certificates, with a warning", async () => {
+test("a catch-all `unverified` fallback serves the history of a halted chain without state certificates, with a warning", async () => {
   const { rules: _, ...firstRules } = defaultEvm();
   const { plain, naming, warn, paid } = await withBothClients(firstRules, Date.now() - 3_600_000);
   expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
@@ -323,7 +323,7 @@ test("an unrestricted `unverified` fallback serves the history of a halted chain
     expect(failure).toMatch(/^no-certificates/);
 });
 
-test("an unrestricted `unverified` fallback serves a halted table's uncertified blocks, after one wait for a certificate", async () => {
+test("a catch-all `unverified` fallback serves a halted table's uncertified blocks, after one wait for a certificate", async () => {
   const { server, gateway, certify, plain, naming, warn } = await withBothClients();
   const [logs, blocks] = await Promise.all([plain.createEventFilter(ALL), plain.createBlockFilter()]);
   const [hash = "0x"] = await server.include({ to: STORE, data: setting(10) });
@@ -349,7 +349,7 @@ test("an unrestricted `unverified` fallback serves a halted table's uncertified 
   expect(await failureOf(plain.getTransactionReceipt({ hash }))).toMatch(/^not-proven/);
 });
 
-test("with an unrestricted `unverified` fallback, no proof is downloaded for a long log search, a large block or an old block", async () => {
+test("with a catch-all `unverified` fallback, no proof is downloaded for a long log search, a large block or an old block", async () => {
   const { server, gateway, certify, plain, paid } = await withBothClients();
   for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
   // An invalid instruction uses all the gas.
@@ -372,7 +372,7 @@ test.each([
   ["debug_getRawReceipts", { error: { code: CODES.unknownMethod } }, /^no-certificates/],
   ["debug_getRawHeader", { error: { code: CODES.limit } }, /^rate-limited/],
 ])(
-  "if the gateway withholds %s, getLogs succeeds only with an unrestricted `unverified` fallback",
+  "if the gateway withholds %s, getLogs succeeds only with a catch-all `unverified` fallback",
   async (method, response, refusal) => {
     const { gateway, plain, naming, warn } = await withBothClients();
     gateway.lies[method] = () => response;
@@ -383,7 +383,7 @@ test.each([
   },
 );
 
-test("an unrestricted `unverified` fallback serves history if a table halted before its new validators certified a state", async () => {
+test("a catch-all `unverified` fallback serves history if a table halted before its new validators certified a state", async () => {
   const { table, gateway, plain, naming, warn, paid } = await withBothClients();
   await table.replace(0);
   expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });

@@ -170,7 +170,7 @@ test("P34: a former validator's vote does not count, even if the gateway hides t
   expect(await failureOf(linked.getBalance(ALICE))).toMatch(/^diverged/);
 });
 
-test("a huge false height in former validators' certificate or in an unverified receipt does not block reads permanently", async () => {
+test("verified reads recover after a certificate or an unverified receipt has claimed a huge false height", async () => {
   const { table, server, certify, clientOf } = await setUp();
   const transport = custom({ request: async () => ({ blockNumber: "0xffffffff" }) });
   const unverified = { transport, methods: ["eth_getTransactionReceipt"] };
@@ -255,7 +255,7 @@ test.each([
   ["a string", { result: "execution reverted" }],
   ["an empty list", { result: [] }],
 ])(
-  "if the gateway sends %s instead of a call's witness, viem sees no revert and uses no fallback transport",
+  "if the gateway sends %s instead of an eth_call's state proof, viem throws a RoundtableError and tries no fallback",
   async (_, response) => {
     const { gateway, options } = await setUp();
     gateway.lies.roundtable_getWitness = () => response;

@@ -28,7 +28,7 @@ function expectAlike(compute: (curve: Curve) => unknown): void {
   expect(compute(wasm)).toEqual(compute(NOBLE_CURVE));
 }
 
-describe("the WebAssembly curve matches the noble library when it", () => {
+describe("the WebAssembly curve gives the same results as the noble library when it", () => {
   const expectDecodedAlike = (bytes: Uint8Array): void =>
     expectAlike((curve) => {
       const point = curve.decode(bytes);
@@ -59,11 +59,11 @@ describe("the WebAssembly curve matches the noble library when it", () => {
     );
   });
 
-  test.each([0, 111, 112, 3_000_000, 1])("hashes %i bytes, whether its memory grows or not", (length) => {
+  test.each([0, 111, 112, 3_000_000, 1])("computes SHA-512 of %i bytes", (length) => {
     expectAlike((curve) => curve.sha512(new Uint8Array(length).fill(7)));
   });
 
-  test("P5: proves and verifies, and refuses a changed proof for the same reason", () => {
+  test("P5: creates VRF proofs, and verifies intact and altered ones", () => {
     fc.assert(
       fc.property(bytesOf(32), fc.uint8Array(), fc.nat(79), fc.nat(255), (secret, alpha, at, byte) =>
         expectAlike((curve) => {
@@ -77,7 +77,7 @@ describe("the WebAssembly curve matches the noble library when it", () => {
   });
 });
 
-test("gives the results of RFC 9381 Appendix B.3, and refuses its proofs with any bit flipped", () => {
+test("the WebAssembly VRF reproduces the test vectors of RFC 9381, and refuses their proofs with any bit flipped", () => {
   const flipped = RFC_9381.flatMap((vector) => vrfBitFlipVerdicts(vector, wasm));
   expect(wrongVerdicts([...vrfVerdicts(RFC_9381, wasm), ...flipped])).toEqual([]);
 });
@@ -108,10 +108,13 @@ describe("a batch of signatures", () => {
   });
 
   test.each<[string, Signed[]]>([
-    ["two errors that would cancel", [withS(signedBy(5), (s) => s + 1n), withS(signedBy(6), (s) => s - 1n)]],
+    [
+      "two invalid signatures whose errors cancel in a plain sum",
+      [withS(signedBy(5), (s) => s + 1n), withS(signedBy(6), (s) => s - 1n)],
+    ],
     ["an S that is not reduced", [withS(signedBy(5), (s) => s + Fn.ORDER)]],
     ["a short key", [{ ...signedBy(5), key: new Uint8Array(31) }]],
-    ["a long signature", [{ ...signedBy(5), signature: new Uint8Array(65) }]],
+    ["a 65-byte signature", [{ ...signedBy(5), signature: new Uint8Array(65) }]],
   ])("is not valid with %s", (_, wrong) => {
     expect(wasm.verifyBatch([...good, ...wrong])).toBe(false);
   });
