@@ -3,7 +3,7 @@ import { readSettings } from "./settings";
 
 const SECRET = "0123456789abcdef";
 
-test("by default, a gateway binds to 127.0.0.1 on the suggested port, or on any free port if that port is out of range", () => {
+test("by default, a gateway listens on 127.0.0.1 at its default port, or at any free port if the default exceeds 65535", () => {
   expect(readSettings({}, 3001)).toMatchObject({ ok: true, value: { host: "127.0.0.1", port: 3001, origins: [] } });
   expect(readSettings({}, 65_536)).toMatchObject({ ok: true, value: { port: 0 } });
 });

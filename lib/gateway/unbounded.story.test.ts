@@ -26,7 +26,7 @@ async function serve(chain: GrowingChain, first: number) {
 
 const manyOf = (name: string, length: number) => Array.from({ length }, (_, at) => txOf(`${name} ${at}`));
 
-test("P20: the archive finds a transaction ordered twice at its first position, and detects duplicates beyond the deduplication window", async () => {
+test("P20: a gateway reports a repeated transaction's first position, and detects duplicates older than the deduplication window", async () => {
   const chain = await lateChain(0, 0);
   const [id, old] = (await chain.add([txOf("twice"), txOf("old")])).txIds;
   await chain.add(manyOf("filler", 1_100));
@@ -45,7 +45,7 @@ test("P20: the archive finds a transaction ordered twice at its first position, 
   expect(metrics).not.toMatch(/^roundtable_log_used_ratio/m);
 });
 
-test("P20: a submission gets a retryable 503 if the archive lags too far behind the deduplication window to rule out a duplicate", async () => {
+test("P20: a submission gets a retryable 503 while the gateway's block archive lags too far to check for duplicates", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed } = await serve(chain, 1);
@@ -56,13 +56,9 @@ test("P20: a submission gets a retryable 503 if the archive lags too far behind 
 });
 
 test.each([
-  ["a complete archive that lacks the transaction answers `unknown`", 1, { type: "unknown" }],
-  [
-    "an archive that starts mid-chain and lacks the transaction answers `expired`",
-    2,
-    { type: "refused", code: "expired" },
-  ],
-])("P19: when the gateway's node reports a transaction as expired, %s", async (_, first, state) => {
+  ["the status is `unknown` if all blocks are stored", 1, { type: "unknown" }],
+  ["the status is `expired` if early blocks are missing", 2, { type: "refused", code: "expired" }],
+])("P19: if a gateway has lost track of a transaction and finds it in no stored block, %s", async (_, first, state) => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const [id] = (await chain.add([txOf("b")])).txIds;
@@ -72,7 +68,7 @@ test.each([
   expect(await ask(`/transactions/${"ab".repeat(32)}`)).toMatchObject(state);
 });
 
-test("P19: an expired transaction is reported as `expired`, not `unknown`, until the gateway knows whether its archive is complete", async () => {
+test("P19: a gateway that may have missed a transaction's block reports the transaction as `expired` instead of `unknown`", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed } = await serve(chain, 1);
@@ -117,7 +113,7 @@ test("an archive that starts mid-chain reports its first height, and refuses old
     expect(await ask(path), path).toMatchObject({ status: 410, code: "pruned", first: 41, retryable: false });
 });
 
-test("a non-empty archive never skips missing blocks: the gateway reports the gap and refuses submissions", async () => {
+test("a gateway that has missed a block stores no later blocks, reports the gap and refuses submissions", async () => {
   const chain = await lateChain(0, 0);
   await chain.add([txOf("a")]);
   const { ask, observed, table, warnings } = await serve(chain, 1);
@@ -131,7 +127,7 @@ test("a non-empty archive never skips missing blocks: the gateway reports the ga
   expect(await ask("")).toMatchObject({ first: 1, tip: { height: 1 } });
 });
 
-test("an archive that starts mid-chain verifies its first block, and other or restarted gateways see it and earlier validator changes", async () => {
+test("a block archive that starts mid-chain verifies its first block, and shows the same chain to every gateway that opens it", async () => {
   const chain = await lateChain(9, 2 ** 40 - 2);
   await chain.replace(0);
   await chain.replace(1);

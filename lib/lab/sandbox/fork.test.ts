@@ -33,7 +33,7 @@ test("a sandbox URL replays the fork scenario event by event", () => {
 });
 
 test.each([[[]], [[1, 1]], [[3]], [[4]], [[0, 1, 2]], ["01"]])(
-  "a command in a sandbox URL that partitions off seat 3 is dropped if it has the invalid list of liars %j",
+  "a sandbox URL's command to partition the network is ignored if its list of lying validators is invalid: %j",
   (liars) => {
     const deeds = JSON.stringify([[0, 0, { type: "split", apart: 3, liars }]]);
     expect(parseInstant(new URLSearchParams({ deeds })).instant.commands).toEqual([]);

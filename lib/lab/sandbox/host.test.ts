@@ -79,7 +79,7 @@ test.each([
   },
 );
 
-test("a transaction that a paused validator refused is not recorded for replay, and is not a duplicate when resubmitted", () => {
+test("a transaction that a paused validator refused stays out of the sandbox's command history, and can be submitted again", () => {
   const { serve, told, standing } = served();
   const submitted = (id: number, seat: number) => {
     serve({ type: "command", id, command: { type: "submit", seat, text: "x" } });

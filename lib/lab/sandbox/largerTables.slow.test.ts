@@ -11,7 +11,7 @@ const EDGE_CASES = ["committer-silent", "proposer-silent", "short-of-quorum"];
 test.each([
   ...HONEST.map((id) => [id, 7] as const),
   ...EDGE_CASES.flatMap((id) => [[id, 5] as const, [id, 12] as const]),
-])("the scenario %s passes with %i validators", (id, seats) => {
+])("the lab scenario '%s' passes with %i validators", (id, seats) => {
   const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats });
   expect({ state: play.state, why: play.why }).toEqual({ state: "passed", why: null });
 });
@@ -30,7 +30,7 @@ test.each([
   ["late-joiner", 4, [3], "to press Pause."],
   ["proposer-silent", 4, [], "Ask seat 0 to press Pause."],
 ] as const)(
-  "the scenario %s, with %i validators and control of the seats %j only, asks other users to press Pause and then passes",
+  "the lab scenario '%s' with %i validators passes by asking other users to pause the validators that it cannot control",
   (id, seats, cast, asked) => {
     const { play } = playScenario(scenarioOf(id) as Scenario, 1, [], undefined, { seats, cast, onSaid: obey });
     expect(play.said[0]).toContain(asked);

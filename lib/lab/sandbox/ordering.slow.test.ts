@@ -12,7 +12,10 @@ import { advance, createSandbox, perform } from "./table";
 const LIAR = 0;
 const SWAPS = 30;
 
-describe.each([{}, { sealing: true }] as const)("in a sandbox with the extra settings %o,", (settings) => {
+describe.each([
+  ["disabled", {}],
+  ["enabled", { sealing: true }],
+] as const)("in a sandbox with sealed transactions %s,", (_, settings) => {
   /** Seat 1 submits swaps, and seat 2 payloads of type 2 with twenty bytes 0x77 in namespace 0. No round may fail. */
   function run(...faults: readonly Fault[]) {
     const sandbox = createSandbox({ ...SETTINGS, ...settings, preset: "fast", delayMs: 10 });
@@ -36,7 +39,7 @@ describe.each([{}, { sealing: true }] as const)("in a sandbox with the extra set
     return { swaps, namespaces, collected: victims.filter(({ proposer }) => proposer === LIAR) };
   }
 
-  test("a front-running proposer sandwiches every swap in its blocks, and captures more swaps by proposing late", () => {
+  test("a front-running proposer sandwiches every unsealed swap in its blocks, and more swaps by proposing late", () => {
     const frontRun: Fault = { type: "lie", how: "front-run" };
     const [prompt, late] = [run(frontRun), run(frontRun, { type: "lie", how: "propose late" })];
     for (const { swaps, collected } of [prompt, late]) {

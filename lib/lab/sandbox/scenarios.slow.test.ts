@@ -12,27 +12,30 @@ import { carryOut, playScenario } from "./testing/playScenario";
 const SEEDS = [1, 2];
 
 // The folder `ethereum` plays the remaining scenario.
-describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))("the scenario %s", (_, scenario) => {
-  const digests = new Map<number, string>();
+describe.each(LIVE_SCENARIOS.map((scenario) => [scenario.id, scenario] as const))(
+  "the lab scenario '%s'",
+  (_, scenario) => {
+    const digests = new Map<number, string>();
 
-  test.each(SEEDS)("passes with seed %i", (seed) => {
-    const { play, sandbox } = playScenario(scenario, seed);
-    digests.set(seed, digestOf(sandbox.world));
-    expect({ state: play.state, why: play.why, verdicts: play.verdicts }).toEqual({
-      state: "passed",
-      why: null,
-      verdicts: scenario.steps.map(({ expect: expected }) => (expected === undefined ? null : "pass")),
+    test.each(SEEDS)("passes with seed %i", (seed) => {
+      const { play, sandbox } = playScenario(scenario, seed);
+      digests.set(seed, digestOf(sandbox.world));
+      expect({ state: play.state, why: play.why, verdicts: play.verdicts }).toEqual({
+        state: "passed",
+        why: null,
+        verdicts: scenario.steps.map(({ expect: expected }) => (expected === undefined ? null : "pass")),
+      });
+      expect(
+        play.said.every((text) => text.length > 0 && !text.includes("undefined") && !text.includes("nobody")),
+      ).toBe(true);
     });
-    expect(play.said.every((text) => text.length > 0 && !text.includes("undefined") && !text.includes("nobody"))).toBe(
-      true,
-    );
-  });
 
-  test("runs identically twice with the same seed (S12)", () => {
-    const digest = () => digestOf(playScenario(scenario, 1).sandbox.world);
-    expect(digest()).toBe(digests.get(1) ?? digest());
-  });
-});
+    test("runs identically twice with the same seed (S12)", () => {
+      const digest = () => digestOf(playScenario(scenario, 1).sandbox.world);
+      expect(digest()).toBe(digests.get(1) ?? digest());
+    });
+  },
+);
 
 test.each([
   ["committer-silent", "commitment"],

@@ -94,7 +94,7 @@ test("a rewind keeps the later snapshots, unless it undoes a command or a new co
   expect(back.copies.every(({ events }) => events <= lastCommand + 1)).toBe(true);
 });
 
-test("two sandboxes opened at the same moment share their earlier blocks, and a fault in one does not stall the other", () => {
+test("two copies of a sandbox have the same earlier blocks, and a fault in one copy does not stall the other", () => {
   const trunk = lived(4_000);
   const fork = (): Timeline => openInstant({ ...trunk.sandbox, events: trunk.sandbox.world.events });
   const [calm, lame] = [fork(), fork()];

@@ -7,7 +7,7 @@ const [mine, other] = [txId(0xa1), txId(0xa2)];
 const first = viewOf([]);
 const sent = [{ seat: 0, id: mine, duplicate: false }];
 
-test("a scenario records the log positions of its own transactions from blocks and status events, and ignores other transactions", () => {
+test("a lab scenario notes the height and index at which its own transactions become final, and ignores other transactions", () => {
   const facts = { logSize: 7, txCount: 2, txIds: [other, mine] };
   const view = viewOf([{ type: "final", block: block(1, facts), synced: false }]);
   const places = placesSeen(new Map(), { sent, first, views: new Map([[0, view]]) });

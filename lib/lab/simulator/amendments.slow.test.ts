@@ -10,7 +10,7 @@ test("simulated runs amend a table, remove a validator and revive the table with
   );
 });
 
-test("S5: a removed validator does not mistake a vote in the certificate of its sync starting block for its own vote", async () => {
+test("S5: a removed validator that syncs from a recent block does not mistake another validator's vote on that block for its own", async () => {
   expect((await runPart({ kind: "amendment", from: 959_240_452, count: 1, seats: null })).failures).toEqual([]);
 });
 

@@ -31,7 +31,7 @@ test("a sealed transaction is decrypted in a simulation with real HPKE and real 
   expect(run(1, { ...calm, tier: "real" })).toMatchObject({ violation: null, counts: { "envelopes opened": 1 } });
 });
 
-test("P38: if key shares are so late that 256 heights could pass, the table waits and the sealed transaction is still decrypted", () => {
+test("P38: a sealed transaction is still decrypted if validators send their decryption shares more than a minute late", () => {
   const params = withSealing(version3({ ...PRESETS.fast, idleMs: 10 }), 4);
   // With this seed, the validators answer after 8, 12, 87 and 161 seconds. The third answer restores the quorum.
   const slow = { ...envelopes, count: 0, answerMs: 200_000 };
@@ -42,11 +42,19 @@ test("P38: if key shares are so late that 256 heights could pass, the table wait
 });
 
 test.each([
-  [8, "a validator pruned a block whose envelopes it had answered"],
-  [14, "a change failed because validators owed answers"],
-  [26, "a validator was more than 128 heights late with an answer"],
-  [40, "a validator answered after a restart"],
-] as const)("P38: invariants hold in the simulation of sealed transactions with seed %i, in which %s", (seed, mark) => {
+  [
+    "a validator prunes a block after sending decryption shares for it",
+    8,
+    "a validator pruned a block whose envelopes it had answered",
+  ],
+  ["outstanding decryption shares block a validator set change", 14, "a change failed because validators owed answers"],
+  [
+    "a validator sends decryption shares over 128 heights late",
+    26,
+    "a validator was more than 128 heights late with an answer",
+  ],
+  ["a validator sends decryption shares after a restart", 40, "a validator answered after a restart"],
+] as const)("P38: invariants hold if %s (seed %i)", (_, seed, mark) => {
   const { violation, marks } = run(seed, envelopesOf(seed));
   expect(violation).toBeNull();
   expect(marks).toHaveProperty([mark]);
@@ -58,7 +66,7 @@ test("a simulation with sealed transactions runs identically twice with the same
   expect(second.digest).toBe(first.digest);
 });
 
-test("S22: the invariant checker lets an honest node send a key share only after the sealed transaction is final", () => {
+test("S22: the invariant checker lets an honest node send a decryption share only after the sealed transaction is final", () => {
   const world = structuredClone(played);
   const plain = { version: 1, namespace: 0, salt: new Uint8Array(0), payload: Uint8Array.of(1) };
   wellFormed(world, world.table, plain, new Uint8Array(32));
@@ -71,7 +79,7 @@ test("S22: the invariant checker lets an honest node send a key share only after
   expect(() => sendShareOf(1)).toThrow(/^S22.*seat 2/);
 });
 
-test("S23, L9: the invariant checker requires a sealed transaction to decrypt to its payload, unless the reader missed key shares", () => {
+test("S23, L9: the invariant checker requires a sealed transaction to decrypt correctly, except at a node that missed decryption shares", () => {
   const { block } = present(
     readWhole(played).find(({ openings }) => openings[0]?.state === "opened"),
     "a block with an envelope",

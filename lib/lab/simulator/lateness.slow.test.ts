@@ -109,7 +109,7 @@ const CONDITIONS = (["fast", "50 ms", "uneven"] as const).flatMap((links) =>
   (["load", "sparse transactions"] as const).map((load) => ({ links, load })),
 );
 
-describe.each(CONDITIONS)("on $links links with $load", (condition) => {
+describe.each(CONDITIONS)("on $links network links, under $load", (condition) => {
   const four = { ...condition, preset: "fast", seats: 4, seed: 2 } as const;
 
   test("every honest validator flags the validator that proposes late, and no other validator", { tags: "long" }, () =>
@@ -120,7 +120,7 @@ describe.each(CONDITIONS)("on $links links with $load", (condition) => {
     check({ ...four, late: [] }),
   );
 
-  test("validators flag exactly the late proposers with the timing preset 'live', and with two late proposers of seven", {
+  test("validators flag exactly the late proposers, also with other timing parameters and with two late proposers of seven", {
     tags: "long",
   }, () => {
     check({ ...four, preset: "live", seed: 3, late: [2] });

@@ -16,7 +16,7 @@ function attacked(awayMs: number, roundMs: number): Dials {
   };
 }
 
-test("while a faulty observer attacks, transactions become final, and a new node catches up and is offered a seat", () => {
+test("while a non-voting peer attacks, transactions become final, and a new node catches up and is offered a validator seat", () => {
   const { violation, marks } = run(1, attacked(0, 1_000));
   expect(violation).toBeNull();
   expect(marks).toMatchObject({
@@ -26,7 +26,7 @@ test("while a faulty observer attacks, transactions become final, and a new node
   });
 });
 
-test("while a faulty observer attacks, an approved newcomer finds the seat of a validator that has left", () => {
+test("while a non-voting peer attacks, an approved candidate validator still finds an absent validator to replace", () => {
   const { violation, marks } = run(1, attacked(120_000, 30_000));
   expect(violation).toBeNull();
   expect(marks["a vouched newcomer found a silent seat"]).toBe(1);

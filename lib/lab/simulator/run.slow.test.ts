@@ -54,7 +54,7 @@ test.each([0, 1])(
   },
 );
 
-test("a run's digest depends on the seed, but not on recording or on an empty list of disabled faults", () => {
+test("the hash of a simulated run changes with the seed, but not with event logging or an empty list of disabled faults", () => {
   const plain = run(5, small(5)).digest;
   expect(run(5, small(5), { recorded: true }).digest).toBe(plain);
   expect(run(5, small(5), { spared: new Set() }).digest).toBe(plain);
@@ -87,7 +87,7 @@ describe("the invariant checker", () => {
     },
   );
 
-  test("reports no violation if only f validators each run twice with the same key", () => {
+  test("reports no violation if only f validators are Byzantine, each running as two nodes with one key", () => {
     for (const k of [0, 7, 100, 1_000]) expect(run(k, twinsOf(k)).violation).toBeNull();
   });
 });

@@ -46,7 +46,7 @@ test("the invariant checker lets a transaction ID repeat only outside the dedupl
   expect(() => repeat(WINDOW + 1, true)).not.toThrow();
 });
 
-test("if a node is ahead of the invariant checker, an ID resubmitted there may repeat only outside that node's deduplication window", () => {
+test("the invariant checker judges a resubmitted transaction by the receiving node's deduplication window, even if that node is ahead", () => {
   function repeatAfter(entries: number): void {
     const world = structuredClone(played);
     const host = hostOf(world);
@@ -65,7 +65,7 @@ test("if a node is ahead of the invariant checker, an ID resubmitted there may r
   expect(() => repeatAfter(WINDOW)).not.toThrow();
 });
 
-test("the invariant checker lets a store drop the ID just before the deduplication window, but not the window's oldest ID", () => {
+test("the invariant checker lets a node delete a transaction ID only once the ID has left the deduplication window", () => {
   const world = structuredClone(played);
   const host = hostOf(world);
   const judgeWithout = (age: number): void => {
@@ -76,7 +76,7 @@ test("the invariant checker lets a store drop the ID just before the deduplicati
   expect(() => judgeWithout(WINDOW)).toThrow(/^S19/);
 });
 
-test("the invariant checker lets a non-pruning node lose old blocks only if a pruning tab shares its store", () => {
+test("the invariant checker reports missing old blocks at a non-pruning node, unless the node shares storage with a pruning node", () => {
   const copy = structuredClone(played);
   const window = { ...present(copy.dials.window, "the dials"), keep: [null, WINDOW] };
   const world = { ...copy, dials: { ...copy.dials, window } };

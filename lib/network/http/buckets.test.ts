@@ -12,7 +12,7 @@ test("a token bucket allows a burst, then its rate, and returns a sufficient ret
   expect(buckets.take("b", 3, 0)).toBe(0);
 });
 
-test("law: within any time t a key is given at most burst + rate × t", () => {
+test("for any sequence of requests, a token bucket grants at most burst + rate × elapsed time", () => {
   const asks = fc.array(fc.record({ waitMs: fc.nat(2_000), cost: fc.integer({ min: 1, max: 5 }) }), { maxLength: 60 });
   fc.assert(
     fc.property(asks, fc.integer({ min: 5, max: 20 }), fc.integer({ min: 1, max: 10 }), (list, burst, perSecond) => {
@@ -40,7 +40,7 @@ test("an overdrawn token bucket refuses requests until it refills, and its debt 
   expect(buckets.take("b", 10, 2_500)).toBe(0);
 });
 
-test("law: a token bucket that may be overdrawn grants at most burst + rate × t, plus the last request's overdraft", () => {
+test("a token bucket that may be overdrawn grants at most burst + rate × elapsed time, plus the last request's overdraft", () => {
   const asks = fc.array(fc.record({ waitMs: fc.nat(2_000), more: fc.nat(8) }), { maxLength: 60 });
   fc.assert(
     fc.property(asks, fc.integer({ min: 8, max: 20 }), fc.integer({ min: 1, max: 10 }), (list, burst, perSecond) => {

@@ -4,7 +4,7 @@ import { createBudget } from "./budget";
 const SIZE = { total: 100, perClient: 40, waitingPerClient: 2 };
 const NEVER = new AbortController().signal;
 
-test("clients that take their maximum share leave budget for a new client", () => {
+test("clients that take all they can of a shared memory budget still leave room for a new client", () => {
   const budget = createBudget(SIZE);
   const shares = ["a", "b", "c", "d"].map((client) => {
     let taken = 0;
@@ -40,7 +40,7 @@ test("an aborted request unblocks the next waiting request", async () => {
   expect([await budget.take("a", 30, 1, NEVER), budget.used]).toEqual([null, 35]);
 });
 
-test("a request above a client's share is granted, and blocks that client's next request", () => {
+test("a single request above the per-client memory limit is granted, and blocks that client's next request", () => {
   const budget = createBudget(SIZE);
   expect([budget.tryTake("a", 60) !== null, budget.tryTake("a", 1)]).toEqual([true, null]);
 });

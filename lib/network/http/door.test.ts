@@ -15,7 +15,7 @@ const PROXIES = [
   ["rewrites Host and Origin", { origin: "http://localhost:3000", host: "localhost:3000", ...FORWARDED }],
 ] as const;
 
-test.each(PROXIES)("behind a proxy that %s, our page is accepted and other sites are refused", (_what, headers) => {
+test.each(PROXIES)("behind a proxy that %s, same-origin requests pass and cross-site ones fail", (_what, headers) => {
   expect(faultOf(headers)).toBeUndefined();
   expect(faultOf({ ...headers, "sec-fetch-site": "same-origin" })).toBeUndefined();
   for (const origin of ["https://evil.example", "https://table.example:8443", "http://localhost:3001", "null"])

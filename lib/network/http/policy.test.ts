@@ -80,20 +80,20 @@ describe("the trusted-types policy", () => {
     ["data:text/javascript,1", false],
     ["javascript:1", false],
     ["blob:null/1", false],
-  ])("allows only same-origin script URLs: %s (allowed: %s)", (address, allowed) => {
+  ])("allows the script URL %s only if it has the origin http://table.example", (address, allowed) => {
     const { name, rules } = created("http://table.example/r/ABCD2345");
     expect(name).toBe("default");
     expect(rules.createScriptURL(address)).toBe(allowed ? address : null);
   });
 
-  test.each<[string, boolean]>([
-    ["<script></script>", true],
-    ["first()", true],
-    ["second()", false],
-    ["<script>first()</script>", false],
-    ["<b>bold</b>", false],
-    ["", false],
-  ])("the markup %s is allowed: %s", (text, allowed) => {
+  test.each<[string, string, boolean]>([
+    ["allows an empty script element", "<script></script>", true],
+    ["allows the text of one of the page's scripts", "first()", true],
+    ["refuses the text of an unknown script", "second()", false],
+    ["refuses a script element with code", "<script>first()</script>", false],
+    ["refuses ordinary markup", "<b>bold</b>", false],
+    ["refuses an empty string", "", false],
+  ])("%s as HTML", (_, text, allowed) => {
     expect(created("http://table.example/").rules.createHTML(text)).toBe(allowed ? text : null);
   });
 

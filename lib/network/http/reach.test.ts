@@ -30,7 +30,7 @@ test("LAN addresses are listed before container addresses", () => {
   expect(lanAddresses(INTERFACES)).toEqual(["192.168.1.5", "172.17.0.1"]);
 });
 
-describe("the origins that a page offers for inviting other devices", () => {
+describe("the server addresses that a page offers for inviting other devices", () => {
   test.each(["localhost:3000", "127.0.0.1:3000", "[::1]:3000", "table.localhost:3000"])(
     "are the machine's LAN addresses if the page is opened at %s",
     (host) => {
@@ -42,12 +42,12 @@ describe("the origins that a page offers for inviting other devices", () => {
   );
 
   test.each(["192.168.1.5:3000", "roundtable.example", "127.0.0.1.example:3000", "no host at all", null])(
-    "are null if the Host header is %s, so the page offers its own origin",
+    "are left to the page's own URL if the Host header is not localhost (%s)",
     (host) => expect(originsForOthers({ host, from: "127.0.0.1" }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 
   test.each(["192.168.1.9", "203.0.113.7", "localhost.example", "", null])(
-    "are not disclosed to a remote client at %s that sends Host: localhost",
+    "are not disclosed to a non-loopback client that sends Host: localhost (client address: %j)",
     (from) => expect(originsForOthers({ host: "localhost:3000", from }, "0.0.0.0", INTERFACES)).toBeNull(),
   );
 

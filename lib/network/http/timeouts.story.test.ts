@@ -34,7 +34,7 @@ async function stall(ms: number, before: () => void): Promise<void> {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 }
 
-describe("a request gets its response", () => {
+describe("a request does not time out", () => {
   test("if its client was busy between connecting and writing", async () => {
     const { client, status, timedOut } = await open();
     await timedOut;
@@ -62,14 +62,14 @@ describe("a request gets its response", () => {
     expect(await status).toBe("200");
   });
 
-  test("if the server's backpressure has held its body up", async () => {
+  test("if backpressure from the server delays the request's body", async () => {
     const bytes = 1024 * 1024;
     const { client, status } = await open(BRIEF, (...exchange) => setTimeout(respond, 2 * CHECKED_MS, ...exchange));
     client.write(headOf(bytes) + "x".repeat(bytes));
     expect(await status).toBe("200");
   });
 
-  test("if it opens a WebSocket, whose last header arrived during a stall", async () => {
+  test("if it is a WebSocket upgrade whose last header arrives while the server's event loop is blocked", async () => {
     const { server, client, accepted, status } = await open();
     server.on("upgrade", (_, socket) => setTimeout(() => socket.end("HTTP/1.1 101 \r\n\r\n"), 2 * CHECKED_MS));
     client.write("GET /rpc HTTP/1.1\r\nhost: table.example\r\nconnection: upgrade\r\n");
@@ -118,7 +118,7 @@ test("a connection that stays silent is closed without a response", async () => 
   expect(await status).toBeUndefined();
 });
 
-test("after an event loop stall, repeatAfterReading runs its check only once pending socket data is read", async () => {
+test("after the event loop was blocked, pending socket data is read before timeouts are checked", async () => {
   const { client, accepted } = await open({});
   const seen = await new Promise((resolve) => {
     void stall(100, () => {

@@ -30,9 +30,13 @@ function disconnect({ mesh, links }: Tab): void {
   for (const peer of links.keys()) mesh.obey({ type: "broken", peer, reason: { code: "closed", detail: "" } });
 }
 
-test.each<readonly Side[]>([["offerer", "answerer"], ["offerer"], ["answerer"]])(
-  "an observer learns a validator's address although early announcements were lost (case %#)",
-  async (...losers) => {
+test.each<[string, ...Side[]]>([
+  ["each side", "offerer", "answerer"],
+  ["the non-voting node", "offerer"],
+  ["the validator", "answerer"],
+])(
+  "a non-voting node learns a validator's address even if the first address announcements of %s are lost",
+  async (_, ...losers) => {
     const { offerer } = await link(
       (from, links) => (links === 0 && losers.includes(from) ? LOST : undefined),
       "offerer",
@@ -51,16 +55,17 @@ test("if a peer's address announcement is lost, the peer sends it again after re
   expect(answerer.book).toEqual(["offerer"]);
 });
 
-test.each(["nobody", "ada", "ben"])(
-  "two Node processes connect by TCP, not WebRTC, although signaling is slow (observer: %s)",
-  async (observer) => {
-    const table = createMemoryTable(SEED, { delayOf: () => 1_500 });
-    const tabs = ["ada", "ben"].map((name) => table.open(name, name === observer ? null : name, true, true));
-    await elapse(table, 30_000);
-    expect(tabs.map(story)).toEqual([["up"], ["up"]]);
-    expect(table.network.living("ada"), "WebRTC connections").toBe(0);
-  },
-);
+test.each([
+  ["both are validators", "nobody"],
+  ["only the second is a validator", "ada"],
+  ["only the first is a validator", "ben"],
+])("two Node processes connect by TCP instead of WebRTC, although signaling is slow (%s)", async (_, observer) => {
+  const table = createMemoryTable(SEED, { delayOf: () => 1_500 });
+  const tabs = ["ada", "ben"].map((name) => table.open(name, name === observer ? null : name, true, true));
+  await elapse(table, 30_000);
+  expect(tabs.map(story)).toEqual([["up"], ["up"]]);
+  expect(table.network.living("ada"), "WebRTC connections").toBe(0);
+});
 
 test("a late reply to an address announcement is recorded, and the existing link stays up", async () => {
   const { table, offerer } = await link((from, links) => {

@@ -49,7 +49,7 @@ test.each<[string, number[]]>([
   });
 });
 
-test("the SDP advertises the bundle and traffic features, unlike the SDP of earlier releases", () => {
+test("support for optional link features, such as frame bundling, is detected in this release's SDP and not in older SDP", () => {
   const descriptions = [withFeatures("v=0\r\n"), "v=0\r\na=x-roundtable-sealed\r\n", "v=0\r\n"];
   expect(descriptions.map(saysBundles)).toEqual([true, false, false]);
   expect(descriptions.map(saysTraffic)).toEqual([true, false, false]);

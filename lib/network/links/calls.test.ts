@@ -11,7 +11,7 @@ import {
   type Tab,
 } from "./testing/memoryTable";
 
-describe("a dial message", () => {
+describe("a WebRTC signaling message", () => {
   async function call() {
     const { table, tabs } = await seated(14, 2);
     const [low, high] = tabs.sort((a, b) => (a.session < b.session ? -1 : 1)) as [Tab, Tab];
@@ -55,7 +55,7 @@ describe("a dial message", () => {
     );
   });
 
-  test("is refused if it is an offer from the answering peer, or a dial request from the offering peer", async () => {
+  test("is refused if it does not fit its sender's role, such as an SDP offer from the peer that should answer", async () => {
     const { low, high } = await call();
     expect(low.mesh.onDialMessage(offer(high, 500))).toBe("wrong-side");
     expect(high.mesh.onDialMessage({ ...offer(low, 500), kind: "poke" })).toBe("wrong-side");

@@ -32,8 +32,8 @@ const length = fc.oneof(
   fc.integer({ min: 1, max: LANES.mesh.messageBytesMax }),
 );
 
-describe("messages sent in chunks over a link's priority lanes", () => {
-  test("arrive whole at any read rate, and in order on lanes that send one message at a time", () => {
+describe("messages sent in chunks over a link's priority queues", () => {
+  test("arrive whole at any read rate, and in order if their queue sends one message at a time", () => {
     const given = fc.array(fc.record({ lane: fc.constantFrom(...LANE_NAMES), length }), { maxLength: 60 });
     const pace = fc.infiniteStream(fc.nat(3));
     fc.assert(
@@ -102,7 +102,7 @@ describe("messages sent in chunks over a link's priority lanes", () => {
     expect(outbox.waitingBytes).toBeGreaterThan(0);
   });
 
-  test("of the maximum size can be sent back to back, although credit is returned in batches", () => {
+  test("can be sent back to back at the maximum size without stalling flow control", () => {
     for (const lane of LANE_NAMES) {
       const [outbox, inbox] = [createOutbox(), createInbox()];
       const { messageBytesMax } = LANES[lane];
@@ -129,7 +129,7 @@ describe("the scheduler of outgoing frames", () => {
     expect(nextFrame(outbox, NOW)).toMatchObject({ type: "start", lane: "votes", total: 100 });
   });
 
-  test("follows lane priority", () => {
+  test("sends control messages before votes, votes before blocks, and blocks before sync messages", () => {
     const outbox = createOutbox();
     for (const lane of ["sync", "blocks", "votes", "control", "mesh"] as const) push(outbox, lane, content(9, 0), NOW);
     const lanes = framesOf(outbox).map((frame) => (frame.type === "start" ? frame.lane : ""));
@@ -144,7 +144,7 @@ describe("the scheduler of outgoing frames", () => {
     expect(ids.slice(0, 8).filter((id) => id === blocks)).toHaveLength(6);
   });
 
-  test("lets a small message pass a large one of its own lane", () => {
+  test("lets a small message overtake a large message of the same priority", () => {
     const outbox = createOutbox();
     push(outbox, "blocks", new Uint8Array(20 * NEXT_CHUNK_BYTES), NOW);
     nextFrame(outbox, NOW);
@@ -154,7 +154,7 @@ describe("the scheduler of outgoing frames", () => {
 });
 
 describe("a send queue", () => {
-  test.each(LANE_NAMES)("of the lane %s accepts messages only up to its limit", (lane) => {
+  test.each(LANE_NAMES)("for '%s' messages accepts messages only up to its limit", (lane) => {
     const outbox = createOutbox();
     let taken = 0;
     while (push(outbox, lane, new Uint8Array(1_000), NOW)) taken++;
@@ -162,7 +162,7 @@ describe("a send queue", () => {
     expect(taken).toBe(Math.min(queueMessagesMax, Math.floor(queueBytesMax / 1_000)));
   });
 
-  test("that waits for credit counts as stalled after the timeout, until credit arrives", () => {
+  test("that waits for flow-control credit counts as stalled after the timeout, until credit arrives", () => {
     const outbox = createOutbox();
     const size = LANES.sync.messageBytesMax;
     push(outbox, "sync", new Uint8Array(size), NOW);
@@ -192,11 +192,7 @@ describe("a faulty peer", () => {
 
   test.each<[string, readonly Frame[], RegExp]>([
     ["begins a message of no bytes", [start(1, 0)], /got a message of 0 bytes/],
-    [
-      "begins a message over its lane's bound",
-      [start(1, LANES.mesh.messageBytesMax + 1, "mesh")],
-      /65537 bytes in mesh/,
-    ],
+    ["begins a message over the size limit", [start(1, LANES.mesh.messageBytesMax + 1, "mesh")], /65537 bytes in mesh/],
     ["begins one message twice", [full(1, 99_999), full(1, 99_999)], /start of message 1 twice/],
     ["continues a message that it never started", [{ type: "next", id: 5, chunk }], /without its start/],
     ["continues a complete message", [start(1, 10), { type: "next", id: 1, chunk }], /without its start/],
@@ -204,12 +200,12 @@ describe("a faulty peer", () => {
     ["sends more than announced", [start(1, 9)], /got a chunk of 10 bytes, want 9/],
     ["cuts a further chunk short", [full(1, 99_999), { type: "next", id: 1, chunk }], /want 16379/],
     [
-      "begins a third message of a lane",
+      "begins a third concurrent message of one priority",
       [full(1, 99_999), full(2, 99_999), full(3, 99_999)],
       /got 3 unfinished messages/,
     ],
     [
-      "exceeds the window",
+      "exceeds the flow-control window",
       [full(1, LANES.sync.messageBytesMax), full(2, LANES.sync.messageBytesMax)],
       /in flight in sync/,
     ],
@@ -219,7 +215,7 @@ describe("a faulty peer", () => {
     expect(last).toMatchObject({ ok: false, error: expect.stringMatching(error) });
   });
 
-  test("that returns more credit than it owes is detected", () => {
+  test("that grants flow-control credit for more bytes than it received is detected", () => {
     const outbox = createOutbox();
     const owed = creditBytes(LANES.votes);
     push(outbox, "votes", content(owed, 0), NOW);

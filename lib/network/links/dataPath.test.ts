@@ -72,8 +72,8 @@ function pair() {
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const bytes = (size: number): Bytes => new Uint8Array(size).fill(7);
 
-describe("messages", () => {
-  test("arrive whole, both ways, on every lane", async () => {
+describe("messages on a WebRTC data channel", () => {
+  test("arrive whole, in both directions and at every priority", async () => {
     const { ada, ben } = pair();
     for (const { path, channel } of [ada, ben]) {
       path.open();
@@ -91,9 +91,9 @@ describe("messages", () => {
   });
 
   test.each([
-    [true, 1],
-    [false, 2],
-  ])("sent in one tick are bundled only if the peer supports it (supported: %s)", async (readsBundles, sends) => {
+    ["bundled if the peer supports bundles", true, 1],
+    ["kept separate if the peer does not support bundles", false, 2],
+  ])("sent in one tick are %s", async (_, readsBundles, sends) => {
     const { ada, ben } = pair();
     for (const { path, channel } of [ada, ben]) {
       path.open(readsBundles);
@@ -137,7 +137,7 @@ describe("messages", () => {
   });
 });
 
-describe("the data path reports a broken link", () => {
+describe("a data channel is reported as broken", () => {
   const voteOf = (chunk: Uint8Array): Bytes => encodeFrame({ type: "start", lane: "votes", id: 0, total: 1, chunk });
 
   test.each<readonly [string, unknown, string]>([
@@ -146,8 +146,8 @@ describe("the data path reports a broken link", () => {
     ["a handshake", encodeFrame({ type: "hello", nonce: new Uint8Array(NONCE_BYTES) }).buffer, "fault"],
     ["a heartbeat", encodeFrame({ type: "ping", id: 1 }).buffer, "fault"],
     ["a mesh frame", encodeFrame({ type: "start", lane: "mesh", id: 0, total: 1, chunk: bytes(1) }).buffer, "fault"],
-    ["credit that is not owed", encodeFrame({ type: "credit", lane: "votes", bytes: 5 }).buffer, "fault"],
-  ])("after %s", (_, data, code) => {
+    ["unearned flow-control credit", encodeFrame({ type: "credit", lane: "votes", bytes: 5 }).buffer, "fault"],
+  ])("after receiving %s", (_, data, code) => {
     const { ben } = pair();
     ben.channel.open();
     ben.path.open();

@@ -5,7 +5,7 @@ import type { Standing } from "./topology";
 const MINUTE_MS = 60_000;
 
 describe("rate limits for dialing peers (P23)", () => {
-  test("allow a burst of 126 dials and then one a second for validators, and 40 and then four a minute for observers", () => {
+  test("allow 126 dials to validators at once and then one a second, but fewer dials to non-voting peers", () => {
     const dials = createDials();
     const made = (standing: Standing, nowMs: number): number =>
       Array.from({ length: 200 }, (_, at) => spend(dials, `${standing}${at}`, standing, nowMs)).filter(Boolean).length;
@@ -72,7 +72,7 @@ describe("the backoff for an unreachable peer", () => {
   });
 });
 
-test("a provable fault bans a peer for a minute, and repeats for longer, even after a stable link", () => {
+test("a misbehaving peer is banned for a minute, and for longer the next time, even if its link was stable in between", () => {
   const dials = createDials();
   failed(dials, "eve", true, 1, 0);
   expect(isBanned(dials, "eve", MINUTE_MS - 1)).toBe(true);

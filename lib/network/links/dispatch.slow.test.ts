@@ -19,7 +19,7 @@ import {
 } from "./testing/dispatchWorld";
 
 describe("signaling while the server is up", () => {
-  test("tabs find each other by signed dial messages, numbered without gaps", async () => {
+  test("tabs connect by exchanging signed signaling messages with consecutive sequence numbers", async () => {
     const world = createWorld(1);
     for (const { sent } of await seated(world, ["ada", "ben", "cai"])) {
       expect(sent.map(({ seq }) => seq)).toEqual(sent.map((_, at) => at));
@@ -60,7 +60,7 @@ describe("signaling while the server is up", () => {
     expect(await within(world, 5_000, () => isFullMesh(tabs))).toBe(true);
   });
 
-  test("a room snapshot's validators are registered before its observers, because observers dial the first known peers", async () => {
+  test("a tab processes the validators in the server's member list before the non-voting peers", async () => {
     const world = createWorld(10);
     const [ada, ben, cai] = [await open(world, "ada"), await open(world, "ben"), await open(world, "cai")];
     const learned = vi.spyOn(ada.mesh, "onPresence");
@@ -69,7 +69,7 @@ describe("signaling while the server is up", () => {
     expect(learned.mock.calls.map(([{ session }]) => session)).toEqual([cai.session, ben.session]);
   });
 
-  test("a peer that is missing from a snapshot keeps its link, but is not dialled again", async () => {
+  test("a peer that is missing from the server's member list keeps its link, but is not dialled again", async () => {
     const world = createWorld(2);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const room = { ...emptyRoom(), networks: [] };
@@ -121,7 +121,7 @@ describe("signaling while the server is down", () => {
   });
 });
 
-test("if the server drops dial messages, peers still restore a lost link", async () => {
+test("if the server drops signaling messages, peers still restore a lost link", async () => {
   const world = createWorld(5);
   const tabs = await seated(world, ["ada", "ben", "cai"]);
   const isDone = isRelinked(tabs);
@@ -132,16 +132,16 @@ test("if the server drops dial messages, peers still restore a lost link", async
   expect(await within(world, 90_000, isDone)).toBe(true);
 });
 
-describe("a relayed signal", () => {
+describe("a signaling message relayed by a peer", () => {
   const encode = (value: unknown): Bytes => new TextEncoder().encode(JSON.stringify(value)) as Bytes;
 
   test.each<[string, (ada: Tab, ben: Tab, dee: Tab) => Promise<readonly unknown[]>]>([
     ["not JSON", async () => ["{"]],
-    ["a forged presence", async (_, ben, dee) => [{ presence: { ...dee.presence, session: ben.session } }]],
-    ["a presence that was changed", async (_ada, _ben, dee) => [{ presence: { ...dee.presence, name: "Eve" } }]],
+    ["a forged peer announcement", async (_, ben, dee) => [{ presence: { ...dee.presence, session: ben.session } }]],
+    ["a modified peer announcement", async (_ada, _ben, dee) => [{ presence: { ...dee.presence, name: "Eve" } }]],
     // Of the two only one would be obeyed: which depends on whose key is smaller.
     [
-      "a dial message that its sender did not sign",
+      "a dial request that its sender did not sign",
       async (ada, ben) => [await forge(ada, ben, "poke"), await forge(ada, ben, "offer")],
     ],
   ])("is ignored if it is %s", async (_, write) => {
@@ -173,7 +173,7 @@ describe("a relayed signal", () => {
     expect(world.network.made("ben")).toBe(made);
   });
 
-  test("with a valid presence makes the receiver dial that peer", async () => {
+  test("that announces a new peer makes the receiver dial the new peer", async () => {
     const world = createWorld(7);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const dee = await open(world, "dee");
@@ -182,7 +182,7 @@ describe("a relayed signal", () => {
     expect(ben.sent.some(({ to }) => to === dee.session)).toBe(true);
   });
 
-  test("with a presence is handled in order of arrival, even if it is slow to verify", async () => {
+  test("that announces a new peer is handled in order of arrival, even if it is slow to verify", async () => {
     const world = createWorld(7);
     const [ada, ben] = (await seated(world, ["ada", "ben"])) as [Tab, Tab];
     const others = [await open(world, "cai"), await open(world, "dee")];

@@ -17,7 +17,7 @@ function createChannel() {
   return { about, channel };
 }
 
-test("bufferedAmount is not read below the low-water mark, and is polled above it until drained", async () => {
+test("a data channel's bufferedAmount is polled only while the unsent bytes may exceed the low-water mark", async () => {
   const time = createVirtualTime(1);
   const { about, channel } = createChannel();
   let drained = 0;

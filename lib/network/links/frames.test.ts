@@ -71,7 +71,7 @@ describe("a frame", () => {
   });
 });
 
-test("the windows of all lanes together are at most 16 MiB, and at most 9 messages are under way (P23)", () => {
+test("a link's flow-control limits allow at most 16 MiB and 9 partly sent messages in flight (P23)", () => {
   const lanes = LANE_NAMES.map((name) => LANES[name]);
   expect(lanes.reduce((sum, limits) => sum + windowBytes(limits), 0)).toBeLessThanOrEqual(16 * 1024 * 1024);
   expect(lanes.reduce((sum, { startedMax }) => sum + startedMax, 0)).toBeLessThanOrEqual(9);

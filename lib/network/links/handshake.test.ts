@@ -81,7 +81,7 @@ const outcomes = (ends: readonly End[]): Promise<string[]> => Promise.all(ends.m
 const REFUSED = "got a handshake proof for another channel or from another key";
 
 describe("the handshake of two peers on the same channel", () => {
-  test("completes after one hello, one proof and one ready from each peer", async () => {
+  test("completes after each peer has sent the frames `hello`, `proof` and `ready`", async () => {
     const ends = meet(adasView(), bensView());
     expect(await outcomes(ends)).toEqual(["done", "done"]);
     for (const { said } of ends) expect(said.map(({ type }) => type)).toEqual(["hello", "proof", "ready"]);
@@ -144,7 +144,7 @@ test.each<[string, Partial<Binding>]>([
   ["another connection", { connectionId: "c1".repeat(16) }],
   ["the same role", { role: "offerer" }],
   ["another session", { self: "ee".repeat(32) as SessionId }],
-])("a proof for %s is refused", async (_, difference) => {
+])("a handshake signature made for %s is refused", async (_, difference) => {
   const [one] = meet(adasView(), { ...bensView(), ...difference });
   expect(await one.outcome).toBe(REFUSED);
 });
@@ -163,10 +163,10 @@ test("a peer refuses its own reflected handshake frames", async () => {
 });
 
 test.each<[string, readonly HandshakeFrame["type"][], string]>([
-  ["a proof without a hello", ["proof"], "got proof, want hello"],
-  ["two hellos", ["hello", "hello"], "got hello, want proof"],
-  ["a ready without a proof", ["hello", "ready"], "got ready, want proof"],
-])("%s is refused", async (_, types, error) => {
+  ["`proof` before `hello`", ["proof"], "got proof, want hello"],
+  ["`hello` twice", ["hello", "hello"], "got hello, want proof"],
+  ["`ready` before `proof`", ["hello", "ready"], "got ready, want proof"],
+])("a handshake fails if the peer sends %s", async (_, types, error) => {
   const [, other] = meet(adasView(), bensView());
   await other.outcome;
   const one: End = end(adasView(), ada, () => undefined);

@@ -15,7 +15,7 @@ import {
 
 const TICK_MS = 500;
 
-test("pings at once and then every two seconds", () => {
+test("a new link sends a ping at once, and then every two seconds", () => {
   const heart = createHeartbeat(0);
   const pingedAtMs: number[] = [];
   for (let nowMs = 0; nowMs <= 3 * PING_MS; nowMs += TICK_MS) {
@@ -51,13 +51,13 @@ test.each([
   [SUSPECT_MS, "suspect"],
   [SILENT_MS - 1, "suspect"],
   [SILENT_MS, "silent"],
-] as const)("after %i ms without a sign of life the neighbour is %s", (silentMs, expected) => {
+] as const)("%i ms after a peer's last message, its health is rated '%s'", (silentMs, expected) => {
   const heart = createHeartbeat(0);
   heard(heart, 1_000);
   expect(health(heart, 1_000 + silentMs)).toBe(expected);
 });
 
-test("a pong measures RTT but does not prove liveness, because a page responds even if its worker is dead", () => {
+test("a pong updates the RTT, but does not reset the peer's liveness timeout", () => {
   const heart = createHeartbeat(0);
   const id = beat(heart, 1_000) ?? -1;
   answered(heart, id, 1_030);
@@ -65,7 +65,7 @@ test("a pong measures RTT but does not prove liveness, because a page responds e
   expect(health(heart, SILENT_MS)).toBe("silent");
 });
 
-test("a response to an earlier ping measures nothing", () => {
+test("a pong for an outdated ping does not update the RTT", () => {
   const heart = createHeartbeat(0);
   const first = beat(heart, 0) ?? -1;
   beat(heart, PING_MS);
@@ -73,7 +73,7 @@ test("a response to an earlier ping measures nothing", () => {
   expect(heart.rttMs).toBeNull();
 });
 
-test("a node that wakes from sleep marks its peer as suspect, and restarts the remaining timeout", () => {
+test("a node that wakes from sleep gives its peer time to respond instead of timing it out at once", () => {
   const heart = createHeartbeat(0);
   beat(heart, 0);
   beat(heart, 600_000);

@@ -38,7 +38,7 @@ describe("over a channel of 1 MB/s", () => {
     expect(bufferedMax).toBeLessThanOrEqual(BUFFER_HIGH_BYTES + FRAME_BYTES_MAX);
   });
 
-  test("a receiver that consumes no sync messages gets one window of them, and still gets votes", async () => {
+  test("a receiver that stops reading sync messages buffers at most one flow-control window, and still gets votes", async () => {
     const time = createVirtualTime(2);
     const { left, right } = connect(time, MB_PER_S, (side, lane, bytes) => {
       if (lane === "votes") side.mux.consumed(lane, bytes);

@@ -38,7 +38,7 @@ test("an offer is repeated until it is answered", () => {
   expect(negotiation.fingerprints).toEqual({ self: "ab".repeat(32), remote: "cd".repeat(32) });
 });
 
-test("if the peer is allowed to decline an offer, the dial fails after 5 s without an answer", () => {
+test("dialing a peer that is not obliged to accept fails after 5 s without an SDP answer", () => {
   const { state, wait } = offerer(false);
   wait(ANSWER_MS);
   expect(state.failures).toEqual(["no answer within 5000 ms"]);

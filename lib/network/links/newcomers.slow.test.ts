@@ -30,7 +30,7 @@ function come(table: MemoryTable, name: string, key: string | null): Tab {
 const reaches = (tab: Tab, seats: readonly Tab[]): boolean =>
   seats.every(({ session }) => [...tab.links.values()].includes(session));
 
-test("in a room full of observers, a newcomer, a returning validator and one last observer can still connect", async () => {
+test("a table crowded with non-voting peers still connects a candidate validator, a returning validator and a gateway", async () => {
   const { table, seats } = await startedTable(31);
   const [leaver, ...staying] = seats as [Tab, ...Tab[]];
   leaver.hide();
@@ -42,7 +42,7 @@ test("in a room full of observers, a newcomer, a returning validator and one las
   expect(await table.whenReady(() => gateway.links.size > 0, 120_000)).toBe(true);
 });
 
-test("observer churn does not use up the dial budget for a newcomer", async () => {
+test("a candidate validator connects within two seconds, even after 80 non-voting peers have joined and left", async () => {
   const { table, seats } = await startedTable(32);
   for (let at = 0; at < 80; at++) {
     const observer = come(table, `observer ${at}`, null);
@@ -54,7 +54,7 @@ test("observer churn does not use up the dial budget for a newcomer", async () =
   expect(await table.whenReady(() => isFullMesh([...seats, eve]), 2_000)).toBe(true);
 });
 
-test("other newcomers do not keep out a newcomer that a validator has vouched for", async () => {
+test("an approved candidate validator connects to all validators, even if unapproved candidates fill their inbound slots", async () => {
   const { table, seats } = await startedTable(33);
   for (let at = 0; at < SERVED_MAX; at++) come(table, `stranger ${at}`, `stranger ${at}`);
   await elapse(table, 10_000);
@@ -67,7 +67,7 @@ test("other newcomers do not keep out a newcomer that a validator has vouched fo
 });
 
 test.each([700, 3_000])(
-  "a newcomer without WebRTC that learns the validator set after %i ms connects to every validator",
+  "a candidate validator without WebRTC that learns the validator set after %i ms connects to every validator",
   async (ms) => {
     for (const seed of [1, 2]) {
       const table = createMemoryTable(seed);

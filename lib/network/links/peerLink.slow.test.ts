@@ -26,7 +26,7 @@ function stageOf(seed: number, shape: NetworkShape = FAST): Stage & { readonly w
   };
 }
 
-describe("over links in memory", () => {
+describe("over an in-memory transport", () => {
   test.each(SESSION_STORIES)("$name", async ({ play }) => {
     for (let seed = 0; seed < 5; seed++) await play(stageOf(seed));
   });
@@ -130,7 +130,7 @@ test("responses to a flood of pings stop at the channel's buffer limit", async (
   expect(buffered).toBeLessThan(BUFFER_HIGH_BYTES + 100);
 });
 
-test("a message is not delivered if the link closes while returning credit for it", async () => {
+test("a received message is not delivered if the link closes while sending the flow-control acknowledgement", async () => {
   const stage = stageOf(7);
   const { ada, ben } = await meet({
     ...stage,

@@ -23,7 +23,7 @@ describe("two validators", () => {
     expect([...ada.links.keys()]).toEqual([...ben.links.keys()]);
   });
 
-  test("agree on one link in 500 random schedules of crossing dials and dial requests", async () => {
+  test("that dial each other concurrently end up with exactly one link, in 500 random schedules", async () => {
     for (let seed = 0; seed < 500; seed++) {
       const table = createMemoryTable(seed, { delayMs: [0, seed % 2 === 0 ? 50 : 3_000], loss: 0.05, repeats: 0.2 });
       const [ada, ben] = openSeats(table, 2) as [Tab, Tab];
@@ -66,7 +66,7 @@ describe("a table", () => {
     expect(await table.whenReady(() => isFullMesh(tabs), 1_000)).toBe(true);
   });
 
-  test("whose signaling loses and repeats a fifth of all dial messages becomes a full mesh all the same", async () => {
+  test("whose signaling loses and repeats a fifth of all messages becomes a full mesh all the same", async () => {
     for (let seed = 0; seed < 20; seed++) {
       const table = createMemoryTable(seed, { delayMs: [1, 500], loss: 0.2, repeats: 0.2 });
       const tabs = openSeats(table, 4);
@@ -166,7 +166,7 @@ describe("a validator", () => {
     for (const tab of tabs) expect(story(tab)).toEqual(["up", "up"]);
   });
 
-  test("whose key is not in the started table's validator set is treated as an observer", async () => {
+  test("whose key is not in the started table's validator set is treated as a non-voting peer", async () => {
     const { table, tabs } = await seated(10, 2);
     const seats = ["ada", "ben"].map(seatKeyOf);
     for (const tab of tabs) tab.mesh.setSeats(seats);
@@ -204,8 +204,8 @@ describe("after the whole validator set has changed (P28)", () => {
   });
 });
 
-describe("a provable fault", () => {
-  test("closes the link with the reason, and bans the peer temporarily, even across a reload", async () => {
+describe("a peer that sends an invalid signature", () => {
+  test("is disconnected and temporarily banned, even if it reloads", async () => {
     const { table, tabs } = await seated(11, 3);
     const [ada, ben, cai] = tabs as [Tab, Tab, Tab];
     const peerTo = (session: string) => [...ada.links].find(([, each]) => each === session)?.[0];
@@ -222,8 +222,8 @@ describe("a provable fault", () => {
   });
 });
 
-describe("observers", () => {
-  test("each link with at most three validators and reach a validator in two hops; a validator serves at most eight", async () => {
+describe("non-voting peers", () => {
+  test("each connect to at most three validators and reach one within two hops, with at most eight per validator", async () => {
     const table = createMemoryTable(12);
     const seats = openSeats(table, 4);
     await elapse(table, 2_000);
@@ -252,7 +252,7 @@ describe("observers", () => {
 });
 
 describe("without the server", () => {
-  test("links stay, and a lost one is dialled again through a neighbour", async () => {
+  test("existing links stay up, and a lost link is restored by signaling through another peer", async () => {
     const { table, tabs } = await seated(13, 3);
     const [ada, ben] = tabs as [Tab, Tab];
     table.server.isUp = false;

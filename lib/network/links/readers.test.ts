@@ -40,7 +40,7 @@ function come(table: MemoryTable, name: string, kind: "observer" | "tab" | "gate
 
 const isTold = (tab: Tab): boolean => tab.events.some(({ type }) => type === "turnedAway");
 
-test("unlisted peers that fill a room are refused and notified, and a listed gateway still links", async () => {
+test("a crowd of peers that are not on the read allowlist is refused and notified, and an allowlisted gateway still connects", async () => {
   const { table, seats } = await startedTable(41, { listed: ["gateway"] });
   const kinds = ["observer", "tab", "gateway"] as const;
   const strangers = Array.from({ length: ROOM_OBSERVERS_MAX - 1 }, (_, at) =>
@@ -54,7 +54,7 @@ test("unlisted peers that fill a room are refused and notified, and a listed gat
   expect(isTold(gateway)).toBe(false);
 });
 
-test("a peer that is turned away dials each validator at most every ten seconds, and gets in once it is listed", async () => {
+test("a peer without read access dials each validator at most every ten seconds, and connects once it is approved", async () => {
   const { table, seats } = await startedTable(42);
   const eve = come(table, "eve", "tab");
   await elapse(table, 120_000);
@@ -80,7 +80,7 @@ test("peers that are not on the reader list and ignore refusals (as 1.1.0 does) 
   expect(story(seats[0] as Tab).length).toBeGreaterThan(seats.length + 1);
 });
 
-test("a reader's key proof is accepted after its dial, but not if copied from another session", async () => {
+test("a peer's proof that it owns an allowlisted key is accepted even if it arrives late, but not if another peer copies it", async () => {
   const { table, seats } = await startedTable(43, { listed: ["gateway"] });
   Object.assign(table.server, { delayOf: ({ body }: { body: string }) => (body.startsWith("key ") ? 300 : 1) });
   const gateway = come(table, "gateway", "gateway");

@@ -63,7 +63,7 @@ async function twoWorkers(consumes = true) {
 const bytesIn = (worker: Worker): number =>
   worker.got.reduce((sum, message) => sum + (message.type === "bytes" ? message.bytes.length : 0), 0);
 
-test("a message goes from worker to worker, and its buffer is transferred", async () => {
+test("a message travels from one tab's Web Worker to another's, and its buffer is transferred instead of copied", async () => {
   const { table, peer, one, other } = await twoWorkers();
   const bytes = new Uint8Array([1, 2, 3]);
   one.port.send([peer], "votes", bytes);
@@ -74,7 +74,7 @@ test("a message goes from worker to worker, and its buffer is transferred", asyn
   expect(bytes.byteLength).toBe(0);
 });
 
-test("five send windows of data arrive when the receiver returns credit", async () => {
+test("data five times the size of the flow-control window arrives in full if the receiver keeps reading", async () => {
   const { table, peer, one, other } = await twoWorkers();
   let left = (5 * SEND_WINDOW_BYTES) / MIB;
   table.time.every(20, () => {
@@ -84,14 +84,14 @@ test("five send windows of data arrive when the receiver returns credit", async 
   expect(bytesIn(other)).toBe(5 * SEND_WINDOW_BYTES);
 });
 
-test("a worker that consumes nothing gets only one window of sync messages", async () => {
+test("a worker that consumes nothing gets only one flow-control window of sync messages", async () => {
   const { table, peer, one, other } = await twoWorkers(false);
   for (let at = 0; at < 20; at++) one.port.send([peer], "sync", new Uint8Array(MIB));
   await elapse(table, 3_000);
   expect(bytesIn(other)).toBe(5 * MIB);
 });
 
-test("if a command throws, the error is rethrown later, the other commands run, and credit is returned", () => {
+test("if one of a worker's network commands throws, the page runs the rest of the batch and rethrows the error later", () => {
   const [tasks, obeyed, posted]: [(() => void)[], string[], MeshToNode[]] = [[], [], []];
   vi.stubGlobal("queueMicrotask", (run: () => void) => tasks.push(run));
   const page: MeshBatchPort = { onmessage: null, postMessage: (batch) => void posted.push(...batch) };
@@ -111,7 +111,7 @@ test("if a command throws, the error is rethrown later, the other commands run, 
   expect(tasks[0]).toThrow("ours");
 });
 
-test("the events of one task reach the worker in one batch", async () => {
+test("the page reports a closed link to its worker in a single batch of events", async () => {
   const { table, ada, one } = await twoWorkers();
   one.batches.length = 0;
   ada.mesh.close();
@@ -119,7 +119,7 @@ test("the events of one task reach the worker in one batch", async () => {
   expect(one.batches.map((batch) => batch.map(({ type }) => type))).toEqual([["linkDown"]]);
 });
 
-test("the worker gets link events but no relayed signals, and nothing after the relay stops", async () => {
+test("a page forwards link events but no signaling messages to its worker, and nothing once forwarding is stopped", async () => {
   const { table, ada, one, other } = await twoWorkers();
   ada.mesh.post(null, new TextEncoder().encode('{"to":"nobody"}') as Bytes);
   await elapse(table, 100);

@@ -57,18 +57,20 @@ describe("an SDP description", () => {
 describe("an ICE candidate", () => {
   const good = { candidate: "candidate:1 1 udp 2122 192.0.2.2 43410 typ host", sdpMid: "0", sdpMLineIndex: 0 };
 
-  test.each([good, { ...good, candidate: "" }, { ...good, sdpMid: null }, { ...good, sdpMLineIndex: null }])(
-    "%j is accepted",
-    (fields) => {
-      expect(parseSignal("candidate", candidateBody(fields))).toEqual({
-        ok: true,
-        value: { type: "candidate", ...fields },
-      });
-    },
-  );
+  test.each([
+    ["with all fields", good],
+    ["with an empty candidate string", { ...good, candidate: "" }],
+    ["without sdpMid", { ...good, sdpMid: null }],
+    ["without sdpMLineIndex", { ...good, sdpMLineIndex: null }],
+  ] as const)("%s is accepted", (_, fields) => {
+    expect(parseSignal("candidate", candidateBody(fields))).toEqual({
+      ok: true,
+      value: { type: "candidate", ...fields },
+    });
+  });
 
   test.each<[string, unknown]>([
-    ["no object", "candidate:1"],
+    ["a string instead of an object", "candidate:1"],
     ["a list", [good]],
     ["null", null],
     ["without sdpMid and sdpMLineIndex", { ...good, sdpMid: null, sdpMLineIndex: null }],
@@ -79,13 +81,13 @@ describe("an ICE candidate", () => {
     ["of another kind", { ...good, candidate: "a=ice-ufrag:x" }],
     ["too long", { ...good, candidate: `candidate:${"1".repeat(1_100)}` }],
     ["with more fields", { ...good, renegotiate: true }],
-    ["with a prototype", JSON.parse(`{"__proto__":{},"candidate":"","sdpMid":"0","sdpMLineIndex":0}`)],
+    ["with a __proto__ key", JSON.parse(`{"__proto__":{},"candidate":"","sdpMid":"0","sdpMLineIndex":0}`)],
   ])("is rejected: %s", (_, fields) => {
     expect(parseSignal("candidate", JSON.stringify(fields)).ok).toBe(false);
   });
 });
 
-test("fuzzed bodies are refused or harmless, never an exception", () => {
+test("parsing a fuzzed SDP or ICE candidate never throws, and accepts only well-formed SDP", () => {
   const kind = fc.constantFrom<LinkSignalKind>("offer", "answer", "candidate");
   const shuffled = fc.shuffledSubarray([...LINES, ...LINES], { minLength: 5 }).map((lines) => sdp(["v=0", ...lines]));
   const mutated = fc.tuple(fc.nat(sdp().length), fc.string({ unit: "binary" })).map(([at, text]) => {

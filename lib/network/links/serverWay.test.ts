@@ -144,13 +144,13 @@ describe("peers without a direct path", () => {
   );
 
   test.each([
-    [0, true],
-    [1, true],
-    [0, false],
-    [1, false],
+    ["the first peer", 0, true],
+    ["the second peer", 1, true],
+    ["the only peer with WebRTC", 0, false],
+    ["a peer without WebRTC", 1, false],
   ])(
-    "connect even if the relay socket of peer %i dies before its first packet (both have WebRTC: %s)",
-    async (side, hasWebRtc) => {
+    "connect even if %s loses its socket to the server's relay before the first packet",
+    async (_, side, hasWebRtc) => {
       const table = createMemoryTable(18, { delayMs: [200, 200] });
       isolate(table, SEAT_NAMES);
       const tabs = [table.open("ada", "ada"), table.open("ben", "ben", hasWebRtc)];
@@ -267,25 +267,25 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
   }
 });
 
-test.each([false, true])(
-  "two peers switch to the server's relay if a relaying peer corrupts their packets (Node processes: %s)",
-  async (hasWires) => {
-    const table = createMemoryTable(17);
-    isolate(table, ["ada", "ben"]);
-    const { host } = table.network;
-    table.network.host = (name) => (initiator, events) => {
-      const data = (frame: Bytes): void => {
-        const decoded = decodeFrame(frame);
-        // Only the packets that find a way are short enough to pass unchanged.
-        const isSpoilt =
-          name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "relayed";
-        if (isSpoilt && frame.length > 100) frame.fill(0, -16);
-        events.data(frame);
-      };
-      return host(name)(initiator, { ...events, data });
+test.each([
+  ["tabs", false],
+  ["Node processes", true],
+])("two %s switch to the server's relay if a relaying peer corrupts their packets", async (_, hasWires) => {
+  const table = createMemoryTable(17);
+  isolate(table, ["ada", "ben"]);
+  const { host } = table.network;
+  table.network.host = (name) => (initiator, events) => {
+    const data = (frame: Bytes): void => {
+      const decoded = decodeFrame(frame);
+      // Only the packets that find a way are short enough to pass unchanged.
+      const isSpoilt =
+        name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "relayed";
+      if (isSpoilt && frame.length > 100) frame.fill(0, -16);
+      events.data(frame);
     };
-    const tabs = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, hasWires && name !== "cai"));
-    expect(await table.whenReady(() => isFullMesh(tabs), 25_000)).toBe(true);
-    expect(relayedOf(tabs)).toEqual([1, 1, 0]);
-  },
-);
+    return host(name)(initiator, { ...events, data });
+  };
+  const tabs = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, hasWires && name !== "cai"));
+  expect(await table.whenReady(() => isFullMesh(tabs), 25_000)).toBe(true);
+  expect(relayedOf(tabs)).toEqual([1, 1, 0]);
+});

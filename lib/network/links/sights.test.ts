@@ -39,8 +39,8 @@ async function room(names: number, change = (bytes: Bytes) => bytes) {
   return { tabs: tabs as [(typeof tabs)[0], (typeof tabs)[0], ...typeof tabs], clock, posted, deliver };
 }
 
-describe("following what another tab displays", () => {
-  test("sends the current view and then each change, until the follower's request expires", async () => {
+describe("a tab that shares its current view with following tabs", () => {
+  test("sends the view and then each change, until the follower's subscription expires", async () => {
     const { tabs, clock } = await room(3);
     const [ada, ben, cai] = tabs;
     ada.sights.display("v=lab");
@@ -58,7 +58,7 @@ describe("following what another tab displays", () => {
     expect(ben.events).toHaveLength(3);
   });
 
-  test("P42: sends a revoked reader no updates, and ignores its requests", async () => {
+  test("P42: sends nothing to a follower whose read access was revoked", async () => {
     const { tabs, posted } = await room(3);
     const [ada, ben, cai] = tabs;
     ben.sights.ask(ada.session);

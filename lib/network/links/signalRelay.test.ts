@@ -49,7 +49,7 @@ function carry(
   return { readers, carried };
 }
 
-describe("a relayed signal", () => {
+describe("a signaling message relayed by peers", () => {
   test("reaches only its recipient, through a common peer", () => {
     const links = [
       [ADA, BEN],
@@ -59,21 +59,21 @@ describe("a relayed signal", () => {
     expect(carry(links, ADA, CAI)).toEqual({ readers: [CAI], carried: 2 });
   });
 
-  test.each([EVE, null])(
-    "is forwarded once, even if a copy at its hop limit arrives first (recipient, or null for all: %s)",
-    (to) => {
-      const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
-      const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
-      const ben = createSignalRelay(BEN);
-      const handled = [
-        receive(ben, CAI, detour.bytes, [EVE], 0),
-        receive(ben, ADA, direct.bytes, [EVE], 0),
-        receive(ben, ADA, direct.bytes, [EVE], 0),
-      ];
-      expect(handled.map(({ forward }) => forward.map((each) => each.to))).toEqual([[], [EVE], []]);
-      expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
-    },
-  );
+  test.each([
+    ["one recipient", EVE],
+    ["all peers", null],
+  ])("to %s is forwarded once, even if a copy with no hops left arrives first", (_, to) => {
+    const [direct] = post(createSignalRelay(ADA), to, SIGNAL, [BEN]) as [Outgoing];
+    const [detour] = receive(createSignalRelay(CAI), ADA, direct.bytes, [BEN], 0).forward as [Outgoing];
+    const ben = createSignalRelay(BEN);
+    const handled = [
+      receive(ben, CAI, detour.bytes, [EVE], 0),
+      receive(ben, ADA, direct.bytes, [EVE], 0),
+      receive(ben, ADA, direct.bytes, [EVE], 0),
+    ];
+    expect(handled.map(({ forward }) => forward.map((each) => each.to))).toEqual([[], [EVE], []]);
+    expect(handled.map(({ signal }) => signal)).toEqual([to === null ? SIGNAL : null, null, null]);
+  });
 
   test("is sent directly if the recipient is a linked peer", () => {
     expect(
@@ -131,7 +131,7 @@ describe("a relayed signal", () => {
   });
 });
 
-describe("a signal received from a peer", () => {
+describe("a signaling message received from a peer", () => {
   const bytesOf = (hops: number, to: SessionId, length = 3): Bytes => {
     const bytes = new Uint8Array(33 + length).fill(7);
     bytes[0] = hops;

@@ -21,8 +21,8 @@ const seat = (at: number): Self => ({ session: id(at), seatKey: seatKeyOf(`seat$
 const observer = (at: number): Self => ({ session: id(at), seatKey: null });
 const sessions = (members: readonly Member[]): SessionId[] => members.map(({ session }) => session);
 
-describe("the roster", () => {
-  test("selects a seat's newest session, by the time of each session's first presence", () => {
+describe("the list of known peers", () => {
+  test("uses a validator's most recently started session, even if an older session announces itself again", () => {
     const all = roster(2, 0);
     admit(all, { session: id(9), seatKey: seatKeyOf("seat1"), issuedAtMs: 50 }, free);
     expect(sessions(current(all))).toEqual([id(2), id(9)]);
@@ -30,7 +30,7 @@ describe("the roster", () => {
     expect(sessions(current(all))).toEqual([id(2), id(9)]);
   });
 
-  test("falls back to the older session of a seat when the newer one left", () => {
+  test("falls back to a validator's older session when the newer session leaves", () => {
     const all = roster(2, 0);
     admit(all, { session: id(9), seatKey: seatKeyOf("seat1"), issuedAtMs: 50 }, free);
     dismiss(all, id(9));
@@ -56,13 +56,13 @@ describe("the roster", () => {
     expect(all.members.size).toBe(2 * ROOM_SESSIONS_MAX + 1);
   });
 
-  test("keeps the session of a seat however many observers announce themselves", () => {
+  test("keeps the validators, however many non-voting peers announce themselves", () => {
     expect(sessions(current(roster(2, 300)))).toEqual(expect.arrayContaining([id(1), id(2)]));
   });
 });
 
 describe("a validator", () => {
-  test("dials every other validator and no observer", () => {
+  test("dials every other validator and no non-voting peer", () => {
     const targets = wanted(seat(2), current(roster(4, 5)), FRESH);
     expect(sessions(targets).sort()).toEqual([id(1), id(3), id(4)]);
   });
@@ -88,7 +88,7 @@ describe("a validator", () => {
     expect(new Set(sessions(then))).toEqual(linked);
   });
 
-  test("has eight inbound slots, for observers only", () => {
+  test("has eight inbound slots, for non-voting peers only", () => {
     const [one, watcher] = [current(roster(1, 0))[0], current(roster(0, 1))[0]] as [Member, Member];
     expect(serves(seat(7), watcher, SERVED_MAX - 1, true)).toBe(true);
     expect(serves(seat(7), watcher, SERVED_MAX, true)).toBe(false);
@@ -96,7 +96,7 @@ describe("a validator", () => {
   });
 });
 
-describe("an observer", () => {
+describe("an observer (non-voting peer)", () => {
   test("dials three validators, and keeps its existing links", () => {
     const members = current(roster(10, 10));
     const first = wanted(observer(99), members, FRESH);
@@ -153,11 +153,11 @@ describe("an observer", () => {
   });
 });
 
-describe("an observer that is configured to link with all validators", () => {
+describe("an observer (non-voting peer) that is configured to link with all validators", () => {
   const members = current(roster(7, 5));
   const self = { ...observer(8), linksWithAll: true };
 
-  test("dials every validator once it has a link", () => {
+  test("dials every validator once its first link is up", () => {
     const isUp = (session: SessionId): boolean => session === id(2);
     const targets = wanted(self, members, { ...FRESH, isLinked: isUp, isUp });
     expect(sessions(targets).sort()).toEqual([1, 2, 3, 4, 5, 6, 7].map(id));

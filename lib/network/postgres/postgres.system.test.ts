@@ -61,7 +61,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
   afterAll(() => server.remove());
   afterEach(() => void log.splice(0));
 
-  test("is reached by a Unix socket, with keywords and options", async () => {
+  test("is reached over a Unix socket with a keyword=value connection string, whose options apply", async () => {
     const postgres = await open(`host=${server.folder} port=${server.port} user=postgres options='-c work_mem=7MB'`);
     expect(await ask(postgres, "select inet_client_addr() as address, current_setting('work_mem') as memory")).toEqual([
       { address: null, memory: "7MB" },
@@ -94,7 +94,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     expect(await refusal(`postgres://ada@${at}/postgres`)).toContain("has no entry for");
   });
 
-  test.skipIf(spawnSync("openssl", ["version"]).status !== 0)("is verified as each sslmode says", async () => {
+  test.skipIf(spawnSync("openssl", ["version"]).status !== 0)("gets each sslmode's TLS checks", async () => {
     const [own, other] = [certificate("own"), certificate("other")];
     for (const setting of [`ssl_cert_file = '${own}.crt'`, `ssl_key_file = '${own}.key'`, "ssl = on"])
       await runSql(server.url, `alter system set ${setting}`);
@@ -201,7 +201,7 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a real Postgres", () => {
     await expect.poll(() => writes(other), SOON).toBe("written");
   });
 
-  test("whose disk is full is reported as full for a while; a failing statement is not logged", async () => {
+  test("has the health state `full` for a while after a disk-full error, and ordinary SQL errors are not logged", async () => {
     const postgres = await open(urlAt(server.port, await newDatabase(server)), { ...PATIENT, statementMs: 1_000 });
     await expect(ask(postgres, "select 1 / 0")).rejects.toThrow(DatabaseFault);
     expect(log.join()).not.toContain("division");

@@ -19,7 +19,7 @@ test.each([
   ["host=db.example hostaddr=192.0.2.1 dbname=app", "192.0.2.1:5432"],
   ["socket:/run/pg?db=app", "/run/pg:5432"],
   ["/run/pg app", "/run/pg:5432"],
-])("%j names the database app at %s", (url, hosts) => {
+])("the connection string %j selects the database 'app' at %s", (url, hosts) => {
   const target = read(url);
   expect(target.hosts.map(({ address, port }) => `${address}:${port}`).join(" ")).toBe(hosts);
   expect([target.session.database, target.warnings]).toEqual(["app", []]);
@@ -44,7 +44,7 @@ test.each([
   ["sslmode=no-verify", {}, "require"],
   ["sslrootcert=ca.crt", {}, "require"],
   ["sslrootcert=system", {}, "verify-full"],
-])("the query %j with the variables %j means sslmode %s", (query, env, mode) => {
+])("a Postgres URL with the query string %j and the environment %j uses sslmode %s", (query, env, mode) => {
   expect(read(`postgres://h/app?${query}`, env).tls.mode).toBe(mode);
 });
 

@@ -28,7 +28,7 @@ describe.each([
   ["back by an hour", -HOUR_MS],
   ["forward by two days", 48 * HOUR_MS],
 ])("if the server's clock is set %s", (_what, byMs) => {
-  test("the server reports the new time, and presences expire after the usual timeout", async () => {
+  test("the server reports the new time, and silent members expire after the usual timeout", async () => {
     server.setClock(byMs);
     server.pass(PRESENCE_MS - 1);
     expect(await look()).toMatchObject({

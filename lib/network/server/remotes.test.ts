@@ -11,7 +11,7 @@ const ask = (server = startServer()) => ({
     server.tell("remote", undefined, { code, query: `?side=${side}&after=${after}` }),
 });
 
-test("a presenter's page and phone each receive only the other's messages, at once or by long poll", async () => {
+test("a page and the phone that remote-controls it receive each other's messages, at once or by long poll", async () => {
   const { say, hear } = ask();
   expect(await say("page", "one")).toBe(200);
   expect(await hear("phone", 0)).toEqual({ number: 1, word: "one" });
@@ -30,7 +30,7 @@ test("a long poll times out with no message, and a cursor from before a restart 
   expect(await remotes.hear(ID, "page", 7)).toEqual({ number: 1, word: "here" });
 });
 
-test("unused pairings are evicted, and a pairing gets no messages of another pairing", async () => {
+test("remote-control channels between a page and a phone are isolated from each other, and evicted when unused", async () => {
   const remotes = createRemotes(1);
   await remotes.say(ID, "page", "one");
   expect(await remotes.hear("f".repeat(32), "phone", 0)).toEqual({ number: 0, word: null });
@@ -39,9 +39,9 @@ test("unused pairings are evicted, and a pairing gets no messages of another pai
 });
 
 test.each<[string, unknown, string]>([
-  ["a guessable id", { side: "page", word: "" }, "1"],
+  ["a guessably short channel ID", { side: "page", word: "" }, "1"],
   ["an unknown side", { side: "cat", word: "" }, ID],
   ["a message over 4 KiB", { side: "page", word: "x".repeat(4_097) }, ID],
-])("%s is refused", async (_what, body, code) => {
+])("a remote-control request with %s is refused", async (_what, body, code) => {
   expect((await startServer().ask("remote", body, { code })).status).toBe(400);
 });

@@ -91,7 +91,7 @@ test("a front-running proposer sandwiches more than a quarter of 200 unsealed sw
   expect(counts.sandwiched).toBeGreaterThan(SWAPS * MANY);
 });
 
-test("a front-running proposer sandwiches none of 200 sealed swaps, even by forcing skips and replaying the swaps (E13)", async ({
+test("a proposer sandwiches none of 200 sealed swaps, even if it makes execution skip them and resubmits them decrypted (E13)", async ({
   annotate,
 }) => {
   const counts = await measure(defaultEvm(), true);
@@ -112,7 +112,7 @@ test("none of 30 sealed swaps is sandwiched if the attacker exhausts the chain's
   expect(Math.min(counts.skippedForWork, counts.replayed)).toBeGreaterThan(0);
 });
 
-test("under the older execution rules, a proposer sandwiches more than a quarter of 50 sealed swaps by replaying them", async ({
+test("under the legacy EVM rules, a proposer sandwiches over a quarter of 50 sealed swaps by resubmitting them decrypted", async ({
   annotate,
 }) => {
   const counts = await measure({ ...defaultEvm(), rules: undefined }, true, 50);

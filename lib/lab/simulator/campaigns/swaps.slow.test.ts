@@ -13,7 +13,10 @@ test("a front-runner sandwiches unsealed swaps, and more if it proposes late", (
   expect(late.sandwiched).toBeGreaterThan(prompt.sandwiched);
 });
 
-test.each([false, true])("a front-runner sandwiches no sealed swap (the front-runner proposes late: %s)", (isLate) => {
+test.each([
+  ["on time", false],
+  ["late", true],
+])("a front-runner that proposes %s sandwiches no sealed swap", (_, isLate) => {
   const result = runSwaps(0, SWAPS, { isSealed: true, isLate });
   expect(result).toMatchObject({ swaps: SWAPS, sandwiched: 0, lost: 0 });
   expect(result.attackerBlocks).toBeGreaterThan(0);

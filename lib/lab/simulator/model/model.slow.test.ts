@@ -14,7 +14,7 @@ test("the model checker finds no violation in any state of two consensus rounds"
   expect(depth).toBe(18);
 });
 
-test("the model checker visits as many states as a naive search does if symmetric states count once", () => {
+test("the model checker visits as many states as a brute-force search, if states that only permute the validators count once", () => {
   const naive = everyState(right(1));
   const { states, steps } = explore(right(1));
   const kinds = new Set(naive.map(keyOf));
@@ -23,7 +23,7 @@ test("the model checker visits as many states as a naive search does if symmetri
   expect(steps).toBeGreaterThan(states);
 });
 
-test("symmetric states violate the same properties and have symmetric successors", () => {
+test("model states that only permute the validators count as one state, and have equivalent next states", () => {
   const walks = fc.array(fc.nat(), { maxLength: 24 });
   const orders = fc.constantFrom<(state: TableState) => TableState>(
     ([a, b, c]) => [a, c, b],
@@ -44,7 +44,7 @@ test("symmetric states violate the same properties and have symmetric successors
 });
 
 test.each(MODEL_BUGS)(
-  "the model checker gives a replayable counterexample for the bug '%s', unless that bug needs a third round",
+  "a model check of two rounds finds the injected bug '%s', unless the bug takes three rounds to show",
   (bug) => {
     // A block carried over a round that is not nullified causes a violation only with a third round.
     const rounds = bug === "carried block without nullifications" ? null : 2;

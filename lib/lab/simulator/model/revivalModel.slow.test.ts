@@ -15,7 +15,7 @@ test.each<readonly [RevivalBug, number, number, string]>([
   ["a report leaves out the promised round", 1, 2, "signs again"],
   ["only n − q validators survive", 1, 1, "skips a round with a final block"],
 ])(
-  "the model checker finds a safety violation in a table's revival with the bug '%s'",
+  "the model checker finds that reviving a table is unsafe with the injected bug '%s'",
   (bug, rounds, revivals, promise) => {
     expect(exploreRevivals({ rounds, revivals, bug }).broken?.promise).toContain(promise);
   },

@@ -20,11 +20,11 @@ test("S9: the invariant checker requires double-signing evidence to reach every 
 });
 
 test.each([
-  { set: "fixed", ahead: 1, isExcused: false },
-  { set: "changing", ahead: 0, isExcused: false },
-  { set: "changing", ahead: 1, isExcused: true },
+  { verdict: "reports", when: "next", set: "fixed", ahead: 1, isExcused: false },
+  { verdict: "reports", when: "current", set: "changing", ahead: 0, isExcused: false },
+  { verdict: "tolerates", when: "next", set: "changing", ahead: 1, isExcused: true },
 ])(
-  "S9: nodes may lack evidence only for a future height of a changing validator set (set: $set, heights ahead: $ahead)",
+  "S9: the invariant checker $verdict nodes that lack double-signing evidence for the $when height of a $set validator set",
   ({ set, ahead, isExcused }) => {
     const { awayMs: _, dedupWindow: __, ...fixed } = PRESETS.fast;
     const world = createWorld(1, calmDials(4, set === "fixed" ? fixed : { ...fixed, awayMs: 0 }));

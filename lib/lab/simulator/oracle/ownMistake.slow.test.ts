@@ -21,7 +21,7 @@ vi.mock("@/lib/lab/simulator/world/events", async (original) => {
 const SEED = 7;
 const dials = calmDials(4, PRESETS.fast);
 
-test("the trace of a run that fails an internal assertion replays identically, line by line", () => {
+test("a simulation that fails an internal assertion can be rerun from its saved event log, with identical events", () => {
   const { text } = traceOfFailure(SEED, dials, "assertion");
   const line = JSON.parse(text.trimEnd().split("\n").at(-1) ?? "");
   expect(line).toEqual({ type: "violation", atMs: line.atMs, invariant: "assertion", detail: "our own mistake" });

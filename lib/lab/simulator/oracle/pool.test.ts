@@ -29,7 +29,7 @@ test("P12: the invariant checker lets a node respond `duplicate` for a transacti
   expect(() => accept(0, true)).not.toThrow();
 });
 
-test("the invariant checker requires an accepted transaction to be on disk, unless it is a duplicate from the block being written", () => {
+test("the invariant checker reports a node that accepts a transaction without having stored it", () => {
   expect(() => accept(0, false)).toThrow(/^S8/);
   expect(() => accept(1, true)).toThrow(/^S8/);
   expect(() => accept(-1, true)).toThrow(/^S8/);
@@ -52,7 +52,7 @@ function refuse(code: Rejection["code"], position: number | null, renewedBy?: nu
   judgeResponses(world, host, { type: "respond", request: 0, responses });
 }
 
-test("P22: a node may respond `pool-full` to a transaction that it accepted earlier only if the transaction is final and pruned", () => {
+test("P22: a node may refuse a resubmitted transaction with `pool-full` only after finalizing and pruning that transaction", () => {
   expect(() => refuse("pool-full", FIRST_KEPT - 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 1)).not.toThrow();
   expect(() => refuse("pool-full", FIRST_KEPT - 1, 0)).toThrow(/^S8/);

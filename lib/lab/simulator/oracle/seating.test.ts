@@ -10,7 +10,7 @@ import { noteDecision, noteSharedVouches, scopesOf } from "./seating";
 
 const NEWCOMER = 4;
 
-test("a tab inherits an approval of a newcomer from a tab on the same store only after a restart, until its user replaces the approval", () => {
+test("if two tabs share storage, the invariant checker counts one tab's approval of a new validator for the other only after a restart", () => {
   const world = createWorld(1, calmDials(2, PRESETS.fast));
   play(world);
   const [first, second] = [present(world.hosts[0], "a host"), present(world.hosts[1], "a host")];

@@ -52,7 +52,7 @@ test("minimizing a failed run keeps only the faults that are needed to reproduce
   }
 });
 
-test("a trace file begins with the run's header, lists each node's events in order, and ends with the violation", () => {
+test("a failed simulation's event log begins with a header, lists each node's events in order, and ends with the violation", () => {
   expect(lines[0]).toMatchObject({ type: "run", seed: SEED });
   expect(lines.at(-1)).toMatchObject({ type: "violation", invariant });
   const facts = new Set(lines.flatMap((line) => (line.type === "host" ? [line.event.type] : [])));
@@ -63,14 +63,14 @@ test("a trace file begins with the run's header, lists each node's events in ord
   }
 });
 
-test("replaying a trace file reproduces the recorded digest and violation", () => {
+test("rerunning a simulation from its event log reproduces the same events and the same invariant violation", () => {
   const replayed = replay(trace);
   expect(replayed.ok && replayed.value.equal).toBe(true);
   expect(replayed.ok && replayed.value.differsAt).toBeNull();
   expect(replayed.ok && replayed.value.run.violation?.invariant).toBe(invariant);
 });
 
-test("replaying an edited or truncated trace file reports the first line that differs", () => {
+test("rerunning a simulation from an edited or truncated event log reports the first line that differs", () => {
   const texts = trace.trimEnd().split("\n");
   const at = Math.floor(texts.length / 2);
   const changed = texts.with(at, (texts[at] ?? "").replace(/"atMs":(\d)/, '"atMs":1$1'));
@@ -84,7 +84,7 @@ test("replaying an edited or truncated trace file reports the first line that di
   }
 });
 
-test("replaying a trace file with a changed seed reports that the run differs from the recording", () => {
+test("rerunning a simulation from an event log whose seed was changed reports a mismatch", () => {
   const [header, ...rest] = lines as [TraceHeader, ...TraceLine[]];
   const other = [{ ...header, seed: SEED + 1 }, ...rest].map((line) => JSON.stringify(line)).join("\n");
   const replayed = replay(other);
@@ -111,7 +111,7 @@ test.each([
     }),
     "dials.network.loss: number",
   ],
-])("a trace file is refused if its header %s", (_what, spoil, wanted) => {
+])("a simulation's event log is refused if its header %s", (_what, spoil, wanted) => {
   const spoilt = spoil(lines[0] as TraceHeader);
   const parsed = parseHeader(spoilt === "" ? "" : JSON.stringify(spoilt));
   expect(parsed.ok).toBe(false);

@@ -47,7 +47,7 @@ test.each([
   ["/api/moments/abc", "moment abc", "moments/[code]"],
   ["/api/remotes/abc", "remote abc", "remotes/[code]"],
   ["/api/else", "nowhere ", "[...path]"],
-])("%s is routed to %s, and has a matching folder in app/api", async (path, route, folder) => {
+])("%s reaches its API handler, and also has a Next.js route file", async (path, route, folder) => {
   const response = await fetch(url(path));
   expect([await response.text(), ...asked]).toEqual(["{}", `GET ${route}`]);
   expect(response.headers.get("content-security-policy")).toContain("sandbox");

@@ -71,7 +71,7 @@ describe("the build's static files", () => {
     expect([head.status, head.headers.get("content-length"), await head.text()]).toEqual([200, "5", ""]);
   });
 
-  test.each([["source.ts"], ["chunks"], ["none.js"]])("do not include %s", async (path) => {
+  test.each([["source.ts"], ["chunks"], ["none.js"]])("respond with 404 for %s", async (path) => {
     expect((await ask(path)).status).toBe(404);
   });
 
@@ -84,7 +84,7 @@ describe("the build's static files", () => {
     ["%E0%A4%A", 400],
     ["/font.woff2", 404],
     ["font.woff2%00", 404],
-  ])("are not reached by %s", async (path, status) => {
+  ])("are not served under the malformed path %s", async (path, status) => {
     const asked = request(`${origin}/_next/static/`, { path: `/_next/static/${path}` }).end();
     const [response] = (await once(asked, "response")) as [IncomingMessage];
     response.resume();

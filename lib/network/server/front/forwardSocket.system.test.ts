@@ -11,7 +11,7 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test("a forwarded upgrade keeps Authorization and Origin, and drops a forged client address and Trailer", async () => {
+test("a WebSocket upgrade proxied to a gateway keeps Authorization and Origin, but not Trailer or a forged client address", async () => {
   const gateway = createServer();
   const place = { host: "127.0.0.1", port: await portOf(gateway), pass: "pass" };
   const front = createServer().on("upgrade", (request, socket, head) =>

@@ -174,7 +174,7 @@ test.each(["h2c", "websocket", "TLS/1.3"])(
 );
 
 describe("the front server", () => {
-  test.each(RAW_REQUESTS)("refuses $what with $code, and keeps serving", async ({ bytes, code }) => {
+  test.each(RAW_REQUESTS)("refuses a raw request ($what), and keeps serving", async ({ bytes, code }) => {
     const answered = await front.say(bytes);
     if (code === null) expect(answered).not.toMatch(/^HTTP\/1\.1 [25]/);
     else expect(codeIn(answered)).toBe(code);

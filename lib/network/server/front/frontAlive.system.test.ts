@@ -44,7 +44,7 @@ afterEach(async () => {
 const say = (body: BodyInit, headers: Record<string, string> = {}) =>
   fetch(`${origin}/api/alive`, { method: "POST", body, headers });
 
-test("a keep-alive request bypasses the request queue", async () => {
+test("a tab's heartbeat request (/api/alive) bypasses the request queue", async () => {
   const others = Array.from({ length: WAITING }, (_, at) => fetch(`${origin}/api/health?${at}`).catch(() => undefined));
   await expect.poll(() => passed.length).toBeGreaterThan(0);
   expect(await (await say(ALIVE)).json()).toEqual({ unknown: [SESSION] });
@@ -62,8 +62,8 @@ test.each([
   ["an empty body", "", {}],
   ["truncated UTF-8", new Uint8Array([0x22, 0xe2, 0x82]), {}],
   ["an invalid room code", ALIVE.replace("ZZZZZZZZ", "Z"), {}],
-  ["no rooms", JSON.stringify({ stream: streamId(1), rooms: [] }), {}],
-])("the front server and the keep-alive route respond identically to %s", async (_what, body, headers) => {
+  ["an empty list of rooms", JSON.stringify({ stream: streamId(1), rooms: [] }), {}],
+])("the fast path for /api/alive responds like the regular route to %s", async (_what, body, headers) => {
   const routes = createRoutes(() => table.hub);
   const direct = createServer((request, response) => {
     request.once("readable", () => void answerApi(routes, request, response));
@@ -84,7 +84,7 @@ test.each([
   direct.close();
 });
 
-test("a keep-alive request costs rate-limit tokens for each room that it lists", async () => {
+test("a tab's heartbeat request (/api/alive) costs rate-limit tokens for each room that it lists", async () => {
   const rooms = Array.from({ length: 64 }, () => ROOM);
   const body = JSON.stringify({ stream: streamId(1), rooms });
   const asked = Math.ceil(API_BUCKET.burst / rooms.length);

@@ -96,12 +96,12 @@ describe("a URL is interpreted as Next interprets it:", () => {
 });
 
 test.each([
-  ["absent", undefined, 0],
-  ["at the limit", String(BODY_BYTES_MAX), 0],
-  ["one byte over the limit", String(BODY_BYTES_MAX + 1), "body-too-large"],
-  ["no number", "many", "body-too-large"],
-  ["two numbers", "1, 2", "body-too-large"],
-])("the body size check of a Content-Length that is %s (%j) returns %s", (_what, contentLength, expected) => {
+  ["without a Content-Length is accepted", undefined, 0],
+  ["whose Content-Length is at the limit is accepted", String(BODY_BYTES_MAX), 0],
+  ["whose Content-Length is one byte over the limit is refused", String(BODY_BYTES_MAX + 1), "body-too-large"],
+  ["whose Content-Length is not a number is refused", "many", "body-too-large"],
+  ["whose Content-Length has two numbers is refused", "1, 2", "body-too-large"],
+])("a request %s", (_what, contentLength, expected) => {
   const asked = gate({ url: "/", address: "203.0.113.7", contentLength });
   expect(asked.ok ? asked.value : asked.error.code).toBe(expected);
 });

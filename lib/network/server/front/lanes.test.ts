@@ -35,7 +35,7 @@ test("jobs start up to the concurrency limit, and the rest start as running jobs
   expect(begun).toEqual(["a1", "a2", "a3"]);
 });
 
-test("lanes are served round-robin, regardless of their queue lengths", () => {
+test("clients' job queues are served round-robin, regardless of their lengths", () => {
   const { begun, enter, end } = watched(1);
   for (const name of ["a1", "a2", "a3", "a4"]) enter("a", name);
   for (const name of ["b1", "b2"]) enter("b", name);
@@ -43,7 +43,7 @@ test("lanes are served round-robin, regardless of their queue lengths", () => {
   expect(begun).toEqual(["a1", "b1", "a2", "b2", "a3", "a4"]);
 });
 
-test("a lane at its concurrency limit leaves the free slots to other lanes", () => {
+test("a client at its concurrency limit leaves the free slots to other clients", () => {
   const { begun, enter, end } = watched(2, 100, 1_000, 1);
   for (const name of ["a1", "a2", "a3"]) enter("a", name);
   expect(begun).toEqual(["a1"]);
@@ -64,19 +64,19 @@ test("a job that reports completion twice frees only one slot", () => {
 });
 
 describe("a job is rejected at the queue limit", () => {
-  test("of its lane", () => {
+  test("for one client", () => {
     const { enter } = watched(1, 2);
     expect(["a1", "a2", "a3", "a4"].map((name) => enter("a", name))).toEqual([true, true, true, false]);
     expect(enter("b", "b1")).toBe(true);
   });
 
-  test("of all lanes together", () => {
+  test("for all clients together", () => {
     const { enter } = watched(1, 2, 3);
     expect(["a", "a", "a", "b", "c"].map((lane, i) => enter(lane, `${i}`))).toEqual([true, true, true, true, false]);
   });
 });
 
-test("law: each accepted job starts once, in lane order, within the limits, and as soon as a slot is free", () => {
+test("each accepted job starts once, in FIFO order per client, as soon as the concurrency limits allow", () => {
   const step = fc.oneof(
     fc.record({ type: fc.constant("enter" as const), lane: fc.constantFrom("a", "b", "c") }),
     fc.record({ type: fc.constant("end" as const), pick: fc.nat(10) }),

@@ -56,7 +56,7 @@ test("concurrent new connections are limited per address, and another address do
   expect(heard).toHaveLength(NEW_AT_ONCE + 1);
 });
 
-test("an address's connections over the limit are read later", async () => {
+test("new connections over the per-address limit are all served eventually", async () => {
   const many = 2 * NEW_AT_ONCE;
   await Promise.all(Array.from({ length: many }, () => ask(HOST)));
   await expect.poll(() => heard.length).toBe(many);

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { createTransfers } from "./transfers";
 
-test("an address downloads at most 32 shared moments at once, and another address does not wait", async () => {
+test("an IP address downloads at most 32 shared event logs at once, and another address does not wait", async () => {
   const transfers = createTransfers();
   const sending: ServerResponse[] = [];
   let arrived = 0;

@@ -51,9 +51,12 @@ async function post(url: string, headers: Record<string, string>, body: object =
 
 const REWRITES: readonly NonNullable<TunnelOptions["rewrites"]>[] = [[], ["host"], ["origin"], ["host", "origin"]];
 
-describe.each([false, true])("with trustsProxy %s", (trustsProxy) => {
+describe.each([
+  ["distrusts", false],
+  ["trusts", true],
+])("if the server %s proxy headers", (_, trustsProxy) => {
   test.each(REWRITES.map((rewrites) => ({ rewrites })))(
-    "behind a tunnel that rewrites $rewrites, URLs use the public host, other sites are refused, and no LAN address leaks",
+    "behind a tunnel that rewrites the headers $rewrites, URLs use the public host, other sites are refused, and no LAN address leaks",
     async ({ rewrites }) => {
       const { local, tunnel, code } = await serve(trustsProxy, { rewrites });
       expect(await post(`${tunnel}/api/rooms`, OWN_PAGE)).toMatchObject({

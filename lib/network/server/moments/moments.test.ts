@@ -21,7 +21,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const server = () => startServer({ moments: join(folder, "kept") });
 const codeOf = async (response: Response) => [response.status, (await response.json()).code];
 
-test("a shared moment is returned unchanged, also after a restart, until it expires", async () => {
+test("an event log that a tab uploads for sharing is served unchanged, also after a restart, until it expires", async () => {
   const response = await server().ask("moments", BYTES);
   expect(response.status).toBe(201);
   const shared = parse(sharedMomentSchema, await response.json());
@@ -41,33 +41,33 @@ test("a shared moment is returned unchanged, also after a restart, until it expi
 });
 
 test.each([
-  ["nothing", new Uint8Array(0), [400, "malformed"]],
-  ["one byte too many", new Uint8Array(MOMENT_BYTES_MAX + 1), [413, "body-too-large"]],
-])("an upload of %s is refused", async (_what, bytes, refusal) => {
+  ["empty", new Uint8Array(0), [400, "malformed"]],
+  ["one byte over the size limit", new Uint8Array(MOMENT_BYTES_MAX + 1), [413, "body-too-large"]],
+])("an uploaded event log is refused if it is %s", async (_what, bytes, refusal) => {
   expect(await codeOf(await server().ask("moments", bytes))).toEqual(refusal);
 });
 
-test("a cross-site page cannot store a moment", async () => {
+test("a cross-site page cannot upload an event log", async () => {
   const headers = { origin: "http://other.example", "sec-fetch-site": "cross-site" };
   expect(await codeOf(await server().ask("moments", BYTES, { headers }))).toEqual([403, "foreign-origin"]);
 });
 
 test.each(["", "x", "../../lobbies", "..%2f..%2flobbies", "0123456789abcdef0", "0123456789abcde/"])(
-  "the moment ID %j gets 404",
+  "a request for a shared event log with the invalid ID %j gets 404",
   async (id) => {
     writeFileSync(join(folder, "x"), "secret");
     expect(await codeOf(await server().ask("moment", undefined, { code: id }))).toEqual([404, "unknown-moment"]);
   },
 );
 
-test("a server that cannot store moments responds with 503", async () => {
+test("a server that cannot store an uploaded event log responds with 503", async () => {
   expect(await codeOf(await startServer().ask("moments", BYTES))).toEqual([503, "not-stored"]);
   chmodSync(folder, 0o700);
   writeFileSync(join(folder, "kept"), "a file where the folder should be");
   expect(await codeOf(await server().ask("moments", BYTES))).toEqual([503, "not-stored"]);
 });
 
-test("uploads of moments are rate-limited per address", async () => {
+test("uploads of event logs are rate-limited per IP address", async () => {
   const it = server();
   const put = async (from: string) =>
     (await it.ask("moments", new Uint8Array(MOMENT_BYTES_MAX), { headers: { "x-forwarded-for": from } })).status;
@@ -81,7 +81,7 @@ test("uploads of moments are rate-limited per address", async () => {
   expect(await put("203.0.113.8")).toBe(201);
 });
 
-test("when storage is full, the oldest moment is evicted, unless it is less than a day old", async () => {
+test("when storage is full, the oldest shared event log is evicted, unless it is less than a day old", async () => {
   let nowMs = START_MS;
   const clock = { now: () => 0, dateMs: () => nowMs, random: (n: number) => crypto.getRandomValues(new Uint8Array(n)) };
   const moments = createMoments(momentFiles(folder), clock, 250 * KIB);

@@ -86,7 +86,7 @@ function spyOnWarnings() {
 
 const until = (check: () => void) => vi.waitFor(check, { timeout: 20_000, interval: 5 });
 
-test("forwards packets in order, and names their sender", async () => {
+test("the relay forwards packets in order, and names their sender", async () => {
   const relay = await startRelay();
   const code = await relay.room();
   const [ada, ben] = [await relay.member(code), await relay.member(code)];
@@ -97,7 +97,7 @@ test("forwards packets in order, and names their sender", async () => {
   expect(ada.socket.extensions).toBe("");
 });
 
-test("has no route to a member of another room, or to a member without a socket", async () => {
+test("the relay reports 'no route' for a recipient that is in another room or has no socket", async () => {
   const relay = await startRelay();
   const [one, two] = [await relay.room(), await relay.room()];
   const [ada, ben, cy] = [await relay.member(one), await relay.member(two), await relay.join(one)];
@@ -107,7 +107,7 @@ test("has no route to a member of another room, or to a member without a socket"
   expect(ben.got).toEqual([]);
 });
 
-test("refuses a handshake without the session's proof, or from another site", async () => {
+test("the relay refuses a WebSocket handshake with wrong session credentials, or from another site", async () => {
   const warn = spyOnWarnings();
   const relay = await startRelay();
   const [ada, ben] = [await relay.join(await relay.room()), await relay.join(await relay.room())];
@@ -175,7 +175,7 @@ test("with RELAY=0, the server accepts a socket and closes it with the reason", 
   expect(readRelay("off")).toEqual(err('RELAY: got "off", want 0 (off) or 1 (on)'));
 });
 
-test("if a proxy drops Upgrade, the log and the metrics say so, and visitors whose tabs retry still get pages", async () => {
+test("if a proxy strips the Upgrade header, the server warns once, counts the refusals, and still serves pages", async () => {
   const warn = spyOnWarnings();
   const relay = await startRelay();
   const { code, session, stream } = await relay.join(await relay.room());
@@ -189,7 +189,7 @@ test("if a proxy drops Upgrade, the log and the metrics say so, and visitors who
   expect(await (await fetch(`http://${relay.host}/`)).text()).toBe("page");
 });
 
-test("if a room's sockets are split over two servers, the older sockets close, and a repeat is logged", async () => {
+test("if a room's relay sockets are split over two servers, the older sockets close, and a second split logs a warning", async () => {
   const warn = spyOnWarnings();
   const news = new EventEmitter();
   const relay = await startRelay({}, true, {

@@ -41,7 +41,7 @@ test("one keep-alive request renews a browser's sessions in all rooms, and no ot
   expect([membersOf(one), membersOf(two)]).toEqual([[], []]);
 });
 
-test("the keep-alive response lists the sessions that are unknown or belong to another stream", async () => {
+test("the keep-alive response lists the sessions that are unknown or belong to another browser", async () => {
   const [one, two] = await tables();
   await server.join(one, BENS, await ben.presence(one));
   expect(await say({ [one]: ben, [two]: ada })).toEqual({ unknown: [ben.session, ada.session] });

@@ -34,16 +34,16 @@ test("admitting a validator's key needs the table creator's secret, and the admi
   expect(snapshot).toMatchObject({ byInvitation: true, seats: [seatKeyOf(2)], params: { dedupWindow: 2 ** 22 } });
 });
 
-test("an admission survives the JSON round trip that servers use to share it through a database", () => {
+test("the record that admits a validator to an invitation-only table survives a JSON round trip", () => {
   const input = { type: "admit", seatKey: seatKeyOf(1) } as const;
   expect(inputFromJson(inputToJson(input))).toEqual(input);
 });
 
-test("a table by invitation cannot have genesis version 2", async () => {
+test("an invitation-only table cannot be created with the older genesis version 2", async () => {
   await expect(startServer().room({ byInvitation: true, version: 2 })).rejects.toThrow("want version 3");
 });
 
-test("a list of readers selects genesis version 3, as a list of submitters does", async () => {
+test("a table with a read allowlist gets genesis version 3, and cannot be created with version 2", async () => {
   const server = startServer();
   const params = { readers: [seatKeyOf(1)] };
   const { code } = await server.room({ params });
@@ -53,17 +53,17 @@ test("a list of readers selects genesis version 3, as a list of submitters does"
 });
 
 test.each([
-  [{ [HOSTED_HEADER]: "1" }, true],
-  [{}, false],
+  ["a host", { [HOSTED_HEADER]: "1" }, true],
+  ["no host", {}, false],
 ])(
-  "a restarted server remembers whether a table has a host (created with the headers %j)",
-  async (headers, isHosted) => {
+  "a restarted server remembers that a table has %s (a user who decides when it starts)",
+  async (_, headers, isHosted) => {
     const { code } = await (await restarted().ask("rooms", {}, { headers })).json();
     expect((await restarted().ask("room", undefined, { code })).headers.has(HOSTED_HEADER)).toBe(isHosted);
   },
 );
 
-test("registering a session as the host needs the table creator's secret, and survives a server restart", async () => {
+test("registering a tab as the table creator's needs the creator's secret, and survives a server restart", async () => {
   const server = restarted();
   const { code, starter } = await (await server.ask("rooms", {}, { headers: { [HOSTED_HEADER]: "1" } })).json();
   const response = await server.signal(
@@ -80,9 +80,9 @@ test("registering a session as the host needs the table creator's secret, and su
 });
 
 test.each([
-  ["a host's lobby", hostedLobby, true],
-  ["release 1.3.0", roomWithOffer, undefined],
-])("a stored table file of %s opens", (_, file, isHosted) => {
+  ["that waits for its creator to start it", hostedLobby, true],
+  ["that release 1.3.0 saved", roomWithOffer, undefined],
+])("the server loads the file of a table %s", (_, file, isHosted) => {
   writeFileSync(join(folder, `3001-${file.state.entry.code}.json`), JSON.stringify(file));
   const entries = createRoomFiles(folder, 3001, expect.fail).load(0);
   expect(entries.map(({ room }) => room.isHosted)).toEqual([isHosted]);

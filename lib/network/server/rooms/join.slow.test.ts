@@ -25,7 +25,7 @@ beforeEach(() => {
 
 const codeOf = async (response: Response): Promise<string> => (response.ok ? "ok" : (await response.json()).code);
 
-describe("joining", () => {
+describe("joining a table on the signaling server", () => {
   test("returns the room, the seat and the ICE servers", async () => {
     const { code } = await server.room();
     const joined = await (await server.join(code, ADAS, await ada.presence(code))).json();
@@ -51,7 +51,7 @@ describe("joining", () => {
     ["has a bad signature", (presence) => ({ ...presence, name: "Mallory" }), "bad-signature"],
     ["has a small-order key", (presence) => ({ ...presence, session: "00".repeat(32) as SessionId }), "bad-key"],
     ["is malformed", (presence) => ({ ...presence, session: "zz" as SessionId }), "malformed"],
-  ])("is refused if the presence message %s", async (_what, change, problem) => {
+  ])("is refused if the join message %s", async (_what, change, problem) => {
     const { code } = await server.room();
     expect(await codeOf(await server.join(code, ADAS, change(await ada.presence(code))))).toBe(problem);
     expect(server.hub.rooms.get(code)?.room.members.size).toBe(0);
@@ -62,12 +62,12 @@ describe("joining", () => {
     ["a clock far ahead", { issuedAtMs: START_MS + CLOCK_AHEAD_MAX_MS + 1 }, "clock-off"],
     ["another network", { networkId: "00".repeat(32) as NetworkId }, "wrong-network"],
     ["another room", { room: "ZZZZZZZZ" }, "malformed"],
-  ])("is refused with a specific error code if the presence message has %s", async (_what, about, problem) => {
+  ])("is refused with a specific error code if the join message has %s", async (_what, about, problem) => {
     const { code } = await server.room();
     expect(await codeOf(await server.join(code, ADAS, await ada.presence(code, about)))).toBe(problem);
   });
 
-  test("is refused when all seats are taken, except as an observer", async () => {
+  test("is refused when all validator seats are taken, except as a non-voting peer", async () => {
     const { code } = await server.room({ seats: 1 });
     await server.join(code, ADAS, await ada.presence(code));
     expect(await codeOf(await server.join(code, BENS, await ben.presence(code)))).toBe("room-full");
@@ -87,8 +87,8 @@ describe("joining", () => {
   });
 });
 
-describe("a session is bound to the stream that joined with it", () => {
-  test("replaying the session's public presence from another stream is refused", async () => {
+describe("a session is bound to one browser's event stream", () => {
+  test("another browser that replays the session's signed join message is refused", async () => {
     const { code } = await server.room();
     const presence = await ada.presence(code);
     await server.join(code, ADAS, presence);
@@ -96,7 +96,7 @@ describe("a session is bound to the stream that joined with it", () => {
     expect(await codeOf(await server.join(code, ADAS, presence))).toBe("ok");
   });
 
-  test("a newer presence signed by the session moves the session to another stream", async () => {
+  test("a newer join message signed by the session moves the session to another stream", async () => {
     const { code } = await server.room();
     await server.join(code, ADAS, await ada.presence(code));
     expect(await codeOf(await server.join(code, BENS, await ada.presence(code, { seq: 1 })))).toBe("ok");
@@ -107,7 +107,7 @@ describe("a session is bound to the stream that joined with it", () => {
     expect((await stream.nextOf("envelope")).envelope).toEqual(dialMessage);
   });
 
-  test("a refused join leaves no stream binding", async () => {
+  test("a refused join binds the session to no stream", async () => {
     const { code } = await server.room({ seats: 1 });
     await server.join(code, ADAS, await ada.presence(code));
     await server.join(code, EVES, await eve.presence(code));
@@ -131,7 +131,7 @@ describe("P25: after a restart of the server", () => {
     expect(await codeOf(await server.join(CODE, ADAS, await ada.presence(CODE, { networkId })))).toBe("ok");
   });
 
-  test("an observer with the signed genesis can reopen the room, and other observers can then join", async () => {
+  test("a non-voting peer with the signed genesis can reopen the room, and other non-voting peers can then join", async () => {
     await server.join(CODE, ADAS, await ada.presence(CODE, observer), record);
     expect(await codeOf(await server.join(CODE, EVES, await eve.presence(CODE)))).toBe("room-sealed");
     expect(await codeOf(await server.join(CODE, EVES, await eve.presence(CODE, observer)))).toBe("ok");

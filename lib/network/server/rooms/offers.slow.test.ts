@@ -43,7 +43,7 @@ async function startedTable() {
   return { server, restarted, ada, networkId, offer: await enter(ada, "seat"), enter, send, listed };
 }
 
-test("a validator's offer to move to a new table outlasts its exit and a server restart, and is not in the room snapshot", async () => {
+test("a validator's offer to move to a new table is still listed after the validator leaves and the server restarts", async () => {
   const { server, restarted, ada, offer, send, listed } = await startedTable();
   expect(await send(offer)).toEqual({ offers: [offer] });
   await server.signal(code, streamId(1), { type: "leave", session: ada.session });
@@ -52,7 +52,7 @@ test("a validator's offer to move to a new table outlasts its exit and a server 
   expect(inputFromJson(inputToJson({ type: "offer", offer }))).toEqual({ type: "offer", offer });
 });
 
-test("an offer of a new table is refused if it is modified, or comes from an observer or an unknown session", async () => {
+test("an offer to move to a new table is refused if it is modified, or comes from a non-voting or unknown peer", async () => {
   const { offer, enter, send, listed } = await startedTable();
   const stranger = await createPerson("Sam");
   expect(await send({ ...offer, next: "0THER000" })).toMatchObject({ code: "bad-signature" });
@@ -63,14 +63,14 @@ test("an offer of a new table is refused if it is modified, or comes from an obs
   expect(await listed()).toEqual([]);
 });
 
-test("a validator's later offer of a new table replaces its earlier offer, even if that is sent again", async () => {
+test("a validator's later offer to move to a new table replaces its earlier offer, even if the earlier offer is resent", async () => {
   const { ada, networkId, offer, send, listed } = await startedTable();
   const later = await ada.offer("0THER000", await ada.presence(code, { networkId, seq: 1, issuedAtMs: START_MS + 1 }));
   for (const each of [offer, later, offer]) await send(each);
   expect(await listed()).toEqual([later]);
 });
 
-test("a flood of offers from new keys cannot evict a genesis validator's offer of a new table", async () => {
+test("a genesis validator's offer to move to a new table is not evicted by a flood of offers from new keys", async () => {
   const { server, offer, enter, send, listed } = await startedTable();
   await send(offer);
   for (let at = 0; at < OFFERS_MAX; at++) {
@@ -83,7 +83,7 @@ test("a flood of offers from new keys cannot evict a genesis validator's offer o
   expect(await listed()).toContainEqual(offer);
 });
 
-test("if as many newcomers as a table can seat each offer a new table, every response lists all offers in order", async () => {
+test("if 64 candidate validators each offer to move to a new table, the server lists all offers in order", async () => {
   const { server, enter, send } = await startedTable();
   const offers: Offer[] = [];
   for (let at = 0; at < ROOM_SEATS_MAX; at++) {
@@ -96,7 +96,7 @@ test("if as many newcomers as a table can seat each offer a new table, every res
   }
 });
 
-test("after an offer of a new table the server saves the whole room state, because release 1.2.0 cannot replay offers", async () => {
+test("an offer to move to a new table is saved in a full room snapshot, for compatibility with servers of release 1.2.0", async () => {
   const { server, offer } = await startedTable();
   const entry = present(await server.hub.rooms.find(code), "the room");
   const held = present(heldRoomOf(stateRowOf({ entry, seq: 1, atMs: 0 }), 0), "the held room");
@@ -107,7 +107,7 @@ test("after an offer of a new table the server saves the whole room state, becau
   expect(log.save.mock.lastCall?.[0]).toMatchObject({ seq: 2, state: { revision: entry.room.revision + 1 } });
 });
 
-test("a stored room file with an offer of a new table loads, and the offer's signature still verifies", async () => {
+test("an offer to move to a new table loads from a stored file, and its signature still verifies", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, `3000-${code}.sealed.json`), JSON.stringify(roomWithOffer));

@@ -52,7 +52,7 @@ async function pinned() {
   return { server, pin, entry: () => present(server.hub.rooms.get(CODE), "the room") };
 }
 
-test("P36: each derivation of a room code is charged to the address's rate limit", async () => {
+test("P36: sending a different genesis file for an existing room costs extra rate-limit tokens, and resending the same file does not", async () => {
   const { server, pin } = await pinned();
   const owe = vi.spyOn(server.hub.addresses, "owe");
   await pin(2);
@@ -84,14 +84,14 @@ test("P36: a room recreated from a genesis file counts as started once a member 
   expect(played(entry().room, [recordOf({ genesis, attempt: 7 })]).room.phase.type).toBe("sealed");
 });
 
-test("P36: a founder reopens a room that was empty for a day", async () => {
+test("P36: a genesis validator can reopen a room that was empty for a day", async () => {
   const { server, pin, entry } = await pinned();
   server.pass(ROOM_IDLE_MS);
   expect(server.hub.rooms.get(CODE)?.room.phase.type).not.toBe("open");
   expect([await pin(2), entry().room.phase.type]).toEqual([undefined, "open"]);
 });
 
-test("P36: a running table's signed genesis replaces an unsigned genesis file that took its room code", async () => {
+test("P36: if a running table and an unsigned genesis file claim the same room code, the running table gets the room", async () => {
   const { server, entry } = await pinned();
   const running = { ...genesis, name: "the running table" };
   expect(await server.hub.rooms.apply(CODE, recordOf({ genesis: running, attempt: 0 }))).toMatchObject({ ok: true });
@@ -109,9 +109,12 @@ test("P36: a room code is derived from the whole genesis", async () => {
   expect(named.roomCode).toMatchInlineSnapshot(`"2SMSY4XK"`);
 });
 
-test.each(["pinned", "sealed"])(
-  "P36: a genesis permanently reclaims its derived room code from another table (phase: %s)",
-  async (phase) => {
+test.each([
+  ["has not started", "pinned"],
+  ["has started", "sealed"],
+])(
+  "P36: the genesis from which a room code is derived permanently takes that code from another table that %s",
+  async (_, phase) => {
     const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;

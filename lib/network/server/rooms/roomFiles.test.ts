@@ -93,7 +93,7 @@ test("a started table is restored after a restart, even without members", async 
   expect(again.records).toEqual((await look(server, room.code)).records);
 });
 
-describe("for older servers that store only lobbies", () => {
+describe("for compatibility with older servers, which store only unstarted tables", () => {
   const FIELDS = ["version", "code", "asked", "starter", "attempt", "drafted"];
 
   test("a room file starts with the old format's fields, and a file in the old format still loads", async () => {
@@ -113,7 +113,7 @@ describe("for older servers that store only lobbies", () => {
     expect((await events.nextOf("draft")).draft.attempt).toBe(draft.attempt + 1);
   });
 
-  test("a started table's lobby file is kept until a member has the signed genesis", async () => {
+  test("a started table's old-format file is kept until a member has the signed genesis", async () => {
     const server = start();
     const { room, people, draft } = await openLobby(server);
     const signatures = await acknowledgementsOf(people, draft);
@@ -135,7 +135,7 @@ test("a server on another port has tables of its own", async () => {
   expect((await look(start(), code)).code).toBe(code);
 });
 
-test("a lobby file that is unused for a day is deleted, even if it is another server's", async () => {
+test("an unstarted table's file is deleted after a day without use, even if another server wrote it", async () => {
   const { code } = await start().room();
   const aDayAgo = Date.now() / 1_000 - 24 * 3_600;
   utimesSync(join(folder, `3000-${code}.json`), aDayAgo, aDayAgo);

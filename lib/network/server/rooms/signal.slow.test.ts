@@ -44,9 +44,9 @@ const dialMessage = async (from: Person, to: Person, about = {}): Promise<Signal
   envelope: await from.dialMessage(to.session, room.code, { issuedAtMs: START_MS, ...about }),
 });
 
-describe("a dial message", () => {
+describe("a WebRTC signaling message", () => {
   test.each<[string, () => Promise<SignalMessage>, string]>([
-    ["of another stream's session", () => dialMessage(ben, ada), "foreign-session"],
+    ["sent in the name of another browser's session", () => dialMessage(ben, ada), "foreign-session"],
     ["of a session that has not joined", () => dialMessage(eve, ada), "unknown-session"],
     ["to a session that is not here", () => dialMessage(ada, eve), "unknown-recipient"],
     ["of another room", () => dialMessage(ada, ben, { room: "ZZZZZZZZ" }), "malformed"],
@@ -107,7 +107,7 @@ describe("the rate limit of a sender's address", () => {
     [8, 1],
     [9, 2],
     [32, 4],
-  ])("charges a batch of %i dial messages %i tokens", async (count, cost) => {
+  ])("charges a batch of %i signaling messages %i tokens", async (count, cost) => {
     const message = await dialMessage(ada, ben);
     await say(ADAS, ...Array.from({ length: count }, () => message));
     expect(tokens()).toBe(atFirst() - cost);
@@ -118,7 +118,7 @@ describe("the rate limit of a sender's address", () => {
     expect(tokens()).toBe(atFirst() - 1);
   });
 
-  test("charges four tokens for three keep-alives and a dial message", async () => {
+  test("charges four tokens for three keep-alives and a signaling message", async () => {
     const alive: SignalMessage = { type: "alive", sessions: [ada.session] };
     await say(ADAS, alive, alive, alive, await dialMessage(ada, ben));
     expect(tokens()).toBe(atFirst() - 4);
@@ -145,15 +145,15 @@ describe("the rate limit of a sender's address", () => {
   });
 });
 
-describe("a session", () => {
-  test("can be removed only by its own stream", async () => {
+describe("a tab's session on the signaling server", () => {
+  test("can be ended only by its own browser", async () => {
     expect(await say(ADAS, { type: "leave", session: ben.session })).toEqual(["foreign-session"]);
     expect(await say(BENS, { type: "leave", session: ben.session })).toEqual([null]);
     expect(server.hub.rooms.get(room.code)?.room.seats).toEqual([ada.seatKey]);
     expect(server.hub.streams.sessionsOf(keyOf(BENS)).size).toBe(0);
   });
 
-  test("is kept alive only by its own stream, and is reported as unknown to other streams", async () => {
+  test("is kept alive only by its own browser, and is reported as unknown to other browsers", async () => {
     const response = await server.signal(room.code, EVES, { type: "alive", sessions: [ada.session, eve.session] });
     expect(await response.json()).toEqual({ refused: [], unknown: [ada.session, eve.session] });
     server.pass(44_000);
@@ -162,7 +162,7 @@ describe("a session", () => {
     expect(server.hub.rooms.get(room.code)?.room.seats).toEqual([ada.seatKey]);
   });
 
-  test("can update its presence, but not from another stream or with a stale presence", async () => {
+  test("can update its display name, but not from another browser or with an outdated message", async () => {
     const presence = await ada.presence(room.code, { seq: 1, name: "Ada L." });
     expect(await say(ADAS, { type: "presence", presence }, { type: "presence", presence })).toEqual([null, null]);
     expect(await say(BENS, { type: "presence", presence })).toEqual(["foreign-session"]);
@@ -177,7 +177,7 @@ describe("P25: a table starts over the API", () => {
     acknowledgement: await person.acknowledge(draft),
   });
 
-  test("the last join creates the genesis draft, and n acknowledgements make a valid signed genesis", async () => {
+  test("the last join creates the genesis draft, and the signatures of all validators make it a valid signed genesis", async () => {
     const adas = await server.listen(ADAS);
     await server.join(room.code, EVES, await eve.presence(room.code));
     const draft = await draftFrom(adas);
@@ -189,14 +189,14 @@ describe("P25: a table starts over the API", () => {
     expect(await server.hub.checks.record(record)).toMatchObject({ ok: true });
   });
 
-  test("an early start is refused with a wrong starter secret, and accepted with the right secret", async () => {
+  test("a start before all seats are taken is accepted with the table creator's secret, and refused with a wrong secret", async () => {
     const adas = await server.listen(ADAS);
     expect(await say(ADAS, { type: "start", starter: "00".repeat(16) })).toEqual(["not-starter"]);
     expect(await say(ADAS, { type: "start", starter: room.starter })).toEqual([null]);
     expect((await draftFrom(adas)).genesis.validators).toHaveLength(2);
   });
 
-  test("without the starter secret, only the longest-seated validator still present can start early", async () => {
+  test("without the creator's secret, only the validator that has been present longest can start the table early", async () => {
     await server.join(room.code, EVES, await eve.presence(room.code, { role: "observer" }));
     expect(await say(BENS, { type: "start" })).toEqual(["not-starter"]);
     await say(ADAS, { type: "leave", session: ada.session });
@@ -206,7 +206,7 @@ describe("P25: a table starts over the API", () => {
     expect((await draftFrom(bens)).genesis.validators).toMatchObject([{ signingKey: ben.seatKey }]);
   });
 
-  test("a draft expires after 15 s: the unresponsive seat is freed, and the next attempt begins", async () => {
+  test("a validator that does not sign the genesis draft within 15 s is left out of the next draft", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const first = await draftFrom(adas);
@@ -218,7 +218,7 @@ describe("P25: a table starts over the API", () => {
     expect(await say(ADAS, await acknowledge(ada, first))).toEqual(["wrong-attempt"]);
   });
 
-  test("an acknowledgement needs its validator's signature, and must be sent by a member of the room", async () => {
+  test("a signature on the genesis draft is refused if it is forged, or sent from outside the room", async () => {
     const adas = await server.listen(ADAS);
     await say(ADAS, { type: "start", starter: room.starter });
     const draft = await draftFrom(adas);
@@ -255,11 +255,11 @@ describe("P25: a table starts over the API", () => {
   });
 });
 
-describe("link reports", () => {
+describe("when validators report their peer connections to the server", () => {
   const about = { headers: { [REPORTS_LINKS_HEADER]: "1" } };
   const linkageIn = async (response: Response): Promise<unknown> => ((await response.json()) as SignalResponse).linkage;
 
-  test("return the unlinked pairs of seats, and the table starts only when a quorum is linked", async () => {
+  test("the response lists the unconnected pairs, and the table starts only once a quorum is connected", async () => {
     const { code } = await server.room({ seats: 2 });
     for (const [person, stream] of [[ada, ADAS] as const, [ben, BENS] as const])
       await server.tell("join", { stream, presence: await person.presence(code) }, { code, ...about });
@@ -276,7 +276,7 @@ describe("link reports", () => {
     expect(server.hub.rooms.get(code)?.room.phase.type).toBe("sealing");
   });
 
-  test("for another session are refused, and a request without a report gets no link status", async () => {
+  test("a report in another validator's name is refused, and a request without a report gets no connection status", async () => {
     expect(await say(ADAS, { type: "links", session: ben.session, seats: [] })).toEqual(["foreign-session"]);
     const alive = await server.signal(room.code, ADAS, { type: "alive", sessions: [ada.session] });
     expect(await alive.json()).toEqual({ refused: [], unknown: [] });
