@@ -102,7 +102,7 @@ describe("the worker's message port to the page's network layer", () => {
     },
   );
 
-  test("calls `defer` without a `this`, as a browser's queueMicrotask requires", () => {
+  test("calls its scheduler without a `this`, as a browser's queueMicrotask requires", () => {
     const callers: unknown[] = [];
     const port: NodeBatchPort = { onmessage: null, postMessage: () => undefined };
     openMeshPort(

@@ -59,28 +59,44 @@ test("a sandbox URL preserves sealed submissions, and invalid sealed submissions
 const done = (command: Command, times = 1) =>
   Array.from({ length: times }, (_, i) => ({ afterEvents: i, atMs: i, command }));
 
-test.each<readonly [string | null, Partial<Instant>]>([
-  [null, { events: EVENTS_IN_LINK_MAX }],
-  ["it is more than 500000 events from the beginning", { events: EVENTS_IN_LINK_MAX + 1 }],
-  [null, { commands: done({ type: "restart", seat: 0 }, COMMANDS_IN_LINK_MAX) }],
+test.each<readonly [string, string | null, Partial<Instant>]>([
+  ["at the event limit is restored from its URL", null, { events: EVENTS_IN_LINK_MAX }],
   [
+    "beyond the event limit gets no URL",
+    "it is more than 500000 events from the beginning",
+    { events: EVENTS_IN_LINK_MAX + 1 },
+  ],
+  [
+    "with 100 actions is restored from its URL",
+    null,
+    { commands: done({ type: "restart", seat: 0 }, COMMANDS_IN_LINK_MAX) },
+  ],
+  [
+    "with 101 actions gets no URL",
     "more than 100 actions were applied to the table",
     { commands: done({ type: "restart", seat: 0 }, COMMANDS_IN_LINK_MAX + 1) },
   ],
-  [null, { commands: done({ type: "submit", seat: 0, text: "x".repeat(1_000) }) }],
   [
+    "with a transaction of 1000 characters is restored from its URL",
+    null,
+    { commands: done({ type: "submit", seat: 0, text: "x".repeat(1_000) }) },
+  ],
+  [
+    "with a transaction of 1001 characters gets no URL",
     "a text of more than 1000 characters was submitted",
     { commands: done({ type: "submit", seat: 0, text: "x".repeat(1_001) }) },
   ],
   [
+    "with an action that cannot be encoded gets no URL",
     "one of the actions cannot be encoded in a link",
     { commands: done({ type: "inject", seat: 0, fault: { type: "loss", percent: 0 } }) },
   ],
   [
+    "whose encoded actions are too long gets no URL",
     "the list of actions is too long for a URL",
     { commands: done({ type: "submit", seat: 0, text: "ä".repeat(900) }, 2) },
   ],
-])("a sandbox state gets a URL that restores it exactly, unless a reason prevents that (reason: %s)", (why, about) => {
+])("a sandbox state %s", (_, why, about) => {
   const moment = { ...instant, ...about };
   expect(whyNoLink(moment)).toBe(why);
   const link = formatInstant(moment);

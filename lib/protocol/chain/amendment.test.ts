@@ -30,31 +30,51 @@ function amended(before: Partial<Params>, amendment: Amendment, seats = 4): Para
   return result.ok ? result.value : result.error;
 }
 
-describe("P40: an amendment", () => {
+describe("P40: an amendment of a running table's parameters", () => {
   test.each<readonly [string, Partial<Params>, Amendment, Partial<Params>]>([
-    ["sets numbers", {}, setting({ roundMs: 9_000, sealedMax: 8 }), { roundMs: 9_000, sealedMax: 8 }],
-    ["starts an empty list", {}, setting({ submitters: 1 }), { submitters: [] }],
-    ["starts a list with its first key", {}, setting({}, reader(A)), { readers: [A] }],
-    ["keeps a list in order", { readers: [B] }, setting({ readers: 1 }, reader(A)), { readers: [A, B] }],
-    ["keeps a list whose last key it revokes", { readers: [A] }, setting({}, reader(A, false)), { readers: [] }],
-    ["removes a list", { readers: [A] }, setting({ readers: 0 }), {}],
-    ["replaces a list", { readers: [A] }, setting({ readers: 0 }, reader(B)), { readers: [B] }],
+    ["sets numeric parameters", {}, setting({ roundMs: 9_000, sealedMax: 8 }), { roundMs: 9_000, sealedMax: 8 }],
+    ["creates an empty allowlist", {}, setting({ submitters: 1 }), { submitters: [] }],
+    ["creates an allowlist by adding the first key", {}, setting({}, reader(A)), { readers: [A] }],
+    [
+      "keeps an allowlist sorted when it adds a key",
+      { readers: [B] },
+      setting({ readers: 1 }, reader(A)),
+      { readers: [A, B] },
+    ],
+    [
+      "leaves an empty allowlist when it revokes the last key",
+      { readers: [A] },
+      setting({}, reader(A, false)),
+      { readers: [] },
+    ],
+    ["removes an allowlist", { readers: [A] }, setting({ readers: 0 }), {}],
+    ["replaces an allowlist", { readers: [A] }, setting({ readers: 0 }, reader(B)), { readers: [B] }],
   ])("%s", (_, before, amendment, after) => {
     expect(amended(before, amendment)).toStrictEqual({ ...table.params, ...after });
   });
 
-  test.each<readonly [Partial<Params>, Amendment, string]>([
-    [{}, setting({ roundMs: table.params.roundMs }), NO_CHANGE],
-    [{}, setting({ sealedMax: 0 }, reader(A, false)), NO_CHANGE],
-    [{}, setting({ dedupWindow: 2_048 }), "want a parameter that can be amended"],
-    [{}, setting({ roundMs: 2 ** 32 + 1_000 }), "want an integer from 250"],
-    [{}, setting({ idleMs: table.params.roundMs }), "3/4 of roundMs"],
-    [{}, setting({ maxTxBytes: table.params.maxTxBytes - 1 }), "accepted transactions must still fit"],
-    [{ sealedMax: 8 }, setting({ sealedMax: 0 }), "sealing cannot be turned off"],
-    [{}, setting({ readers: 2 }), "want 0 or 1"],
-    [{}, setting({ "evm.gasLimit": 30_000_000 }), "no Ethereum chain"],
-    [{ dedupWindow: undefined }, setting({ roundMs: 9_000 }), "want version 3"],
-  ])("is refused with the cause (%#)", (before, amendment, cause) => {
+  test.each<readonly [string, Partial<Params>, Amendment, string]>([
+    ["sets a parameter to its current value", {}, setting({ roundMs: table.params.roundMs }), NO_CHANGE],
+    ["only disables what is already disabled", {}, setting({ sealedMax: 0 }, reader(A, false)), NO_CHANGE],
+    ["changes a fixed parameter", {}, setting({ dedupWindow: 2_048 }), "want a parameter that can be amended"],
+    ["sets a value out of range", {}, setting({ roundMs: 2 ** 32 + 1_000 }), "want an integer from 250"],
+    ["makes the idle wait as long as the round", {}, setting({ idleMs: table.params.roundMs }), "3/4 of roundMs"],
+    [
+      "lowers the transaction size limit",
+      {},
+      setting({ maxTxBytes: table.params.maxTxBytes - 1 }),
+      "accepted transactions must still fit",
+    ],
+    ["turns sealed transactions off", { sealedMax: 8 }, setting({ sealedMax: 0 }), "sealing cannot be turned off"],
+    ["sets a flag to 2", {}, setting({ readers: 2 }), "want 0 or 1"],
+    ["sets a gas limit without an Ethereum chain", {}, setting({ "evm.gasLimit": 30_000_000 }), "no Ethereum chain"],
+    [
+      "targets a table with a genesis older than version 3",
+      { dedupWindow: undefined },
+      setting({ roundMs: 9_000 }),
+      "want version 3",
+    ],
+  ])("is refused if it %s", (_, before, amendment, cause) => {
     expect(amended(before, amendment)).toContain(cause);
   });
 
@@ -70,7 +90,7 @@ describe("P40: an amendment", () => {
     expect(amended({}, setting({ sealedMax: 8 }), 3)).toContain("want at least 4");
   });
 
-  test("has the encoding and the motion ID of the test vector", () => {
+  test("has the encoding and the ID of the test vector", () => {
     const amendment = setting({ roundMs: 900 }, reader(A));
     const bytes = `00000001 00000007 726f756e644d73 0000000000000384 00000001 00 ${A} 01`.replaceAll(" ", "");
     expect(toHex(pack(amendmentPart, amendment))).toBe(bytes);

@@ -57,7 +57,7 @@ describe("P26: a certificate", () => {
       { ...attestedBy([0, 1, 2]), signatures: [0, 1, 2, 3].map(signatureOf) },
       "4 signatures for 3 signers",
     ],
-    ["a reason too few", { ...nullifiedBy([0, 1, 2]), reasons: [1, 2] }, "2 reasons"],
+    ["fewer nullify reasons than signers", { ...nullifiedBy([0, 1, 2]), reasons: [1, 2] }, "2 reasons"],
   ])("with %s is malformed", (_, certificate, why) => {
     expect(certificateFault(certificate, table)).toContain(why);
   });
@@ -106,7 +106,7 @@ describe("P26: the signer bitmap", () => {
     [9, [0, 8], "0101"],
     [64, [0, 63], "0100000000000080"],
     [7, [], "00"],
-  ])("of %i seats marks %j as %s", (n, seats, hex) => {
+  ])("for %i validators encodes the signers %j as 0x%s", (n, seats, hex) => {
     const map = codec("map", certificateParts(n).seats);
     expect(toHex(map.encode(seats))).toBe(hex);
     expect(map.decode(map.encode(seats))).toEqual({ ok: true, value: seats });
@@ -127,8 +127,11 @@ describe("P26: the signer bitmap", () => {
   });
 });
 
-test.each([0, 7, 255])("P10: a nullify reason is 1 to 6, not %i", (reason) => {
-  const bytes = certificateCodec(4).encode(nullifiedBy([0, 1, 2]));
-  bytes[bytes.length - 1] = reason;
-  expect(certificateCodec(4).decode(bytes)).toMatchObject({ ok: false });
-});
+test.each([0, 7, 255])(
+  "P10: a certificate fails to decode if a nullify vote has the unknown reason code %i",
+  (reason) => {
+    const bytes = certificateCodec(4).encode(nullifiedBy([0, 1, 2]));
+    bytes[bytes.length - 1] = reason;
+    expect(certificateCodec(4).decode(bytes)).toMatchObject({ ok: false });
+  },
+);

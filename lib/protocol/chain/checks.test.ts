@@ -121,7 +121,7 @@ describe("verifying a message checks", () => {
     expect(vrf?.proof).toEqual(COMMITMENT.proof);
   });
 
-  test("P23: nothing for a commitment that is known", () => {
+  test("P23: no signature or proof of a VRF commitment that is already verified", () => {
     expect(asked({ type: "commitment", commitment: COMMITMENT }, context(KNOWN))).toEqual({
       signatures: [],
       vrf: null,
@@ -146,20 +146,32 @@ describe("verifying a message checks", () => {
   const skipped = nullified([0, 1, 3]);
   const [{ 1: attestation }, { 1: nullification }] = [votesIn(attested([0, 1, 3])), votesIn(skipped)];
   test.each([
-    ["the same attestation", attested([0, 1, 3]), attestation, [0, 3]],
-    ["the same vote to nullify", skipped, nullification, [0, 3]],
-    ["another signature", attested([0, 1, 3]), { ...attestation, signature: new Uint8Array(64) }, [0, 1, 3]],
-    ["another block", attested([0, 1, 3]), { ...attestation, blockId: hashOf("other") }, [0, 1, 3]],
-    ["another reason", skipped, { ...nullification, reason: 2 }, [0, 1, 3]],
-  ])(
-    "P23: only a certificate's unverified signatures, after seat 1's vote was counted with %s",
-    (_, certificate, known, seats) => {
-      const given = { ...context(), counted: ({ seat }: Vote) => (seat === 1 ? (known as Vote) : null) };
-      expect(asked({ type: "certificate", certificate }, given).signatures.map(({ key }) => toHex(key))).toEqual(
-        seats.map((seat) => table.genesis.validators[seat]?.signingKey),
-      );
-    },
-  );
+    ["only once, if the same attestation was verified earlier", attested([0, 1, 3]), attestation, [0, 3]],
+    ["only once, if the same nullify vote was verified earlier", skipped, nullification, [0, 3]],
+    [
+      "even if the signer's vote was verified earlier with a different signature",
+      attested([0, 1, 3]),
+      { ...attestation, signature: new Uint8Array(64) },
+      [0, 1, 3],
+    ],
+    [
+      "even if the signer's vote for a different block was verified earlier",
+      attested([0, 1, 3]),
+      { ...attestation, blockId: hashOf("other") },
+      [0, 1, 3],
+    ],
+    [
+      "even if the signer's nullify vote with a different reason was verified earlier",
+      skipped,
+      { ...nullification, reason: 2 },
+      [0, 1, 3],
+    ],
+  ])("P23: a signature in a certificate %s", (_, certificate, known, seats) => {
+    const given = { ...context(), counted: ({ seat }: Vote) => (seat === 1 ? (known as Vote) : null) };
+    expect(asked({ type: "certificate", certificate }, given).signatures.map(({ key }) => toHex(key))).toEqual(
+      seats.map((seat) => table.genesis.validators[seat]?.signingKey),
+    );
+  });
 
   test("the signatures of proposal, commitment and certificates in a bundle, and one VRF proof", () => {
     const bundle = bundleOf({ attestation: attested([0, 1, 2]), nullifications: [nullified([1, 2, 3])] });
@@ -168,7 +180,7 @@ describe("verifying a message checks", () => {
     expect(asked({ type: "proposal", bundle }, context(KNOWN))).toMatchObject({ vrf: null, known: KNOWN });
   });
 
-  test("both certificates of a Status, and both messages of evidence", () => {
+  test("the two certificates in a peer's Status message, and the two messages in evidence of double signing", () => {
     const status = { ...STATUS, attestation: attested([0, 1, 2]) };
     expect(asked({ type: "status", status }).signatures).toHaveLength(6);
     const evidence = { first: vote(1), second: { ...vote(1), blockId: hashOf<BlockId>("other") } } as const;
@@ -238,7 +250,7 @@ describe("the checks before signature verification refuse", () => {
       "malformed",
     ],
     [
-      "a Status with a tip's certificate below quorum",
+      "a Status message whose latest block has a certificate below quorum",
       { type: "status", status: { ...STATUS, tipCertificate: finalized([0, 1], 6) } },
       "bad-certificate",
     ],

@@ -159,12 +159,12 @@ describe("a field codec", () => {
   });
 
   test.each<readonly [string, Codec<unknown>, readonly number[]]>([
-    ["a flag of 2", codec("flag", flag) as Codec<unknown>, [2]],
-    ["an optional value announced by 2", codec("n", nullable(u8)) as Codec<unknown>, [2, 7]],
-    ["an absent value that is there", codec("n", nullable(u8)) as Codec<unknown>, [0, 7]],
-    ["a length over the bound", codec("b", bytesUpTo(1)) as Codec<unknown>, [0, 0, 0, 2, 1, 1]],
-    ["a length over what follows", codec("b", bytesUpTo(9)) as Codec<unknown>, [0, 0, 0, 5, 1]],
-    ["a count over the bound", codec("l", listUpTo(1, u8)) as Codec<unknown>, [0, 0, 0, 2, 1, 1]],
+    ["a boolean encoded as 2", codec("flag", flag) as Codec<unknown>, [2]],
+    ["an optional value whose tag byte is 2", codec("n", nullable(u8)) as Codec<unknown>, [2, 7]],
+    ["bytes after an optional value that is tagged as absent", codec("n", nullable(u8)) as Codec<unknown>, [0, 7]],
+    ["a byte string longer than its limit", codec("b", bytesUpTo(1)) as Codec<unknown>, [0, 0, 0, 2, 1, 1]],
+    ["a length prefix that exceeds the remaining bytes", codec("b", bytesUpTo(9)) as Codec<unknown>, [0, 0, 0, 5, 1]],
+    ["a list longer than its limit", codec("l", listUpTo(1, u8)) as Codec<unknown>, [0, 0, 0, 2, 1, 1]],
   ])("refuses %s", (_, part, bytes) => {
     expect(part.decode(Uint8Array.from(bytes)).ok).toBe(false);
   });

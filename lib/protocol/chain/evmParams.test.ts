@@ -43,17 +43,21 @@ test("EVM rules 2 are encoded as the separate parameter `evmRules`, which requir
   expect(() => unpack(unboundedParamsPart, fromHex(alone))).toThrow("only with evm");
 });
 
-test.each<[Partial<EvmParams>, RegExp]>([
-  [{ namespace: 2 ** 32 - 1 }, /namespace/],
-  [{ rules: { ...defaultRules(), chainId: 2 ** 31 } }, /chainId/],
-  [{ rules: { ...defaultRules(), workPerSecond: 0 } }, /workPerSecond/],
-  [{ rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /maxTxBytes/],
-  [{ gasLimit: 999_999 }, /gasLimit/],
-  [{ accounts: [account("ab"), account("ab")] }, /repeated/],
-  [{ accounts: [account("AB")] }, /malformed/],
-  [{ accounts: [account("ab", "01")] }, /balance/],
-  [{ accounts: [account("ab", String(2n ** 128n))] }, /balance/],
-])("parameter validation refuses the EVM settings %j", (change, fault) => {
+test.each<[string, Partial<EvmParams>, RegExp]>([
+  ["the namespace 2^32 - 1", { namespace: 2 ** 32 - 1 }, /namespace/],
+  ["the chain ID 2^31", { rules: { ...defaultRules(), chainId: 2 ** 31 } }, /chainId/],
+  ["an execution budget of 0", { rules: { ...defaultRules(), workPerSecond: 0 } }, /workPerSecond/],
+  [
+    "a genesis allocation if the transaction size limit is too small",
+    { rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } },
+    /maxTxBytes/,
+  ],
+  ["a gas limit below one million", { gasLimit: 999_999 }, /gasLimit/],
+  ["a duplicate genesis account", { accounts: [account("ab"), account("ab")] }, /repeated/],
+  ["an upper-case address", { accounts: [account("AB")] }, /malformed/],
+  ["a balance with a leading zero", { accounts: [account("ab", "01")] }, /balance/],
+  ["a balance of 2^128", { accounts: [account("ab", String(2n ** 128n))] }, /balance/],
+])("EVM parameter validation refuses %s", (_, change, fault) => {
   expect(paramsFault({ ...base, evm: { ...evm, ...change } }, 4)).toMatch(fault);
 });
 
@@ -88,16 +92,16 @@ test("the Layer 1 settings are encoded as the separate parameter `evmL1`", () =>
   expect(unpack(unboundedParamsPart, bytes)).toEqual(settling);
 });
 
-test.each<[Partial<EvmParams>, RegExp]>([
-  [{ l1: { ...l1, chainId: 1 } }, /mainnet/],
-  [{ l1: { ...l1, chainId: 0 } }, /l1.chainId 0/],
-  [{ l1: { ...l1, deadlineSeconds: 9 } }, /deadlineSeconds 9/],
-  [{ rules: undefined }, /only with evm.rules/],
-  [{ rules: { ...defaultRules(), chainId: 900 } }, /two IDs/],
-  [{ rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /from deposits/],
-  [{ accounts: evm.accounts }, /from deposits/],
-  [{ faucet: true }, /from deposits/],
-])("on a table with a Layer 1, parameter validation refuses the EVM settings %j", (change, fault) => {
+test.each<[string, Partial<EvmParams>, RegExp]>([
+  ["Ethereum mainnet as the L1", { l1: { ...l1, chainId: 1 } }, /mainnet/],
+  ["the L1 chain ID 0", { l1: { ...l1, chainId: 0 } }, /l1.chainId 0/],
+  ["an L1 deadline of 9 seconds", { l1: { ...l1, deadlineSeconds: 9 } }, /deadlineSeconds 9/],
+  ["version 1 of the EVM rules", { rules: undefined }, /only with evm.rules/],
+  ["the same chain ID for L1 and L2", { rules: { ...defaultRules(), chainId: 900 } }, /two IDs/],
+  ["a genesis allocation", { rules: { ...defaultRules(), alloc: ["5a".repeat(32)] } }, /from deposits/],
+  ["funded genesis accounts", { accounts: evm.accounts }, /from deposits/],
+  ["a faucet", { faucet: true }, /from deposits/],
+])("on a table with a Layer 1, parameter validation refuses %s", (_, change, fault) => {
   expect(paramsFault({ ...settling, evm: { ...settling.evm, ...change } }, 4)).toMatch(fault);
 });
 

@@ -44,7 +44,7 @@ describe("P1: a genesis", () => {
     expect(networkIdOf(GENESIS)).toBe(toHex(expected));
   });
 
-  test("acts as block 0, with the network ID as block ID, the genesis time and an empty log", () => {
+  test("acts as block 0, with the network ID as block ID, the genesis time and no transactions", () => {
     const opened = openChainConfig(GENESIS);
     if (!opened.ok) throw new Error(opened.error.detail);
     expect(genesisTip(opened.value)).toMatchObject({

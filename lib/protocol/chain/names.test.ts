@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { codec } from "./codec";
 import { nameFault, namePart, ROOM_CODE, recordedNameFault, roomCodePart, tidyName } from "./names";
 
-describe("P26: a name", () => {
+describe("P26: a display name", () => {
   test.each([
     ["one letter", "a"],
     ["40 letters of one byte", "a".repeat(40)],
@@ -14,18 +14,18 @@ describe("P26: a name", () => {
     ["blank in an existing table", "\u3164"],
     ["a composed letter", "\u00e9"],
     ["right-to-left letters, which need no mark", "שלום"],
-    ["a space inside", "Ada Lovelace"],
+    ["two words with a space", "Ada Lovelace"],
   ])("may be %s", (_, name) => {
     expect(recordedNameFault(name)).toBeUndefined();
     expect(codec("name", namePart).decode(codec("name", namePart).encode(name))).toEqual({ ok: true, value: name });
   });
 
   test.each([
-    ["nothing", "", "at least one character"],
+    ["empty", "", "at least one character"],
     ["41 letters", "a".repeat(41), "41 characters"],
     ["41 letters of 2 bytes", "я".repeat(41), "41 characters"],
     ["a letter with 140 accents", `x${"\u0301\u0323".repeat(70)}`, "281 bytes"],
-    ["a letter and its accent apart", "e\u0301", "normalization form C"],
+    ["a letter with a separate combining accent", "e\u0301", "normalization form C"],
     ["a Hangul syllable in pieces", "\u1112\u1161\u11ab", "normalization form C"],
     ["a line break", "a\nb", "control or direction"],
     ["NUL", "\0", "control or direction"],
@@ -35,11 +35,11 @@ describe("P26: a name", () => {
     ["a lone surrogate", "\ud800", "control or direction"],
     ["a right-to-left override", "a\u202eb", "control or direction"],
     ["a left-to-right embedding", "a\u202ab", "control or direction"],
-    ["an isolate", "a\u2066b", "control or direction"],
-    ["a pop of an isolate", "a\u2069b", "control or direction"],
+    ["text with a Unicode directional isolate", "a\u2066b", "control or direction"],
+    ["text with the terminator of a Unicode directional isolate", "a\u2069b", "control or direction"],
     ["a left-to-right mark", "a\u200eb", "control or direction"],
     ["a right-to-left mark", "a\u200fb", "control or direction"],
-    ["an Arabic letter mark", "a\u061cb", "control or direction"],
+    ["text with the invisible Arabic letter mark", "a\u061cb", "control or direction"],
   ])("may not be %s", (_, name, why) => {
     expect(recordedNameFault(name)).toContain(why);
     expect(() => codec("name", namePart).encode(name)).toThrow();
@@ -56,28 +56,31 @@ describe("P26: a name", () => {
   });
 });
 
-test.each(["\u3164", "\u2800", "\u200d", " "])("%j is refused as a new name, but valid in old records", (name) => {
-  expect(nameFault(name)).toBe("got a name without visible characters");
-  expect(recordedNameFault(name)).toBeUndefined();
-});
+test.each(["\u3164", "\u2800", "\u200d", " "])(
+  "the invisible name %j is refused for new use, but stays valid in existing records",
+  (name) => {
+    expect(nameFault(name)).toBe("got a name without visible characters");
+    expect(recordedNameFault(name)).toBeUndefined();
+  },
+);
 
-describe("tidyName normalizes a name typed", () => {
+describe("normalizing a typed name", () => {
   test.each([
-    ["with an accent apart", "Ame\u0301lie", "Am\u00e9lie"],
-    ["in pieces of a syllable", "\u1112\u1161\u11ab", "\ud55c"],
-    ["with spaces round it", "  Ada \u00a0Lovelace\n", "Ada Lovelace"],
-    ["with pasted invisible marks", "\ufeff\u200eשלום\u200f", "שלום"],
-    ["with a joiner that its script needs", "می\u200cخواهم", "می\u200cخواهم"],
-    ["as an emoji sequence", "👨‍👩‍👧", "👨‍👩‍👧"],
-    ["between direction controls", "\u202bNoa\u202c \u2068Levi\u2069", "Noa Levi"],
-    ["with a mark between a letter and its accent", "Zoe\u200e\u0308", "Zo\u00eb"],
-    ["as a flag with tags", "🏴\u{e0067}\u{e0062}\u{e007f}", "🏴\u{e0067}\u{e0062}\u{e007f}"],
-    ["as nothing", "", ""],
-    ["as a space", " ", ""],
-    ["as a zero-width space", "\u200b", ""],
-    ["as a joiner alone", "\u200d", ""],
-    ["as a Hangul filler", "\u3164", ""],
-    ["as an empty braille sign", "\u2800", ""],
+    ["composes a letter and its combining accent", "Ame\u0301lie", "Am\u00e9lie"],
+    ["composes a Hangul syllable", "\u1112\u1161\u11ab", "\ud55c"],
+    ["trims and collapses whitespace", "  Ada \u00a0Lovelace\n", "Ada Lovelace"],
+    ["removes invisible marks", "\ufeff\u200eשלום\u200f", "שלום"],
+    ["keeps a zero-width non-joiner that Persian needs", "می\u200cخواهم", "می\u200cخواهم"],
+    ["keeps an emoji sequence", "👨‍👩‍👧", "👨‍👩‍👧"],
+    ["removes text direction controls", "\u202bNoa\u202c \u2068Levi\u2069", "Noa Levi"],
+    ["removes an invisible mark between a letter and its accent", "Zoe\u200e\u0308", "Zo\u00eb"],
+    ["keeps a flag emoji with tag characters", "🏴\u{e0067}\u{e0062}\u{e007f}", "🏴\u{e0067}\u{e0062}\u{e007f}"],
+    ["leaves an empty name empty", "", ""],
+    ["turns a lone space into an empty name", " ", ""],
+    ["turns a lone zero-width space into an empty name", "\u200b", ""],
+    ["turns a lone zero-width joiner into an empty name", "\u200d", ""],
+    ["turns a lone Hangul filler into an empty name", "\u3164", ""],
+    ["turns a blank braille character into an empty name", "\u2800", ""],
   ])("%s", (_, typed, name) => expect(tidyName(typed)).toBe(name));
 });
 
@@ -96,7 +99,7 @@ describe("a room code", () => {
     ["ABCDEFGO"],
     ["ABCDEFGU"],
     ["ABCDEFG "],
-  ])("may not be %s", (code) => {
+  ])("is rejected unless it is 8 upper-case characters of Crockford's base 32: %j", (code) => {
     expect(ROOM_CODE.test(code)).toBe(false);
     expect(() => codec("code", roomCodePart).encode(code)).toThrow();
   });

@@ -17,18 +17,21 @@ describe("P1: parameter validation", () => {
       expect(paramsFault(at(value), 4)).toContain(`got ${name} ${value}`);
   });
 
-  test.each<readonly [number, number, number, boolean]>([
-    [1_000, 0, 750, true],
-    [1_000, 0, 751, false],
-    [1_000, 750, 0, true],
-    [1_000, 400, 351, false],
-    [1_001, 0, 750, true],
-    [1_001, 0, 751, false],
-  ])("roundMs %i with clearingMs %i and idleMs %i is valid: %s", (roundMs, clearingMs, idleMs, fits) => {
-    const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
-    if (fits) expect(fault).toBeUndefined();
-    else expect(fault).toContain("3/4 of roundMs");
-  });
+  test.each<readonly [string, number, number, number, boolean]>([
+    ["accepted up to", 1_000, 0, 750, true],
+    ["rejected above", 1_000, 0, 751, false],
+    ["accepted up to", 1_000, 750, 0, true],
+    ["rejected above", 1_000, 400, 351, false],
+    ["accepted up to", 1_001, 0, 750, true],
+    ["rejected above", 1_001, 0, 751, false],
+  ])(
+    "the waits before a proposal are %s 3/4 of the round (roundMs %i, clearingMs %i, idleMs %i)",
+    (_, roundMs, clearingMs, idleMs, fits) => {
+      const fault = paramsFault({ ...WIDE, roundMs, clearingMs, idleMs }, 4);
+      if (fits) expect(fault).toBeUndefined();
+      else expect(fault).toContain("3/4 of roundMs");
+    },
+  );
 
   test("maxTxBytes above maxBlockBytes is rejected", () => {
     expect(paramsFault({ ...WIDE, maxTxBytes: 2048, maxBlockBytes: 2047 }, 4)).toContain("maxTxBytes");

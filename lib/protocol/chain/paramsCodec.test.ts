@@ -27,16 +27,16 @@ test("P1: the encoding omits default values, and lists other values by name", ()
 });
 
 test.each([
-  ['unknown parameter "teleport"', [entry("teleport", "01")]],
-  ["want ascending names", [SUBMITTERS, WINDOW]],
-  ["want ascending names", [WINDOW, WINDOW]],
-  ["want it omitted", [entry("dedupWindow", "0000000000400000")]],
-])("P1: named parameters are refused with the reason: %s", (reason, entries) => {
+  ["an unknown name", 'unknown parameter "teleport"', [entry("teleport", "01")]],
+  ["names out of order", "want ascending names", [SUBMITTERS, WINDOW]],
+  ["a duplicate name", "want ascending names", [WINDOW, WINDOW]],
+  ["an explicitly encoded default value", "want it omitted", [entry("dedupWindow", "0000000000400000")]],
+])("P1: parameters fail to decode with %s", (_, reason, entries) => {
   const decoded = params.decode(withEntries(...entries));
   expect(decoded).toMatchObject({ ok: false, error: { detail: expect.stringContaining(reason) } });
 });
 
-test("P1: `sealedMax` has an entry unless it is 0", () => {
+test("P1: the limit of sealed transactions is encoded only if it is not 0", () => {
   const sealing = { ...standard, sealedMax: 256 };
   expect(params.encode(sealing)).toEqual(withEntries(entry("sealedMax", "00000100")));
   expect(params.decode(params.encode(sealing))).toStrictEqual({ ok: true, value: sealing });
@@ -44,7 +44,7 @@ test("P1: `sealedMax` has an entry unless it is 0", () => {
   expect(params.decode(withEntries(entry("sealedMax", "00000000"))).ok).toBe(false);
 });
 
-test("P1: new tables of 4 to 16 seats get `sealedMax`, unless it is given or their transactions are too small", () => {
+test("P1: new tables of 4 to 16 seats enable sealed transactions by default, unless the transaction size limit is too small", () => {
   expect([3, 4, 16, 17].map((seats) => withSealing(standard, seats).sealedMax)).toEqual([
     undefined,
     256,
@@ -56,10 +56,15 @@ test("P1: new tables of 4 to 16 seats get `sealedMax`, unless it is given or the
 });
 
 test.each([
-  ["got 3 seats", { ...standard, sealedMax: 1 }, 3],
-  ["got sealedMax 4097", { ...standard, sealedMax: 4_097 }, 4],
-  ["want at least 10240 for 64 seats", { ...standard, sealedMax: 1, maxTxBytes: 10_239 }, 64],
-  ["want genesis version 3", { ...PRESETS.fast, sealedMax: 1 }, 4],
-])("P1: `sealedMax` is refused: %s", (fault, given, seats) => {
+  ["three validators", "got 3 seats", { ...standard, sealedMax: 1 }, 3],
+  ["a `sealedMax` above 4096", "got sealedMax 4097", { ...standard, sealedMax: 4_097 }, 4],
+  [
+    "a transaction size limit too small for 64 validators",
+    "want at least 10240 for 64 seats",
+    { ...standard, sealedMax: 1, maxTxBytes: 10_239 },
+    64,
+  ],
+  ["a genesis older than version 3", "want genesis version 3", { ...PRESETS.fast, sealedMax: 1 }, 4],
+])("P1: sealed transactions cannot be enabled with %s", (_, fault, given, seats) => {
   expect(paramsFault(given, seats)).toContain(fault);
 });

@@ -28,7 +28,7 @@ const personOf = (name: string, signing: number, vrf: number): Validator => ({
 });
 const [ada, ben, eve] = [personOf("ada", 0x11, 0x12), personOf("ben", 0x21, 0x22), personOf("eve", 0x31, 0x32)];
 
-test("P28, P29: sets and changes have the hashes of the test vector", () => {
+test("P28, P29: validator sets and their changes hash to the values of the test vector", () => {
   const network = hexId(0) as NetworkId;
   const set = { from: 1, seats: [ada, ben] };
   const before = setHashOf(network, set);
@@ -81,7 +81,7 @@ describe("P29: a validator set change", () => {
     expect(pending(approved({ change: remove, consent: NO_CONSENT }))?.checks).toHaveLength(3);
   });
 
-  test("needs as many validators to vouch for the newcomer as could fork the chain", () => {
+  test("requires two of four validators, as many as could fork the chain, to declare trust in the new validator", () => {
     expect(vouchersNeeded(four)).toBe(2);
     const vouching = (count: number) =>
       approved({ approvals: [0, 2, 3].map((seat, i) => approvalOf(seat, i < count)) });
@@ -90,14 +90,17 @@ describe("P29: a validator set change", () => {
   });
 
   test.each<readonly [string, ApprovedChange]>([
-    ["fewer than a quorum", approved({ approvals: [0, 2].map((seat) => approvalOf(seat)) })],
-    ["more than a quorum", approved({ approvals: [0, 1, 2, 3].map((seat) => approvalOf(seat)) })],
+    ["fewer approvals than a quorum", approved({ approvals: [0, 2].map((seat) => approvalOf(seat)) })],
+    ["more approvals than exactly a quorum", approved({ approvals: [0, 1, 2, 3].map((seat) => approvalOf(seat)) })],
     ["a duplicate approval", approved({ approvals: [0, 2, 2].map((seat) => approvalOf(seat)) })],
     ["an unknown approver", approved({ approvals: [0, 2, 4].map((seat) => approvalOf(seat)) })],
     ["the wrong previous set", approved({ change: { ...replace, before: hexId(9) as SetHash } })],
     ["an unknown target seat", approved({ change: { ...replace, seat: 4 } })],
-    ["an already seated newcomer", approved({ change: { ...replace, newcomer: four.validators[2] as Validator } })],
-    ["a newcomer's consent on a removal", approved({ change: remove })],
+    [
+      "a new validator that is already in the set",
+      approved({ change: { ...replace, newcomer: four.validators[2] as Validator } }),
+    ],
+    ["a joining validator's signature attached to a removal", approved({ change: remove })],
   ])("has no effect with %s", (_what, change) => {
     expect(pending(change)).toBeNull();
   });

@@ -25,8 +25,8 @@ test.each([
   ["another key", [signed("kez", "signature", "vote")]],
   ["another signature", [signed("key", "signaturf", "vote")]],
   ["another message", [signed("key", "signature", "votf")]],
-  ["the same bytes in other parts", [signed("key", "signaturev", "ote")]],
-  ["a longer batch", [VOTE, signed("", "", "")]],
+  ["the same bytes split differently between signature and message", [signed("key", "signaturev", "ote")]],
+  ["a batch with an additional signature", [VOTE, signed("", "", "")]],
 ])("a cached signature check does not apply to %s", (_, checks) => {
   const { signatures } = createSharedChecks();
   signatures([VOTE], () => true);
@@ -42,12 +42,12 @@ test("a cached VRF output is returned only for the same proof, and callers canno
   expect(signatures([signed("k", "a", "p")], () => false)).toBe(false);
 });
 
-test.each([true, false])(
-  "a flood of signature checks evicts a cached result only if those signatures are valid (valid: %s)",
-  (areValid) => {
-    const { signatures } = createSharedChecks();
-    signatures([VOTE], () => true);
-    for (let at = 0; at < SUCCESSES_MAX; at++) signatures([signed("key", "signature", `${at}`)], () => areValid);
-    expect(signatures([VOTE], () => false)).toBe(!areValid);
-  },
-);
+test.each([
+  ["valid signatures evicts an older result from the signature cache", true],
+  ["invalid signatures does not evict a result from the signature cache", false],
+])("a flood of %s", (_, areValid) => {
+  const { signatures } = createSharedChecks();
+  signatures([VOTE], () => true);
+  for (let at = 0; at < SUCCESSES_MAX; at++) signatures([signed("key", "signature", `${at}`)], () => areValid);
+  expect(signatures([VOTE], () => false)).toBe(!areValid);
+});

@@ -46,10 +46,10 @@ describe("P25: a signed genesis", () => {
   });
 
   test.each<readonly [string, SignedGenesis]>([
-    ["an acknowledgement too few", { ...RECORD, acknowledgements: RECORD.acknowledgements.slice(1) }],
-    ["an acknowledgement too many", { ...RECORD, acknowledgements: [...RECORD.acknowledgements, new Uint8Array(64)] }],
-    ["no acknowledgement", { ...RECORD, acknowledgements: [] }],
-    ["a genesis that is void", { ...RECORD, genesis: { ...GENESIS, version: 9 } }],
+    ["one validator's signature missing", { ...RECORD, acknowledgements: RECORD.acknowledgements.slice(1) }],
+    ["one signature too many", { ...RECORD, acknowledgements: [...RECORD.acknowledgements, new Uint8Array(64)] }],
+    ["no signatures", { ...RECORD, acknowledgements: [] }],
+    ["an unknown genesis version", { ...RECORD, genesis: { ...GENESIS, version: 9 } }],
   ])("with %s is refused", (_, record) => {
     expect(openSignedGenesis(record)).toMatchObject({ ok: false, error: { code: "bad-genesis" } });
   });

@@ -23,8 +23,8 @@ const PARAMS_BYTES = "000007d0 00000000 000001f4 00007530 00001000 00002000 0000
 const other = { ...params, maxBlockTxs: 78 };
 const SEED = "0123456789abcdef".repeat(4) as Seed;
 
-describe("a stamp (a hash of amended parameters in the seed)", () => {
-  test("keeps 12 bytes of the seed, and has the bytes of the specification", () => {
+describe("a VRF seed stamped with the hash of amended parameters", () => {
+  test("keeps the original seed's first 12 bytes, and is laid out as specified", () => {
     const stem = fromHex(SEED).slice(0, 12);
     const mark = sha256(concatBytes(ascii("rt/stamped/v1"), stem)).slice(0, 8);
     const hash = sha256(concatBytes(ascii("rt/stamp/v1"), stem, fromHex(PARAMS_BYTES))).slice(0, 12);
@@ -32,14 +32,14 @@ describe("a stamp (a hash of amended parameters in the seed)", () => {
     expect(stamped(SEED, params)).toBe("0123456789abcdef012345670581ab8ad7eeb00b5aeeae5ea5767afd1f300059");
   });
 
-  test("matches only its own parameters, and an unstamped seed matches only absent parameters", () => {
+  test("verifies only against those parameters, while an unstamped seed verifies only without parameters", () => {
     const proven = (seed: Seed) => [isStamped(seed), ...[undefined, params, other].map((it) => provesParams(seed, it))];
     expect(proven(stamped(SEED, params))).toEqual([true, false, true, false]);
     expect(proven(stamped(SEED, undefined))).toEqual([false, true, false, false]);
   });
 });
 
-describe("a step (the proof of a validator set change)", () => {
+describe("the proof of a validator set change", () => {
   const draw = seededDraw(1);
   const [sample, certificate] = [sampleHeader(draw), sampleFinalized(draw, 4)];
   const plainSet = { from: sample.height + 1, seats };
@@ -50,7 +50,7 @@ describe("a step (the proof of a validator set change)", () => {
   const { finality } = certificateParts(4);
   const part = seatStepPart(finality);
 
-  test("has the bytes of release 1.1.0, followed by the parameters if its header is stamped", () => {
+  test("is encoded as in release 1.1.0, followed by the amended parameters if its header commits to any", () => {
     const rest = toHex(pack(finality, certificate)) + toHex(pack(validatorSetPart, plainSet).slice(8));
     expect(toHex(pack(unboundedParamsPart, params))).toBe(PARAMS_BYTES);
     for (const [step, end] of [
@@ -62,7 +62,7 @@ describe("a step (the proof of a validator set change)", () => {
     }
   });
 
-  test("has no encoding with a stamp but no parameters, or parameters but no stamp", () => {
+  test("fails to encode if it has amended parameters without their hash in the header, or the reverse", () => {
     expect(() => pack(part, stepOf(header, certificate, plainSet))).toThrow("disagree");
     expect(() => pack(part, stepOf(plain, certificate, set))).toThrow("disagree");
     expect(() =>
@@ -70,7 +70,7 @@ describe("a step (the proof of a validator set change)", () => {
     ).toThrow();
   });
 
-  test("matches only the validators and parameters that its header commits to", () => {
+  test("verifies only for the validators and parameters that its header commits to", () => {
     expect(setOfStep(stepOf(header, certificate, set))).toEqual(set);
     const sets = [set, plainSet, { ...set, params: other }, { ...set, seats: seats.toReversed() }];
     expect(sets.map((it) => namesSet(networkId, header, it))).toEqual([true, false, false, false]);

@@ -42,7 +42,7 @@ function drawnBy(bytes: Uint8Array): number {
 }
 
 describe("P20: a header checked against its parent", () => {
-  test("is valid if its height, parent ID, timestamp and log size follow from the parent", () => {
+  test("is valid if its height, parent ID, timestamp and total transaction count follow from the parent", () => {
     expect(headerFault(HEADER, parent, table)).toBeUndefined();
     const tip = tipOf(HEADER, hashOf<BlockId>("block 7"));
     const child = { ...HEADER, height: 8, parentId: tip.id, timestampMs: tip.timestampMs + 1, txCount: 0, logSize: 4 };
@@ -50,17 +50,17 @@ describe("P20: a header checked against its parent", () => {
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
-    ["rejected with the parent's own height", { height: 6 }, "wrong-parent"],
+    ["rejected if it has the same height as the parent", { height: 6 }, "wrong-parent"],
     ["rejected if it skips a height", { height: 8 }, "wrong-parent"],
     ["rejected with another parent", { parentId: hashOf<BlockId>("other") }, "wrong-parent"],
     ["rejected with the parent's time", { timestampMs: parent.timestampMs }, "bad-timestamp"],
     ["rejected with an earlier time", { timestampMs: 0 }, "bad-timestamp"],
     ["rejected with a proposer outside the validator set", { proposer: 4 }, "wrong-proposer"],
     ["rejected with more transactions than allowed", { txCount: 4, logSize: 6 }, "block-too-large"],
-    ["rejected if the log grows by less than txCount", { logSize: 3 }, "bad-log"],
-    ["rejected if the log grows by more than txCount", { logSize: 5 }, "bad-log"],
-    ["valid if the log reaches its size limit exactly", { txCount: 3, logSize: 5 }, ""],
-    ["rejected if the log exceeds its size limit", { txCount: 3, logSize: 6 }, "log-full"],
+    ["rejected if the chain's transaction total grows by less than the block's count", { logSize: 3 }, "bad-log"],
+    ["rejected if the chain's transaction total grows by more than the block's count", { logSize: 5 }, "bad-log"],
+    ["valid if the chain reaches its transaction limit exactly", { txCount: 3, logSize: 5 }, ""],
+    ["rejected if the chain exceeds its transaction limit", { txCount: 3, logSize: 6 }, "log-full"],
   ])("is %s", (_, change, code) => {
     const at = code === "log-full" ? { ...parent, logSize: 3 } : parent;
     const fault = headerFault({ ...HEADER, ...change }, at, table);
@@ -75,15 +75,15 @@ describe("P20: the check of the proposer election", () => {
   });
 
   test.each<readonly [string, Partial<Header>, string]>([
-    ["another proposer", { proposer: (HEADER.proposer + 1) % 4 }, "wrong-proposer"],
+    ["a proposer that the VRF did not select", { proposer: (HEADER.proposer + 1) % 4 }, "wrong-proposer"],
     ["an arbitrary seed", { seedAfter: hashOf("chosen") }, "wrong-seed"],
-    ["the parent's seed", { seedAfter: parent.seed }, "wrong-seed"],
+    ["a header that reuses its parent's VRF seed", { seedAfter: parent.seed }, "wrong-seed"],
   ])("refuses %s", (_, change, code) => {
     expect(drawFault({ ...HEADER, ...change }, parent, table, beta)).toMatchObject({ code });
   });
 });
 
-describe("P20: the body", () => {
+describe("P20: a block body", () => {
   test("is valid if its transactions match the IDs in order", () => {
     expect(idsFault(HEADER, IDS)).toBeUndefined();
     expect(bodyFault(table, HEADER, IDS, BODY)).toBeUndefined();
@@ -93,7 +93,7 @@ describe("P20: the body", () => {
   test.each<readonly [string, readonly TxId[], string]>([
     ["fewer ids than the header counts", IDS.slice(1), "bad-count"],
     ["more ids than the header counts", [...IDS, hashOf<TxId>("third")], "bad-count"],
-    ["one id twice", [IDS[0] as TxId, IDS[0] as TxId], "duplicate-transaction"],
+    ["a duplicate transaction ID", [IDS[0] as TxId, IDS[0] as TxId], "duplicate-transaction"],
   ])("is refused for %s", (_, ids, code) => {
     expect(idsFault(HEADER, ids)).toMatchObject({ code });
   });

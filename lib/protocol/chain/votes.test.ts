@@ -84,8 +84,8 @@ function oneFieldChanged(message: SignedMessage): SignedMessage[] {
   return changed;
 }
 
-describe("P16: a signing slot", () => {
-  test("exists per height, round and kind; nullify and finality votes share the kind `resolve`", () => {
+describe("P16: double-signing protection", () => {
+  test("keeps one record per height, round and message kind, and counts nullify and finality votes as one kind", () => {
     expect([propose(A), attest(A), finality(A), nullify(1)].map((message) => slotOf(message).kind)).toEqual([
       "propose",
       "attest",
@@ -96,33 +96,38 @@ describe("P16: a signing slot", () => {
   });
 
   test.each<readonly [string, SlotMessage, SlotMessage, boolean]>([
-    ["one attestation, signed twice", attest(A), { ...attest(A), signature: new Uint8Array(64).fill(1) }, true],
-    ["attestations of two blocks", attest(A), attest(B), false],
-    ["finality votes for two blocks", finality(A), finality(B), false],
-    ["nullify votes with two reasons", nullify(1), nullify(6), true],
-    ["a nullify and a finality vote", nullify(1), finality(A), false],
-    ["a fresh and a carried proposal of one block", propose(A), propose(A, 1), false],
-    ["proposals carried from two rounds", propose(A, 0), propose(A, 1), false],
-    ["one proposal", propose(A, 1), propose(A, 1), true],
-  ])("distinguishes repeated from conflicting values: %s", (_, one, other, same) => {
+    [
+      "one attestation signed twice as a repeat",
+      attest(A),
+      { ...attest(A), signature: new Uint8Array(64).fill(1) },
+      true,
+    ],
+    ["attestations of two blocks as a conflict", attest(A), attest(B), false],
+    ["finality votes for two blocks as a conflict", finality(A), finality(B), false],
+    ["nullify votes with different reasons as a repeat", nullify(1), nullify(6), true],
+    ["a nullify vote and a finality vote as a conflict", nullify(1), finality(A), false],
+    ["a new proposal and a re-proposal of the same block as a conflict", propose(A), propose(A, 1), false],
+    ["re-proposals that cite different rounds as a conflict", propose(A, 0), propose(A, 1), false],
+    ["two identical proposals as a repeat", propose(A, 1), propose(A, 1), true],
+  ])("treats %s", (_, one, other, same) => {
     expect(sameValue(one, other)).toBe(same);
     expect(sameValue(other, one)).toBe(same);
   });
 });
 
-describe("P18: evidence", () => {
+describe("P18: evidence of double signing", () => {
   test.each<readonly [string, Evidence]>([
     ["two attestations", evidenceOf(attest(A), attest(B))],
     ["two proposals", evidenceOf(propose(A), propose(B))],
-    ["a fresh and a carried proposal", evidenceOf(propose(A), propose(A, 1))],
+    ["a new proposal and a re-proposal", evidenceOf(propose(A), propose(A, 1))],
     ["two finality votes", evidenceOf(finality(A), finality(B))],
     ["a nullify vote and a finality vote", evidenceOf(nullify(2), finality(A))],
-  ])("is %s of one seat in one slot", (_, evidence) => {
+  ])("is valid with %s that conflict, from one validator in one round", (_, evidence) => {
     expect(evidenceFault(evidence)).toBeUndefined();
   });
 
   test.each<readonly [string, Evidence, string]>([
-    ["one value twice", { first: attest(A), second: attest(A) }, "same value"],
+    ["the same vote twice", { first: attest(A), second: attest(A) }, "same value"],
     ["two reasons for one nullify vote", { first: nullify(1), second: nullify(2) }, "same value"],
     ["votes of two seats", { first: attest(A), second: { ...attest(B), seat: 0 } }, "seats 3 and 0"],
     ["votes of two rounds", { first: attest(A), second: { ...attest(B), round: 3 } }, "two slots"],
@@ -130,7 +135,7 @@ describe("P18: evidence", () => {
     ["an attestation and a finality vote", { first: attest(A), second: finality(B) }, "two slots"],
     ["a proposal and an attestation", { first: propose(A), second: attest(B) }, "two slots"],
     ["an attestation and a nullify vote", { first: attest(A), second: nullify(1) }, "two slots"],
-  ])("is not %s", (_, evidence, why) => {
+  ])("is invalid if it consists of %s", (_, evidence, why) => {
     expect(evidenceFault(evidence)).toContain(why);
   });
 

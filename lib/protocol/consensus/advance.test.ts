@@ -119,26 +119,29 @@ describe("P11: an attestation certificate", () => {
   });
 });
 
-test.each<readonly [number, number, string]>([
-  [2, 4, "1/5 nullified"],
-  [3, 3, "1/4 nullified"],
-  [4, 2, "1/4 attested"],
-])("P11: with round %i attested and round %i nullified, the higher certificate wins: %s", (a, b, where) => {
-  const seat = createTestSeat({ seat: 1, links: [2] });
-  // Both in one input, as they come in one bundle.
-  const bundle = proposal(
-    table,
-    3,
-    made,
-    { round: 6 },
-    {
-      carriedFrom: 0,
-      attestation: attested(made.blockId, QUORUM, { round: a }),
-      nullifications: [nullified(QUORUM, { round: b })],
-    },
-  );
-  expect(entered(seat.hear(3, bundle))).toEqual([where]);
-});
+test.each<readonly [string, number, number, string]>([
+  ["5", 2, 4, "1/5 nullified"],
+  ["4", 3, 3, "1/4 nullified"],
+  ["4", 4, 2, "1/4 attested"],
+])(
+  "P11: a validator enters round %s when it learns at once that round %i is attested and round %i nullified",
+  (_, a, b, where) => {
+    const seat = createTestSeat({ seat: 1, links: [2] });
+    // Both in one input, as they come in one bundle.
+    const bundle = proposal(
+      table,
+      3,
+      made,
+      { round: 6 },
+      {
+        carriedFrom: 0,
+        attestation: attested(made.blockId, QUORUM, { round: a }),
+        nullifications: [nullified(QUORUM, { round: b })],
+      },
+    );
+    expect(entered(seat.hear(3, bundle))).toEqual([where]);
+  },
+);
 
 describe("P12: a validator", () => {
   /** Seat 1, which has the block and holds it good. */

@@ -30,7 +30,7 @@ const becomesFinal = (seat: TestSeat, block: BuiltBlock): readonly Effect[] =>
     certificate: finalized(block.blockId, [0, 2, 3], { round: block.header.round }),
   });
 
-describe("P5: the first committer of the next height", () => {
+describe("P5: the validator whose turn it is to commit a VRF output at the next height", () => {
   test("P28: discards its early commitment if the finalized block moves it to another seat", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
@@ -56,7 +56,7 @@ describe("P5: the first committer of the next height", () => {
     expect(sentTo(seat.hear(2, status()), 2)).toContainEqual({ type: "commitment", commitment: next });
   });
 
-  test("has its commitment when that height begins", () => {
+  test("has its commitment ready when that height begins", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
     seat.dispatch({ type: "proved", commitment: next });
@@ -77,7 +77,7 @@ describe("P5: the first committer of the next height", () => {
     expect(proofs(effects)).toEqual([]);
   });
 
-  test("commits anew if another block became final", () => {
+  test("computes a new VRF proof if the final block is not the block that it voted for", () => {
     const seat = createTestSeat({ seat: 1 });
     votedFinal(seat);
     seat.dispatch({ type: "proved", commitment: next });

@@ -57,7 +57,7 @@ describe("P8: a newly built block", () => {
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
   });
 
-  test("is not attested if a quorum has attested another block in the round, even a missing block", () => {
+  test("is not attested if a quorum has attested another block in the round, even a block that the validator lacks", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(fresh(0, "other").blockId, [0, 2, 3], { round: 0 }));
     proposedTo(seat, fresh());
@@ -72,7 +72,7 @@ describe("P8: a newly built block", () => {
     expect(votesAsked(seat.hear(2, nullified([0, 2, 3], { round: 0 })))).toEqual(["attest"]);
   });
 
-  test("P14: is attested only after the clearing phase", () => {
+  test("P14: is attested only after the pause at the start of the round", () => {
     const seat = createTestSeat({ seat: 1, params: { clearingMs: 200 } });
     proposedTo(seat, fresh());
     expect(votesAsked(seat.check(fresh()))).toEqual([]);
@@ -80,9 +80,9 @@ describe("P8: a newly built block", () => {
   });
 
   test.each<readonly [string, TestSeatOptions]>([
-    ["an observer", { seat: null }],
-    ["P17: a validator that is waiting after a restart", { seat: 1, restarted: true }],
-    ["P17: a seat below its vote floor", { seat: 1, voteFloor: 2 }],
+    ["a non-voting node", { seat: null }],
+    ["a validator that is waiting for peers after a restart (P17)", { seat: 1, restarted: true }],
+    ["a validator that may sign only from a later height on (P17)", { seat: 1, voteFloor: 2 }],
   ])("is not attested by %s", (_, options) => {
     const seat = createTestSeat(options);
     proposedTo(seat, fresh());

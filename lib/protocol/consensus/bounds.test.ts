@@ -24,7 +24,7 @@ const watcher = (): TestSeat => createTestSeat({ seat: null });
 const rounds = (seat: TestSeat): number[] => [...seat.state.current.rounds.keys()];
 
 describe("P23: for future rounds,", () => {
-  test(`votes are counted ${FUTURE_ROUNDS_MAX} rounds ahead, and beyond that the highest of each seat and kind is kept`, () => {
+  test(`votes are counted ${FUTURE_ROUNDS_MAX} rounds ahead; beyond that, only a validator's highest-round vote of each kind is buffered`, () => {
     const seat = watcher();
     for (let round = 0; round < 200; round++) seat.hear(2, nullifyVote(2, { round }));
     expect(Math.max(...rounds(seat))).toBe(FUTURE_ROUNDS_MAX);

@@ -25,7 +25,7 @@ const deadlines = (seat: TestSeat, rounds: number): (number | undefined)[] =>
   });
 
 describe("P14: round timeouts", () => {
-  test("entering a round starts the idle, halfway and deadline timers, and any clearing timer", () => {
+  test("entering a round starts timers for the empty block, the halfway point, the deadline and any initial pause", () => {
     expect(scheduled(createTestSeat({ seat: 1 }).began)).toEqual({
       idle: idleMs,
       half: (idleMs + roundMs) / 2,
@@ -47,15 +47,18 @@ describe("P14: round timeouts", () => {
   test.each([
     [16, [2, 4, 8, 16, 16]],
     [4, [1, 2, 2, 4, 4]],
-  ])("after failed rounds with a proposal, a table of %i multiplies its timeout by %j", (n, factors) => {
-    const seat = createTestSeat({ n, seat: null });
-    const after = factors.map((_, round) => {
-      seat.hear(2, proposal(seat.table, 2, block(seat.table, 2, { round }), { round }));
-      seat.hear(2, nullified(QUORUM, { round }));
-      return seat.pending("deadline")?.delayMs;
-    });
-    expect(after).toEqual(factors.map((factor) => factor * roundMs));
-  });
+  ])(
+    "with %i validators, successive rounds that fail despite a proposal raise the timeout to %j times the base",
+    (n, factors) => {
+      const seat = createTestSeat({ n, seat: null });
+      const after = factors.map((_, round) => {
+        seat.hear(2, proposal(seat.table, 2, block(seat.table, 2, { round }), { round }));
+        seat.hear(2, nullified(QUORUM, { round }));
+        return seat.pending("deadline")?.delayMs;
+      });
+      expect(after).toEqual(factors.map((factor) => factor * roundMs));
+    },
+  );
 
   test("a round whose committer is disconnected does not lengthen the deadlines", () => {
     const seat = createTestSeat({ seat: 1, links: [2, 3] });
@@ -63,9 +66,9 @@ describe("P14: round timeouts", () => {
   });
 
   test.each([
-    ["disconnected", [2, 3], 1],
-    ["connected", [0, 2, 3], 16],
-  ])("eight rounds with a silent, %s proposer raise the timeout only if it is connected", (_, links, factor) => {
+    ["do not raise the timeout if the proposer is disconnected", [2, 3], 1],
+    ["raise the timeout if the proposer is connected", [0, 2, 3], 16],
+  ])("eight rounds without a proposal %s", (_, links, factor) => {
     const seat = createTestSeat({ seat: 1, links });
     for (let round = 0; round < 8; round++) {
       const drawn = commitment(table, 0, { round });
@@ -120,7 +123,7 @@ describe("P14: after a slow block", () => {
   test.each([
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
     ["once if one validator has proposed a slow block and committed for the next", [2, 2, 0], [2, 2, 2]],
-    ["again when the slow rounds have no leader in common", [2, 3, 0, 2], [2, 4, 8, 16]],
+    ["repeatedly if different validators lead the slow rounds", [2, 3, 0, 2], [2, 4, 8, 16]],
   ])("the round timeout doubles %s", (_when, proposers, want) => {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });
     const got = proposers.map((proposer) => {
@@ -160,7 +163,7 @@ describe("P14: after a slow block", () => {
 });
 
 describe("P14: a timer", () => {
-  test("is ignored unless its height, round and entry counter all match", () => {
+  test("is ignored if it was set for another height, another round, or another start of the same round", () => {
     const seat = createTestSeat({ seat: 1 });
     const deadline = seat.pending("deadline");
     if (deadline === undefined) throw new Error("a round has a deadline");
@@ -169,7 +172,7 @@ describe("P14: a timer", () => {
     expect(votesAsked(seat.dispatch({ type: "timer", timer: deadline, lateMs: 0 }))).toEqual(["nullify"]);
   });
 
-  test("of the height before is ignored in the next, which is in round 0 as well", () => {
+  test("from round 0 of the previous height is ignored in round 0 of the next height", () => {
     const seat = createTestSeat({ seat: 1 });
     const old = present(seat.pending("deadline"), "a deadline");
     const first = block(table, 3, { round: 0 });
@@ -179,22 +182,19 @@ describe("P14: a timer", () => {
   });
 
   test.each([
-    [0, true],
-    [1_000, true],
-    [1_001, false],
-    [600_000, false],
-  ])(
-    "for the deadline causes a nullify vote at once, or after a grace period if it fires over 1 s late (%i ms late)",
-    (lateMs, judges) => {
-      const seat = createTestSeat({ seat: 1 });
-      const effects = seat.fire("deadline", lateMs);
-      expect(broadcasts(effects)).toMatchObject([{ type: "status" }]); // P13
-      expect(votesAsked(effects)).toEqual(judges ? ["nullify"] : []);
-      if (judges) return;
-      expect(seat.pending("deadline")?.delayMs).toBe(Math.ceil(roundMs / 4));
-      expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
-    },
-  );
+    ["at once", 0, true],
+    ["at once", 1_000, true],
+    ["only after a grace period", 1_001, false],
+    ["only after a grace period", 600_000, false],
+  ])("for the round's deadline causes a nullify vote %s if it fires %i ms late", (_, lateMs, judges) => {
+    const seat = createTestSeat({ seat: 1 });
+    const effects = seat.fire("deadline", lateMs);
+    expect(broadcasts(effects)).toMatchObject([{ type: "status" }]); // P13
+    expect(votesAsked(effects)).toEqual(judges ? ["nullify"] : []);
+    if (judges) return;
+    expect(seat.pending("deadline")?.delayMs).toBe(Math.ceil(roundMs / 4));
+    expect(votesAsked(seat.fire("deadline"))).toEqual(["nullify"]);
+  });
 
   test("that fires late twice causes a nullify vote, so a throttled tab cannot stall the round", () => {
     const seat = createTestSeat({ seat: 1 });
@@ -248,7 +248,7 @@ describe("P14: in a synchronous network", () => {
     [4, 10],
     [7, 25],
   ])(
-    "of %i seats with %i ms latency, rounds up to f + 1 follow the whitepaper's formula, plus one delay each",
+    "of %i validators with %i ms latency, each of the first f + 1 failed rounds lasts its timeout plus at most that latency",
     (n, delayMs) => {
       const f = Math.floor((n - 1) / 3);
       for (const { atMs, round } of failedRounds(n, delayMs, (f + 1) * 1_000 + 500)) {

@@ -56,7 +56,7 @@ describe("P35: a validator", () => {
     expect(said(voter(near, n, roundMs).seat.store())).toMatchObject([{ type: "attest", seat: 1 }]);
   });
 
-  test("broadcasts its earlier and later votes if the proposer is slow to aggregate them", () => {
+  test("falls back to broadcasting its attestation and finality vote if the proposer is slow to aggregate votes", () => {
     const { seat, made } = voter(NEAR);
     seat.store();
     expect(said(seat.fire("collect"))).toMatchObject([{ type: "attest", seat: 1 }]);
@@ -128,13 +128,13 @@ describe("P35: the proposer", () => {
     expect(collected(NEAR)).toEqual({ own: ["propose"], told: ["certificate"] });
   });
 
-  test("also broadcasts its vote without a nearby quorum, and no certificate without nearby peers", () => {
+  test("broadcasts its own vote if nearby validators form no quorum, and sends no certificate if no validator is nearby", () => {
     expect(collected([0, 2, 4])).toEqual({ own: ["propose", "attest"], told: ["certificate"] });
     expect(collected([])).toEqual({ own: ["propose", "attest"], told: [] });
   });
 });
 
-test("P35: a validator that gets the finality certificate from the proposer notifies only observers", () => {
+test("P35: a validator that gets the finality certificate from the proposer announces its new height only to non-voting peers", () => {
   const { seat, made } = voter(NEAR);
   const certificate = finalized(made.blockId, QUORUM, ROUND);
   seat.dispatch({ type: "peerUp", peer: peerOf(99), seat: null });

@@ -37,9 +37,17 @@ describe("P18: two conflicting messages signed by one validator", () => {
   test.each<readonly [string, Vote, Vote]>([
     ["two attestations", attestation(LIAR, A.blockId, { round: 0 }), attestation(LIAR, B.blockId, { round: 0 })],
     ["two finality votes", finalityVote(LIAR, A.blockId, { round: 0 }), finalityVote(LIAR, B.blockId, { round: 0 })],
-    ["nullify, then finality", nullifyVote(LIAR, { round: 0 }), finalityVote(LIAR, B.blockId, { round: 0 })],
-    ["finality, then nullify", finalityVote(LIAR, B.blockId, { round: 0 }), nullifyVote(LIAR, { round: 0 })],
-  ])("are evidence: %s", (_, first, second) => {
+    [
+      "a nullify vote, then a finality vote",
+      nullifyVote(LIAR, { round: 0 }),
+      finalityVote(LIAR, B.blockId, { round: 0 }),
+    ],
+    [
+      "a finality vote, then a nullify vote",
+      finalityVote(LIAR, B.blockId, { round: 0 }),
+      nullifyVote(LIAR, { round: 0 }),
+    ],
+  ])("are reported as double signing: %s", (_, first, second) => {
     const seat = createTestSeat({ seat: 1 });
     expect(accused(seat.hear(0, first))).toEqual([]);
     const effects = seat.hear(3, second);
@@ -61,7 +69,7 @@ describe("P18: two conflicting messages signed by one validator", () => {
     expect(votesAsked(seat.check(A))).toEqual(["attest"]);
   });
 
-  test("are seen inside certificates", () => {
+  test("are detected inside certificates too", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(0, attestation(LIAR, B.blockId, { round: 0 }));
     expect(accused(seat.hear(3, attested(A.blockId, QUORUM, { round: 0 })))).toMatchObject([{ first: { seat: LIAR } }]);
@@ -118,9 +126,9 @@ describe("P24: two conflicting finality certificates", () => {
   };
 
   test.each<readonly [string, () => readonly Effect[], readonly FinalityCertificate[]]>([
-    ["as the tip is stored", () => decided().hear(2, forB), [forA, forB]],
+    ["arrives after the first block is stored", () => decided().hear(2, forB), [forA, forB]],
     [
-      "while the decision is on its way to the disk",
+      "arrives while the first block is being stored",
       () => {
         const seat = watcher();
         seat.hear(2, forA);
@@ -129,12 +137,12 @@ describe("P24: two conflicting finality certificates", () => {
       [forA, forB],
     ],
     [
-      "in a peer's Status, which is at the same height on another chain",
+      "arrives in the Status message of a peer on the other fork",
       () => decided().hear(2, status({ height: 2, tipId: B.blockId, tipCertificate: forB })),
       [forA, forB],
     ],
     [
-      "in a peer's Status, while the decision is on its way to the disk",
+      "arrives in a Status message while the first block is being stored",
       () => {
         const seat = watcher();
         seat.hear(2, forA);
@@ -143,7 +151,7 @@ describe("P24: two conflicting finality certificates", () => {
       [forA, forB],
     ],
     [
-      "when the second certificate is built locally from votes",
+      "is built locally from votes",
       () => {
         const seat = watcher();
         seat.hear(2, forA);
@@ -151,7 +159,7 @@ describe("P24: two conflicting finality certificates", () => {
       },
       [forA, forB],
     ],
-  ])("halt the validator, which shows both: %s", (_, happen, certificates) => {
+  ])("halt the validator, and are reported, if the second certificate %s", (_, happen, certificates) => {
     const effects = halts(happen());
     expect(effects).toHaveLength(1);
     expect(effects[0]).toMatchObject({ certificates });

@@ -29,7 +29,7 @@ function idleSeat(options: TestSeatOptions = {}): TestSeat {
   return seat;
 }
 
-describe("P14: idle mode", () => {
+describe("P14: idle mode (one block a minute)", () => {
   test("begins after a minute of empty blocks, and then produces one block a minute", () => {
     const seat = createTestSeat({ seat: 1 });
     expect(entries(decide(seat, IDLE_AFTER - 1))).toMatchObject([{ idleMs, deadlineMs: roundMs }]);
@@ -49,12 +49,12 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, heights))).toMatchObject([{ idleMs: IDLE_MODE_MS }]);
   });
 
-  test("does not exist where empty blocks are a minute apart anyway", () => {
+  test("never begins if empty blocks are already a minute apart", () => {
     const seat = createTestSeat({ seat: 1, params: { idleMs: IDLE_MODE_MS, roundMs: 120_000 } });
     expect(entries(decide(seat, 1_000))).toMatchObject([{ idleMs: IDLE_MODE_MS, deadlineMs: 120_000 }]);
   });
 
-  test("does not delay the commitment, so that the drawn seat can propose a transaction at once", () => {
+  test("does not delay the VRF commitment, so that the selected proposer can propose a transaction at once", () => {
     const seat = createTestSeat({ seat: IDLE_AFTER % 4 });
     const proof = { type: "prove", height: IDLE_AFTER + 1, round: 0 };
     expect(decide(seat, IDLE_AFTER)).toContainEqual(expect.objectContaining(proof));
@@ -76,7 +76,7 @@ describe("P14: idle mode", () => {
   test.each<readonly [string, Input]>([
     ["a transaction waits", { type: "pool", waiting: 1 }],
     ["a user asks for it", { type: "rouse" }],
-    ["this validator goes on after a pause", { type: "woke" }],
+    ["this validator resumes after a pause", { type: "woke" }],
   ])("ends when %s: the round's clock restarts, and all peers are told", (_, input) => {
     const seat = idleSeat();
     seat.wait(30_000);
@@ -88,7 +88,7 @@ describe("P14: idle mode", () => {
     );
   });
 
-  test("is postponed by a peer's Status, but no further than local activity would postpone it", () => {
+  test("is postponed when a peer reports activity, but no further than local activity would postpone it", () => {
     const [near, far] = [idleSeat(), idleSeat()];
     expect(entries(near.hear(2, status({ height: IDLE_AFTER + 1, restFrom: IDLE_AFTER + 9 })))).toMatchObject([
       { cause: "roused" },
@@ -111,7 +111,7 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, 2 * IDLE_AFTER - 1, 5))).toMatchObject([{ idleMs: IDLE_MODE_MS }]);
   });
 
-  test("keeps the votes of the round when it ends, and does not repeat the clearing phase", () => {
+  test("ends without losing the round's votes or repeating the round's initial pause", () => {
     const seat = idleSeat({ params: { clearingMs: 200 } });
     seat.fire("clearing");
     const made = block(table, 3, { height: IDLE_AFTER + 1, round: 0 }, { parent: seat.state.tip });
@@ -123,7 +123,7 @@ describe("P14: idle mode", () => {
     expect(seat.state.current.rounds.get(0)?.mine.attested).toBe(true);
   });
 
-  test("does not cut the clearing phase short by ending during that phase", () => {
+  test("does not shorten a round's initial pause by ending during that pause", () => {
     const seat = idleSeat({ params: { clearingMs: 200 } });
     seat.wait(150);
     seat.dispatch({ type: "rouse" });
@@ -139,7 +139,7 @@ describe("P14: idle mode", () => {
     expect(entries(decide(seat, 499))).toMatchObject([{ idleMs }]);
   });
 
-  test("stays postponed to the height that one peer reported when a lagging peer then reports an implausible height", () => {
+  test("starts at the height that an up-to-date peer reports, even if a lagging peer then reports an implausible start", () => {
     const seat = createTestSeat({ seat: 1 });
     const far = block(table, 3, { height: 499, round: 0 });
     const tipCertificate = finalized(far.blockId, [0, 2, 3], { height: 499, round: 0 });

@@ -25,16 +25,13 @@ function changeSet(seat: ReturnType<typeof createTestSeat>, mayHaveVoted = false
 }
 
 test.each([
-  [true, "amnesiac"],
-  [false, "active"],
-])(
-  "P36: a validator that joins the set starts in lost-vote recovery only if its key may have voted before (mayHaveVoted: %s)",
-  (mayHaveVoted, mode) => {
-    const seat = createTestSeat({ seat: null });
-    changeSet(seat, mayHaveVoted);
-    expect(seat.state.mode.type).toBe(mode);
-  },
-);
+  ["starts in recovery from lost votes if its key may have voted before", true, "amnesiac"],
+  ["is active at once if its key has never voted", false, "active"],
+])("P36: a validator that joins the set %s", (_, mayHaveVoted, mode) => {
+  const seat = createTestSeat({ seat: null });
+  changeSet(seat, mayHaveVoted);
+  expect(seat.state.mode.type).toBe(mode);
+});
 
 test.each([
   ["does not mistake a signature from its former seat for its own lost vote", 1, [0, 2, 3], false],
@@ -73,20 +70,17 @@ test("P17: a validator stays in lost-vote recovery if the validator set changes 
 });
 
 test.each([
-  ["a validator in a set of three becomes an observer", 3, 1, [null, "active"]],
+  ["a validator in a set of three becomes a non-voting node", 3, 1, [null, "active"]],
   ["a newly seated validator starts recovery", 4, null, [1, "amnesiac"]],
-])(
-  "P17: if the certificate of a validator set change has a validator's own vote that its store lacks, %s",
-  (_, n, before, want) => {
-    const seat = createTestSeat({ n, seat: before });
-    const tip = { ...seat.state.tip, height: 27 };
-    const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
-    seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
-    expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
-  },
-);
+])("P17: on finding its own forgotten vote in the certificate of a validator set change, %s", (_, n, before, want) => {
+  const seat = createTestSeat({ n, seat: before });
+  const tip = { ...seat.state.tip, height: 27 };
+  const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });
+  seat.dispatch({ type: "decided", tip, certificate, seating: { seat: 1, seatAtTip: 1, peers: new Map() } });
+  expect([seat.state.seat, seat.state.mode.type]).toEqual(want);
+});
 
-test("P32: a replaced validator reports that it was replaced, even if the block's certificate has its own vote that its store lacks", () => {
+test("P32: a replaced validator steps down as “replaced”, even if it finds its own forgotten vote in the block's certificate", () => {
   const seat = createTestSeat({ seat: 1 });
   const tip = { ...seat.state.tip, height: 27 };
   const certificate = finalized(tip.id, [0, 1, 2], { height: tip.height, round: 0 });

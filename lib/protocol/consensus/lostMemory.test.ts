@@ -87,7 +87,7 @@ describe("P17: a validator whose store has lost votes", () => {
     expect(seat.asked).toEqual([]);
   });
 
-  test("does not start recovery for a vote below its vote floor, which was pruned on purpose", () => {
+  test("does not start recovery when shown an old vote that it has pruned on purpose", () => {
     const seat = createTestSeat({ seat: 1, voteFloor: 5 });
     seat.hear(2, forgotten);
     expect(modeOf(seat)).toBe("active");
@@ -101,7 +101,7 @@ describe("P17: a validator whose store has lost votes", () => {
     expect(said(seat.store())).toEqual([]);
   });
 
-  test("recovers once q peers report their heights, by persisting a vote floor 3 above the highest", () => {
+  test("recovers once a quorum reports their heights, and stores the highest plus 3 as its minimum voting height", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, forgotten);
     const raised = [
@@ -116,7 +116,7 @@ describe("P17: a validator whose store has lost votes", () => {
     expect(seat.state).toMatchObject({ voteFloor: 14, mode: { type: "active" } });
   });
 
-  test("votes only at or above the new vote floor after recovery", () => {
+  test("votes only at or above its new minimum voting height after recovery", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, forgotten);
     for (const other of [0, 2, 3]) seat.hear(other, standsAt(0));
@@ -136,7 +136,7 @@ describe("P17: a validator whose store has lost votes", () => {
     expect(seat.hear(2, standsAt(7))).toContainEqual({ type: "behind", peer: peerOf(2), height: 7 });
   });
 
-  test.each([2, 3])("cannot recover at a table of %i, and becomes an observer", (n) => {
+  test.each([2, 3])("cannot recover at a table of %i, and becomes a non-voting node", (n) => {
     const seat = createTestSeat({ n, seat: 1 });
     const effects = seat.hear(0, attestation(1, made.blockId, { round: 0 }));
     expect(effects).toContainEqual({ type: "standDown", reason: "memory-lost" });

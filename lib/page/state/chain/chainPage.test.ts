@@ -11,7 +11,7 @@ const pages: fc.Arbitrary<ChainPage> = fc.oneof(
   fc.constant({ type: "file" as const }),
 );
 
-describe("the chain page parameter in the URL", () => {
+describe("the URL parameter that selects a page of the block explorer", () => {
   test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(pages, (page) => {
@@ -20,9 +20,12 @@ describe("the chain page parameter in the URL", () => {
     );
   });
 
-  test.each(["", "b", "b-1", "b1.2", "p3", `p3.${ID}0`, `b3.${ID}`, "files"])("%j is rejected", (text) => {
-    expect(parseChainPage(text)).toBeNull();
-  });
+  test.each(["", "b", "b-1", "b1.2", "p3", `p3.${ID}0`, `b3.${ID}`, "files"])(
+    "rejects the malformed value %j",
+    (text) => {
+      expect(parseChainPage(text)).toBeNull();
+    },
+  );
 
   test("a link to a proof opens its transaction", () => {
     expect(parseChainPage(`p3.${ID}`)).toEqual({ type: "transaction", id: ID });

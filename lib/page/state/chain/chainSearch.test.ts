@@ -45,7 +45,7 @@ function chainOf(texts = createChainTexts()) {
   return { asked, source };
 }
 
-test("the bytes of an envelope are not searched, and a result names it as sealed", async () => {
+test("chain search skips the ciphertext of a sealed transaction, and labels a match by ID as “sealed transaction”", async () => {
   const body = [{ version: 1, namespace: 0, salt: new Uint8Array(0), payload: ENVELOPE_TAG }];
   const blocks = async () => [{ ...blockAt(1), body }];
   async function linesFor(text: string, sealedMax: number, sealedFrom = 1) {
@@ -74,14 +74,14 @@ const transaction = (height: number, line: string | null) => ({ type: "transacti
 
 describe("chain search", () => {
   test.each<[string, string, readonly object[]]>([
-    ["a word of a payload, in either letter case", "LEMONS", [transaction(7, payloadOf(7))]],
-    ["an exact phrase", " for the lemons ", [transaction(7, payloadOf(7))]],
-    ["the beginning of a block's id", hexId(9).slice(0, 12), [{ type: "block", height: 9 }]],
-    ["a block's id as it is pasted", `0x${hexId(9).toUpperCase()}`, [{ type: "block", height: 9 }]],
-    ["the beginning of a transaction's id", txOf(3), [transaction(3, null)]],
-    ["a word that no payload has", "limes", []],
-    ["one letter, which every payload has", "a", []],
-  ])("handles a query for %s", async (_what, text, wanted) => {
+    ["finds a transaction by a word of its payload, ignoring case", "LEMONS", [transaction(7, payloadOf(7))]],
+    ["finds a transaction by an exact phrase", " for the lemons ", [transaction(7, payloadOf(7))]],
+    ["finds a block by a prefix of its ID", hexId(9).slice(0, 12), [{ type: "block", height: 9 }]],
+    ["finds a block by its ID in upper case with 0x", `0x${hexId(9).toUpperCase()}`, [{ type: "block", height: 9 }]],
+    ["finds a transaction by a prefix of its ID", txOf(3), [transaction(3, null)]],
+    ["finds nothing for a word that no payload has", "limes", []],
+    ["finds nothing for a single letter, although every payload contains it", "a", []],
+  ])("%s", async (_what, text, wanted) => {
     expect((await search(text)).found).toEqual(wanted);
   });
 
@@ -131,5 +131,7 @@ describe("chain search", () => {
     ["0", null],
     ["101", null],
     ["a", null],
-  ])("parses the query %j as the block height %s", (text, height) => expect(heightIn(text, TIP)).toBe(height));
+  ])("treats a query as a block height only if that block exists: %j gives %s", (text, height) =>
+    expect(heightIn(text, TIP)).toBe(height),
+  );
 });

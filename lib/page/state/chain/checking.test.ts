@@ -27,8 +27,8 @@ test.each<readonly [string, Receipt, boolean, string]>([
   ["from the tab's chain verifies", receiptOf(chain, 1, 0), true, "own chain"],
   ["from a fork signed by former validators fails", receiptOf(forged, 1, 0), false, "own chain"],
   ["for a height that only former validators signed fails", receiptOf(forged, 3, 0), false, "own chain"],
-  ["from another table is verified without the tab's chain", receiptOf(foreign, 1, 0), true, "place"],
-])("P34: a receipt %s", async (_what, receipt, holds, lastStep) => {
+  ["from another table verifies, and is not compared with the tab's chain", receiptOf(foreign, 1, 0), true, "place"],
+])("P34: a transaction's inclusion proof %s", async (_what, receipt, holds, lastStep) => {
   const names: string[] = [];
   const verdict = await checkProof({ session: sessionOf() }, receipt, ({ name }) => names.push(name));
   expect([verdict, names.at(-1)]).toEqual([holds, lastStep]);

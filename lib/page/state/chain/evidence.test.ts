@@ -10,7 +10,7 @@ import { tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { Session } from "@/lib/validator/session/session";
 import { evidenceFile, evidenceSheets } from "./evidence";
 
-test("a file of evidence holds both messages whole, and both signatures verify", async () => {
+test("exported evidence of double signing contains the two conflicting votes, with valid signatures", async () => {
   const key = await generateSigningKey();
   const networkId = tableOf().networkId as NetworkId;
   const sign = async (seat: number, byte: number): Promise<SlotMessage> => {

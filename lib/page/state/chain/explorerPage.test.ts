@@ -15,7 +15,7 @@ test.each([
   `eth/block/${HASH}`,
   `eth/tx/${HASH}`,
   `eth/address/${ADDRESS}`,
-])("the path %s opens the Ethereum explorer as an observer, and is not rewritten", (path) => {
+])("the path %s opens the Ethereum explorer without joining as a validator, and is not rewritten", (path) => {
   const pathname = `${TABLE}/${path}`;
   const query = queryIn(pathname, new URLSearchParams());
   expect(Object.fromEntries(query)).toEqual({ v: "ethereum", page: path });
@@ -42,7 +42,7 @@ test.each([
   expect(addressOfPath(["7QK4MZ2X", ...path.split("/")])).toBeNull();
 });
 
-test("a page parameter of the Chain view does not set the URL's path in the Ethereum view, and vice versa", () => {
+test("the `page` query parameter does not become a URL path if it belongs to the other explorer (Chain or Ethereum)", () => {
   for (const query of ["v=ethereum&page=b5", "v=chain&page=eth/block/5"])
     expect(addressFor(`${TABLE}/eth/block/5`, new URLSearchParams(query)).pathname).toBe(TABLE);
 });

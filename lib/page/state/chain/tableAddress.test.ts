@@ -37,9 +37,11 @@ describe("the URL of a block or a transaction", () => {
     [`tx/${ID}5`, null],
     ["seat/1", null],
     ["", null],
-  ])("with the path %j is parsed as %j", (path, place) => expect(placeIn(path.split("/"))).toEqual(place));
+  ])("is parsed only if its path is well-formed: %j gives %j", (path, place) =>
+    expect(placeIn(path.split("/"))).toEqual(place),
+  );
 
-  test("maps to the Chain view's query parameters, and loses its path in other views", () => {
+  test("opens the Chain view, and changes to the table's path when the user switches to another view", () => {
     expect(`${queryIn(`${TABLE}/block/14`, new URLSearchParams("sel=b14"))}`).toBe("sel=b14&v=chain&page=b14");
     expect(`${queryIn(TABLE, new URLSearchParams("v=lab"))}`).toBe("v=lab");
     expect(written(`${TABLE}/block/14`, "v=chain&page=b15&sel=b15")).toEqual([`${TABLE}/block/15`, "sel=b15"]);

@@ -59,7 +59,7 @@ function visibilityOfTest() {
 }
 
 describe("the displayed view", () => {
-  test("keeps a finished round until the clearing phase ends or the view is frozen at another time", () => {
+  test("keeps showing a finished round during the pause between rounds, unless the user jumps to another time", () => {
     const { displayed, tab, pass } = stage();
     const lingers = () => displayed.store.getState().lingers;
     const steps = [entered(), entered(1, "nullified")];

@@ -15,14 +15,17 @@ function nextAfter(tookMs: number, laterMs = tookMs): number {
 }
 
 test.each([
-  ["that took no time", 0, 100],
-  ["that took 10 ms", 10, 100],
+  ["that is instant", 0, 100],
+  ["that is fast", 10, 100],
   ["of a page under load", 11, 200],
   ["of a slow machine", 25, 300],
-  ["that took 5 s", 5_000, 5_300],
-])("after a frame %s, the next render waits for a cooldown, rounded up to a 100 ms tick", (_, tookMs, waitMs) => {
-  expect(nextAfter(tookMs)).toBe(waitMs);
-});
+  ["that hangs", 5_000, 5_300],
+])(
+  "slow frames lower the render rate: after a frame %s (%i ms), the next render is due at %i ms",
+  (_, tookMs, waitMs) => {
+    expect(nextAfter(tookMs)).toBe(waitMs);
+  },
+);
 
 test("an update is not held up by a render cooldown that has ended, or by a clock that was set back", () => {
   expect(nextAfter(25, 1_000)).toBe(1_100);

@@ -17,7 +17,7 @@ const selections: fc.Arbitrary<Selection> = fc.oneof(
   }),
 );
 
-describe("a selection in the URL", () => {
+describe("the URL parameter for the selected item, such as a block or a validator", () => {
   test("round-trips through formatting and parsing", () => {
     fc.assert(
       fc.property(selections, (selection) => {
@@ -26,9 +26,12 @@ describe("a selection in the URL", () => {
     );
   });
 
-  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 2", "m1e5"])("%j is rejected", (text) => {
-    expect(parseSelection(text)).toBeNull();
-  });
+  test.each(["", "v", "vx", "v1.2", "r128", "r1.", "b-1", "t12", "x3", "v1 2", "m1e5"])(
+    "rejects the malformed value %j",
+    (text) => {
+      expect(parseSelection(text)).toBeNull();
+    },
+  );
 
   test("is compared by value", () => {
     expect(sameSelection({ type: "validator", seat: 1 }, { type: "validator", seat: 1 })).toBe(true);

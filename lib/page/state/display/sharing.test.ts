@@ -22,7 +22,7 @@ describe("structural sharing", () => {
     ["a renamed key whose value is undefined", { a: undefined }, { b: undefined }],
     ["a shorter list", [1, 2], [1]],
     ["a list in the place of an object", {}, []],
-  ] as const)("detects %s", (_, before: unknown, next: unknown) => {
+  ] as const)("does not reuse the previous object if the difference is %s", (_, before: unknown, next: unknown) => {
     const after = shared(before, next);
     expect(after).not.toBe(before);
     expect(after).toEqual(next);

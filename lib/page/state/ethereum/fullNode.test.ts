@@ -80,24 +80,41 @@ function open() {
 }
 
 test.each([
-  [["crash", "crash", "crash"], ["stored", "stored", "stored"], "starting"],
-  [["crash", "crash", "crash", "crash"], ["stored", "stored", "stored"], "failed"],
-  [["store", "crash", "store", "crash"], ["fresh", "stored", "memory", "memory"], "starting"],
-  [["store", "store", "store"], ["fresh", "memory"], "failed"],
-  [["store", "store"], ["fresh", "memory"], "starting"],
-  [["load", "load", "load", "load"], ["stored", "stored", "stored", "stored"], "starting"],
-] as const)(
-  "after the worker faults %j, the node restarts in the storage modes %j, and its status is %s",
-  async (causes, modes, status) => {
-    const { say, fail, opens, store } = open();
-    say({ type: "opened", slot: 3 });
-    for (const cause of causes) await fail(cause);
-    expect(opens().slice(1)).toMatchObject(modes.map((mode) => ({ mode, slot: 3 })));
-    expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
-  },
-);
+  [
+    "restarts with its stored data after each of three crashes",
+    ["crash", "crash", "crash"],
+    ["stored", "stored", "stored"],
+    "starting",
+  ],
+  ["gives up after the fourth crash", ["crash", "crash", "crash", "crash"], ["stored", "stored", "stored"], "failed"],
+  [
+    "restarts with an empty store after one storage error, and in memory after two, despite crashes in between",
+    ["store", "crash", "store", "crash"],
+    ["fresh", "stored", "memory", "memory"],
+    "starting",
+  ],
+  ["gives up after the third storage error", ["store", "store", "store"], ["fresh", "memory"], "failed"],
+  [
+    "restarts with an empty store after one storage error, and in memory after two",
+    ["store", "store"],
+    ["fresh", "memory"],
+    "starting",
+  ],
+  [
+    "keeps restarting if its worker fails to load four times",
+    ["load", "load", "load", "load"],
+    ["stored", "stored", "stored", "stored"],
+    "starting",
+  ],
+] as const)("the Ethereum node %s", async (_, causes, modes, status) => {
+  const { say, fail, opens, store } = open();
+  say({ type: "opened", slot: 3 });
+  for (const cause of causes) await fail(cause);
+  expect(opens().slice(1)).toMatchObject(modes.map((mode) => ({ mode, slot: 3 })));
+  expect(store.getState()).toMatchObject({ status, detail: expect.stringContaining("a fault") });
+});
 
-test("a fault after a minute without faults resets the escalation of restarts", async () => {
+test("a second storage error after a healthy minute counts as the first: the node restarts with an empty store, not in memory", async () => {
   const { fail, appended, opens } = open();
   await fail("store");
   appended();
@@ -145,7 +162,7 @@ test("a node that has fallen far behind holds requests back again, except eth_sy
   expect(requests()[1]).toMatchObject({ text: expect.stringContaining("eth_getBalance"), isCurrent: true });
 });
 
-test("P19: if the table restricts who may submit, eth_sendRawTransaction is marked for refusal in a tab without a seat", async () => {
+test("P19: if the table restricts who may submit, a non-validator's tab tells its Ethereum node to refuse eth_sendRawTransaction", async () => {
   const { provider, show, appended, requests } = open();
   appended();
   const restricted = { ...TABLE, params: { ...TABLE.params, submitters: [] } };
@@ -219,18 +236,14 @@ test("when the disk fills up, the Ethereum node is not restarted if it already r
 });
 
 test.each([
-  [3, 40],
-  [null, 0],
-])(
-  "the node tells all validators of the page to keep the blocks from height $1 on, which it needs to restart (E19)",
-  (slot, keepFrom) => {
-    const { say, status, reported, addPractice } = open();
-    say({ type: "opened", slot });
-    status({ keepFrom: 40, isReady: true });
-    for (const progress of [reported(), addPractice().reported()])
-      expect(progress).toEqual({ keepFrom, isReady: true });
-  },
-);
+  ["with a store tells the page's validators to keep the blocks that it needs to restart", 3, 40],
+  ["without a store tells the page's validators to keep all blocks", null, 0],
+])("E19: an Ethereum node %s", (_, slot, keepFrom) => {
+  const { say, status, reported, addPractice } = open();
+  say({ type: "opened", slot });
+  status({ keepFrom: 40, isReady: true });
+  for (const progress of [reported(), addPractice().reported()]) expect(progress).toEqual({ keepFrom, isReady: true });
+});
 
 test("once the validator has pruned blocks, the Ethereum store is deleted only if it is corrupt", async () => {
   const { say, status, chain, show, fail, loadHistory, opens, reported, lasting } = open();
@@ -263,7 +276,7 @@ test("loading the full history restarts the node with an empty store, but only o
   expect(opens()).toMatchObject([{ history: "recent" }, { mode: "fresh", history: "all" }]);
 });
 
-test("a permanently failed Ethereum node reports that its validator is not ready for a seat", async () => {
+test("a permanently failed Ethereum node reports that the tab is not ready to become a validator", async () => {
   const [crashed, refused] = [open(), open()];
   for (let count = 0; count < 4; count++) await crashed.fail("crash");
   refused.status({ waiting: "the state is too large", hasGivenUp: true });
@@ -287,7 +300,7 @@ test("while a snapshot replaces the chain, the provider emits disconnect, and ho
 });
 
 test.each(["is paused", "has left", "is cut off"])(
-  "a practice validator supplies blocks if the tab's own validator %s",
+  "the Ethereum node reads blocks from another validator in the page if the tab's own validator %s",
   async (how) => {
     const { show, session, appended, addPractice, told } = open();
     appended();
@@ -300,7 +313,7 @@ test.each(["is paused", "has left", "is cut off"])(
   },
 );
 
-test("the displayed signers of the certified state keep a validator that signs late, and drop a validator that does not sign", async () => {
+test("the displayed list of state signers does not flicker if a validator signs late, but drops a validator that never signs", async () => {
   const { status, store } = open();
   const state = { ...HEAD, tableBlockId: "0x", timestampMs: 0, blockHash: "0x", remainderHash: "0x" } as const;
   const certify = (blockNumber: number, keys: string) =>

@@ -27,7 +27,7 @@ function open(params = defaultEvm(), onAppend = () => {}) {
   return { ...validator, feed, heights, reports };
 }
 
-test("the block feed resumes after the worker's height, and delivers each new block once", async () => {
+test("the block feed resumes after the last block that the EVM worker has executed, and delivers each new block once", async () => {
   const { feed, grow, heights, reports } = open();
   grow(40);
   feed.appended(3);
@@ -83,7 +83,7 @@ test("the block feed waits at a pruned block, and continues once the worker has 
   expect([heights, reports.at(-1)?.status]).toEqual([range(36, 40), "live"]);
 });
 
-test("under the first EVM rules, the feed fails permanently if required blocks are pruned", async () => {
+test("with version 1 of the EVM rules, the block feed fails permanently if required blocks are pruned", async () => {
   const { feed, grow, chain, heights, reports } = open({ ...defaultEvm(), rules: undefined });
   chain.first = 30;
   grow(40);
@@ -115,7 +115,7 @@ test("a read that fails because the tab leaves is not reported as a fault", asyn
   expect(new Set(reports)).toEqual(new Set([LEFT]));
 });
 
-test("the block feed reports syncing while a new observer has no block, or while the node is far behind", async () => {
+test("the block feed reports syncing while a new non-voting node has no block, or while the node is far behind", async () => {
   const { feed, grow, show, reports } = open();
   show({ seat: null });
   feed.appended(0);

@@ -3,14 +3,14 @@ import { formatLook, type Look, parseLook } from "./looks";
 
 const PATH = `/m/0123456789abcdef#${"0f".repeat(16)}`;
 
-describe("messages that request or share a peer's view", () => {
-  test.each<Look>([
-    { type: "ask", round: null },
-    { type: "ask", round: { height: 14, round: 2 } },
-    { type: "shown", path: PATH },
-    { type: "refused", why: "unwilling" },
-    { type: "refused", why: "unable" },
-  ])("%j round-trips through formatting and parsing", (look) => expect(parseLook(formatLook(look))).toEqual(look));
+describe("messages for seeing what another tab saw", () => {
+  test.each<[string, Look]>([
+    ["a request for the current state", { type: "ask", round: null }],
+    ["a request for one round", { type: "ask", round: { height: 14, round: 2 } }],
+    ["a response with a link", { type: "shown", path: PATH }],
+    ["a refusal by an unwilling peer", { type: "refused", why: "unwilling" }],
+    ["a refusal by a peer that is unable to share", { type: "refused", why: "unable" }],
+  ])("%s round-trips through formatting and parsing", (_, look) => expect(parseLook(formatLook(look))).toEqual(look));
 
   test.each([
     "",
@@ -22,5 +22,5 @@ describe("messages that request or share a peer's view", () => {
     `shown=0123456789abcdef.${"0f".repeat(15)}`,
     "refused=because",
     "other=1",
-  ])("%j is rejected", (text) => expect(parseLook(text)).toBeNull());
+  ])("the malformed message %j is rejected", (text) => expect(parseLook(text)).toBeNull());
 });

@@ -67,7 +67,7 @@ function createServer(subtle: SubtleCrypto | undefined = crypto.subtle) {
   return { stored, platform: { fetch, subtle } as MomentPlatform };
 }
 
-test("a trace excerpt from a live view opens at the last failed round, with the same selection", async () => {
+test("event history shared from a live view opens at the last failed round, with the same item selected", async () => {
   const moment = momentOf(live(), "?watch&v=timeline&sel=v2&at=3");
   expect(moment.what).toBe("when round 1 of block 1 failed: no proposal from Ben");
   const { of, perspectives } = await read(await moment.read());
@@ -78,13 +78,13 @@ test("a trace excerpt from a live view opens at the last failed round, with the 
   expect(seen?.base).toEqual(viewAt(1));
 });
 
-test("a trace excerpt from a frozen view opens at the displayed event", async () => {
+test("event history shared from a paused view opens at the displayed event", async () => {
   const moment = momentOf(tab(3), "");
   expect(moment.what).toBe("at block 1");
   expect((await read(await moment.read())).of).toMatchObject({ shown: "at=3" });
 });
 
-test("an excerpt for a peer opens at the end of the requested round, whatever this tab displays", async () => {
+test("event history that a peer requests opens at the end of the requested round, whatever this tab displays", async () => {
   const shown = async (round: { height: number; round: number } | null) =>
     (await read(await momentOfRound(tab(3), round).read())).of;
   expect(await shown({ height: 1, round: 1 })).toMatchObject({ shown: `at=${NEXT_ROUND - 1}` });
@@ -97,7 +97,7 @@ test("an excerpt for a peer opens at the end of the requested round, whatever th
 test.each([
   ["with WebCrypto", crypto.subtle],
   ["over plain http", undefined],
-])("a shared excerpt opens from its link, and the server stores only ciphertext, %s", async (_where, subtle) => {
+])("shared event history opens from its link, and the server stores only ciphertext, %s", async (_where, subtle) => {
   const { stored, platform } = createServer(subtle);
   const moment = momentOf(live(), "");
   const link = await shareMoment(platform, moment);
@@ -127,7 +127,7 @@ test.each([
   expect(await refusal("1".repeat(16), `#${key}`)).toBe("unknown-moment");
 });
 
-test("an excerpt too large for a link is shortened, and rejected if it still does not fit", async () => {
+test("event history that is too large to share by link is shortened, and rejected if it still does not fit", async () => {
   const noise = () => Array.from(crypto.getRandomValues(new Uint8Array(60_000)), (byte) => byte.toString(36)).join("");
   const long = Array.from({ length: 20 }, noise).join("");
   const spans: (number | undefined)[] = [];
@@ -170,7 +170,7 @@ test("sharing returns an error instead of throwing if the server is unreachable 
   expect(await failing(async () => new Response("<html>", { status: 502 }))).toMatchObject({ ok: false });
 });
 
-test("opening a shared excerpt copies only known view parameters into the URL", async () => {
+test("opening shared event history copies only known view parameters into the URL", async () => {
   const file = await read(await momentOf(live(), "").read());
   const replaced: unknown[] = [];
   const page = (shown?: string) => {

@@ -140,7 +140,7 @@ describe("the history player", () => {
     expect(mode()).toBe("live");
   });
 
-  test("pauses at the last event of a recording instead of going live", async () => {
+  test("pauses at the last event of a saved history instead of going live", async () => {
     const { player, at, mode, settle } = stage(false);
     player.live();
     await settle();

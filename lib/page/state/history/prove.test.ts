@@ -15,20 +15,20 @@ const FILE: TraceFile = {
 };
 const CHECKED = { ok: true, steps: 1, digest: "ab", events: 9, from: 1, until: 30, ends: 30, left: 0 } as const;
 
-test("a trace with all replayed decisions matches, and the result says where the recording ends", () => {
+test("a saved event history verifies if re-running its inputs gives the same decisions, and the result says which events were checked", () => {
   const covered = { events: 9, of: 30, from: 1, until: null };
   expect(proofOf(CHECKED, FILE)).toEqual({ type: "alike", steps: 1, digest: "ab", covered });
   expect(proofOf({ ...CHECKED, ends: 20 }, FILE)).toMatchObject({ covered: { until: 20 } });
 });
 
-test("a trace that omits replayed decisions is reported as differing", () => {
+test("a saved event history fails verification if re-running its inputs gives decisions that the file lacks", () => {
   expect(proofOf({ ...CHECKED, left: 2 }, FILE)).toMatchObject({
     type: "differs",
     detail: expect.stringContaining("last 2 decisions"),
   });
 });
 
-test("a mismatch under another rules version is reported as a difference of rules", () => {
+test("if an event history saved under older consensus rules fails verification, the result blames the rules version", () => {
   const differs = { type: "differs", line: 3, detail: "" } as const;
   expect(underRules(differs, RULES_VERSION)).toBe(differs);
   expect(underRules(differs, RULES_FIRST)).toEqual({ type: "other rules", recorded: RULES_FIRST, here: RULES_VERSION });

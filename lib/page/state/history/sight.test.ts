@@ -4,14 +4,14 @@ import { isSame, sightOf, sightUrl } from "./sight";
 const ID = "5a".repeat(32);
 const urlOf = (sight: string) => sightUrl("http://h", "7QK4MZ2X", ID, sight);
 
-describe("a shared view", () => {
-  test("includes the view and the selection, but no tab-local parameters", () => {
+describe("a view that a user shares with others", () => {
+  test("includes the open panel and the selected item, but no tab-local URL parameters", () => {
     expect(sightOf(new URLSearchParams("new=&v=timeline&at=12&sel=r3.1"))).toBe("v=timeline&sel=r3.1");
     expect(sightOf(new URLSearchParams("watch&v=events&sel=m12"))).toBe("v=events");
     expect(sightOf(new URLSearchParams("sel=<b>"))).toBe("");
   });
 
-  test("has a link that joins as an observer", () => {
+  test("has a link that opens the table without joining as a validator", () => {
     expect(urlOf("")).toBe(`http://h/r/7QK4MZ2X?watch#${ID}`);
     expect(urlOf("v=timeline&sel=r3.1")).toBe(`http://h/r/7QK4MZ2X?watch&v=timeline&sel=r3.1#${ID}`);
     expect(urlOf("v=chain&page=b3&sel=b3")).toBe(`http://h/r/7QK4MZ2X/block/3?sel=b3#${ID}`);

@@ -15,7 +15,7 @@ import { initialState, type Self } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { createTimeTravel } from "./timeTravel";
 
-test("without a worker, a request for missed events fails silently and is retried on the next view", async () => {
+test("before the validator's worker starts, fetching missed events fails silently, and is retried on the next state update", async () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const clock = { dateMs: () => 0, after: () => () => undefined };
   let asked = 0;
@@ -63,7 +63,7 @@ const SELF: Self = {
   overPlainHttp: false,
 };
 
-test("after a tab rejoins, the log lists only the new session's events, and each row opens its event", () => {
+test("after a tab rejoins, the event list shows only events since the rejoin, and each row refers to the right event", () => {
   const store = createTabStore(initialState("7QK4MZ2X", "Ada", null));
   const handlers = new Set<(events: readonly TraceEvent[]) => void>();
   const session: Pick<Session, "store" | "node" | "onEvents"> = {

@@ -122,28 +122,34 @@ function drawEvents(events: readonly TraceEvent[], table: View["table"]): void {
   meter.seconds(events.at(-1)?.at ?? 0, 60);
 }
 
-test.each(Array.from({ length: 40 }, (_, seed) => seed))("any parsed trace events render, seed %i", (seed) => {
-  const draw = diceOf(seed);
-  const events = someEvents(150, draw);
-  let view = BEFORE_ALL;
-  for (const event of events) {
-    const next = reduce(view, event);
-    drawView(next, view);
-    view = next;
-  }
-  drawEvents(events, view.table);
-  // A view that was built from a file can be written to another file.
-  expect(readBase(view)).toEqual({ ok: true, value: view });
-});
+test.each(Array.from({ length: 40 }, (_, seed) => seed))(
+  "random events that the history file parser accepts render without an error (seed %i)",
+  (seed) => {
+    const draw = diceOf(seed);
+    const events = someEvents(150, draw);
+    let view = BEFORE_ALL;
+    for (const event of events) {
+      const next = reduce(view, event);
+      drawView(next, view);
+      view = next;
+    }
+    drawEvents(events, view.table);
+    // A view that was built from a file can be written to another file.
+    expect(readBase(view)).toEqual({ ok: true, value: view });
+  },
+);
 
-test.each(Array.from({ length: 40 }, (_, seed) => seed))("any parsed trace view renders, seed %i", (seed) => {
-  const draw = diceOf(seed);
-  const events = someEvents(100, draw);
-  const base = spoilt(events.reduce(reduce, BEFORE_ALL), draw, readBase);
-  const read = readBase(base);
-  if (!read.ok) throw new Error(read.error);
-  drawView(read.value, BEFORE_ALL);
-  let view = read.value;
-  for (const event of events) view = reduce(view, event);
-  drawView(view, read.value);
-});
+test.each(Array.from({ length: 40 }, (_, seed) => seed))(
+  "a randomly corrupted state that the history file parser accepts renders without an error (seed %i)",
+  (seed) => {
+    const draw = diceOf(seed);
+    const events = someEvents(100, draw);
+    const base = spoilt(events.reduce(reduce, BEFORE_ALL), draw, readBase);
+    const read = readBase(base);
+    if (!read.ok) throw new Error(read.error);
+    drawView(read.value, BEFORE_ALL);
+    let view = read.value;
+    for (const event of events) view = reduce(view, event);
+    drawView(view, read.value);
+  },
+);

@@ -57,10 +57,14 @@ describe("creating a table", () => {
   });
 
   test.each([
-    [{ result: "0x1" }, true],
-    [{ error: { code: -32601, message: "no such method" } }, { code: "no-practice-l1", detail: "no such method" }],
-    [{ detail: "no gateway" }, { code: "no-practice-l1", detail: "no gateway" }],
-  ])("with a bridge succeeds only if the practice L1 responds: %j", async (answer, outcome) => {
+    ["succeeds if the server's test L1 responds", { result: "0x1" }, true],
+    [
+      "fails if the server's test L1 returns an RPC error",
+      { error: { code: -32601, message: "no such method" } },
+      { code: "no-practice-l1", detail: "no such method" },
+    ],
+    ["fails if the server has no gateway", { detail: "no gateway" }, { code: "no-practice-l1", detail: "no gateway" }],
+  ])("with a bridge %s", async (_, answer, outcome) => {
     const created = { code: "7QK4MZ2X", url: "http://x/r/7QK4MZ2X", starter: "ab".repeat(16) };
     const server = (async (path) => Response.json(path === "/api/rooms" ? created : answer)) as typeof fetch;
     const result = await createTable(server, { ...emptyForm, ethereum: true, settles: true });
@@ -91,7 +95,7 @@ describe("creating a table", () => {
     ["a malformed response", answering(201, { code: "short" }), "unreachable"],
     ["an error page", answering(500, "sorry"), "unreachable"],
     ["no response", (() => Promise.reject(new TypeError("failed to fetch"))) as typeof fetch, "unreachable"],
-  ])("returns an error code for %s", async (_what, fetch, code) => {
+  ])("returns an error code if it gets %s", async (_what, fetch, code) => {
     const created = await createTable(fetch, emptyForm);
     expect(created.ok ? created.value : created.error.code).toBe(code);
   });

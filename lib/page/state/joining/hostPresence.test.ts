@@ -36,13 +36,13 @@ test("a guest sees the host leave, stay away for a minute, and return in a new s
   expect(await hostAfter(60)).toBe("away");
 });
 
-test("a server that does not name the host's sessions does not make the host absent", async () => {
+test("a guest assumes that the table's host is online if the server does not say which peer is the host", async () => {
   const { world, hostAfter } = guest();
   Object.assign(world, { listed: null, members: [] });
   expect(await hostAfter(300)).toBe("here");
 });
 
-test("the host's page retries its announcement until the server accepts it", async () => {
+test("the page that created the table retries registering as host until the server accepts the request", async () => {
   const fetch = vi
     .fn(async () => new Response())
     .mockRejectedValueOnce(new TypeError("offline"))

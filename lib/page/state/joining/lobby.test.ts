@@ -37,7 +37,7 @@ describe("the lobby", () => {
     expect([seats.length, takenCount]).toEqual([3, 3]);
   });
 
-  test("marks this tab's seat and the practice validators", () => {
+  test("marks this tab's seat, and the extra validators that run inside a page", () => {
     const self = selfOf(1);
     const practising = members.map((member, seat) => (seat === 2 ? { ...member, name: "Cai (practice)" } : member));
     const { seats } = lobbyOf(stateOf({ self, members: practising }));
@@ -49,7 +49,7 @@ describe("the lobby", () => {
     ]);
   });
 
-  test("lets the earliest joiner start the table, not counting practice validators", () => {
+  test("lets the earliest joiner start the table, not counting extra validators that run inside a page", () => {
     const selfAt = (seat: number) => ({ signingKey: keys[seat] ?? null }) as NonNullable<TabState["self"]>;
     const mayStart = (changes: Partial<TabState>) =>
       [0, 1].map((at) => lobbyOf(stateOf({ self: selfAt(at), ...changes })).mayStart);
@@ -66,10 +66,13 @@ describe("the lobby", () => {
     [1, 3, "Starts the table with Ada and 3 practice validators. They run"],
     [0, 4, "Starts the table with 4 practice validators. They run"],
     [1, 1, "It runs in this page, and returns with it."],
-  ])("with %i seats taken explains the effect of adding %i practice validators", (taken, more, words) => {
-    const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
-    expect(practiceWords(lobby, more).startsWith(words)).toBe(true);
-  });
+  ])(
+    "with %i of the seats taken, explains what filling %i more with in-page validators will do",
+    (taken, more, words) => {
+      const lobby = lobbyOf(stateOf({ self: selfOf(1), lobbySeats: keys.slice(0, taken) }));
+      expect(practiceWords(lobby, more).startsWith(words)).toBe(true);
+    },
+  );
 
   test.each<[string, Partial<TabState>]>([
     ["3 of 4 seats taken. The table starts when the last one is.", {}],
@@ -97,19 +100,36 @@ describe("the lobby", () => {
     ["The table is running, and this tab is joining it.", { room: { ...room, phase: "sealed" } }],
   ])("shows the status: %s", (sentence, changes) => expect(lobbyOf(stateOf(changes)).sentence).toBe(sentence));
 
-  test.each<[string | null, Partial<TabState>]>([
-    [null, {}],
-    [null, { linkage: linkageOf() }],
-    ["Ada has no connection with Ben.", { linkage: linkageOf([0, 1]) }],
+  test.each<[string, string | null, Partial<TabState>]>([
+    ["shows no connection warning before connections are reported", null, {}],
+    ["shows no connection warning if all validators are connected", null, { linkage: linkageOf() }],
     [
+      "names two validators that cannot connect to each other",
+      "Ada has no connection with Ben.",
+      { linkage: linkageOf([0, 1]) },
+    ],
+    [
+      "lists each missing connection, and calls this tab's validator “You”",
       "You have no connection with Ben. Ben has no connection with Cai.",
       { self: selfOf(0), linkage: linkageOf([0, 1], [1, 2]) },
     ],
-    ["Cai has no connection with Ada and Ben.", { linkage: linkageOf([0, 2], [1, 2]) }],
-    [null, { linkage: linkageOf([0, 1]), acknowledged: [] }],
+    [
+      "names a validator that cannot reach two others in one sentence",
+      "Cai has no connection with Ada and Ben.",
+      { linkage: linkageOf([0, 2], [1, 2]) },
+    ],
+    [
+      "shows no connection warning once the genesis is being signed",
+      null,
+      { linkage: linkageOf([0, 1]), acknowledged: [] },
+    ],
     // Links to a validator that has left are not reported as missing.
-    [null, { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) }],
-  ])("names the seated validators that cannot connect to each other, if there are any (case %#)", (words, changes) => {
+    [
+      "shows no connection warning about a validator that has left",
+      null,
+      { linkage: linkageOf([0, 1]), lobbySeats: keys.slice(1) },
+    ],
+  ])("%s", (_, words, changes) => {
     const { unreached } = lobbyOf(stateOf(changes));
     expect(unreached?.split(" The tabs keep trying")[0] ?? null).toBe(words);
   });
@@ -125,18 +145,50 @@ describe("the lobby", () => {
     expect(wordsOf({ online: false })).toBe("Ada has no connection with Ben.");
   });
 
-  test.each<[number, "away" | "gone", Partial<TabState>, string, boolean]>([
-    [0, "away", {}, "The host is away. After a minute, you can start the table.", false],
-    [0, "gone", {}, "The host has been away for a minute, so you can start the table.", true],
-    [1, "gone", {}, "The host has been away for a minute, so Ada can start the table.", false],
-    [0, "gone", { room: { ...room, seatsMax: 3 } }, "The host is away.", false],
-    [0, "gone", { room: { ...room, byInvitation: true } }, "The host is away. Only the host can admit joiners.", false],
-  ])(
-    "tells seat %i whether and by whom the table can be started while the host is %s (case %#)",
-    (seat, presence, changes, words, isOffered) => {
-      expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
-    },
-  );
+  test.each<[string, number, "away" | "gone", Partial<TabState>, string, boolean]>([
+    [
+      "tells the first joiner to wait a minute before starting the table if the host has just left",
+      0,
+      "away",
+      {},
+      "The host is away. After a minute, you can start the table.",
+      false,
+    ],
+    [
+      "lets the first joiner start the table once the host has been away for a minute",
+      0,
+      "gone",
+      {},
+      "The host has been away for a minute, so you can start the table.",
+      true,
+    ],
+    [
+      "tells the second joiner who can start the table once the host has been away for a minute",
+      1,
+      "gone",
+      {},
+      "The host has been away for a minute, so Ada can start the table.",
+      false,
+    ],
+    [
+      "does not offer to start a full table while the host is away",
+      0,
+      "gone",
+      { room: { ...room, seatsMax: 3 } },
+      "The host is away.",
+      false,
+    ],
+    [
+      "does not offer to start an invitation-only table while the host is away",
+      0,
+      "gone",
+      { room: { ...room, byInvitation: true } },
+      "The host is away. Only the host can admit joiners.",
+      false,
+    ],
+  ])("%s", (_, seat, presence, changes, words, isOffered) => {
+    expect(withoutHost(lobbyOf(stateOf({ self: selfOf(seat), ...changes })), presence)).toEqual({ words, isOffered });
+  });
 
   test("is empty until the server responds", () => {
     expect(lobbyOf(stateOf({ room: null, lobbySeats: [], members: [] })).seats).toEqual([]);

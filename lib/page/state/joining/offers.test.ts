@@ -31,7 +31,7 @@ async function followed(...offers: readonly Offer[]) {
   return store.getState().offer;
 }
 
-test("a page follows only an offer that a validator of its table has signed, and names that validator", async () => {
+test("a page shows an invitation to a new table only if a current validator has signed it, and names that validator", async () => {
   const real = await offerOf(ben, "N3XT0000");
   const others = [
     await offerOf(sam, "0THER000"),
@@ -42,13 +42,13 @@ test("a page follows only an offer that a validator of its table has signed, and
   expect(await followed(...others, real)).toMatchObject({ by: "Ben", code: "N3XT0000" });
 });
 
-test("a page follows the first of two near-simultaneous table offers, but otherwise the later", async () => {
+test("of two invitations to a new table, the first wins if they are 2 s apart, and the second if they are 2 minutes apart", async () => {
   const first = await offerOf(ada, "N3XT0000");
   expect(await followed(first, await offerOf(ben, "0THER000", 2_000))).toMatchObject({ by: "Ada" });
   expect(await followed(first, await offerOf(ben, "0THER000", 120_000))).toMatchObject({ by: "Ben" });
 });
 
-test("a page ignores an offer made shortly after the offer that it follows, but not a later offer", async () => {
+test("an invitation to a new table is not replaced by another made 25 s later, but is by another made 50 s later", async () => {
   const view = {
     ...viewOf([]),
     table: { ...table, validators: [...table.validators, { name: "Cai", signingKey: cai.seatKey }] },
@@ -64,7 +64,7 @@ test("a page ignores an offer made shortly after the offer that it follows, but 
   expect(codes).toEqual(["N3XT0000", "N3XT0000", "N3XT0002"]);
 });
 
-test("an offer of a new table expires once the old table has produced blocks for ten more minutes", () => {
+test("an invitation to a new table expires once the old table has produced blocks for ten more minutes", () => {
   const offer = { by: "Ada", code: "N3XT0000", issuedAtMs: STARTED_MS };
   const after = (ms: number) => ({ ...viewOf([]), blocks: [block(1, { timestampMs: STARTED_MS + ms })] });
   expect([60_000, 660_000].map((ms) => openOffer({ offer, view: after(ms) }))).toEqual([offer, null]);
@@ -73,12 +73,18 @@ test("an offer of a new table expires once the old table has produced blocks for
 test.each([
   ["version 2", table.params, undefined],
   ["version 3", unboundedParams(table.params), 3],
-])("a successor table copies the settings of a %s table, with seats for newcomers", (_, params, version) => {
-  const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
-  const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
-  expect(request).toMatchObject({ ok: true, value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false } });
-  expect(request.ok && request.value.version).toBe(version);
-});
+])(
+  "starting over from a genesis %s table copies its settings, with a seat for each current member",
+  (_, params, version) => {
+    const state = { members: [0, 1, 2].map((seat) => memberOf(seat)), room: null, record: null };
+    const request = parse(createRoomSchema, requestLike({ ...table, params }, state));
+    expect(request).toMatchObject({
+      ok: true,
+      value: { name: "Tea", seats: 3, params: { roundMs: 8_000 }, api: false },
+    });
+    expect(request.ok && request.value.version).toBe(version);
+  },
+);
 
 function startedOver(given: Partial<Params>) {
   const params = unboundedParams({ ...table.params, maxTxBytes: EVM_MAX_TX_BYTES, ...given });
@@ -86,13 +92,16 @@ function startedOver(given: Partial<Params>) {
   return request.ok ? request.value : expect.fail(request.error.detail);
 }
 
-test.each(["readers", "submitters"] as const)("the successor of a table with %s is invitation-only", (list) => {
-  expect(startedOver({ [list]: [sam.seatKey] })).toMatchObject({
-    byInvitation: true,
-    params: { [list]: [sam.seatKey] },
-  });
-  expect(startedOver({}).byInvitation).toBeUndefined();
-});
+test.each(["readers", "submitters"] as const)(
+  "starting over from a table with an allowlist of %s creates an invitation-only table",
+  (list) => {
+    expect(startedOver({ [list]: [sam.seatKey] })).toMatchObject({
+      byInvitation: true,
+      params: { [list]: [sam.seatKey] },
+    });
+    expect(startedOver({}).byInvitation).toBeUndefined();
+  },
+);
 
 const HASH = "ab".repeat(32);
 const carriedFrom = {
@@ -110,31 +119,31 @@ test.each<[string, EvmParams, EvmParams]>([
   ["an imported state", { ...defaultEvm(), rules: { ...defaultRules(), chainId: 7 }, carriedFrom }, defaultEvm()],
   ["a genesis allocation", { ...defaultEvm(), rules: { ...defaultRules(), alloc: [HASH] } }, defaultEvm()],
   ["a bridge", bridged, bridged],
-])("an Ethereum chain with %s starts again empty, under its own ID", (_, evm, wanted) => {
-  expect(startedOver({ evm }).params?.evm).toEqual(wanted);
-});
-
-test.each([
-  [3, "N3XT0000"],
-  [Number.POSITIVE_INFINITY, "too many"],
 ])(
-  "sending the offer of a new table is retried a limited number of times if the server responds with 429 (%d times)",
-  async (refusals, outcome) => {
-    const own = await offerOf(ada, "N3XT0000");
-    const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
-    let asked = 0;
-    const fetch = async () =>
-      asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });
-    vi.useFakeTimers({ toFake: ["setTimeout"] });
-    onTestFinished(() => void vi.useRealTimers());
-    const ended = exchangeOffers({ crypto, fetch }, store, own).then(
-      () => store.getState().offer?.code,
-      ({ message }: Error) => message,
-    );
-    await vi.runAllTimersAsync();
-    expect(await ended).toBe(outcome);
+  "starting over from an Ethereum chain with %s creates an empty chain that does not inherit the chain ID",
+  (_, evm, wanted) => {
+    expect(startedOver({ evm }).params?.evm).toEqual(wanted);
   },
 );
+
+test.each([
+  ["succeeds after three 429 responses", 3, "N3XT0000"],
+  ["gives up if the server always responds with 429", Number.POSITIVE_INFINITY, "too many"],
+])("sending an invitation to a new table %s", async (_, refusals, outcome) => {
+  const own = await offerOf(ada, "N3XT0000");
+  const store = createTabStore({ ...initialState(table.roomCode, "Ada", null), view: { ...viewOf([]), table } });
+  let asked = 0;
+  const fetch = async () =>
+    asked++ < refusals ? Response.json({ detail: "too many" }, { status: 429 }) : Response.json({ offers: [own] });
+  vi.useFakeTimers({ toFake: ["setTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const ended = exchangeOffers({ crypto, fetch }, store, own).then(
+    () => store.getState().offer?.code,
+    ({ message }: Error) => message,
+  );
+  await vi.runAllTimersAsync();
+  expect(await ended).toBe(outcome);
+});
 
 test("a new table is not named after the old table's code", () => {
   const unnamed = { ...table, name: `Table ${table.roomCode}` };

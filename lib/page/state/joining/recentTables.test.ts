@@ -22,7 +22,7 @@ describe("recent tables", () => {
     expect(new Set(codes).size).toBe(8);
   });
 
-  test("P34: keep the checkpoint of their link, if it is of that network", () => {
+  test("P34: keep the trusted checkpoint of their join link, and are dropped if the link is for another network", () => {
     const [kept, networkId] = [memory(), "ab".repeat(32)];
     const linked = { ...table("00000000"), networkId, identity: `${networkId}.7.${"cd".repeat(32)}` };
     rememberTable(kept, linked);

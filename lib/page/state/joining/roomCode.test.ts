@@ -22,7 +22,9 @@ describe("a table's code", () => {
     ["7QK4MZ2U", null],
     ["hello there", null],
     ["", null],
-  ])("typed or pasted as %j resolves to the path %j", (typed, where) => expect(destinationOf(typed)).toBe(where));
+  ])("leads to the table's path only if it is valid: the input %j gives %j", (typed, where) =>
+    expect(destinationOf(typed)).toBe(where),
+  );
 
   test("is displayed in two groups of four", () => expect(halves("7QK4MZ2X")).toBe("7QK4 MZ2X"));
 });
@@ -37,6 +39,6 @@ test.each([
   ["7QK4MZ2X%3Fwatch", "v=chain", "/r/7QK4MZ2X?watch&v=chain"],
   ["7QK4MZ2X/elsewhere", "", null],
   ["7QK4%ZZ", "", null],
-])("the path /r/%s with the query %j leads to %s", (path, query, address) => {
+])("a mangled table URL is repaired if possible: /r/%s with the query %j gives %s", (path, query, address) => {
   expect(addressOfPath(path.split("/"), query)).toBe(address);
 });

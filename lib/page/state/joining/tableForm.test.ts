@@ -45,22 +45,22 @@ describe("the form for a new table", () => {
     expect(paramsOf(form({ overrides: { roundMs: "" } })).roundMs).toBeNaN();
   });
 
-  test.each<[Partial<TableForm>, RegExp]>([
-    [{ name: "я".repeat(41) }, /41 characters/],
-    [{ name: "a\u0007b" }, /control/],
-    [{ seats: 0 }, /1 to 64/],
-    [{ seats: 65 }, /1 to 64/],
-    [{ seats: 2.5 }, /1 to 64/],
-    [{ seats: Number.NaN }, /1 to 64/],
-    [{ overrides: { roundMs: "12" } }, /250 to 600000 ms/],
-    [{ overrides: { roundMs: "1e3" } }, /whole number/],
-    [{ overrides: { dedupWindow: "1000" } }, /1024 to 67108864 transactions/],
-    [{ overrides: { sealedMax: "many" } }, /0 to 4096 transactions/],
-    [{ seats: 3, overrides: { sealedMax: "8" } }, /at least 4/],
-    [{ overrides: { idleMs: "5900" } }, /clearingMs \+ idleMs/],
-    [{ seats: 1, delegation: "whitepaper" }, /at least 2 seats/],
-    [{ overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],
-  ])("says what is wrong with %o", (changes, words) => {
+  test.each<[string, Partial<TableForm>, RegExp]>([
+    ["a name of 41 characters", { name: "я".repeat(41) }, /41 characters/],
+    ["a name with a control character", { name: "a\u0007b" }, /control/],
+    ["0 seats", { seats: 0 }, /1 to 64/],
+    ["65 seats", { seats: 65 }, /1 to 64/],
+    ["2.5 seats", { seats: 2.5 }, /1 to 64/],
+    ["a seat count that is not a number", { seats: Number.NaN }, /1 to 64/],
+    ["a round of 12 ms", { overrides: { roundMs: "12" } }, /250 to 600000 ms/],
+    ["a number in exponent notation", { overrides: { roundMs: "1e3" } }, /whole number/],
+    ["a deduplication window below 1024", { overrides: { dedupWindow: "1000" } }, /1024 to 67108864 transactions/],
+    ["a word as the limit of sealed transactions", { overrides: { sealedMax: "many" } }, /0 to 4096 transactions/],
+    ["sealed transactions with three seats", { seats: 3, overrides: { sealedMax: "8" } }, /at least 4/],
+    ["an idle wait that takes nearly the whole round", { overrides: { idleMs: "5900" } }, /clearingMs \+ idleMs/],
+    ["the whitepaper's proposer selection with one seat", { seats: 1, delegation: "whitepaper" }, /at least 2 seats/],
+    ["a block size limit below the transaction size limit", { overrides: { maxBlockBytes: "2048" } }, /maxTxBytes/],
+  ])("rejects %s, and says why", (_, changes, words) => {
     const faults = faultsOf(form(changes));
     expect(isFine(faults)).toBe(false);
     expect(JSON.stringify(faults)).toMatch(words);
@@ -85,7 +85,7 @@ describe("the form for a new table", () => {
   ])("P2: explains the quorum of %i seats as: %s", (seats, words) => expect(quorumSentence(seats)).toBe(words));
 });
 
-test("P40: only a table with an Ethereum chain refuses an hour of clock drift", () => {
+test("P40: the form rejects a clock drift limit of one hour only if the table has an Ethereum chain", () => {
   const faultOf = (ethereum: boolean) => faultsOf(form({ ethereum, overrides: { maxDriftMs: "3600000" } })).together;
   expect([faultOf(false), faultOf(true)]).toEqual([undefined, expect.stringContaining("at most 60000")]);
 });

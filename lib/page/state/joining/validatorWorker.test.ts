@@ -34,7 +34,7 @@ test("a prestarted worker that failed to load is replaced, so that the caller ca
   expect(takeWorker()).toBe(workers[1]);
 });
 
-test("if workers are forbidden, takeWorker throws but startEarly does not", () => {
+test("if the browser forbids workers, prestarting fails silently, and the error is thrown when a validator needs the worker", () => {
   isAllowed = false;
   startEarly();
   expect(takeWorker).toThrow("no workers here");

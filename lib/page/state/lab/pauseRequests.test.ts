@@ -27,8 +27,8 @@ function createPhone() {
   };
 }
 
-test.each(["says so", "is gone"])(
-  "the user is told to resume when the page that requested the pause ends the request or disappears (the page %s)",
+test.each(["ends the request", "is gone"])(
+  "a user who paused at another page's request is told to resume when that page %s",
   (how) => {
     const { hear, setMode, expire, state } = createPhone();
     hear("pause=wanted");
@@ -55,7 +55,7 @@ test("a declined pause request stays declined when repeated, but a new request p
   expect(state()).toBe("open");
 });
 
-test("after the user declines one page's pause request, another page's request and its end are still shown", () => {
+test("declining one page's request to pause does not hide another page's prompts to pause and resume", () => {
   const { hear, decline, setMode, state } = createPhone();
   hear("pause=wanted", "classmate");
   decline();

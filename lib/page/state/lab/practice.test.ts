@@ -32,10 +32,10 @@ async function reloaded(view: View, key: PublicKey, keptBy: string = keyOf(0)) {
 }
 
 test.each([
-  ["keeps a key that has a seat", viewOf([]), keyOf(1), 1],
-  ["keeps a stored key while the table is loading", BEFORE_ALL, keyOf(1), 1],
-  ["forgets a key without a seat", viewOf([]), keyOf(9), 0],
-])("when the server turns a practice validator away, the page %s", async (_, view, key, count) => {
+  ["keeps that validator's key if it is in the validator set", viewOf([]), keyOf(1), 1],
+  ["keeps that validator's key if the table is still loading", BEFORE_ALL, keyOf(1), 1],
+  ["deletes that validator's key if it is not in the validator set", viewOf([]), keyOf(9), 0],
+])("when the server refuses an extra in-page validator, the page %s", async (_, view, key, count) => {
   const { session, practice, kept } = await reloaded(view, key);
   expect(practice.sessions()).toEqual([session]);
   session.store.setState({ self: selfOf(null, "no-seat") });
@@ -43,12 +43,12 @@ test.each([
   expect(kept.size).toBe(count);
 });
 
-test("a page runs only its own practice validators", async () => {
+test("a reloaded page does not start the extra in-page validators that another page created", async () => {
   const { practice, kept } = await reloaded(viewOf([]), keyOf(1), keyOf(2));
   expect([practice.sessions().length, kept.size]).toEqual([0, 1]);
 });
 
-test("a newcomer's page saves its practice validators as an observer's, because the page has no seat yet", async () => {
+test("a page that is waiting to become a validator stores its extra in-page validators as owned by a non-validator", async () => {
   const standingIn = viewOf([{ type: "mode", mode: { type: "observing", why: "standing-in" } }], { seat: null });
   const { host, practice, kept } = await reloaded(BEFORE_ALL, keyOf(1));
   host.store.setState({ view: standingIn });

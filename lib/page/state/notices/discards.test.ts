@@ -42,13 +42,13 @@ test("a user who returns to a validator tab is warned once that the browser may 
   expect([first.told(), second.told()]).toEqual(["possible", null]);
 });
 
-test("an observer tab shows no warning about being discarded", () => {
+test("a non-voting tab does not warn that the browser may discard it", () => {
   const idle = tab(new Map(), { isSeated: false });
   idle.comeBack();
   expect(idle.told()).toBe(null);
 });
 
-test("a tab that was discarded says so every time", () => {
+test("a tab shows a notice each time that the browser has discarded it", () => {
   const memory = new Map<string, string>();
   expect([1, 2].map(() => tab(memory, { wasDiscarded: true }).told())).toEqual(["happened", "happened"]);
 });

@@ -4,7 +4,7 @@ import type { View } from "@/lib/trace/view";
 import { leaveWords, lossOf } from "./leaving";
 
 describe("the warning before a user leaves", () => {
-  test("mentions the tab's pending transactions, unless the log is full", () => {
+  test("mentions the tab's pending transactions, unless the chain has reached its transaction limit", () => {
     const view = viewOf([{ type: "pool", waiting: 5, own: 2 }]);
     const loss = (of: View) => lossOf({ view: of, left: false });
     expect(loss(view)).toContain("2 transactions that this tab accepted are not final yet");
@@ -13,15 +13,27 @@ describe("the warning before a user leaves", () => {
     expect(loss({ ...view, final: view.table?.params.maxLogSize ?? 0 })).toBeNull();
   });
 
-  test("reports no loss before the table has started", () => {
+  test("is empty before the table has started", () => {
     expect(lossOf({ view: { ...viewOf([]), table: null }, left: false })).toBeNull();
   });
 
   test.each([
-    [[1, 2, 3], "Enough validators remain for the table to continue."],
-    [[1, 2], "2 others are online and 3 are needed, so the table stalls until a validator returns."],
-    [[1], "1 other is online and 3 are needed, so the table stalls until a validator returns."],
-  ])("with links to seats %j, says whether the table will stall", (seats, words) => {
+    [
+      "continues if three other validators are online",
+      [1, 2, 3],
+      "Enough validators remain for the table to continue.",
+    ],
+    [
+      "stalls if only two other validators are online",
+      [1, 2],
+      "2 others are online and 3 are needed, so the table stalls until a validator returns.",
+    ],
+    [
+      "stalls if only one other validator is online",
+      [1],
+      "1 other is online and 3 are needed, so the table stalls until a validator returns.",
+    ],
+  ])("says that a table of four %s", (_, seats, words) => {
     expect(leaveWords({ view: viewOf(seats.map(peerUp)), members: [], online: true })).toContain(words);
   });
 });

@@ -29,7 +29,7 @@ describe("background notifications", () => {
     expect(finalNews([load], [final(load)])).toBeNull();
   });
 
-  test("report that the validator has stopped, but not a pause or a stopped observer", () => {
+  test("report a stopped validator, but not a paused validator or a stopped non-voting node", () => {
     const [votes, watches] = [{ type: "validating" }, { type: "observing", why: "asked" }] as const;
     const stopped = { type: "stopped", code: "crash", detail: "" } as const;
     expect(stoppedNews(votes, stopped)?.kind).toBe("stopped");

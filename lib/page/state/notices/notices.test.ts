@@ -32,7 +32,7 @@ const inMode = (mode: Mode, n = 4) => ({ view: viewOf([...everybody, { type: "mo
 describe("notices", () => {
   test("there are none when all is well", () => expect(kinds({})).toEqual([]));
 
-  test("a proposer that is consistently late is named, with the harmless causes", () => {
+  test("a proposer that is consistently late is named, along with possible harmless explanations", () => {
     const view = viewOf(everybody);
     const seats = view.seats.map((it, seat) => ({
       ...it,
@@ -43,7 +43,7 @@ describe("notices", () => {
     expect(notice?.text).toContain("slow link");
   });
 
-  test("a replaced validator with a refused transaction is told that it cannot send it, instead of that nothing is lost", () => {
+  test("a replaced validator that may no longer submit is told that it cannot send its pending transaction", () => {
     const { view } = inMode({ type: "observing", why: "replaced" });
     const status = { type: "refused", code: "not-submitter", detail: "" } as const;
     const transactions = [{ id: "ab".repeat(32) as TxId, status, at: 0, finalAt: null }];
@@ -51,39 +51,95 @@ describe("notices", () => {
     expect(noticesOf(stateOf({ view: { ...view, transactions } }))[0]?.text).toContain("cannot send");
   });
 
-  test.each<[Partial<TabState>, readonly NoticeKind[]]>([
-    [{ left: true, trouble: userErrorOf("crash", ""), online: false }, ["left"]],
-    [inMode({ type: "paused" }), ["paused"]],
-    [inMode({ type: "listening", heard: 1, needed: 2 }), ["listening"]],
-    [inMode({ type: "amnesiac", heard: 1, needed: 3 }), ["amnesiac"]],
-    [inMode({ type: "amnesiac", heard: 1, needed: 3 }, 3), ["table-over"]],
-    [inMode({ type: "stopped", code: "crash", detail: "got x" }), ["stopped"]],
-    [inMode({ type: "observing", why: "asked" }), []],
-    [inMode({ type: "observing", why: "seat-in-use" }), ["observing"]],
-    [{ trouble: userErrorOf("clock-off", "got x") }, ["trouble"]],
-    [{ trouble: userErrorOf("no-route", "got x") }, []],
-    [{ online: false }, ["signaling-lost"]],
-    [{ online: false, view: viewOf([entered()], { n: 1 }) }, []],
-    [{ online: false, view: viewOf([entered()]) }, ["offline"]],
+  test.each<[string, Partial<TabState>, readonly NoticeKind[]]>([
+    [
+      "a tab that has left says so, and hides earlier errors",
+      { left: true, trouble: userErrorOf("crash", ""), online: false },
+      ["left"],
+    ],
+    ["a paused validator says so", inMode({ type: "paused" }), ["paused"]],
+    [
+      "a validator that waits for peers before voting says so",
+      inMode({ type: "listening", heard: 1, needed: 2 }),
+      ["listening"],
+    ],
+    [
+      "a validator that is recovering from lost votes says so",
+      inMode({ type: "amnesiac", heard: 1, needed: 3 }),
+      ["amnesiac"],
+    ],
+    [
+      "a validator that has lost votes at a table of three says that the table has ended",
+      inMode({ type: "amnesiac", heard: 1, needed: 3 }, 3),
+      ["table-over"],
+    ],
+    [
+      "a crashed validator says that it has stopped",
+      inMode({ type: "stopped", code: "crash", detail: "got x" }),
+      ["stopped"],
+    ],
+    ["a tab that chose not to vote shows no notice", inMode({ type: "observing", why: "asked" }), []],
+    [
+      "a tab whose seat is already in use says that it does not vote",
+      inMode({ type: "observing", why: "seat-in-use" }),
+      ["observing"],
+    ],
+    ["a clock error is shown as an error notice", { trouble: userErrorOf("clock-off", "got x") }, ["trouble"]],
+    ["a failed peer connection alone causes no notice", { trouble: userErrorOf("no-route", "got x") }, []],
+    ["a tab with peers reports a lost signaling server", { online: false }, ["signaling-lost"]],
+    [
+      "a sole validator does not report a lost signaling server",
+      { online: false, view: viewOf([entered()], { n: 1 }) },
+      [],
+    ],
+    [
+      "a tab without server and peers says that it is offline",
+      { online: false, view: viewOf([entered()]) },
+      ["offline"],
+    ],
     // A tab with no network at all cannot blame a firewall or the server.
-    [{ online: false, trouble: userErrorOf("no-route", "got x"), view: viewOf([entered()]) }, ["offline"]],
-    [{ online: false, left: true, view: viewOf([entered()]) }, ["left"]],
-    [{ clockOffMs: -1_800 }, ["clock-off"]],
-    [{ clockOffMs: -300 }, []],
-    [{ clockOffMs: 1_800 }, ["clock-off"]],
-    [{ clockOffMs: 300 }, []],
-    [{ view: viewOf([...everybody, { type: "storage", full: true }]) }, ["storage-full"]],
-    [{ view: viewOf([...everybody, { type: "behind", by: 40 }]) }, ["behind"]],
-    [{ view: viewOf([...everybody, { type: "behind", by: 2 }]) }, []],
-    [{ view: viewOf([...everybody, { type: "unserved", by: 2 }]) }, ["behind"]],
-    [{ self: { ...SELF, durable: false } }, ["not-durable"]],
-    [{ self: { ...SELF, overPlainHttp: true } }, ["plain-http"]],
-    [{ self: { ...SELF, isKeyReadable: true } }, ["readable-key"]],
-    [{ self: { ...SELF, isKeyReadable: true, overPlainHttp: true } }, ["plain-http"]],
-    [{ discard: "possible" }, ["may-be-discarded"]],
-    [{ discard: "happened" }, ["discarded"]],
-    [{ self: { ...SELF, overPlainHttp: true }, clockOffMs: 18_000 }, ["clock-off", "plain-http"]],
-  ])("of the kinds $1 are shown for tab state %#", (changes, expected) => expect(kinds(changes)).toEqual(expected));
+    [
+      "an offline tab does not also report failed peer connections",
+      { online: false, trouble: userErrorOf("no-route", "got x"), view: viewOf([entered()]) },
+      ["offline"],
+    ],
+    [
+      "a tab that has left does not say that it is offline",
+      { online: false, left: true, view: viewOf([entered()]) },
+      ["left"],
+    ],
+    ["a clock that is 1.8 s behind is reported", { clockOffMs: -1_800 }, ["clock-off"]],
+    ["a clock that is 0.3 s behind is not reported", { clockOffMs: -300 }, []],
+    ["a clock that is 1.8 s ahead is reported", { clockOffMs: 1_800 }, ["clock-off"]],
+    ["a clock that is 0.3 s ahead is not reported", { clockOffMs: 300 }, []],
+    ["full storage is reported", { view: viewOf([...everybody, { type: "storage", full: true }]) }, ["storage-full"]],
+    ["a lag of 40 blocks is reported", { view: viewOf([...everybody, { type: "behind", by: 40 }]) }, ["behind"]],
+    ["a lag of 2 blocks is not reported", { view: viewOf([...everybody, { type: "behind", by: 2 }]) }, []],
+    [
+      "a lag of 2 blocks is reported if no peer serves them",
+      { view: viewOf([...everybody, { type: "unserved", by: 2 }]) },
+      ["behind"],
+    ],
+    ["storage that is not durable is reported", { self: { ...SELF, durable: false } }, ["not-durable"]],
+    ["a page served over plain HTTP shows a warning", { self: { ...SELF, overPlainHttp: true } }, ["plain-http"]],
+    [
+      "a private key that scripts can read causes a warning",
+      { self: { ...SELF, isKeyReadable: true } },
+      ["readable-key"],
+    ],
+    [
+      "the plain HTTP warning replaces the warning about a readable key",
+      { self: { ...SELF, isKeyReadable: true, overPlainHttp: true } },
+      ["plain-http"],
+    ],
+    ["a tab that the browser may discard shows a warning", { discard: "possible" }, ["may-be-discarded"]],
+    ["a tab that the browser has discarded says so", { discard: "happened" }, ["discarded"]],
+    [
+      "a wrong clock is reported above the plain HTTP warning",
+      { self: { ...SELF, overPlainHttp: true }, clockOffMs: 18_000 },
+      ["clock-off", "plain-http"],
+    ],
+  ])("%s", (_, changes, expected) => expect(kinds(changes)).toEqual(expected));
 
   test.each([
     [18_000, "18.0 s ahead of"],
@@ -106,7 +162,7 @@ describe("notices", () => {
     expect(noticesOf(stateOf({ view })).map((notice) => notice.title)).toEqual([title]);
   });
 
-  test("a table that needs practice validators of a closed page says how they return, and offers to start over", () => {
+  test("if the quorum needs validators that ran inside a closed page, the notice says how to restore them, and offers a new table", () => {
     const view = viewOf([peerUp(1), entered()]);
     const called = (...names: string[]) => {
       const validators = view.table?.validators.map((one, seat) => ({ ...one, name: names[seat] ?? one.name })) ?? [];
@@ -139,7 +195,7 @@ describe("notices", () => {
     expect(kinds({ view, members: [memberOf(2)], online: false })).toEqual(["no-quorum", "signaling-lost"]);
   });
 
-  test("an observer relies on the server's member list for validators that it has no link to", () => {
+  test("a non-voting tab relies on the server's member list for validators that it is not connected to", () => {
     const watching = (n: number) =>
       viewOf([peerUp(1), peerUp(2), entered(), { type: "mode", mode: { type: "observing", why: "asked" } }], {
         n,
@@ -176,7 +232,7 @@ describe("notices", () => {
     expect(silent?.text).toContain("Ben and Dee are connected but not voting");
   });
 
-  test("the halt notice comes first, and names the validators that signed both blocks", () => {
+  test("after a fork, the halt notice comes first, and names the validators that signed both conflicting blocks", () => {
     const view = viewOf([
       peerUp(1),
       { type: "halted", height: 7, blockIds: ["aa" as BlockId, "bb" as BlockId], liars: [1, 3] },

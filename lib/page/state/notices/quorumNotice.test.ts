@@ -20,14 +20,14 @@ const stateOf = (view: View, more: Partial<TabState> = {}): TabState => ({
 const pass = (ms: number) => ({ type: "pass", ms }) as const;
 const linked = [peerUp(1), peerUp(2), peerUp(3), entered()];
 
-test("a round is shown as overdue only after a nullify vote, not because the page's clock has passed the deadline", () => {
+test("a round is shown as overdue once a validator votes to skip it; a passed deadline alone is not enough", () => {
   const lateMs = STARTED_MS + 60_000;
   expect(phaseOf(viewOf([entered()]), lateMs)).toBe("commit");
   expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 0)]), lateMs)).toBe("overdue");
   expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 1)], { seat: null }), lateMs)).toBe("overdue");
 });
 
-test("no validator is reported missing while the tab connects or its practice validators start", () => {
+test("no validator is reported missing while the tab connects or its extra in-page validators start", () => {
   const loading = (ms: number): View => ({ ...viewOf([peerUp(1), entered(), pass(ms)]), beganAt: STARTED_MS });
   expect(noticesOf(stateOf(loading(12_000)))).toEqual([]);
   expect(noticesOf(stateOf(loading(16_000), { members: [], returning: 2 }))).toEqual([]);
@@ -41,7 +41,7 @@ test("validators that seem silent count as missing only when a round has timed o
   ]);
 });
 
-test("after links are lost, the notice says that the server still lists the peers only once it could have noticed closed tabs", () => {
+test("after peers disconnect, the notice suggests a network problem only once the server has had time to detect closed tabs", () => {
   const store = createTabStore(stateOf(viewOf(linked)));
   const timers: (() => void)[] = [];
   watchLosses(store, (_, run) => {
@@ -107,7 +107,7 @@ test("if resuming this browser's validators restores the quorum, the notice offe
   expect(noticesOf(state, false, [1])).toMatchObject([{ action: "startOver" }]);
 });
 
-test("an observer is offered the start page if there is no quorum, and is not told that it keeps a seat", () => {
+test("a non-voting tab is offered the start page if there is no quorum, and its notices never mention a seat", () => {
   const view = viewOf([peerUp(1), entered()], { seat: null });
   expect(noticesOf(stateOf(view, { members: members.slice(0, 1) }))).toMatchObject([
     { also: "home", text: expect.stringContaining("the invitation appears here") },
@@ -117,7 +117,7 @@ test("an observer is offered the start page if there is no quorum, and is not to
   for (const text of [left?.text, offline?.text, leaveWords(stateOf(view))]) expect(text).not.toContain("seat");
 });
 
-test("without the server, the notice offers neither a link nor a new table", () => {
+test("while the server is unreachable, the no-quorum notice offers no action", () => {
   const [notice] = noticesOf(stateOf(viewOf([peerUp(1), entered()]), { online: false }));
   expect(notice).toMatchObject({ kind: "no-quorum", action: "none" });
 });

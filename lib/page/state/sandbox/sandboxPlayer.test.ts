@@ -5,7 +5,7 @@ import { SETTINGS, type Standing } from "@/lib/port/sandbox";
 import type { SandboxState } from "./sandboxClient";
 import { createSandboxPlayer } from "./sandboxPlayer";
 
-test("playback keys control the simulation when live, and only the view when frozen in the past", () => {
+test("play and step control the simulation, but only move through history while the user views a past event", () => {
   const done: string[] = [];
   const note =
     (what: string) =>

@@ -32,13 +32,13 @@ describe("local transactions in the displayed view", () => {
     expect(at(0, false)).toMatchObject({ doneAt: noticed.doneAt, sentTo: noticed.sentTo });
   });
 
-  test("are taken from the view, whether or not the page has recorded their submission", () => {
+  test("are those that the validator knew at the displayed time, whether or not the page saw their submission", () => {
     expect(ownTransactions({ view: then, held: false }, [])).toMatchObject([{ text: null, sentTo: [] }]);
     expect(ownTransactions({ view: viewOf([]), held: true }, [noticed])).toEqual([]);
   });
 });
 
-test("a transaction's current status applies to a past view only if its block was final by then", () => {
+test("a view of the past shows a transaction's current status only if the transaction was already final at that time", () => {
   const view = viewOf([{ type: "final", block: block(1), synced: false }]);
   const final = (height: number) => ({ type: "final", height, index: 0 }) as const;
   expect([final(1), final(2), pooled.status].map((status) => wasTrueAt(status, { view, held: true }))).toEqual([

@@ -70,7 +70,7 @@ describe("locally submitted transactions", () => {
     expect(submissions.store.getState()[0]).toMatchObject({ submittedAt: 10, doneAt: { stored: 10, sent: 12 } });
   });
 
-  test("list each recipient validator once, and omit observers and the local validator", () => {
+  test("list each validator that they were sent to once, and omit non-voting peers and the local validator", () => {
     const submissions = createSubmissions();
     const links = [sent(12, "ben", 1), sent(13, "ben again", 1, "announce"), sent(14, "gus", null), sent(15, "ada", 0)];
     submissions.take([status(10, { type: "pooled", own: true }), ...links]);

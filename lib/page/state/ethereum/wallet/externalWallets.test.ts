@@ -4,7 +4,7 @@ import { type ExternalWallet, obstacleOf, probeGateway, watchWallets, withKey } 
 
 const provider = () => ({ request: async () => null });
 
-test("window.ethereum is offered until a wallet announces itself, and the page's own provider never", () => {
+test("the wallet list shows window.ethereum until a wallet announces itself (EIP-6963), and omits the page's own provider", () => {
   const [own, injected, announced] = [provider(), provider(), provider()];
   const page = Object.assign(new EventTarget(), { ethereum: injected });
   const told: (readonly ExternalWallet[])[] = [];

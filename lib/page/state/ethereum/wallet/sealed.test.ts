@@ -89,7 +89,7 @@ test("sealed and unsealed payments are sent in order, and only unsealed ones ent
   await expect.poll(stages).toEqual(["executed", "executed", "executed", "executed"]);
 });
 
-test("after a reload, the next payment waits for the envelope, and takes its nonce if the envelope is void", async () => {
+test("after a reload, a new payment waits for a pending sealed payment, and reuses the nonce if decryption fails", async () => {
   const { wallet, server, open, resolve } = await fundedWallet();
   await wallet.send("Pay", PAYMENT, true);
   const reloaded = await open();
@@ -102,7 +102,7 @@ test("after a reload, the next payment waits for the envelope, and takes its non
   await expect.poll(reloaded.stages).toEqual(["executed", "void"]);
 });
 
-test("a payment voided by a validator set change is sealed again, and keeps its nonce", async () => {
+test("a sealed payment that a validator set change makes undecryptable is sealed again with the same nonce", async () => {
   const { session, networkId, state, idOf, add, answer, addSeat } = createChain();
   const sealer = createSealer(session, networkId, 7);
   const openingOf = vi.spyOn(sealer, "openingOf");
@@ -133,7 +133,7 @@ test("a payment voided by a validator set change is sealed again, and keeps its 
   await expect.poll(stages).toEqual(["pending", "executed"]);
 });
 
-test("a sealed payment is shown as skipped if the chain does not execute it, and as lost if the node loses its envelope", async () => {
+test("a sealed payment is shown as “skipped” if the chain does not execute it, and as “lost” if the node no longer has it", async () => {
   const { wallet, envelopes, stages, resolve } = await fundedWallet();
   await expect(wallet.send("Pay", { ...PAYMENT, value: 10n ** 19n }, true)).rejects.toThrow("insufficient funds");
   await wallet.send("Pay", { ...PAYMENT, maxFeePerGas: 8n }, true);
@@ -143,7 +143,7 @@ test("a sealed payment is shown as skipped if the chain does not execute it, and
   await expect.poll(stages).toEqual(["lost", "skipped"]);
 });
 
-test("a decrypted payment that waits for the next Ethereum block is shown as opening, not as skipped", async () => {
+test("a decrypted payment that waits for the next Ethereum block is shown as in progress, not as skipped", async () => {
   const { wallet, server, stages, resolve } = await fundedWallet({ blockSeconds: 1, gasLimit: 1_000_000 });
   await wallet.send("Pay", PAYMENT, true);
   resolve(false, [await sign(ACCOUNTS[0], { nonce: 0, data: "0x5b5f56", gas: 1_000_000n })]);
@@ -152,7 +152,7 @@ test("a decrypted payment that waits for the next Ethereum block is shown as ope
   await expect.poll(stages).toEqual(["executed"]);
 });
 
-test("two tabs with one account list each other's payments, and wait for each other's envelopes", async () => {
+test("two tabs with one account list each other's payments, and a new payment waits for the other tab's sealed payment", async () => {
   const { wallet, server, open, stages, resolve } = await fundedWallet();
   const other = await open();
   await wallet.send("First", PAYMENT, true);

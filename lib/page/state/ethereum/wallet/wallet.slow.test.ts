@@ -84,7 +84,7 @@ test("each tab has its own key, which survives a reload and is reused after the 
   expect((await openKeyring(openTab(), "another", "Ada")).others()).toEqual([]);
 });
 
-test("a tab keeps its account while another page holds the lock, until the user chooses another", async () => {
+test("a tab keeps its account even if another page is using that account, until the user switches accounts", async () => {
   const openTab = browser();
   const tab = openTab();
   const [ada, ben] = [await openKeyring(tab, "table", "Ada"), await openKeyring(openTab(), "table", "Ben")];
@@ -94,7 +94,7 @@ test("a tab keeps its account while another page holds the lock, until the user 
   expect([ada.own.address, ben.own.address]).not.toContain(await addressWith("new"));
 });
 
-test("a new tab prefers the stored account with its name, even if other stored fields are corrupt", async () => {
+test("a new tab picks the stored account that has the user's name, even if the account's payment history is corrupt", async () => {
   const local = memory();
   for (const [at, name] of ["Ada", "Ben", "Cai"].entries())
     local.setItem(
@@ -127,7 +127,7 @@ test("a wallet lists the other accounts with their balances, and sends nothing o
   await expect(ended.send("Late", { to: BOB }, true)).rejects.toThrow("this chain has ended");
 });
 
-test("a tab ignores a damaged item, and works without storage", async () => {
+test("the wallet ignores a stored account with an invalid key, and works without browser storage", async () => {
   const local = memory();
   local.setItem(
     "roundtable/ethereum/table/x",
@@ -202,7 +202,7 @@ test("the search for tokens survives a flood of transfers, and ignores ERC-721 t
   expect([found.length, new Set(found).size]).toEqual([10_002, 2]);
 });
 
-test("a payment in a token that has left the list is refused, not paid in ether", () => {
+test("a payment in a token that the wallet no longer lists is refused, not paid in ether", () => {
   const token = { address: BOB, symbol: "EXT", decimals: 2, balance: 1n } as const;
   expect(assetOf(BOB, 5n, [token])).toEqual({ ok: true, value: token });
   expect(assetOf("", 5n, [token])).toMatchObject({ value: { symbol: "ETH", balance: 5n } });
@@ -232,7 +232,7 @@ test("viem signs and sends through the page's provider, which refuses another ac
     await expect(send(fields)).rejects.toMatchObject({ code: -32602 });
 });
 
-test("the page's provider signs typed data for viem and ethers, and knows one chain", async () => {
+test("the page's provider signs typed data for viem and ethers, and refuses to switch to another chain", async () => {
   const { wallet, server, chainId } = await fundedWallet();
   const { provider, setSigner } = createProvider(chainId, (text) => server.rpc().handle(text));
   setSigner(signerOf(wallet.account, chainId));
@@ -289,13 +289,13 @@ test("the page's provider signs typed data for viem and ethers, and knows one ch
 });
 
 test.each([
-  [` ${BOB} `, BOB],
-  [BOB.toLowerCase(), BOB],
-  [`0x${BOB.slice(2).toUpperCase()}`, BOB],
-  [BOB.replace("C5", "c5"), "checksum"],
-  [BOB.slice(0, -1), "40 hexadecimal digits"],
-  ["", "Enter"],
-])("the recipient field parses %j to the address or error %j", (text, outcome) => {
+  ["trims spaces around an address", ` ${BOB} `, BOB],
+  ["accepts a lower-case address", BOB.toLowerCase(), BOB],
+  ["accepts an upper-case address", `0x${BOB.slice(2).toUpperCase()}`, BOB],
+  ["rejects a wrong checksum", BOB.replace("C5", "c5"), "checksum"],
+  ["rejects an address that is too short", BOB.slice(0, -1), "40 hexadecimal digits"],
+  ["asks for an address if it is empty", "", "Enter"],
+])("the recipient field %s", (_, text, outcome) => {
   const read = readRecipient(text);
   expect(read.ok ? read.value : read.error).toContain(outcome);
 });
@@ -323,7 +323,7 @@ test.each<readonly [string, bigint | string]>([
   ["0.001", "EXT has at most 2 decimals."],
   ["0.00", "Enter more than 0."],
   ...["", "-1", ",", "1e2"].map((text) => [text, "Enter a number, such as 2 or 0.5."] as const),
-])("the amount field parses %j to the base units or error: %s", (text, outcome) => {
+])("for a token with 2 decimals, typing the amount %j gives: %s", (text, outcome) => {
   const read = readAmount(text, { symbol: "EXT", decimals: 2, balance: 200n });
   expect(read.ok ? read.value : read.error).toBe(outcome);
 });
