@@ -131,6 +131,6 @@ export const NOT_JSON: readonly (readonly [string, string])[] = [
   ["a form feed as space", "\f{}"],
   ["a no-break space", "\u00a0{}"],
   ["a byte-order mark inside", '{\ufeff"a":1}'],
-  ["an open list", "[".repeat(60_000)],
-  ["open objects", '{"":'.repeat(15_000)],
+  ["60,000 unclosed arrays", "[".repeat(60_000)],
+  ["15,000 unclosed objects", '{"":'.repeat(15_000)],
 ];
