@@ -33,6 +33,7 @@ import { gatherMs } from "@/lib/validator/machine/state/gatherTime";
 import { mayOffer, ownPushedBytesMax, writesByRounds } from "@/lib/validator/machine/state/pacing";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
+import { proveSubmitter } from "./submitters";
 import { storeExpired } from "./window";
 
 /**
@@ -152,7 +153,10 @@ export function onRemind(context: Context): void {
   const { node } = context;
   const late = (node.toRemind ?? []).filter((id) => pooledTx(node.pool, id) !== undefined);
   node.toRemind = null;
-  announce(context, towardsSeats(context), late);
+  const to = towardsSeats(context);
+  // A peer that has missed the proof ignores the announcement.
+  if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
+  announce(context, to, late);
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {

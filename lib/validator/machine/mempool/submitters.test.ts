@@ -177,3 +177,12 @@ describe("on a table with a submitter allowlist, a validator set change", () => 
     expect(responses).toEqual([true, false, false]);
   });
 });
+
+test("an allowlisted node repeats the proof of its key only while a transaction is overdue, in case the proof was lost", () => {
+  const node = linked({ seat: null });
+  node.node.submitter = proofOf(LISTED);
+  const remind = () => sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 0);
+  expect(remind()).toEqual([]);
+  submit(node);
+  expect(remind()).toEqual([proofOf(LISTED), { type: "announce", ids: [idIn(node.table, TX)] }]);
+});
