@@ -151,6 +151,10 @@ export interface RangeBlock {
   readonly certificate: FinalityCertificate | null;
 }
 
+/** The messages with which a node introduces itself on a new link. The lab's faults spare them, because a loss would outlast the fault. */
+export const isIntroduction = ({ type }: WireMessage): boolean =>
+  type === "hello" || type === "level" || type === "submitter";
+
 /** The send queues of a link (lib/network/links), most urgent first. */
 export type Priority = "control" | "votes" | "blocks" | "sync";
 

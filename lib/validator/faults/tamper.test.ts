@@ -94,6 +94,14 @@ describe("an outgoing message", () => {
     expect([0, 2, 3].map((seat) => isDeafTo(tampering, seat))).toEqual([false, true, false]);
   });
 
+  test.each<Fault>([
+    { type: "cut", seats: [2] },
+    { type: "loss", percent: 100 },
+  ])("is sent despite a $type fault if it tells a new peer which protocol level the node supports", (fault) => {
+    const level = { ...sent([2]), message: { type: "level", level: 2 } } as NodeEffect;
+    expect(tampered(fault).alter(level)).toEqual([level]);
+  });
+
   test("is dropped at random under a loss fault, separately for each recipient", () => {
     const { alter } = tampered({ type: "loss", percent: 15 });
     expect(alter(sent([0, 2, 3]))).toEqual([sent([2, 3])]);

@@ -4,6 +4,7 @@
  */
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import type { SlotMessage } from "@/lib/protocol/chain/votes";
+import { isIntroduction } from "@/lib/protocol/wire/message";
 import type { ActiveFault, Fault, Struck, Withheld } from "@/lib/trace/fault";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { type Act, type Behaviour, freshMemory, type Liar, type Memory } from "./behaviour";
@@ -68,7 +69,7 @@ export type FaultOf<T extends Fault["type"]> = Extract<Fault, { type: T }>;
 const faultsOf = <T extends Fault["type"]>({ active }: Tampering, type: T): FaultOf<T>[] =>
   active.flatMap(({ fault }) => (fault.type === type ? [fault as FaultOf<T>] : []));
 
-/** True if everything but a hello from this seat is dropped. @param seat null for an observer */
+/** True if everything but an introduction from this seat is dropped. @param seat null for an observer */
 export const isDeafTo = (tampering: Tampering, seat: Seat | null): boolean =>
   faultsOf(tampering, "cut").some(({ seats, observers }) =>
     seat === null ? observers === true : seats.includes(seat),
@@ -163,9 +164,9 @@ function omitted(effect: NodeEffect): NodeEffect[] {
 const isSameRound = (a: Struck | null, b: { readonly height: number; readonly round: Round }): boolean =>
   a !== null && a.height === b.height && a.round === b.round;
 
-/** Applies cuts, loss and delay to a message. A hello always arrives, since a link without it never comes up. */
+/** Applies cuts, loss and delay to a message. */
 function onItsWay(tampering: Tampering, effect: Extract<NodeEffect, { type: "send" }>, { node, unit }: Liar): Act[] {
-  if (effect.message.type === "hello") return [effect];
+  if (isIntroduction(effect.message)) return [effect];
   const percents = faultsOf(tampering, "loss");
   const to = effect.to.filter((peer) => {
     if (isDeafTo(tampering, node.peers.get(peer)?.seat ?? null)) return false;

@@ -12,7 +12,7 @@ import type { Height } from "@/lib/protocol/chain/ids";
 import type { Verified } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { isForExecutor } from "@/lib/protocol/wire/codec";
-import type { WireMessage } from "@/lib/protocol/wire/message";
+import { isIntroduction, type WireMessage } from "@/lib/protocol/wire/message";
 import {
   admit,
   checkContextOf,
@@ -99,7 +99,7 @@ function judge(runtime: ValidatorRuntime, peer: PeerId, received: Received): Pro
   const { node, recorder, clock, interference } = deps;
   const size = received.type === "packet" ? received.bytes.length : 0;
   const decoded = received.type === "packet" ? wire.decode(received.bytes) : ok(received.message);
-  if (decoded.ok && decoded.value.type !== "hello" && interference?.isDeafTo(peer)) return;
+  if (decoded.ok && !isIntroduction(decoded.value) && interference?.isDeafTo(peer)) return;
   if (!decoded.ok) return blame(runtime, peer, decoded.error);
   const message = decoded.value;
   if (message.type === "executor") return deps.executor?.receive(peer, message.bytes);

@@ -45,7 +45,7 @@ export interface Interference {
   isIdle(): boolean;
   /** Calls `carryOut` with the effects that replace this effect, now or later, any number of times. */
   intercept(effect: NodeEffect, carryOut: (effect: NodeEffect) => void): void;
-  /** True if all messages of this peer except its hello are dropped. */
+  /** True if all messages of this peer except its introduction are dropped. */
   isDeafTo(peer: PeerId): boolean;
 }
 

@@ -35,6 +35,7 @@ import { judgeAmplification } from "@/lib/lab/simulator/oracle/amplification";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { isLarge } from "@/lib/protocol/consensus/spread";
+import { isIntroduction } from "@/lib/protocol/wire/message";
 import { isDeafTo } from "@/lib/validator/faults/tamper";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";
 import type { NodeState } from "@/lib/validator/machine/state/state";
@@ -215,9 +216,9 @@ function read(world: World, host: Host, event: Delivery): void {
 const seated = ({ table }: NodeState, input: NodeInput): NodeInput =>
   input.type === "peerUp" && input.key ? { ...input, seat: seatOf(table, input.key) } : input;
 
-/** If the receiver has an injected fault that cuts this link, it drops every message except a hello. */
+/** If the receiver has an injected fault that cuts this link, it drops every message except an introduction. */
 const isUnheard = ({ hosts }: World, { tampering }: Host, { from, message }: Delivery): boolean =>
-  tampering !== null && message.type !== "hello" && isDeafTo(tampering, hosts[from]?.seat ?? null);
+  tampering !== null && !isIntroduction(message) && isDeafTo(tampering, hosts[from]?.seat ?? null);
 
 function hear(world: World, host: Host, input: NodeInput | null): void {
   if (input !== null) dispatch(world, host, input);
