@@ -102,6 +102,13 @@ describe("the worker's message port to the page's network layer", () => {
     },
   );
 
+  test("still queues a handshake message when blocks have filled the queue", () => {
+    const { mesh } = open();
+    while (mesh.send([BEN], "blocks", new Uint8Array(MIB)));
+    expect(mesh.send([BEN], "blocks", new Uint8Array(100))).toBe(false);
+    expect(mesh.send([BEN], "control", new Uint8Array(100))).toBe(true);
+  });
+
   test("calls its scheduler without a `this`, as a browser's queueMicrotask requires", () => {
     const callers: unknown[] = [];
     const port: NodeBatchPort = { onmessage: null, postMessage: () => undefined };

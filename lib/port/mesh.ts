@@ -142,6 +142,8 @@ export const CREDIT_BYTES_MIN = 16 * 1024;
 export const SEND_WINDOW_BYTES = 8 * 1024 * 1024;
 /** Bytes that may be queued for credit while the page is busy. */
 export const SEND_QUEUE_BYTES_MAX = 16 * 1024 * 1024;
+/** Further bytes for control messages only, because a node does not repeat most of those on the same link. */
+const CONTROL_RESERVE_BYTES = 512 * 1024;
 
 /** @param defer runs at the end of the current task */
 export function openMeshPort(
@@ -180,7 +182,8 @@ export function openMeshPort(
   };
   return {
     send(to, priority, bytes) {
-      if (queuedBytes + bytes.length > SEND_QUEUE_BYTES_MAX) return false;
+      const reserve = priority === "control" ? CONTROL_RESERVE_BYTES : 0;
+      if (queuedBytes + bytes.length > SEND_QUEUE_BYTES_MAX + reserve) return false;
       queuedBytes += bytes.length;
       queues[priority].push({ type: "send", to, priority, bytes: ownBuffer(bytes) });
       release();
