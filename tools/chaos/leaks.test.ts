@@ -56,7 +56,7 @@ test("memory growth counts as a leak if the soak test is interrupted before it c
   expect(await soak(1, merges, level, { lastMinute: 150 })).toEqual({ minutes: 150, leaks: [OFF_HEAP] });
 });
 
-test("a soak test that may not extend its duration ends on time, and counts memory growth as a leak", async () => {
+test("a soak test of fixed duration reports a leak if memory is still growing at its end", async () => {
   expect(await soak(1, merges, level, { doublingsMax: 0 })).toEqual({ minutes: 120, leaks: [OFF_HEAP] });
 });
 

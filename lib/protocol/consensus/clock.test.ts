@@ -122,7 +122,7 @@ describe("P14: after a slow block", () => {
 
   test.each([
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
-    ["once if one validator has proposed a slow block and committed for the next", [2, 2, 0], [2, 2, 2]],
+    ["only once if the same validator was the proposer or the VRF committer of every slow round", [2, 2, 0], [2, 2, 2]],
     ["repeatedly if different validators lead the slow rounds", [2, 3, 0, 2], [2, 4, 8, 16]],
   ])("the round timeout doubles %s", (_when, proposers, want) => {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });

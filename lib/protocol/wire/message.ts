@@ -151,7 +151,7 @@ export interface RangeBlock {
   readonly certificate: FinalityCertificate | null;
 }
 
-/** The messages with which a node introduces itself on a new link. The lab's faults spare them, because a loss would outlast the fault. */
+/** The messages with which a node introduces itself on a new link. An injected cut or loss spares them, or its effect would last. */
 export const isIntroduction = ({ type }: WireMessage): boolean =>
   type === "hello" || type === "level" || type === "submitter";
 

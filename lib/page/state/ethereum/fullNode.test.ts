@@ -150,7 +150,7 @@ test("a request waits until the node has caught up, and rejects with the node's 
   expect(await response).toMatchObject(error);
 });
 
-test("a node that has fallen far behind holds requests back again, except eth_syncing", async () => {
+test("a node that has fallen far behind delays JSON-RPC requests until it has caught up, except eth_syncing", async () => {
   const { provider, show, appended, requests } = open();
   appended();
   show({ behindBy: 100 });

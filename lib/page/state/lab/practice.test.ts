@@ -48,7 +48,7 @@ test("a reloaded page does not start the extra in-page validators that another p
   expect([practice.sessions().length, kept.size]).toEqual([0, 1]);
 });
 
-test("a page that is waiting to become a validator stores its extra in-page validators as owned by a non-validator", async () => {
+test("a tab that is still waiting for a seat restarts the extra validators that it hosts, and records their host as an observer", async () => {
   const standingIn = viewOf([{ type: "mode", mode: { type: "observing", why: "standing-in" } }], { seat: null });
   const { host, practice, kept } = await reloaded(BEFORE_ALL, keyOf(1));
   host.store.setState({ view: standingIn });

@@ -211,12 +211,12 @@ test("B2: a validator approves a validator set change only after the bridge comm
 const LEAVER = validatorOf(3).signingKey;
 
 test.each<[string, Partial<Params>, string | undefined]>([
-  ["may leave if the table has no allowlists", {}, undefined],
+  ["may leave if anyone may read and submit", {}, undefined],
   ["may not leave if the reader allowlist omits it", { readers: [] }, "readers"],
   ["may leave if the reader allowlist names it", { readers: [LEAVER] }, undefined],
   ["may not leave if the submitter allowlist omits it", { readers: [LEAVER], submitters: [] }, "submitters"],
   ["may leave if only the submitter allowlist names it", { readers: [], submitters: [LEAVER] }, undefined],
-])("B2: a validator that must still sign for the bridge after leaving %s", (_, lists, list) => {
+])("B2: a validator, which needs access afterwards to sign the bridge's handover, %s", (_, lists, list) => {
   const { node, approvals } = askedFor(3, 2, { ...SETTLING, ...lists });
   for (const { signingKey } of node.table.validators) node.seating.voters.add(signingKey);
   approvals(settled(1));
