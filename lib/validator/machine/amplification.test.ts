@@ -60,16 +60,36 @@ test("P23: when a validator grants a peer read access by endorsing the peer's ke
   expect([typesTo(effects, GUEST), typesTo(effects, BYSTANDER)]).toEqual([["status"], []]);
 });
 
-test("P23: when an operator endorses 40 candidates' keys in a row, broadcasts are rate-limited, and peers still learn the last key", () => {
-  const validator = linkedValidator();
-  const keys = Array.from({ length: 40 }, (_, at) => at.toString(16).padStart(64, "0") as PublicKey);
-  const standingsIn = (effects: readonly NodeEffect[]) =>
-    sentTo(effects, BYSTANDER).filter(({ type }) => type === "standing");
-  const effects = keys.flatMap((key) => validator.dispatch({ type: "vouch", key, seat: 3 }));
-  expect(standingsIn(effects)).toHaveLength(1 + VOUCH_NEWS_RATE.burst);
-  validator.wait(1_000);
-  expect(standingsIn(validator.hear(0, LEVEL))).toMatchObject([{ vouched: keys.slice(-1) }]);
-});
+test.each([
+  ["endorses a peer's key", { type: "vouch", key: GUEST_KEY, seat: 3 }],
+  ["names a peer as the successor", { type: "leave", successor: GUEST_KEY }],
+] as const)(
+  "P23: when an operator %s and so grants read access, only that peer is sent a status message",
+  (_, input) => {
+    const validator = linkedValidator({ readers: [] });
+    connect(validator, GUEST_KEY);
+    const effects = validator.dispatch(input);
+    expect(typesTo(effects, GUEST)).toContain("status");
+    expect(typesTo(effects, BYSTANDER)).not.toContain("status");
+  },
+);
+
+test.each([
+  ["a public table", {}],
+  ["a table with a reader allowlist", { readers: [] }],
+])(
+  "P23: when an operator of %s endorses 40 keys in a row, broadcasts are rate-limited, and peers still learn the last key",
+  (_, params) => {
+    const validator = linkedValidator(params);
+    const keys = Array.from({ length: 40 }, (_, at) => at.toString(16).padStart(64, "0") as PublicKey);
+    const standingsIn = (effects: readonly NodeEffect[]) =>
+      sentTo(effects, BYSTANDER).filter(({ type }) => type === "standing");
+    const effects = keys.flatMap((key) => validator.dispatch({ type: "vouch", key, seat: 3 }));
+    expect(standingsIn(effects)).toHaveLength(1 + VOUCH_NEWS_RATE.burst);
+    validator.wait(1_000);
+    expect(standingsIn(validator.hear(0, LEVEL))).toMatchObject([{ vouched: keys.slice(-1) }]);
+  },
+);
 
 test("P23: a peer cannot bypass the rate limit on relayed validator set change requests by reconnecting", () => {
   const validator = linkedValidator();

@@ -38,7 +38,9 @@ import { withinWindow } from "@/lib/validator/machine/mempool/window";
 import { detectSuspension } from "@/lib/validator/machine/requests/absence";
 import { retract } from "@/lib/validator/machine/requests/ending";
 import {
+  greetAdmitted,
   greetReaders,
+  nonReaders,
   onRequest,
   onRequestsStored,
   onStanding,
@@ -103,11 +105,12 @@ export function apply(context: Context, input: NodeInput): void {
     case "answersVerified":
       return onAnswersVerified(context, input.delivery, input.valid);
     case "vouch":
-      onVouch(context, input.key, input.seat);
-      return greetReaders(context);
-    case "leave":
-      onLeave(context, input.successor);
-      return greetReaders(context);
+    case "leave": {
+      const shutOut = nonReaders(context);
+      if (input.type === "vouch") onVouch(context, input.key, input.seat);
+      else onLeave(context, input.successor);
+      return greetAdmitted(context, shutOut);
+    }
     case "wish":
       return onRequest(context, input.wish);
     case "retract":

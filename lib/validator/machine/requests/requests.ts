@@ -197,12 +197,20 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   const peer = node.peers.get(from);
   if (peer === undefined || isSame(standing, peer.standing)) return;
   const hasVouched = standing.vouched.some((key) => !peer.standing?.vouched.includes(key));
-  const shutOut = hasVouched ? neighbours(context).filter((id) => !mayRead(node, node.peers.get(id))) : [];
+  const shutOut = hasVouched ? nonReaders(context) : [];
   peer.standing = standing;
   peer.motionIds = standing.motions.map(motionIdOf);
   if (peer.seat === null) return;
   node.seating.requests.needsReview = true;
-  const admitted = shutOut.filter((id) => isNewReader(node, node.peers.get(id)));
+  greetAdmitted(context, shutOut);
+}
+
+export const nonReaders = (context: Context): readonly PeerId[] =>
+  neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
+
+/** @param shutOut the peers that could not read before a vouch */
+export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {
+  const admitted = shutOut.filter((id) => isNewReader(context.node, context.node.peers.get(id)));
   greetReaders(context, admitted);
 }
 
