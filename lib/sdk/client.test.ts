@@ -283,7 +283,7 @@ describe("a gateway's head block", () => {
       expect(fault).toMatchObject({ code: "diverged", retryable: false });
       const heads = present((fault as RoundtableError).heads, "both heads");
       expect(heads.map((head) => head.height)).toEqual([3, 3]);
-      // Whoever has the error can prove the fork to others.
+      // The error contains what a client needs to prove the fork.
       const own = [chain, forked].map(({ blocks }) => present(blocks[2], "a block of height 3"));
       expect(heads.map(({ proof }) => proof)).toEqual(
         own.map(({ header, certificate }) => toJson({ headers: [header], certificate })),

@@ -61,7 +61,7 @@ export const skippedChecks = [
   check(
     "accepts backfilled blocks, and corrects transaction heights that a peer had reported wrongly",
     async ({ store, crash }) => {
-      // Whoever sent the log has said that all are of block 3.
+      // The peer that sent the IDs has reported that all are in block 3.
       const all = logOf(blocks(3, 31));
       await writeMost(store, { ...all, filled: [{ height: 3, count: all.ids.length }] });
       await store.fill(blocks(10, 15), null);
