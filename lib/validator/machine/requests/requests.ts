@@ -202,16 +202,20 @@ export function onStanding(context: Context, from: PeerId, standing: Standing): 
   peer.motionIds = standing.motions.map(motionIdOf);
   if (peer.seat === null) return;
   node.seating.requests.needsReview = true;
-  greetAdmitted(context, shutOut);
+  const admitted = shutOut.filter((id) => isNewReader(node, node.peers.get(id)));
+  greetReaders(context, admitted);
 }
 
 export const nonReaders = (context: Context): readonly PeerId[] =>
   neighbours(context).filter((id) => !mayRead(context.node, context.node.peers.get(id)));
 
-/** @param shutOut the peers that could not read before a vouch */
+/**
+ * Tells this node's height to the peers that its operator has just admitted. `announceStanding` sends them the standing.
+ * @param shutOut the peers that could not read before the operator's request
+ */
 export function greetAdmitted(context: Context, shutOut: readonly PeerId[]): void {
-  const admitted = shutOut.filter((id) => isNewReader(context.node, context.node.peers.get(id)));
-  greetReaders(context, admitted);
+  const { node } = context;
+  for (const peer of shutOut) if (mayRead(node, node.peers.get(peer))) feed(context, { type: "tellHeight", peer });
 }
 
 /** P23: true at most once for each peer and height, because a validator can withdraw and repeat a vouch at will. */
