@@ -77,10 +77,11 @@ test.each([
 test("P42: when an operator withdraws an endorsement and repeats it at the same height, the peer is sent a status message again", () => {
   const validator = linkedValidator({ readers: [] });
   connect(validator, GUEST_KEY);
+  validator.hear(GUEST, LEVEL);
   const vouch = { type: "vouch", key: GUEST_KEY, seat: 3 } as const;
   validator.dispatch(vouch);
   validator.dispatch({ type: "retract", id: `vouch-${GUEST_KEY}` });
-  expect(typesTo(validator.dispatch(vouch), GUEST)).toContain("status");
+  expect(typesTo(validator.dispatch(vouch), GUEST)).toEqual(["invite", "status", "standing"]);
 });
 
 test.each([
