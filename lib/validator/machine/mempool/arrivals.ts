@@ -93,7 +93,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const isCopy = !isNew && namesOrder && predecessor !== "unknown";
     const arrival = { id, tx, after: awaited, isAfterFinal: false };
     if (isReserved(node.table.params, tx)) {
-      const candidate = candidateOf(node, from, id, tx);
+      // The sender has not verified an answer that it has only from a proposed block.
+      const candidate = message.after?.[i] === "unknown" ? null : candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
       if (isNew && isAllowed && discard(node, from, id, tx, awaited)) discarded.push(id);
     } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {
@@ -157,8 +158,9 @@ export function onAnswersVerified(context: Context, { ids, purpose }: Delivery, 
 export function deliverChanges(context: Context): void {
   for (const [from, peer] of context.node.peers) {
     if (peer.change === null || context.node.changes.get(peer.change.id) === "checking") continue;
-    const { tx, pendingAt } = peer.change;
+    const { id, tx, pendingAt } = peer.change;
     peer.change = null;
+    if (context.node.changes.get(id) === "invalid") peer.forgedAtMs = context.now.monotonicMs;
     onTransactions(context, from, { type: "transactions", txs: [tx], after: ["none"], pendingAt });
   }
 }

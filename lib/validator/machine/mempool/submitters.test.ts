@@ -28,6 +28,7 @@ import {
   type TestNodeOptions,
 } from "@/lib/validator/machine/testing/testNode";
 import { submitChange } from "./admission";
+import { FORGED_PAUSE_MS } from "./submitters";
 
 const secretOf = (mark: number) => new Uint8Array(32).fill(mark);
 const keyOf = (mark: number) => toHex(publicKeyOf(secretOf(mark))) as PublicKey;
@@ -151,8 +152,18 @@ describe("on a table with a submitter allowlist, a validator set change", () => 
   test("from an unlisted peer is refused if its approvals are forged, its salt is too long, or its payload is malformed", () => {
     const node = linked();
     deliver(node, txWith(GENUINE, 1, 2, 3), { ...txWith(GENUINE), payload: TX.payload });
-    expect(effectsOf(deliver(node, txWith(2, 0)), "blame")).toMatchObject([{ peer: peerOf(OBSERVER) }]);
+    deliver(node, txWith(2, 0));
     expect(pooled(node)).toEqual([]);
+  });
+
+  test("with forged approvals does not disconnect the unlisted peer that relays it, but pauses that peer's further changes", () => {
+    const node = linked();
+    expect(effectsOf(deliver(node, txWith(2, 0)), "blame")).toEqual([]);
+    node.wait(FORGED_PAUSE_MS - 1);
+    expect(effectsOf(node.hear(OBSERVER, gossip(txWith(2, 1))), "verifyChange")).toEqual([]);
+    node.wait(1);
+    deliver(node, txWith(2, 0), txWith(GENUINE, 0));
+    expect(pooled(node)).toEqual([idIn(table, txWith(GENUINE, 0))]);
   });
 
   test("is sent in full by an unlisted candidate, also on retry, because peers would ignore an announcement of its ID", () => {

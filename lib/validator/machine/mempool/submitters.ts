@@ -22,7 +22,11 @@ const LEAVING = reject(
   "not-submitter",
   "got a transaction while this validator is losing its seat, want it submitted to another validator",
 );
-const FORGED = reject("bad-signature", "got a change of the validator set whose signatures do not verify");
+/**
+ * P23: how long a node ignores a peer's changes after a forged one. The peer is not blamed, because an honest node passes on
+ * unverified transactions, such as those of a proposed block. The pause is shorter than the interval of the peer's reminders.
+ */
+export const FORGED_PAUSE_MS = 2_000;
 
 /**
  * Returns the reason why this node refuses all submissions, or undefined. A validator stops accepting shortly before it
@@ -66,14 +70,14 @@ export function reportUnsendable(context: Context): void {
  * are being verified, the transaction waits in `Neighbour.change`, and further changes from that peer are dropped (P23).
  */
 export function isNewChange(context: Context, from: PeerId, id: TxId, tx: Transaction, pendingAt: number): boolean {
-  const { node, out } = context;
+  const { node, now } = context;
   const peer = node.peers.get(from);
   // No signature covers the salt, so a longer salt than a newcomer uses would carry the peer's own data into the log.
   if (tx.namespace !== CHANGES_NAMESPACE || tx.salt.length > 1 || peer?.change !== null) return false;
+  if (peer.forgedAtMs !== undefined && now.monotonicMs - peer.forgedAtMs < FORGED_PAUSE_MS) return false;
   if (isChangePooled(node, tx)) return false;
   const verdict = judgeChange(context, id, tx, node.core.tip.height + 1)?.verdict;
   if (verdict === "checking") peer.change = { id, tx, pendingAt };
-  if (verdict === "invalid") out.push({ type: "blame", peer: from, rejection: FORGED });
   return verdict === "valid";
 }
 

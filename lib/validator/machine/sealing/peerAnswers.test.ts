@@ -167,6 +167,12 @@ describe("P38: a peer's transaction with decryption shares", () => {
     expect(pooled(node)).toEqual([]);
   });
 
+  test("is not verified if an unlisted former validator only relays it from a proposed block, where it may be forged", () => {
+    const { node } = withFormer([]);
+    const effects = node.hear(GUEST, { type: "transactions", txs: [answerAt(1, 3)], after: ["unknown"] });
+    expect(effectsOf(effects, "verifyAnswers")).toEqual([]);
+  });
+
   test("is dropped if its signature is forged, and does not use up the quota of the validator that it names", () => {
     const { node, send } = withFormer();
     const refuse = (effects: readonly NodeEffect[]) =>

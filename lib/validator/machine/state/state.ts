@@ -173,6 +173,8 @@ export interface Neighbour {
   greetedAt?: Height;
   /** A validator set change from a peer that may not submit, while the change's signatures are being verified. */
   change: { readonly id: TxId; readonly tx: Transaction; readonly pendingAt: number } | null;
+  /** The monotonic time at which such a change last turned out to be forged. */
+  forgedAtMs?: number;
   /** The mempool queue (lane) for this peer's transactions, used if the peer is not a validator. */
   readonly guestLane: GuestLane;
   /** True if the round trip to this peer is short (P35). */
