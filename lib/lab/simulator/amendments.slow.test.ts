@@ -15,5 +15,7 @@ test("S5: a removed validator that syncs from a recent block does not mistake an
 });
 
 test("S19: a lying peer cannot hide an earlier amendment from a node that starts syncing at a block with another amendment", async () => {
-  expect((await runPart({ kind: "amendment", from: 1_502, count: 1, seats: null })).failures).toEqual([]);
+  const { failures, faults } = await runPart({ kind: "amendment", from: 67, count: 1, seats: null });
+  expect(failures).toEqual([]);
+  expect(faults["hidden amendment"]).toBeGreaterThan(0);
 });

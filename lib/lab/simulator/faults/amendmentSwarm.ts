@@ -1,6 +1,6 @@
 /**
  * Draws runs about amendments, readers and revivals (P40 to P43). Each is a run about the window (windowSwarm.ts) with operators
- * (hosts/operators.ts), and has one of five stories.
+ * (hosts/operators.ts), and has one of six stories.
  */
 import type { AmendmentDials, Dials, LossDials, RevivalLie, Topic } from "@/lib/lab/simulator/world/dials";
 import { chance, integer, pick, type Random, randomStream, shuffled } from "@/lib/lab/simulator/world/random";
@@ -10,11 +10,14 @@ import { windowDials } from "./windowSwarm";
 
 const STORIES = [amending, reviving, removing, reviving, amending, rotating, revivingWithLiar] as const;
 const TOPICS: readonly Topic[] = ["timing", "sizes", "sealing", "submitters", "readers", "readers", "invalid"];
+/** In one run in this many, a liar hides amendments from observers that join late. */
+const HIDING_EVERY = 28;
 const KIB = 1024;
 
 export function amendmentsOf(seed: number, seats?: number): Dials {
   const random = randomStream(seed, "amendments");
-  const story = STORIES[seed % STORIES.length] ?? amending;
+  const isHiding = seed % HIDING_EVERY === 11 && seats === undefined;
+  const story = isHiding ? hiding : (STORIES[seed % STORIES.length] ?? amending);
   const size = seats ?? pick(random, sizesOf(story));
   const plain = windowDials(seed, size);
   const { window, params, weak } = plain;
@@ -41,6 +44,7 @@ export function amendmentsOf(seed: number, seats?: number): Dials {
 }
 
 function sizesOf(story: (typeof STORIES)[number]): readonly number[] {
+  if (story === hiding) return [4];
   if (story === revivingWithLiar) return [4, 5, 5, 5, 7];
   return story === amending || story === reviving ? [3, 4, 4, 4, 4, 5, 7] : [4, 4, 5, 5, 7];
 }
@@ -69,6 +73,20 @@ function amending(random: Random, plain: Dials, amendments: AmendmentDials): Dia
   if (liar !== undefined && chance(random, 0.5))
     return { ...dials, amendments: { ...amendments, older: { host: liar.seat, untilMs: null } } };
   return { ...dials, amendments: { ...amendments, ...(hasOlder && { older }) } };
+}
+
+/** A liar that keeps every block falsifies each anchor of a table that is often amended. */
+function hiding(random: Random, dials: Dials, amendments: AmendmentDials): Dials {
+  const { window, params } = dials;
+  const hides = chance(random, 0.5) ? "first step" : "parameters";
+  return {
+    ...dials,
+    observers: 4,
+    params: { ...params, dedupWindow: 4 },
+    weak: [{ seat: 0, kind: "liar", behaviours: [] }],
+    ...(window && { window: { ...window, lies: 1, keep: [null, ...window.keep] } }),
+    amendments: { ...amendments, topics: ["timing"], motionEveryMs: 1_000, hides },
+  };
 }
 
 /** A quorum removes the faulty validator, a dead one, or a healthy one. */

@@ -1,4 +1,5 @@
 /** P22: what a liar sends in place of an honest response to `wantAnchor`. Liars keep lying after healing. */
+import type { AnchorChoice } from "@/lib/lab/simulator/hosts/history";
 import { chance, pick, type Random } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
@@ -6,23 +7,33 @@ import type { Anchor, WireMessage } from "@/lib/protocol/wire/message";
 import { injectFault } from "./draws";
 import { retimed, withForgedSignatures } from "./historyFaults";
 
-/** @param responseFor the honest response of a table with another window */
+/** @param responseFor builds the response with another anchor */
 export function falsifiedAnchor(
   world: World,
   host: Host,
   honest: Anchor,
-  responseFor: (window: number) => WireMessage,
+  responseFor: (choice: AnchorChoice) => WireMessage,
 ): Anchor {
-  const { window, params } = world.dials;
+  const { window, params, amendments } = world.dials;
   if (window === undefined || !host.liar) return honest;
   const random = streamOf(world, `false anchors ${host.index}`);
   if (!chance(random, window.lies)) return honest;
   const which = `${random.purpose}#${random.counter}`;
+  if (amendments?.hides === "parameters")
+    return honest.steps.length > 0 && injectFault(world, "hidden amendment", which)
+      ? { ...honest, steps: falseParamsIn(honest) }
+      : honest;
+  const [, first, second] = host.node?.sets ?? [];
+  if (amendments?.hides === "first step" && first !== undefined && second !== undefined) {
+    const older = responseFor({ heightMax: second.from - 1 });
+    if (older.type !== "anchor" || !injectFault(world, "hidden amendment", which)) return honest;
+    return { ...older, steps: older.steps.filter(({ header }) => header.height >= first.from) };
+  }
   const hiding = honest.steps.some((step) => step.params) && chance(random, 0.7) && withHiddenAmendment(random, honest);
   if (hiding) return injectFault(world, "hidden amendment", which) ? hiding : honest;
   // Everything in such an anchor is true, but less than a window follows its block.
   if (chance(random, 0.4)) {
-    const recent = responseFor(pick(random, [1, (params.dedupWindow ?? 0) - 1]));
+    const recent = responseFor({ dedupWindow: pick(random, [1, (params.dedupWindow ?? 0) - 1]) });
     return recent.type === "anchor" && recent.start !== null && injectFault(world, "too recent anchor", which)
       ? recent
       : honest;
@@ -33,12 +44,15 @@ export function falsifiedAnchor(
   return injectFault(world, omitsAmendment ? "hidden amendment" : "false anchor", which) ? sent : honest;
 }
 
+const falseParamsIn = (anchor: Anchor): Anchor["steps"] =>
+  anchor.steps.map((step) => (step.params ? { ...step, params: { ...step.params, maxBlockTxs: 1_234 } } : step));
+
 /** Omits one step, or gives the steps other parameters or none. */
 function withHiddenAmendment(random: Random, anchor: Anchor): Anchor {
   const omitted = pick(random, anchor.steps);
   const steps = pick(random, [
     anchor.steps.filter((step) => step !== omitted),
-    anchor.steps.map((step) => (step.params ? { ...step, params: { ...step.params, maxBlockTxs: 1_234 } } : step)),
+    falseParamsIn(anchor),
     anchor.steps.map(({ params: _, ...step }) => step),
   ]);
   return { ...anchor, steps };

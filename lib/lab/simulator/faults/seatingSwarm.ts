@@ -49,8 +49,13 @@ export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
   if (seed % STRAGGLER_EVERY === 24 && seats === undefined) return stragglerOf(seed);
-  return sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats)));
+  return sometimesRetried(seed, sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats))));
 }
+
+const RETRIED = { every: 24, share: 0.3 };
+
+const sometimesRetried = (seed: number, dials: Dials): Dials =>
+  seed % RETRIED.every === 8 ? { ...dials, load: { ...dials.load, retried: RETRIED.share } } : dials;
 
 const SHARED = { every: 4, share: 0.3 };
 

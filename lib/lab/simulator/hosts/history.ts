@@ -28,12 +28,21 @@ export type Response = Range | Outline | Anchor | Headers;
 const RANGE_BYTES = 100_000;
 const HEADERS_MAX = 8;
 
-/**
- * The response to a peer's request for blocks.
- * @param dedupWindow a liar's false window, to which the anchor is fitted
- */
-export function serve(world: World, host: Host, request: ServeRange, dedupWindow?: number): Response {
-  const store = storeOf(world, host);
+/** How a liar chooses another anchor: by a false window, or by the highest block that it offers. */
+export interface AnchorChoice {
+  readonly dedupWindow?: number;
+  readonly heightMax?: Height;
+}
+
+/** The response to a peer's request for blocks. */
+export function serve(world: World, host: Host, request: ServeRange, choice: AnchorChoice = {}): Response {
+  const { dedupWindow, heightMax = Number.POSITIVE_INFINITY } = choice;
+  const stored = storeOf(world, host);
+  const store: BlockStore = {
+    ...stored,
+    lastBlock: ({ from, until }, logSizeMax) =>
+      stored.lastBlock({ from, until: Math.min(until, heightMax + 1) }, logSizeMax),
+  };
   const whole: BlockStore = {
     ...store,
     // The runtime waits for a missing block. Here the peer gets a range instead, and an outline when it asks again.

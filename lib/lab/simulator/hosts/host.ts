@@ -364,7 +364,7 @@ function respond(world: World, host: Host, request: Extract<Question, { type: "s
   if (response.type === "headers") return act(world, host, { type: "send", to, message: response });
   const message =
     response.type === "anchor"
-      ? falsifiedAnchor(world, host, response, (window) => serve(world, host, request, window))
+      ? falsifiedAnchor(world, host, response, (choice) => serve(world, host, request, choice))
       : falsified(world, host, response);
   if (message !== null) act(world, host, { type: "send", to, message });
 }

@@ -24,10 +24,20 @@ export function submit(world: World, number: number): void {
   const payload = new Uint8Array(repeats ? 12 : size);
   new DataView(payload.buffer).setUint32(0, repeats ? number - (number % 4) : number);
   const tx = { version: 1, namespace: repeats ? 1 : 0, salt: new Uint8Array(0), payload };
-  const { shared } = world.dials.load;
+  const { shared, retried } = world.dials.load;
   const second = shared !== undefined && chance(random, shared) ? pick(random, able) : host;
+  const isRetried = retried !== undefined && chance(random, retried);
   for (const each of new Set([host, second]))
-    if (each.node !== null) submitTo(world, each, tx, !repeats && second === host);
+    if (each.node !== null) submitTo(world, each, tx, !repeats && second === host && !isRetried);
+  if (isRetried && host.node !== null) retry(world, host, tx, integer(random, 1, RETRY_MS_MAX));
+}
+
+const RETRY_MS_MAX = 200;
+
+/** The request also has a new transaction, because a request of duplicates alone never reaches the mempool. */
+function retry(world: World, host: Host, tx: Transaction, afterMs: number): void {
+  const input = { type: "submit", request: host.nextRequest++, txs: [tx, { ...tx, namespace: 5 }] } as const;
+  put(world.heap, world.nowMs + afterMs, { type: "input", host: host.index, incarnation: host.incarnation, input });
 }
 
 const CROWD = { clients: 3, requests: 6, txsMax: 12, blocksOver: 3, namespace: 2 };

@@ -178,6 +178,11 @@ export interface AmendmentDials {
   /** This host announces level 1 until it is upgraded; for ever if `untilMs` is null. */
   readonly older?: { readonly host: number; readonly untilMs: number | null };
   readonly loss?: LossDials;
+  /**
+   * The lie that liars tell about every anchor. They falsify the steps' parameters, or they omit the first amendment and offer
+   * the block of the second one as the anchor.
+   */
+  readonly hides?: "parameters" | "first step";
 }
 
 export type RevivalLie = "hidden vote" | "invented vote" | "far round" | "two reports" | "restless" | "partial promise";
@@ -233,6 +238,8 @@ export interface ProbeDials {
 export interface LoadDials {
   /** The share of the transactions that a client submits to a second host too (S16). */
   readonly shared?: number;
+  /** The share of the transactions that a client soon submits to the same host again, together with a new one (S8). */
+  readonly retried?: number;
   /** How often several clients submit to one host at once. Absent: never. */
   readonly crowds?: number;
   readonly transactions: number;
