@@ -81,7 +81,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
       return;
     }
     const id = txIdOf(node.table.networkId, tx);
-    const predecessor = isAllowed ? (message.after?.[i] ?? unnamed) : "none";
+    // With `unknown`, any peer may only be serving a proposed block, whose transactions it has not verified.
+    const predecessor = isAllowed || message.after?.[i] === "unknown" ? (message.after?.[i] ?? unnamed) : "none";
     const isWanted = node.txWants.wants.has(id);
     if (isWanted && node.peers.has(from)) node.txWants.deliveredAtMs.set(from, context.now.monotonicMs);
     if (isWanted && endsRequest(node, from, id)) got(node.txWants, id);
@@ -93,8 +94,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     const isCopy = !isNew && namesOrder && predecessor !== "unknown";
     const arrival = { id, tx, after: awaited, isAfterFinal: false };
     if (isReserved(node.table.params, tx)) {
-      // The sender has not verified an answer that it has only from a proposed block.
-      const candidate = message.after?.[i] === "unknown" ? null : candidateOf(node, from, id, tx);
+      const candidate = candidateOf(node, from, id, tx);
       if (candidate !== null && isNew && answers.length < ANSWERS_PER_MESSAGE_MAX) answers.push(candidate);
       if (isNew && isAllowed && discard(node, from, id, tx, awaited)) discarded.push(id);
     } else if (isCopy && mayFollow(node.pool, from, lane, arrival)) {

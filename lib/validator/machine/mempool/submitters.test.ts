@@ -166,6 +166,15 @@ describe("on a table with a submitter allowlist, a validator set change", () => 
     expect(pooled(node)).toEqual([idIn(table, txWith(GENUINE, 0))]);
   });
 
+  test("is not verified if an unlisted peer only serves it from a proposed block, so a forgery cannot delay that peer's own change", () => {
+    const node = linked();
+    node.node.table = table;
+    const served = node.hear(OBSERVER, { type: "transactions", txs: [txWith(2, 0)], after: ["unknown"] });
+    expect(effectsOf(served, "verifyChange")).toEqual([]);
+    deliver(node, txWith(GENUINE, 0));
+    expect(pooled(node)).toEqual([idIn(table, txWith(GENUINE, 0))]);
+  });
+
   test("is sent in full by an unlisted candidate, also on retry, because peers would ignore an announcement of its ID", () => {
     const node = linked({ seat: null });
     node.node.table = table;

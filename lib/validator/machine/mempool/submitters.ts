@@ -24,7 +24,7 @@ const LEAVING = reject(
 );
 /**
  * P23: how long a node ignores a peer's changes after a forged one. The peer is not blamed, because an honest node passes on
- * unverified transactions, such as those of a proposed block. The pause is shorter than the interval of the peer's reminders.
+ * unverified transactions, such as those of a listed observer. The pause is shorter than the interval of the peer's reminders.
  */
 export const FORGED_PAUSE_MS = 2_000;
 
