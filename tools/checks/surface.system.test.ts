@@ -22,14 +22,11 @@ import { environmentIn, readSources } from "@/tools/testing/sources";
 const words = (text: string): readonly string[] => text.split(/\s+/).filter((word) => word !== "");
 const sources = readSources();
 
-// Each list is the output of `readSurface` in a checkout of its release. The lists are frozen: never regenerate one.
-test("everything in the public surface of releases 1.0.0 to 1.4.0 still exists", async () => {
+// surface.txt holds what `readSurface` returned in each release since 1.0.0. CONTRIBUTING.md says how the list grows.
+test("everything in the public surface of earlier releases still exists", async () => {
   const current = new Set(await readSurface());
-  for (const release of ["1.0.0", "1.1.0", "1.2.0", "1.3.0", "1.4.0"]) {
-    const released = readFileSync(resolve(import.meta.dirname, `surface-${release}.txt`), "utf8");
-    const lost = released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line));
-    expect.soft(lost, release).toEqual([]);
-  }
+  const released = readFileSync(resolve(import.meta.dirname, "surface.txt"), "utf8");
+  expect(released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line))).toEqual([]);
 });
 
 // The lists below cover release 0.1.0, and the operands, addresses and links that `readSurface` does not list.
