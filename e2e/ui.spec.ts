@@ -79,7 +79,7 @@ test.describe("on a table with four validators", () => {
     await page.getByRole("button", { name: "Pause", exact: true }).click();
     await expectRole(dee, "paused");
     await expect(page.locator(".paused-frame")).toBeVisible();
-    await expect(page).toHaveTitle(/^⏸ seat \d/);
+    await expect(page).toHaveTitle(/^⏸ .+ #\d+ · /);
     await expect(page.getByText("Your validator is paused. This was the state")).toBeVisible();
 
     await ada.page.bringToFront();
@@ -198,7 +198,7 @@ test.describe("on a table with one validator", () => {
     await expectBlocks(ada, 3);
     expect(await newestCube(page).getAttribute("aria-label")).toBe(drawn);
     expect((await ada.status()).role).toBe("validating");
-    expect(await page.title()).not.toContain("⏸");
+    await expect(page).not.toHaveTitle(/⏸/);
     await page.getByRole("button", { name: "Go live" }).click();
     await expect(newestCube(page)).not.toHaveAttribute("aria-label", drawn ?? "");
   });

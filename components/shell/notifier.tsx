@@ -1,12 +1,16 @@
 "use client";
-/** Passes news on as notifications of the browser while the page is hidden, if somebody has asked for them. */
 import { useEffect } from "react";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
+/** Informs a user who is in another tab: by the title, and by notifications of the browser if they are switched on. */
+import { keepTitle } from "@/lib/page/state/browser/title";
 import { watchNews } from "@/lib/page/state/notices/news";
 import { useTab } from "@/lib/page/state/useTab";
+import { usePerspective } from "./perspective";
 
 export function Notifier() {
   const tab = useTab();
+  const { store } = (usePerspective()?.own ?? tab).session;
+  useEffect(() => keepTitle(document, store), [store]);
   const isOn = usePreferences(({ notify }) => notify);
   useEffect(() => {
     if (!isOn || typeof Notification === "undefined") return;

@@ -1,0 +1,50 @@
+import { expect, test } from "vitest";
+import { entered, viewOf } from "@/lib/trace/testing/samples";
+import type { View } from "@/lib/trace/view";
+import { initialState, type TabState } from "@/lib/validator/session/state";
+import { createTabStore } from "@/lib/validator/session/store";
+import { tabTitle } from "./tabTitle";
+import { watchTitle } from "./title";
+
+const LOBBY = initialState("7QK4MZ2X", "Fair Badger", null);
+
+function at(height: number, changes: Partial<View> = {}, name = "Ada"): TabState {
+  const view = viewOf([entered()]);
+  const validators = view.table?.validators.map((it, seat) => (seat === 0 ? { ...it, name } : it)) ?? [];
+  const table = view.table && { ...view.table, name: "Demo", validators };
+  return { ...LOBBY, view: { ...view, table, tip: { ...view.tip, height }, ...changes } as View };
+}
+
+test.each([
+  ["a validator", at(93), "Ada #93 · Demo"],
+  [
+    "a paused validator with a long name",
+    at(123456, { mode: { type: "paused" } }, "Augusta Ada King"),
+    "⏸ Augusta A… #123456 · Demo",
+  ],
+  ["a tab that has left", { ...at(93), left: true }, "⏹ Ada #93 · Demo"],
+  ["a watcher", at(93, { seat: null }), "Watching #93 · Demo"],
+  ["a lobby", LOBBY, "Fair Badger · lobby · 7QK4MZ2X"],
+])("the title of %s has the essentials in its first twenty characters", (_, state, title) => {
+  expect(tabTitle(state)).toBe(title);
+});
+
+test("the title changes at most once a second, does not wait for a late timer, and ends on the newest height", () => {
+  const store = createTabStore(at(0));
+  const timers: (() => void)[] = [];
+  const titles: string[] = [];
+  let nowMs = 0;
+  function after(_: number, run: () => void) {
+    timers.push(run);
+    return () => undefined;
+  }
+  watchTitle(store, { nowMs: () => nowMs, after }, (title) => titles.push(title));
+  for (let height = 1; height <= 10; height++) {
+    nowMs += 250;
+    store.setState(at(height));
+  }
+  nowMs = 60_000;
+  timers.pop()?.();
+  expect(titles).toEqual([0, 4, 8, 10].map((height) => `Ada #${height} · Demo`));
+  expect(timers).toEqual([]);
+});
