@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { PRESETS } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
@@ -28,6 +29,14 @@ test.each<[string, number, TraceFact[], unknown[]]>([
 ])("after a block is finalized, the page shows %s", (_, ms, steps, wanted) => {
   const { height, round, outcome } = shownAt(ms, steps);
   expect([height, round, outcome]).toEqual(wanted);
+});
+
+test("at the Fast pace the finished round stays, unless the next round is stuck or the viewer has slowed time", () => {
+  const view = viewOf([...NEXT, drawn(3), proposed(3)]);
+  const fast = { ...view, table: view.table && { ...view.table, params: PRESETS.fast } };
+  expect(lingerMs(fast, STARTED_MS + 300)).toBeGreaterThan(0);
+  expect(lingerMs(fast, STARTED_MS + 2_000)).toBe(0);
+  expect(lingerMs(fast, STARTED_MS + 300, false)).toBe(0);
 });
 
 test("a final round has each signer of its certificate once", () => {

@@ -1,6 +1,7 @@
 /**
  * The round that the ring, its sentences and the top bar show. Votes take milliseconds, so a finished round lingers
- * during the next clearing phase, in which nothing else happens.
+ * during the next clearing phase, in which nothing else happens. At a pace too fast to follow, it stays until the next
+ * round has finished.
  */
 import { currentRound, isStandingStill, presentUnknown } from "@/lib/trace/phase";
 import type { BlockSummary } from "@/lib/trace/trace";
@@ -44,13 +45,25 @@ function lastFinished(view: View): FailedRoundView | undefined {
 /** A commitment that is sent when the clearing phase ends has this long to arrive, so that the headline changes once. */
 const COMMITMENT_MS = 400;
 
-/** Milliseconds for which the finished round still lingers; 0 if none does. */
-export function lingerMs(view: View, nowMs: number): number {
+/** A viewer cannot follow rounds that are shorter than this even without transactions. */
+const FOLLOWED_MIN_MS = 500;
+/** At such a pace, a round that lasts this long is idle or stuck, and is shown. */
+const OVERLONG_MS = 1_500;
+
+/**
+ * Milliseconds for which the finished round still lingers; 0 if none does.
+ * @param isFullSpeed false if the viewer steps through events or has slowed time, and so can follow any pace
+ */
+export function lingerMs(view: View, nowMs: number, isFullSpeed = true): number {
   const [finished, current] = [lastFinished(view), currentRound(view)];
-  if (finished === undefined || current === undefined || current.proposal !== null) return 0;
+  if (finished === undefined || current === undefined) return 0;
   if (isStandingStill(view) || presentUnknown(view) !== null) return 0;
   const after = finished.height === view.height ? finished.round : -1;
   const next = view.rounds.find(({ round, enteredAt }) => round > after && enteredAt > 0) ?? current;
+  const params = view.table?.params;
+  if (isFullSpeed && params !== undefined && params.clearingMs + params.idleMs < FOLLOWED_MIN_MS)
+    return Math.max(0, next.enteredAt + OVERLONG_MS - nowMs);
+  if (current.proposal !== null) return 0;
   return Math.max(0, next.enteredAt + next.clearingMs + (current.drawn === null ? COMMITMENT_MS : 0) - nowMs);
 }
 

@@ -103,7 +103,7 @@ export function createDisplayedView(
   /** Whether the finished round lingers. No event marks the end of that, so a timer asks for the render. */
   function linger(view: View): boolean {
     cancelLinger?.();
-    const leftMs = lingerMs(view, clock.dateMs());
+    const leftMs = lingerMs(view, clock.dateMs(), (clock.pace?.() ?? 1) >= 1);
     cancelLinger = afterDisplayedMs(clock, leftMs, schedule);
     return leftMs > 0;
   }
@@ -149,7 +149,7 @@ export function createDisplayedView(
     hold(view, atMs, mayLinger = false) {
       const held = view ?? tab.getState().view;
       heldAtMs = atMs ?? held.at;
-      const lingers = mayLinger && lingerMs(held, heldAtMs) > 0;
+      const lingers = mayLinger && lingerMs(held, heldAtMs, !store.getState().held) > 0;
       store.setState({ view: held, lingers, held: true, behind: Math.max(0, tab.getState().view.seq - held.seq) });
     },
     release() {
