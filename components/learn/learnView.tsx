@@ -1,4 +1,5 @@
 "use client";
+
 /** The Learn view: explains the protocol with the current round, the symbols, the terms, and this tab's checks. */
 
 import { useState } from "react";
@@ -9,6 +10,7 @@ import { GLOSSARY } from "@/lib/page/state/display/glossary";
 import { Answers } from "./answers";
 import { Checked } from "./checked";
 import { Legend } from "./legend";
+import { PaperTerms } from "./paperTerms";
 import { Phases } from "./phases";
 import { RuleLinks } from "./ruleLinks";
 
@@ -21,6 +23,7 @@ export const LearnView = () => (
         <Phases />
       </div>
       <Answers />
+      <PaperTerms />
       <Checked />
       <Legend />
       <Glossary />

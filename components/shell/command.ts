@@ -1,6 +1,6 @@
 /** An action of the page. */
 
-export const GROUPS = ["Go to", "Edge cases", "Validator", "View", "Table", "Page"] as const;
+export const GROUPS = ["Go to", "Edge cases", "Validator", "View", "Table", "Page", "Whitepaper"] as const;
 
 export interface Command {
   readonly id: string;

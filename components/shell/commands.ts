@@ -1,5 +1,4 @@
 "use client";
-/** All actions of the page in one table, for the palette, the keyboard and the help. */
 import { useSightUrl } from "@/components/chain/chainAddress";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
@@ -7,6 +6,8 @@ import { toast } from "@/components/ui/toaster";
 import { useIsOperator } from "@/lib/page/state/amending/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
+/** All actions of the page in one table, for the palette, the keyboard and the help. */
+import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
 import type { Tab } from "@/lib/page/state/tab";
@@ -84,7 +85,7 @@ export function useCommands(): readonly Command[] {
     },
     ...together,
     ...tableCommands,
-    { id: "rouse", title: "Leave idle mode", group: "Table", run: () => tab.session.rouse() },
+    { id: "rouse", title: "Leave idle mode", group: "Table", run: () => rouse(tab) },
     { id: "export", title: "Export the trace", group: "Table", run: () => void exportTrace(tab) },
     {
       id: "present",
@@ -250,8 +251,13 @@ async function copySight(url: string): Promise<void> {
   });
 }
 
+function rouse(tab: Tab): void {
+  returnToLive(tab);
+  tab.session.rouse();
+}
+
 /** Opens in a new tab, so that this one stays at its table. */
-const openBeside = (path: string): void => void window.open(path, "_blank", "noreferrer");
+export const openBeside = (path: string): void => void window.open(path, "_blank", "noreferrer");
 
 /** On a wide page the composer is visible; on a phone it opens as a sheet. */
 function focusComposer(shell: ShellState): void {

@@ -1,4 +1,5 @@
 "use client";
+
 /**
  * The command palette: finds actions by name, and blocks and transactions by height, id or content. Loaded when first
  * opened.
@@ -15,10 +16,13 @@ import type { SearchResult } from "@/lib/page/selectors/finds";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { prunedHistoryWords } from "@/lib/page/selectors/pruned";
 import { folded } from "@/lib/page/selectors/textMatch";
+import { PAPER_COMPARISON, PAPER_TERMS } from "@/lib/page/state/display/glossary";
 import { useLiveView } from "@/lib/page/state/useTab";
+import { useViewId } from "./address";
 import type { Command } from "./command";
-import { groupsOf, useCommands } from "./commands";
+import { groupsOf, openBeside, useCommands } from "./commands";
 import { takeTyped } from "./earlyTyping";
+import { useRoutes } from "./routes";
 import { useShell } from "./shellState";
 import { type Find, keyOfFind, useFound } from "./useFound";
 
@@ -29,7 +33,7 @@ export function Palette() {
   const { open } = useShell();
   const focusReturn = useFocusReturn();
   const [typed, type] = useState("");
-  const groups = groupsOf(useCommands().filter((command) => matchesName(command, typed)));
+  const groups = useMatches(typed);
   const { found, isDone, at, goOn, show } = useFound(typed);
   const close = (run: () => void) => () => {
     open(null);
@@ -110,6 +114,28 @@ export function Palette() {
       </Radix.Portal>
     </Radix.Root>
   );
+}
+
+/** A shorter text is more likely a search in the chain than the start of a term. */
+const TERM_CHARS_MIN = 4;
+
+/** The matching actions and terms by group. A title that starts with the text wins: "go live" is not "Go to: Live". */
+function useMatches(typed: string): ReturnType<typeof groupsOf> {
+  const hasManual = useRoutes() !== null;
+  const [, setView] = useViewId();
+  const text = folded(typed).trim();
+  const terms = (text.length < TERM_CHARS_MIN ? [] : PAPER_TERMS).map(
+    ({ word, here }): Command => ({
+      id: `term-${word}`,
+      title: `${word}: ${here}`,
+      group: "Whitepaper",
+      run: () => (hasManual ? openBeside(PAPER_COMPARISON) : setView("learn")),
+    }),
+  );
+  const rank = (commands: readonly Command[]) => (commands.some(({ title }) => folded(title).startsWith(text)) ? 0 : 1);
+  const matches = (command: Command) => matchesName(command, typed);
+  const actions = [...groupsOf(useCommands().filter(matches))].sort(([, a], [, b]) => rank(a) - rank(b));
+  return [...actions, ...groupsOf(terms.filter(matches))];
 }
 
 /** Enter before the first result opens the first one that arrives for the same text. */

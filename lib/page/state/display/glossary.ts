@@ -117,3 +117,31 @@ export const GLOSSARY: readonly Term[] = [
     technical: "Two signed values in one slot. No slashing: the seat is named. Honest seats never produce any (P18).",
   },
 ];
+
+/** The manual's page that compares Roundtable with the whitepaper. */
+export const PAPER_COMPARISON = "/docs/specification/whitepaper";
+
+/** The whitepaper's terms. `here` is what the page calls each. */
+export const PAPER_TERMS = [
+  {
+    word: "committing_validator",
+    here: "Committer",
+    meaning: "The seat whose turn it is to publish the round's random number (P4).",
+  },
+  {
+    word: "proposing_validator",
+    here: "Proposer",
+    meaning: "The seat that the random number draws to build the block (P6).",
+  },
+  {
+    word: "signature threshold",
+    here: "Quorum",
+    meaning:
+      "More than two thirds of the seats (P2). A block needs a quorum of attestations, and then one of finality votes.",
+  },
+  {
+    word: "synchronization loop",
+    here: "Catching up",
+    meaning: "A validator that is behind fetches the missing blocks from its peers, and verifies them (P22).",
+  },
+] as const;
