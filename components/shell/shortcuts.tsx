@@ -1,9 +1,11 @@
 "use client";
-/** Runs commands by keyboard, except while somebody types, in dialogs and menus, or if shortcuts are switched off. */
 import { useEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
+/** Runs commands by keyboard, except while somebody types, in dialogs and menus, or if shortcuts are switched off. */
+import { useEscape } from "@/components/ui/useEscape";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
 import { isStepping } from "@/lib/page/state/history/useWalk";
+import { usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { Command } from "./command";
 import { useCommands } from "./commands";
 import { press } from "./press";
@@ -11,6 +13,8 @@ import { signOf, spellings } from "./spellings";
 
 export function Shortcuts() {
   const commands = useCommands();
+  const { player, replay } = useTab();
+  useEscape(usePlayer(({ mode }) => mode !== "live") && replay === undefined, player.live);
   const isOn = usePreferences(({ shortcuts }) => shortcuts);
   const latest = useRef(commands);
   useEffect(() => {

@@ -12,7 +12,8 @@ function onKey(event: KeyboardEvent): void {
 }
 
 const isField = (target: EventTarget | null): boolean =>
-  target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement || target instanceof HTMLSelectElement;
+  target instanceof Element &&
+  target.matches("input:not([type=range], [type=checkbox], [type=radio]), textarea, select");
 
 /** @param isOpen whether there is something to close */
 export function useEscape(isOpen: boolean, close: () => void): void {

@@ -1,9 +1,14 @@
 "use client";
-/**
- * Hooks through which components read their table's state. They use context and selectors, so that a component renders
- * only when its part of the state changes.
- */
-import { createContext, useContext, useEffect, useRef, useState, useSyncExternalStore } from "react";
+import {
+  createContext,
+  createElement,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useRef,
+  useState,
+  useSyncExternalStore,
+} from "react";
 import { useStore } from "zustand";
 import { present } from "@/lib/base/assert";
 import { untilUpdateMs } from "@/lib/page/selectors/renderInterval";
@@ -12,6 +17,11 @@ import { type SeatSummary, seatSummaries } from "@/lib/page/selectors/seatSummar
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import type { DisplayedState } from "@/lib/page/state/display/displayedView";
 import { shared } from "@/lib/page/state/display/sharing";
+/**
+ * Hooks through which components read their table's state. They use context and selectors, so that a component renders
+ * only when its part of the state changes.
+ */
+import { withLiveActions } from "@/lib/page/state/history/liveActions";
 import type { PlayerState } from "@/lib/page/state/history/player";
 import type { LabState } from "@/lib/page/state/lab/lab";
 import type { LoadState } from "@/lib/page/state/lab/load";
@@ -27,7 +37,9 @@ import type { Replay, Tab } from "./tab";
 
 const Context = createContext<Tab | null>(null);
 
-export const TabProvider = Context.Provider;
+export function TabProvider({ value, children }: { readonly value: Tab; readonly children: ReactNode }) {
+  return createElement(Context, { value: withLiveActions(value) }, children);
+}
 
 export const useTab = (): Tab => present(useContext(Context), "a component of a table inside its page");
 

@@ -104,7 +104,7 @@ function nextNews({ onEvent }: SealingSession, signal: AbortSignal | undefined) 
   };
 }
 
-const readers = new WeakMap<SealingSession, Promise<EnvelopeReader>>();
+const readers = new WeakMap<SealingSession["store"], Promise<EnvelopeReader>>();
 
 function readerOf(session: SealingSession): Promise<EnvelopeReader> {
   const { view, record } = session.store.getState();
@@ -113,8 +113,8 @@ function readerOf(session: SealingSession): Promise<EnvelopeReader> {
     return Promise.reject(new NodeError("not-started", "this call is not available before the table has begun"));
   if (!params.sealedMax)
     return Promise.reject(new NodeError("sealing-off", "got a table without sealedMax, want one that allows sealing"));
-  const reader = readers.get(session) ?? loadReader(session);
-  readers.set(session, reader);
+  const reader = readers.get(session.store) ?? loadReader(session);
+  readers.set(session.store, reader);
   return reader;
 }
 
@@ -128,7 +128,7 @@ async function loadReader(session: SealingSession): Promise<EnvelopeReader> {
     return createEnvelopeReader(session, await loadPrimitives());
   } catch (fault) {
     // The next call tries again.
-    readers.delete(session);
+    readers.delete(session.store);
     throw new NodeError("not-loaded", `could not load the code for sealed transactions: ${String(fault)}`);
   }
 }

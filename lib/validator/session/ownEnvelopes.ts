@@ -45,11 +45,11 @@ export interface OwnEnvelopes {
 /** Outcomes that are remembered. For an older envelope, `outcome` does not know of a replacement. */
 const OUTCOMES_MAX = 1_024;
 
-const bySession = new WeakMap<SealingSession, OwnEnvelopes>();
+const bySession = new WeakMap<SealingSession["store"], OwnEnvelopes>();
 
 export function ownEnvelopesOf(session: SealingSession): OwnEnvelopes {
-  const own = bySession.get(session) ?? createOwnEnvelopes(session);
-  bySession.set(session, own);
+  const own = bySession.get(session.store) ?? createOwnEnvelopes(session);
+  bySession.set(session.store, own);
   return own;
 }
 

@@ -2,6 +2,7 @@
 
 import { useState } from "react";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import { returnToLive } from "@/lib/page/state/history/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { RequestView } from "@/lib/trace/trace";
@@ -24,8 +25,10 @@ export interface Asking {
 }
 
 export function useAsking(): Asking {
+  const tab = useTab();
   const [refusal, setRefusal] = useState<string | null>(null);
   async function ask(attempt: () => Promise<unknown>): Promise<boolean> {
+    returnToLive(tab);
     setRefusal(null);
     try {
       await attempt();
@@ -44,7 +47,7 @@ const agendaOf = ({ store }: Session) => store.getState().view.agenda;
 export const practiceBesides = ({ session, practice }: Tab, seats: readonly number[]): readonly Session[] =>
   practice.sessions().filter((other) => {
     const { seat } = agendaOf(other);
-    return other !== session && seat !== null && !seats.includes(seat);
+    return other.store !== session.store && seat !== null && !seats.includes(seat);
   });
 
 export const requestAt = (sessions: readonly Session[], request: RequestView, ignoreOlder = false): Promise<unknown> =>

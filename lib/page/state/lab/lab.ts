@@ -30,6 +30,8 @@ export interface Stage {
 
 export interface LabState {
   readonly play: Play | null;
+  /** True if the Live view has started the play and shows it. The Lab view then stays on its list. */
+  readonly isInLive: boolean;
   /** True: steps advance automatically. False: each step waits for the user. */
   readonly isAuto: boolean;
   /** The next step waits for the user. */
@@ -46,7 +48,7 @@ export interface Lab {
    * @param given the ID of a listed scenario, or a scenario that was loaded later
    * @returns why it cannot run, as a sentence; null if it has started
    */
-  run(given: string | Scenario): string | null;
+  run(given: string | Scenario, options?: Pick<LabState, "isInLive">): string | null;
   /** Continues after the user has read the text. */
   next(): void;
   setAuto(isAuto: boolean): void;
@@ -61,7 +63,7 @@ const LOOKS_FOR_TABS = 20;
 /** P14: idle mode begins after about a minute. */
 const ROUSE_MS = 20_000;
 
-const NOTHING = { play: null, isWaiting: false, refused: null } as const;
+const NOTHING = { play: null, isInLive: false, isWaiting: false, refused: null } as const;
 
 export function createLab(stage: Stage, after: (delayMs: number, run: () => void) => () => void): Lab {
   const store = createStore<LabState>(() => ({ ...NOTHING, isAuto: true }));
@@ -112,14 +114,14 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
   return {
     store,
     unmet: (scenario) => unmetOn(stage, scenario),
-    run(given) {
+    run(given, options) {
       const begun = beginOn(stage, given);
       if (typeof begun === "string") {
         if (typeof given === "string") store.setState({ refused: { id: given, why: begun } });
         return begun;
       }
       stop("another scenario was started");
-      store.setState({ ...NOTHING, play: begun });
+      store.setState({ ...NOTHING, ...options, play: begun });
       void look(++number);
       return null;
     },

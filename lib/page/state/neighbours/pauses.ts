@@ -1,7 +1,9 @@
 /** Pauses and resumes any validator that this page controls. In a sandbox and at a devnet, a pause is an injected fault. */
+
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import { pausedAt } from "@/lib/page/selectors/roundsGrid";
+import { returnToLive } from "@/lib/page/state/history/liveActions";
 import type { PauseRequest } from "@/lib/page/state/lab/pauseRequests";
 import type { Tab } from "@/lib/page/state/tab";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
@@ -13,6 +15,7 @@ export async function setPaused(tab: Tab, seat: number, isPaused: boolean): Prom
     ?.seated()
     .find((it) => it.seat === seat)
     ?.session.node();
+  returnToLive(tab);
   // P14: in idle mode, the first failed round would take a minute.
   if (isPaused && browser !== undefined) session.rouse();
   node?.post({ type: isPaused ? "pause" : "resume" });

@@ -1,9 +1,10 @@
 "use client";
-/** The hooks of the Ethereum view. */
 import { useEffect, useMemo, useState } from "react";
 import { useStore } from "zustand";
 import { type WalletChain, walletChain } from "@/lib/page/selectors/walletChain";
 import type { EthereumNode, EthereumState } from "@/lib/page/state/ethereum/node";
+/** The hooks of the Ethereum view. */
+import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";
 import { refusalWords } from "./payment";
@@ -28,6 +29,7 @@ export interface Action {
 
 /** @param words turns a failure into a sentence */
 export function useAction(words: (cause: unknown) => string = refusalWords): Action {
+  const tab = useTab();
   const [isRunning, setRunning] = useState(false);
   const [failure, setFailure] = useState<{ readonly cause: unknown } | null>(null);
   // A refusal for a rate limit is shown until the limit has passed.
@@ -42,6 +44,7 @@ export function useAction(words: (cause: unknown) => string = refusalWords): Act
     refusal: failure && words(failure.cause),
     run(task) {
       if (isRunning) return;
+      returnToLive(tab);
       setRunning(true);
       setFailure(null);
       void task()
