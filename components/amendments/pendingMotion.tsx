@@ -1,7 +1,6 @@
 "use client";
 /** One pending amendment or removal: what it changes, who has approved it, and what this operator can do. */
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
 import type { MotionCard } from "@/lib/page/state/amending/motions";
 import {
@@ -29,7 +28,6 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
   const toggle = () => (hasApproved ? withdraw(tab, id) : tab.session.seats.request(request));
   return (
     <article
-      ref={handFocusOn}
       aria-label={`${title} ${id.slice(0, 8)}`}
       className="flex flex-col gap-3 rounded-lg border border-line bg-panel p-4"
     >

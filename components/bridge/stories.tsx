@@ -1,31 +1,26 @@
 "use client";
 /** The bridge's four stories, or the one that is playing. The lab plays them. */
 import { Play as PlayIcon } from "lucide-react";
-import { type RefObject, useRef } from "react";
 import { Expectations, Narration, Outcome } from "@/components/lab/playPanel";
 import { Button } from "@/components/ui/button";
-import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { BRIDGE_STORIES } from "@/lib/lab/scenarios/bridgeStories";
 import type { Play } from "@/lib/lab/scenarios/play";
 import { useLab, useTab } from "@/lib/page/state/useTab";
 
-interface FocusProps {
-  /** Whether the part that was here before had the focus. */
-  readonly hadFocus: RefObject<boolean>;
-}
-
 export function Stories() {
   const play = useLab((state) => state.play);
-  const hadFocus = useRef(false);
   const isStory = play !== null && BRIDGE_STORIES.some(({ id }) => id === play.scenario.id);
-  return isStory ? <Playing play={play} hadFocus={hadFocus} /> : <Choice hadFocus={hadFocus} />;
+  return (
+    <div tabIndex={-1} className="outline-none">
+      {isStory ? <Playing play={play} /> : <Choice />}
+    </div>
+  );
 }
 
-function Choice({ hadFocus }: FocusProps) {
+function Choice() {
   const { lab } = useTab();
-  const part = useInheritedFocus<HTMLOListElement>(hadFocus);
   return (
-    <ol ref={part} tabIndex={-1} aria-label="Stories" className="grid @3xl:grid-cols-4 grid-cols-2 gap-3 outline-none">
+    <ol aria-label="Stories" className="grid @3xl:grid-cols-4 grid-cols-2 gap-3">
       {BRIDGE_STORIES.map((story) => {
         const missing = lab.unmet(story);
         return (
@@ -50,18 +45,11 @@ function Choice({ hadFocus }: FocusProps) {
   );
 }
 
-function Playing({ play, hadFocus }: FocusProps & { readonly play: Play }) {
+function Playing({ play }: { readonly play: Play }) {
   const { lab } = useTab();
-  const part = useInheritedFocus<HTMLElement>(hadFocus);
   const { scenario, state, why } = play;
   return (
-    <section
-      ref={part}
-      tabIndex={-1}
-      aria-label={scenario.title}
-      data-state={state}
-      className="flex flex-col gap-2 outline-none"
-    >
+    <section aria-label={scenario.title} data-state={state} className="flex flex-col gap-2">
       <header className="flex items-center gap-3">
         <h3 className="font-semibold text-lg">{scenario.title}</h3>
         <Outcome state={state} />

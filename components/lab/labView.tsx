@@ -1,8 +1,7 @@
 "use client";
 /** The Lab view: scenarios that inject faults into this table, and check what must follow. */
-import { type RefObject, useLayoutEffect, useRef, useState } from "react";
+import { useLayoutEffect, useRef, useState } from "react";
 import { cn } from "@/components/ui/cn";
-import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { GROUPS } from "@/lib/lab/scenarios/groups";
 import { useLab } from "@/lib/page/state/useTab";
 import { PlayPanel } from "./playPanel";
@@ -10,15 +9,14 @@ import { RefusedNote } from "./refusedNote";
 import { ScenarioCard } from "./scenarioCard";
 
 export function LabView() {
-  const play = useLab((state) => state.play);
+  const play = useLab((state) => (state.isInLive ? null : state.play));
   const [last, setLast] = useState<string | null>(null);
   if (play !== null && play.scenario.id !== last) setLast(play.scenario.id);
-  const hadFocus = useRef(false);
   return (
     // A play begins at the top, however far down its card was.
     <div key={String(play === null)} className="min-h-0 flex-1 overflow-y-auto px-4 py-4">
       <div className="mx-auto flex max-w-5xl flex-col gap-4">
-        {play === null ? <Scenarios last={last} hadFocus={hadFocus} /> : <PlayPanel play={play} hadFocus={hadFocus} />}
+        {play === null ? <Scenarios last={last} /> : <PlayPanel play={play} />}
       </div>
     </div>
   );
@@ -27,17 +25,15 @@ export function LabView() {
 interface ScenariosProps {
   /** The scenario that was played last. */
   readonly last: string | null;
-  /** Whether the play that was here before had the focus. */
-  readonly hadFocus: RefObject<boolean>;
 }
 
-function Scenarios({ last, hadFocus }: ScenariosProps) {
-  const part = useInheritedFocus<HTMLElement>(hadFocus);
-  // Whoever closes a play by keyboard goes on from where it was begun.
+function Scenarios({ last }: ScenariosProps) {
+  const part = useRef<HTMLElement>(null);
+  // After a play, the keyboard continues from the card that started it.
   useLayoutEffect(() => {
-    if (last !== null && document.activeElement === part.current)
+    if (last !== null && document.activeElement === document.body)
       part.current?.querySelector<HTMLElement>(`[data-scenario="${last}"] button`)?.focus();
-  }, [last, part]);
+  }, [last]);
   return (
     <section ref={part} tabIndex={-1} aria-label="Scenarios" className="flex flex-col gap-4 outline-none">
       <RefusedNote />

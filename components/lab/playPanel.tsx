@@ -1,14 +1,13 @@
 "use client";
 /** A running scenario: its narration, its expectations, and the controls for its steps. */
 import { Check, ChevronLeft, ChevronRight, Circle, RotateCcw, X } from "lucide-react";
-import { type RefObject, useEffect, useState } from "react";
+import { useEffect, useState } from "react";
 import { FailureCard } from "@/components/live/failureCard";
 import { Ring } from "@/components/live/ring";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { useInheritedFocus } from "@/components/ui/focusReturn";
 import type { Play, Verdict } from "@/lib/lab/scenarios/play";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
@@ -17,25 +16,12 @@ import { useLab, useLiveView, useTab } from "@/lib/page/state/useTab";
 import { ChainsView } from "./chainsView";
 import { Exhibits } from "./exhibits";
 
-export interface PlayPanelProps {
-  readonly play: Play;
-  /** Whether the list of scenarios, which was here before, had the focus. */
-  readonly hadFocus: RefObject<boolean>;
-}
-
-export function PlayPanel({ play, hadFocus }: PlayPanelProps) {
+export function PlayPanel({ play }: { readonly play: Play }) {
   const { lab } = useTab();
   const isHeld = useWalk(({ held }) => held !== null);
-  const part = useInheritedFocus<HTMLElement>(hadFocus);
   const { scenario, state, why } = play;
   return (
-    <section
-      ref={part}
-      tabIndex={-1}
-      aria-label={scenario.title}
-      data-state={state}
-      className="flex flex-col gap-4 outline-none"
-    >
+    <section tabIndex={-1} aria-label={scenario.title} data-state={state} className="flex flex-col gap-4 outline-none">
       <header className="flex flex-wrap items-center gap-3">
         <h2 className="font-semibold text-lg">{scenario.title}</h2>
         <Outcome state={state} />

@@ -4,7 +4,6 @@
  * open as a sheet.
  */
 import { X } from "lucide-react";
-import { useRef } from "react";
 import { Details, titleOf } from "@/components/inspect/details";
 import { Overview } from "@/components/inspect/overview";
 import { LivePanel, usePresentedWidth } from "@/components/live/livePanel";
@@ -27,12 +26,7 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
   const { isPresenting } = useShell();
   const presentedWidth = usePresentedWidth();
   const width = view !== "live" ? "w-[22.5rem]" : isPresenting ? presentedWidth : "w-[min(40%,46rem)]";
-  const panel = useRef<HTMLElement>(null);
-  // The button disappears with the details, so the panel takes the focus.
-  const close = () => {
-    if (panel.current?.contains(document.activeElement)) panel.current.focus();
-    select(null);
-  };
+  const close = () => select(null);
   useEscape(isWide && selection !== null, close);
   if (!isWide)
     return (
@@ -40,9 +34,10 @@ export function SidePanel({ isDrawn }: { readonly isDrawn: boolean }) {
         {selection !== null && <Details selection={selection} />}
       </Sheet>
     );
+  // The statistics of the overview would distract from the explanations in these views.
+  if (selection === null && (view === "learn" || view === "lab")) return null;
   return (
     <aside
-      ref={panel}
       aria-label="Details"
       tabIndex={-1}
       className={cn("flex shrink-0 flex-col border-line border-l bg-panel outline-offset-[-2px] contain-strict", width)}

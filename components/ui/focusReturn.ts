@@ -1,9 +1,10 @@
 "use client";
+import { type RefObject, useLayoutEffect, useRef } from "react";
 /**
  * Returns the focus to the element that had it before a dialog opened. Radix returns it to the dialog's trigger, but
  * these dialogs have none, because keys, the palette and addresses open them too.
  */
-import { type RefObject, useLayoutEffect, useRef } from "react";
+import { isFocusChosen } from "./keepFocus";
 
 /** The element that had the focus before the last dialog. When one dialog replaces another, nothing has the focus. */
 let origin: HTMLElement | null = null;
@@ -13,14 +14,14 @@ export function useFocusReturn() {
   const before = useRef<HTMLElement | null>(null);
   return {
     onOpenAutoFocus(): void {
-      const { activeElement, body } = document;
-      before.current = activeElement instanceof HTMLElement && activeElement !== body ? activeElement : origin;
+      const active = document.activeElement instanceof HTMLElement ? document.activeElement : null;
+      before.current = isFocusChosen() ? active : (origin ?? active);
       origin = before.current;
     },
     onCloseAutoFocus(event: Event): void {
       event.preventDefault();
       // Another dialog has opened, or the user has moved the focus.
-      if (document.activeElement !== document.body) return;
+      if (isFocusChosen()) return;
       before.current?.focus();
       origin = null;
     },
