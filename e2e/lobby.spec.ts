@@ -20,6 +20,28 @@ test("before a table starts, a tab that is only watching can take a free seat an
   expect([(await guest.status()).seat, (await witness.status()).seat]).toEqual([2, null]);
 });
 
+test("in a small window, the lobby's seats and buttons are on the first screen", { tag: "@long" }, async ({
+  network,
+}) => {
+  const { page } = await network.tab(await network.room({ seats: 7 }), "?new");
+  await expect(page.getByRole("link", { name: "sandbox" })).toBeVisible();
+  const labels = page.getByRole("list", { name: "Seats" }).locator("li > span");
+  await expect(labels).toHaveCount(7);
+  const controls = page.getByRole("complementary", { name: "Fill or start the table" }).locator("button:visible, p");
+  for (const [width, height] of [
+    [1_366, 650],
+    [683, 650],
+    [960, 430],
+    [844, 340],
+    [720, 340],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    for (const part of await labels.or(controls).all()) await expect(part).toBeInViewport({ ratio: 0.99 });
+  }
+  await page.getByRole("main").getByRole("button", { name: "Invite" }).click();
+  await expect(page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
+});
+
 test("a user who waits alone in the lobby can open the sandbox and keep the seat", { tag: "@long" }, async ({
   network,
 }) => {

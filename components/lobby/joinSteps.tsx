@@ -26,7 +26,7 @@ export function JoinSteps({ layout }: JoinStepsProps) {
   return (
     <ol
       aria-label="Joining"
-      className={cn("text-sm", layout === "row" ? "flex flex-wrap gap-x-5 gap-y-1" : "grid gap-1")}
+      className={cn("text-sm", layout === "row" ? "flex flex-wrap justify-center gap-x-5 gap-y-1" : "grid gap-1")}
     >
       {steps.map(({ step, doneAtMs }, at) => {
         const before = steps[at - 1]?.doneAtMs ?? 0;

@@ -1,14 +1,15 @@
 "use client";
 /** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
-import { Armchair, Gem } from "lucide-react";
+import { Armchair, Gem, QrCode } from "lucide-react";
 import { type RefObject, useEffect, useState } from "react";
 import { isCrowd, RingFrame } from "@/components/live/ringFrame";
 import { ActionButton } from "@/components/shell/bars";
 import { Invitation } from "@/components/shell/shareDialog";
+import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn, useInheritedFocus } from "@/components/ui/focusReturn";
-import { CLOCK_RADIUS } from "@/lib/page/ring/ringPlan";
+import { CLOCK_RADIUS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
 import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby as LobbyState, lobbyOf, withoutHost } from "@/lib/page/state/joining/lobby";
@@ -52,27 +53,33 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
       tabIndex={-1}
       className={cn(
         "grid min-h-0 flex-1 grid-cols-1 content-start overflow-y-auto outline-none",
-        isHost
-          ? "lg:grid-cols-[auto_minmax(0,1fr)_21rem] lg:grid-rows-[minmax(0,1fr)]"
-          : "lg:grid-rows-[auto_minmax(0,1fr)]",
+        "auto-rows-max md:lg:grid-rows-[minmax(0,1fr)]",
+        isHost &&
+          "sm:grid-cols-[minmax(0,1fr)_21rem] sm:flat:grid-cols-[minmax(0,1fr)_22.5rem] md:lg:grid-cols-[auto_minmax(0,1fr)_21rem]",
+        isGuest && "mx-auto w-full max-w-6xl sm:grid-cols-[minmax(19rem,2fr)_minmax(0,3fr)]",
       )}
     >
-      {!isHost && (
-        <div className="mx-auto flex w-full max-w-sm flex-col gap-4 px-5 pt-5">
-          {isGuest && own}
-          {isGuest && !isWatching && !hasLeft && <Welcome lobby={lobby} />}
+      {isGuest && (
+        <div className="mx-auto flex w-full max-w-sm flex-col justify-center-safe gap-4 flat:gap-2 px-5 pt-5 sm:py-2">
+          {own}
+          {!isWatching && !hasLeft && <Welcome lobby={lobby} />}
+          {!lobby.isFounding && <WithoutHost lobby={lobby} host={host} />}
         </div>
       )}
+      {/* In two columns, the table and the controls fill the first screen, and the invitation follows below. */}
       <section
         aria-label="The table"
-        className="flex flex-col gap-2 px-4 pt-4 pb-2 sm:pb-6 lg:min-h-0 lg:overflow-y-auto"
+        className="flex flex-col gap-2 flat:gap-0 px-4 pt-4 flat:pt-2 pb-6 flat:pb-[7dvh] sm:min-h-[min(100dvh-3rem,42rem)] md:lg:min-h-0 md:lg:overflow-y-auto"
       >
         {(!isOpen || lobby.isFounding) && (
-          <div className="flex justify-center">
+          <div className={cn(isOpen && "flat:sr-only")}>
             <JoinSteps layout="row" />
           </div>
         )}
-        <p role="status" className="min-h-14 content-center text-balance text-center text-lg">
+        <p
+          role="status"
+          className="min-h-14 flat:min-h-10 content-center text-balance text-center text-lg flat:text-sm"
+        >
           {state.room === null ? "Joining the table…" : lobby.sentence}
         </p>
         {state.room?.params.evm !== undefined && (
@@ -87,7 +94,6 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
             {lobby.unreached}
           </p>
         )}
-        {isGuest && !lobby.isFounding && <WithoutHost lobby={lobby} host={host} />}
         <LobbyRing lobby={lobby} mayFill={isHost} />
         {isCrowd(lobby.seats.length) && <Arrived lobby={lobby} />}
       </section>
@@ -95,22 +101,35 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
         <>
           <aside
             aria-label="Fill or start the table"
-            className="mx-auto flex w-full max-w-lg flex-col gap-5 border-line px-5 py-6 lg:overflow-y-auto lg:border-l lg:bg-panel"
+            className="mx-auto flex w-full max-w-lg flex-col gap-5 border-line px-5 pt-2 pb-6 sm:pt-6 sm:flat:pt-[max(0.5rem,15dvh-2.2rem)] sm:flat:pb-0 flat:gap-0.5 flat:px-4 md:lg:overflow-y-auto sm:border-l sm:bg-panel"
           >
             {own}
             <LobbyActions lobby={lobby} isWatching={isWatching} />
-            {!isWatching && <NameField />}
+            <div className="flex flex-wrap items-center justify-between gap-x-2">
+              {!isWatching && <NameField />}
+              <InviteButton />
+            </div>
             {lobby.takenCount === 1 && !lobby.isFounding && !lobby.isByInvitation && <Alone />}
           </aside>
           <aside
             aria-label="Invite validators"
-            className="mx-auto w-full max-w-lg content-center px-5 py-6 lg:order-first lg:w-[max(20rem,min(40vw,100dvh-16.5rem))] lg:max-w-none lg:overflow-y-auto lg:pr-2 lg:pl-8"
+            className="mx-auto w-full max-w-lg content-center px-5 py-6 sm:col-span-2 md:lg:col-span-1 md:lg:order-first md:lg:w-[max(20rem,min(40vw,100dvh-16.5rem))] md:lg:max-w-none md:lg:overflow-y-auto md:lg:pr-2 md:lg:pl-8"
           >
             <Invitation isLarge />
           </aside>
         </>
       )}
     </main>
+  );
+}
+
+/** For the layout in which the invitation is below the first screen. */
+function InviteButton() {
+  const { open } = useShell();
+  return (
+    <Button size="sm" className="max-sm:hidden md:lg:hidden" onClick={() => open("share")}>
+      <QrCode /> Invite
+    </Button>
   );
 }
 
@@ -151,7 +170,7 @@ function Watching({
 function WithoutHost({ lobby, host }: { readonly lobby: LobbyState; readonly host: HostPresence }) {
   const { words, isOffered } = host === "here" ? { words: null, isOffered: false } : withoutHost(lobby, host);
   return (
-    <div aria-live="polite" className="mx-auto w-full max-w-sm shrink-0">
+    <div aria-live="polite" className="empty:absolute">
       {words !== null && (
         <div ref={handFocusOn} className="flex flex-col gap-2 rounded-lg border border-line bg-panel p-3">
           <p className="font-medium">{words}</p>
@@ -193,12 +212,15 @@ function LobbyRing({ lobby, mayFill }: { readonly lobby: LobbyState; readonly ma
   return (
     <RingFrame
       className={cn(
-        "aspect-square w-full shrink-0 sm:max-h-96 lg:aspect-auto lg:max-h-none lg:min-h-72 lg:flex-1",
+        "aspect-square w-full shrink-0 sm:aspect-auto sm:max-h-none sm:min-h-48 sm:flex-1",
         mayFill ? "max-h-64" : "max-h-88",
       )}
     >
       <svg aria-hidden viewBox="0 0 1000 1000" className="absolute inset-0 size-full">
+        {/* In a small ring, the names would cross the clock, so a table top replaces it. */}
+        <circle cx="500" cy="500" r={SEAT_RADIUS} className="@sm:hidden fill-line/40" />
         <circle
+          className="@max-sm:hidden"
           cx="500"
           cy="500"
           r={CLOCK_RADIUS}
@@ -224,7 +246,9 @@ function LobbyRing({ lobby, mayFill }: { readonly lobby: LobbyState; readonly ma
             {takenCount}
             <span className="text-faint">/{n}</span>
           </span>
-          <span className="mt-1 text-muted text-sm">{isFounding ? "starting" : "seats taken"}</span>
+          <span className="mt-1 text-muted text-sm @max-2xs:mt-0 @max-2xs:text-2xs">
+            {isFounding ? "starting" : "seats taken"}
+          </span>
           {watching > 0 && <span className="text-faint text-xs">{`${watching} watching`}</span>}
         </div>
       )}
@@ -244,20 +268,23 @@ function Alone() {
   }, []);
   if (!isOffered) return null;
   return (
-    <p className="text-muted text-sm">
-      {"No one else here yet? The "}
+    <p className="text-muted text-sm flat:text-xs">
+      {"No one else here yet? Try the "}
       {/* Opens in a new tab, so that this one keeps its seat. */}
       <a href="/sandbox" target="_blank" rel="noreferrer" className="text-ink underline underline-offset-2">
         sandbox
       </a>
-      {" runs the same protocol with simulated validators, on a clock that you can pause and rewind."}
+      .
+      <span className="flat:hidden">
+        {" It runs the same protocol with simulated validators, on a clock that you can pause and rewind."}
+      </span>
     </p>
   );
 }
 
 /** Explains why a table cannot be joined, with one thing to do. */
 const ErrorPanel = ({ error }: { readonly error: UserError }) => (
-  <main className="mx-auto flex max-w-lg flex-1 flex-col justify-center px-6 py-16">
+  <main className="mx-auto flex max-w-lg flex-1 flex-col justify-center px-6 py-16 flat:py-3">
     <div role="alert" className="flex flex-col gap-4">
       <h2 className="text-balance font-semibold text-2xl tracking-tight">{error.title}</h2>
       <p className="text-lg text-muted">{error.text}</p>

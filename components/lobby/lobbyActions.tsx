@@ -12,6 +12,9 @@ import { PRACTICE_MAX } from "@/lib/page/state/lab/practice";
 import { isTooFewToSeal } from "@/lib/page/state/transactions/sealing";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 
+/** In a low window, the buttons shrink with the height, so that all three stay on the first screen. */
+const FITTED = "flat:h-[max(2rem,9.5dvh)] flat:text-base";
+
 interface LobbyActionsProps {
   readonly lobby: Lobby;
   /** True for an observer, whose main action is another one. */
@@ -22,11 +25,21 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   const { roomCode } = useTab();
   if (lobby.takenCount >= lobby.seats.length || lobby.isFounding) return null;
   return (
-    <div ref={handFocusOn} className="flex flex-col gap-2">
-      <Button variant={isWatching ? "secondary" : "primary"} size="lg" onClick={() => openAnotherTab(roomCode)}>
+    <div ref={handFocusOn} className="flex flex-col gap-2 flat:gap-[max(0.125rem,5dvh-0.875rem)]">
+      <Button
+        variant={isWatching ? "secondary" : "primary"}
+        size="lg"
+        className={FITTED}
+        onClick={() => openAnotherTab(roomCode)}
+      >
         <SquarePlus /> Open another tab
       </Button>
-      <Said>Each tab is a validator with its own keys.</Said>
+      {/* A phone has no windows to arrange, and on its side it needs this line for its taller buttons. */}
+      <div className="flat:pointer-coarse:sr-only">
+        <Said>
+          Each tab is a validator.<span className="pointer-coarse:hidden"> Put the windows side by side.</span>
+        </Said>
+      </div>
       <Filling lobby={lobby} />
     </div>
   );
@@ -58,6 +71,7 @@ function Filling({ lobby }: Pick<LobbyActionsProps, "lobby">) {
         <>
           <Button
             size="lg"
+            className={FITTED}
             disabled={isLost}
             // Not disabled meanwhile, so that it keeps the focus.
             aria-disabled={isFilling}
@@ -85,7 +99,7 @@ export function StartNow({ lobby }: Pick<LobbyActionsProps, "lobby">) {
   const losesSealing = useTabState(({ room }) => isTooFewToSeal(room?.params, lobby.takenCount));
   return (
     <>
-      <Button size="lg" disabled={isLost} onClick={() => void session.begin(starterOf(roomCode))}>
+      <Button size="lg" className={FITTED} disabled={isLost} onClick={() => void session.begin(starterOf(roomCode))}>
         <Play /> {`Start now with ${countOf(lobby.takenCount, "seat")}`}
       </Button>
       <Said>{`Starts the table with only ${presentWords(lobby)}. The ${countOf(free, "free seat is", "free seats are")} removed.${losesSealing ? " With so few seats, the table has no sealed transactions." : ""}`}</Said>
@@ -94,5 +108,5 @@ export function StartNow({ lobby }: Pick<LobbyActionsProps, "lobby">) {
 }
 
 const Said = ({ children }: { readonly children: ReactNode }) => (
-  <p className="mb-1 max-w-sm text-muted text-sm">{children}</p>
+  <p className="mb-1 max-w-sm text-muted text-sm flat:text-xs">{children}</p>
 );

@@ -15,7 +15,8 @@ export interface LobbySeatNodeProps {
 }
 
 export function LobbySeatNode({ place: { seat, taken }, n, onFill }: LobbySeatNodeProps) {
-  const size = seatSize(n);
+  // The seats of a small ring shrink with it, which leaves room for the names.
+  const size = `min(${seatSize(n)}, 15cqw)`;
   return (
     <li className="group absolute flex h-0 w-0 flex-col items-center hover:z-20" style={placeAt(seatPoint(seat, n))}>
       <div
@@ -51,17 +52,24 @@ export function LobbySeatNode({ place: { seat, taken }, n, onFill }: LobbySeatNo
       <span
         className={cn(
           "flex flex-col items-center text-center leading-tight",
-          n > 10 ? "w-18 text-2xs" : "w-[min(7rem,30cqw)] text-xs",
+          n > 10 ? "w-18 text-2xs" : "w-[min(7rem,33cqw)] text-xs @max-2xs:text-2xs",
           isCrowd(n) &&
             "pointer-events-none invisible rounded-md border border-line bg-raised py-0.5 group-hover:visible",
         )}
-        style={{ marginTop: `calc(${size} / -2 + 0.5rem)` }}
+        style={{ marginTop: `calc(${size} / -2 + 0.4rem)` }}
       >
-        <span className={cn("max-w-full truncate", taken === null ? "text-faint" : "font-medium")}>
+        <span
+          className={cn(
+            n > 10 ? "max-w-full truncate" : "line-clamp-2 wrap-anywhere",
+            taken === null ? "text-faint" : "font-medium",
+          )}
+        >
           {taken === null ? `seat ${seat} is free` : taken.name}
         </span>
         {taken !== null && (
-          <span className="text-muted">{taken.isSelf ? "you" : taken.isPractice ? "practice" : `seat ${seat}`}</span>
+          <span className="@max-2xs:sr-only text-muted">
+            {taken.isSelf ? "you" : taken.isPractice ? "practice" : `seat ${seat}`}
+          </span>
         )}
       </span>
     </li>

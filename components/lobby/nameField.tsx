@@ -52,7 +52,7 @@ export function NameField() {
       </p>
     );
   return (
-    <form onSubmit={save} noValidate>
+    <form onSubmit={save} noValidate className="w-full">
       <Field label="Your name" hint="Your name cannot be changed once the table has started." fault={fault}>
         {(aria) => (
           <div className="flex gap-2">
