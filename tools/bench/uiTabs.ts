@@ -16,9 +16,10 @@ export interface BenchTable {
   height(): Promise<number>;
 }
 
+/** All members but `settleMs` are part of the request that creates the table. */
 export interface BenchTableOptions {
   readonly seats: number;
-  readonly preset: string;
+  readonly preset?: string | undefined;
   /** Milliseconds to wait after all tabs are validating, before any measurement. */
   readonly settleMs: number;
 }
@@ -31,12 +32,12 @@ const BUNCH_MS = 100;
 export async function openBenchTable(
   context: BrowserContext,
   url: string,
-  { seats, preset, settleMs }: BenchTableOptions,
+  { settleMs, ...wanted }: BenchTableOptions,
 ): Promise<BenchTable> {
   // tsx wraps functions in a `__name` helper, which does not exist in the page.
   await context.addInitScript("globalThis.__name = (named) => named");
   const startMs = performance.now();
-  const pages = await seatTabs(url, { seats, preset, name: "bench" }, () => context.newPage());
+  const pages = await seatTabs(url, { ...wanted, name: "bench" }, () => context.newPage());
   const joinMs = Math.round(performance.now() - startMs);
   const [front] = pages;
   if (front === undefined) throw new Error("No tab is open.");

@@ -2,11 +2,13 @@
  * `npm run bench:ui`: serves the build and opens real tabs at one table. Measures the script size of the first pages,
  * CPU use when idle and under load, memory growth, and the sandbox's speed.
  */
+import { resolve } from "node:path";
 import { type Browser, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { originNow } from "@/tools/bench/origin";
 import { writeFigures } from "@/tools/bench/stored";
+import { compareTabs } from "@/tools/bench/uiBeside";
 import {
   cpuShares,
   eventsPerSecond,
@@ -19,6 +21,7 @@ import { type SandboxFigures, sandboxFigures } from "@/tools/bench/uiSandbox";
 import { type BenchTable, type BenchTableOptions, openBenchTable } from "@/tools/bench/uiTabs";
 import { routeKiB } from "@/tools/bench/uiWeight";
 import { startOwnBrowser } from "@/tools/browser/ownBrowser";
+import { serveBundle } from "@/tools/browser/served";
 import { onServer, onStage } from "@/tools/browser/stage";
 import { runWith } from "@/tools/help";
 
@@ -35,6 +38,18 @@ const OPTIONS = {
   },
   sandbox: { type: "flag", what: "measure the sandbox only" },
   weight: { type: "flag", what: "measure only the script size of the landing page and a table's page" },
+  beside: {
+    type: "text",
+    what: "folder of another built checkout; only compare the CPU use of four tabs at the Steady pace with it",
+    default: "",
+  },
+  rows: {
+    type: "choice",
+    what: "with --beside: four visible tiles, or one large tab and three hidden tabs",
+    of: ["all", "tiles", "tabs"],
+    default: "all",
+  },
+  repeats: { type: "integer", what: "with --beside: runs of each row in each checkout", min: 1, max: 99, default: 3 },
   json: { type: "flag", what: "print only the results, as JSON" },
   save: { type: "flag", what: "store the results in bench/page.json, which git ignores" },
 } as const satisfies Record<string, OptionSpec>;
@@ -73,8 +88,25 @@ const MINUTE_MS = 60 * SECOND_MS;
 
 process.exitCode = await runWith("bench:ui", OPTIONS, benchUi);
 
-async function benchUi({ save, weight, ...options }: Options<typeof OPTIONS>): Promise<number> {
+async function benchUi({ save, weight, beside, rows, repeats, ...options }: Options<typeof OPTIONS>): Promise<number> {
   const say = options.json ? () => {} : (line: string) => console.error(line);
+  if (beside !== "")
+    return onStage((here) =>
+      onServer(
+        async (other) => {
+          const cpuPercent = await compareTabs(
+            { here: here.url, beside: other.url },
+            { ...options, rows, repeats },
+            say,
+          );
+          const figures = { ...originNow(), seconds: options.seconds, rate: options.rate, cpuPercent };
+          console.log(JSON.stringify(figures, null, 2));
+          if (save) writeFigures("page", figures);
+          return 0;
+        },
+        () => serveBundle(undefined, { STUN_PORT: "0" }, resolve(beside)),
+      ),
+    );
   if (weight)
     return onServer(async ({ url }) => {
       const firstRouteKiB = await weights(url);
