@@ -11,6 +11,7 @@ import { newestBlocks } from "@/lib/page/selectors/catchUp";
 import { type Ghost, ghostBefore } from "@/lib/page/selectors/ghosts";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
+import { hasGpu } from "@/lib/page/state/browser/gpu";
 import { useView } from "@/lib/page/state/useTab";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -48,7 +49,7 @@ export function ChainStrip() {
   return (
     <div
       {...handlers}
-      className="h-full overflow-x-auto overflow-y-hidden contain-strict [direction:rtl] [scrollbar-width:none]"
+      className="ml-auto h-full overflow-x-auto overflow-y-hidden contain-strict [--edge-gap:0.5rem] [--step:6.875rem] md:w-[calc(round(down,100%-var(--edge-gap),var(--step))+var(--edge-gap))] tall:[--edge-gap:0.75rem] tall:[--step:7.875rem] [direction:rtl] [scrollbar-width:none]"
     >
       {/* biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; this is a row of buttons. */}
       <div
@@ -56,7 +57,7 @@ export function ChainStrip() {
         role="group"
         aria-label="Newest blocks"
         onKeyDown={moveFocus}
-        className="flex w-max gap-1.5 [--step:6.875rem] tall:[--step:7.875rem] px-2 py-1.5 [direction:ltr] tall:px-3 tall:py-2"
+        className="flex w-max gap-1.5 px-(--edge-gap) py-1.5 [direction:ltr] tall:py-2"
       >
         {blocks.map(({ block, proposer, ghost: failed, skipped }) => (
           <Fragment key={block.height}>
@@ -140,7 +141,7 @@ function useKept<T>(value: T, isHeld: boolean): T {
   return kept.current;
 }
 
-/** Animates the shift to the left when a block is added. */
+/** Animates the shift to the left when a block is added. Without a GPU, the frames would take CPU from the validators. */
 function useSlide(tip: number) {
   const row = useRef<HTMLDivElement>(null);
   const before = useRef(tip);
@@ -149,7 +150,7 @@ function useSlide(tip: number) {
   useEffect(() => {
     const isNext = tip === before.current + 1;
     before.current = tip;
-    if (!isNext || isQuick || motion !== "full" || document.visibilityState === "hidden") return;
+    if (!isNext || isQuick || motion !== "full" || !hasGpu() || document.visibilityState === "hidden") return;
     row.current?.animate([{ translate: "var(--step) 0" }, { translate: "0 0" }], {
       duration: SLIDE_MS,
       easing: "ease-out",

@@ -113,7 +113,7 @@ const Empty = ({ tip }: { readonly tip: number }) => (
 );
 
 /** Wide enough for the list and a block. */
-const BESIDE = "(min-width: 48rem) and (min-height: 30rem)";
+const BESIDE = "(min-width: 48rem) and (min-height: 35rem)";
 
 /**
  * What is open: a block that was selected in another view, else what the address names, else, on a wide page, the block

@@ -75,24 +75,50 @@ export function Composer({ id, onSubmitted, autoFocus = false }: ComposerProps) 
         autoFocus={autoFocus}
         disabled={isOff}
         enterKeyHint="send"
-        className="min-h-10 pointer-coarse:min-h-11 min-w-0 flex-[1_1_13rem] resize-none rounded-md border border-edge/70 bg-page px-3 py-2 text-ink leading-normal transition-colors [scrollbar-width:none] placeholder:text-faint hover:border-edge disabled:border-line disabled:bg-transparent"
+        className="min-h-10 pointer-coarse:min-h-11 min-w-0 flex-[1_1_13rem] tiled:min-h-9 tiled:basis-0 tiled:py-1.5 resize-none rounded-md border border-edge/70 bg-page px-3 py-2 text-ink leading-normal transition-colors [scrollbar-width:none] placeholder:text-faint hover:border-edge disabled:border-line disabled:bg-transparent"
       />
       <div className="ml-auto flex flex-wrap justify-end gap-2">
-        <SealSwitch {...seal} />
-        <Button type="submit" variant="primary" disabled={isOff || isBlank} className="h-10">
-          <ArrowUp /> Submit
+        <SealSwitch {...seal} className={seal.choice.isOn ? "tiled:h-9" : "tiled:hidden"} />
+        <Button
+          type="submit"
+          variant="primary"
+          disabled={isOff || isBlank}
+          className="h-10 tiled:h-9 tiled:min-h-9 tiled:px-2.5"
+        >
+          <ArrowUp /> <span className="tiled:sr-only">Submit</span>
         </Button>
-        <SamplePayments />
+        <SamplePayments className="tiled:hidden" />
       </div>
-      <SealHint {...seal} className="-mt-1 w-full text-right low:md:sr-only" />
+      <SealHint {...seal} className="-mt-1 w-full text-right tiled:sr-only low:md:sr-only" />
     </form>
   );
 }
 
-function SamplePayments() {
+/** A tile has no room for the switches beside its field. */
+export function ComposerSwitches() {
+  const seal = { choice: useSealChoice(), hintId: useId() };
+  return (
+    <div className="flex flex-wrap items-center gap-x-3">
+      <SamplePayments />
+      <SealSwitch {...seal} />
+      <SealHint {...seal} />
+    </div>
+  );
+}
+
+function SamplePayments({ className }: { readonly className?: string }) {
   const { isOn, canSet, set } = usePayments();
   const title = "Submits a text such as “Ada pays Ben 5” for each block.";
-  return <Switch label="Sample payments" title={title} isOn={isOn} disabled={!canSet} onChange={set} />;
+  return (
+    <Switch
+      label="Sample payments"
+      title={title}
+      isOn={isOn}
+      disabled={!canSet}
+      onChange={set}
+      className={className}
+    />
+  );
 }
 
 function onKeyDown(event: KeyboardEvent<HTMLTextAreaElement>): void {

@@ -19,12 +19,12 @@ export function Draw() {
         beta === null && "invisible",
       )}
     >
-      <span className="font-sans text-commit @max-[20rem]:sr-only">VRF commitment</span>
-      <span className="flex items-center gap-1">
+      <span className="font-sans text-commit @max-[20rem]:sr-only tiled:@max-[24rem]:sr-only">VRF commitment</span>
+      <span className="flex items-center gap-1 tiled:gap-0.5 tiled:text-commit">
         {beta === null ? "–" : ends(beta)}
         <Tick of="verified" className="size-[1.1em]" />
       </span>
-      <span className="text-muted @max-[17rem]:sr-only">
+      <span className="text-muted @max-[17rem]:sr-only tiled:@min-[11.5rem]:not-sr-only tiled:font-sans">
         {`mod ${modulus} = `}
         <b className="font-semibold text-propose">
           <span className="@max-[27rem]:sr-only">seat </span>

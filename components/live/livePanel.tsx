@@ -1,14 +1,16 @@
 "use client";
 /** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
-import { useEffect } from "react";
+import type { Ref } from "react";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useShell } from "@/components/shell/shellState";
+import { useIsTile } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
+import { ComposerSwitches } from "./composer";
 import { EdgeCases } from "./edgeCases";
 import { FailureCard } from "./failureCard";
 
@@ -24,30 +26,27 @@ const GRID_FIRST_SEATS_MIN = 13;
 export const usePresentedWidth = (): string =>
   useView(({ table }) => ((table?.n ?? 0) < GRID_FIRST_SEATS_MIN ? "w-[46%]" : "w-[58.5%]"));
 
-export function LivePanel({ className }: { readonly className?: string }) {
+export function LivePanel({ className, ref }: { readonly className?: string; readonly ref?: Ref<HTMLDivElement> }) {
   const { replay } = useTab();
   const { isPresenting } = useShell();
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
-  const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
-  const isHeld = place !== null;
-  // On a phone the held round's card stands above the ring, and the press that held it was far below.
-  useEffect(() => {
-    if (place !== null) window.scrollTo({ top: 0 });
-  }, [place]);
+  const isHeld = useWalk(({ held }) => held !== null);
+  // A tile has the card of a held round beside its ring.
+  const isTile = useIsTile();
   return (
     <div
-      className={cn(
-        "flex upright:contents flex-col gap-3 upright:*:mx-4 upright:*:mb-3 md:[--behind:var(--panel)]",
-        className,
-      )}
+      ref={ref}
+      tabIndex={isTile ? -1 : undefined}
+      className={cn("flex flex-col gap-3 outline-none md:[--behind:var(--panel)]", className)}
     >
       {hasLesson ? <Lesson /> : replay === undefined && !(isPresenting && isHeld) && <EdgeCases />}
-      {(isHeld || !hasLesson) && (
+      {(isHeld ? !isTile : !hasLesson) && (
         <div className={cn(isHeld && "upright:order-first upright:mt-2 upright:mb-0!")}>
           <FailureCard />
         </div>
       )}
       <RoundsGrid className="md:min-h-48" />
+      {isTile && replay === undefined && <ComposerSwitches />}
     </div>
   );
 }

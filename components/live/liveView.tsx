@@ -1,9 +1,13 @@
 "use client";
 /** The Live view: the current round, its explanation, and own transactions. */
 import { Circle } from "lucide-react";
+import { type ReactNode, useEffect, useRef } from "react";
 import { Guarded } from "@/components/shell/errorBoundary";
 import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
-import { useWide } from "@/components/shell/useWide";
+import { useIsTile, useWide } from "@/components/shell/useWide";
+import { BelowButton } from "@/components/tile/below";
+import { Paused } from "@/components/tile/paused";
+import { Votes } from "@/components/tile/votes";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { handFocusOn } from "@/components/ui/focusReturn";
@@ -11,8 +15,9 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import { useTab } from "@/lib/page/state/useTab";
+import { useTab, useView } from "@/lib/page/state/useTab";
 import { Composer } from "./composer";
+import { FailureCard } from "./failureCard";
 import { LivePanel, usePresentedWidth } from "./livePanel";
 import { Ring } from "./ring";
 import { Sentence } from "./sentence";
@@ -21,35 +26,89 @@ import { Tracker } from "./tracker";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
+/** A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. */
+const TILE =
+  "grid min-h-full grid-rows-[minmax(0,1fr)_auto] gap-x-3 px-3 py-1 flat:grid-cols-[minmax(0,54fr)_minmax(0,46fr)] flat:grid-rows-1";
+
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
-  const isHeld = useWalk(({ held }) => held !== null);
-  const isWide = useWide();
+  const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
+  const isHeld = place !== null;
+  const [isWide, isTile] = [useWide(), useIsTile()];
   const presentedWidth = usePresentedWidth();
   useKeptPace();
-  const takesAny = useTab().replay === undefined;
+  const takesAny = useTab().replay === undefined && !isPresenting;
+  const scroller = useRef<HTMLDivElement>(null);
+  const panel = useRef<HTMLDivElement>(null);
+  // In a small window the held round's card is at the top, and the press that held the round was far below.
+  useEffect(() => {
+    if (place !== null) for (const part of [window, scroller.current]) part?.scrollTo({ top: 0 });
+  }, [place]);
+  // Both layouts have the field for a transaction at the same place in the tree, so that its text survives a resize.
   return (
-    <div className="flex min-h-0 flex-1 flex-col md:flex-row">
-      {/* In a low window, as on a phone held sideways, the ring keeps a readable size and the view scrolls. */}
+    <div
+      ref={scroller}
+      className={cn(
+        "min-h-0 flex-1",
+        isTile ? "relative overflow-y-auto [scrollbar-width:thin]" : "flex flex-col md:flex-row",
+      )}
+    >
       <div
         data-presenting={isPresenting || undefined}
-        className="flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto"
+        data-tiled={isTile || undefined}
+        className={
+          isTile
+            ? cn(TILE, isSeatTable && "block!")
+            : "flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto"
+        }
       >
-        <div className={cn("@container shrink-0", isHeld && "upright:hidden")}>
-          <Sentence />
+        {!isTile && (
+          <div className={cn("@container shrink-0", isHeld && "upright:hidden")}>
+            <Sentence />
+          </div>
+        )}
+        {isSeatTable ? <AsTable /> : isTile ? <Ring className="px-14" /> : <AsRing isHeld={isHeld} />}
+        <div
+          className={
+            isTile
+              ? "mx-auto flex w-full max-w-md flex-col justify-center gap-[clamp(0.25rem,10dvh-1.8rem,1rem)]"
+              : "contents"
+          }
+        >
+          {isTile && (isHeld ? <FailureCard /> : <TileRound />)}
+          <div className={cn("mx-auto w-full max-w-3xl md:mt-2 low:max-w-none", isTile && isHeld && "hidden")}>
+            <OwnTransactions takesAny={takesAny}>{isTile && <BelowButton panel={panel} />}</OwnTransactions>
+          </div>
         </div>
-        {isSeatTable ? <AsTable /> : <AsRing isHeld={isHeld} />}
-        {takesAny && !isPresenting && <OwnTransactions />}
       </div>
       {/* A wide page has it in the side panel. */}
       {!isWide && (
         <LivePanel
-          className={cn(
-            "shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3",
-            isPresenting ? presentedWidth : "w-[44%]",
-          )}
+          ref={panel}
+          className={
+            isTile
+              ? "min-h-full px-3 py-2"
+              : cn(
+                  "upright:contents shrink-0 overflow-y-auto border-line border-l bg-panel px-4 py-3 upright:*:mx-4 upright:*:mb-3",
+                  isPresenting ? presentedWidth : "w-[44%]",
+                )
+          }
         />
       )}
+    </div>
+  );
+}
+
+/** The pause takes the place of the round without moving anything. */
+function TileRound() {
+  const isPaused = useView(({ mode }) => mode.type === "paused");
+  return (
+    <div className="grid items-center gap-[inherit] *:col-start-1 *:row-start-1 *:min-w-0">
+      <div className={cn("flex flex-col gap-[inherit]", isPaused && "invisible")}>
+        <Sentence size="tile" className="" />
+        <Votes />
+      </div>
+      {isPaused && <Paused />}
     </div>
   );
 }
@@ -86,18 +145,18 @@ function AsTable() {
 }
 
 /** The field for a transaction, and how far the newest own one is; a recording accepts none. */
-const OwnTransactions = () => (
-  <>
-    <div className="mx-auto mt-2 hidden w-full max-w-3xl md:block low:max-w-none">
-      <div className="@container">
-        <div className="flex flex-col gap-1.5 low:@min-[54rem]:flex-row low:@min-[54rem]:items-center low:@min-[54rem]:gap-6 [&>*]:low:@min-[54rem]:basis-1/2">
+const OwnTransactions = ({ takesAny, children }: { readonly takesAny: boolean; readonly children: ReactNode }) => (
+  <div className="@container">
+    <div className="flex flex-col gap-1.5 tiled:gap-0.5 low:@min-[54rem]:flex-row low:@min-[54rem]:items-center low:@min-[54rem]:gap-6 [&>*]:low:@min-[54rem]:basis-1/2">
+      {takesAny && (
+        <div className="tiled:block hidden md:block">
           <Composer id={COMPOSER_ID} />
-          <Tracker />
         </div>
+      )}
+      <div className="tiled:flex min-w-0 gap-3">
+        {takesAny && <Tracker />}
+        {children}
       </div>
     </div>
-    <div className="md:hidden">
-      <Tracker />
-    </div>
-  </>
+  </div>
 );

@@ -4,22 +4,15 @@
  * and a nullify vote exclude each other and share a place (P16).
  */
 
-import { memo } from "react";
+import { type CSSProperties, memo } from "react";
 import { Face } from "@/components/glyphs/face";
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
 import { useContextMenu } from "@/components/ui/useContextMenu";
 import { seatPoint } from "@/lib/page/ring/ringPlan";
-import { isSeatNumber } from "@/lib/page/selectors/names";
-import {
-  LINK_WORDS,
-  type SeatLink,
-  type SeatSummary,
-  SKIPPED_WORDS,
-  seatWords,
-  THROUGH_SERVER_WORDS,
-} from "@/lib/page/selectors/seatSummary";
+import { type SeatLink, type SeatSummary, seatWords } from "@/lib/page/selectors/seatSummary";
 import { isCrowd, placeAt, seatSize } from "./ringFrame";
+import { SeatLabel } from "./seatLabel";
 
 export interface SeatNodeProps {
   readonly summary: SeatSummary;
@@ -52,8 +45,15 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
   const isHere = link === "self" || link === "linked" || link === "present" || link === "linking";
   return (
     <div
-      className="group absolute flex w-0 select-none flex-col items-center focus-within:z-20 hover:z-20"
-      style={{ ...placeAt(seatPoint(seat, n)), height: 0 }}
+      className="group absolute flex w-0 select-none flex-col items-center focus-within:z-20 hover:z-20 [--seat:var(--size)] tiled:[--seat:min(var(--size),var(--room))]"
+      style={
+        {
+          ...placeAt(seatPoint(seat, n)),
+          height: 0,
+          "--size": seatSize(n),
+          "--room": `${Math.min(16, 180 / n)}cqw`,
+        } as CSSProperties
+      }
     >
       <div className="-translate-y-1/2">
         <button
@@ -65,9 +65,8 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
           aria-pressed={isSelected}
           onClick={() => onSelect(seat)}
           {...menu}
-          style={{ width: seatSize(n), height: seatSize(n) }}
           className={cn(
-            "relative flex items-center justify-center rounded-full border-2",
+            "relative flex size-(--seat) items-center justify-center rounded-full border-2",
             isProposer ? "border-propose" : isCommitter ? "border-commit border-dashed" : LINKS[link],
             link === "self" && "shadow-[0_0_0_3px_var(--page),0_0_0_5px_var(--ink)]",
             isFocus && "outline-3 outline-fault outline-offset-6",
@@ -94,7 +93,6 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         seat={seat}
         name={summary.name}
         link={link}
-        rttMs={summary.rttMs}
         isThroughServer={summary.isThroughServer}
         isPractice={summary.isPractice}
         isPaused={isPaused}
@@ -124,7 +122,7 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
     aria-hidden
     className={cn(
       "absolute flex size-[42%] max-h-7 max-w-7 items-center justify-center rounded-full bg-page",
-      isCrowd(n) ? "min-h-2 min-w-2 p-px" : "min-h-4 min-w-4 p-[3px]",
+      isCrowd(n) ? "min-h-2 min-w-2 p-px" : "min-h-4 min-w-4 p-[3px] tiled:min-h-3 tiled:min-w-3 tiled:p-px",
       place,
       isOn ? "transition-[scale] duration-300 ease-out" : "invisible scale-200",
     )}
@@ -132,74 +130,3 @@ const Sign = memo(({ n, place, kind, isOn, isDue = false }: SignProps) => (
     <Glyph kind={kind} className={cn("size-full", isDue && "opacity-45")} />
   </span>
 ));
-
-/** The topmost seat has the clock below it, so its label stands beside it, unless the table is crowded. */
-const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
-
-type SeatLabelProps = Pick<
-  SeatSummary,
-  "seat" | "name" | "link" | "rttMs" | "isThroughServer" | "isPractice" | "isSkipped" | "isCommitter" | "isProposer"
-> & {
-  /** Its name is displayed at a crowded table too. */
-  readonly isChosen: boolean;
-  readonly isPaused: boolean;
-  readonly n: number;
-};
-
-const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
-  const { seat, name, link, rttMs, isPractice, isChosen, isPaused, isSkipped, isCommitter, isProposer, n } = props;
-  const isNormal = !isPaused && (link === "linked" || link === "self");
-  const state = isPaused
-    ? "paused"
-    : link === "linked" && props.isThroughServer
-      ? THROUGH_SERVER_WORDS
-      : link === "linked" && rttMs !== null
-        ? `${Math.round(rttMs)} ms`
-        : LINK_WORDS[link];
-  return (
-    <span
-      aria-hidden
-      className={cn(
-        // Where a name lies on the clock, the halo keeps it readable.
-        "flex flex-col leading-tight [text-shadow:0_0_3px_var(--page),0_0_3px_var(--page),0_0_3px_var(--page)]",
-        n > 10 ? "max-w-18 text-2xs" : "max-w-28 text-xs",
-        n <= 8 && "presenting:max-w-[25cqw] presenting:text-[max(0.75rem,3.8cqw)]/[1.15]",
-        isBeside(seat, n)
-          ? "absolute -translate-y-1/2 max-sm:@max-[20rem]:max-w-[min(4.25rem,26vw-1.5rem)]"
-          : "items-center text-center",
-        isCrowd(n) && "pointer-events-none z-20 rounded-md border border-line bg-raised px-1.5 py-0.5",
-        isCrowd(n) && !isChosen && "invisible group-hover:visible group-has-focus-visible:visible",
-      )}
-      style={
-        isBeside(seat, n)
-          ? { left: `calc(${seatSize(n)} / 2 + 0.75rem)` }
-          : { marginTop: `calc(${seatSize(n)} / -2 + 0.5rem)` }
-      }
-    >
-      <span className="flex max-w-full items-baseline gap-1">
-        {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
-        <span className="truncate font-medium">{name}</span>
-      </span>
-      {/* Below the lowest seat there is room for one more line only. */}
-      <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>
-        {isSkipped && (
-          <span className="w-max max-w-full text-warn presenting:text-xs">{`${isPaused ? "paused" : LINK_WORDS.suspect}: ${SKIPPED_WORDS}`}</span>
-        )}
-        {isCommitter && <span className="font-medium text-commit">committer</span>}
-        {isProposer && <span className="font-medium text-propose">proposer</span>}
-        {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
-          <span
-            // A small ring and a presentation leave out the normal states.
-            className={cn(
-              "truncate",
-              isNormal && "presenting:hidden @max-[25rem]:hidden",
-              isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
-            )}
-          >
-            {isPractice && isNormal && !props.isThroughServer ? `practice · ${state}` : state}
-          </span>
-        )}
-      </span>
-    </span>
-  );
-});

@@ -5,18 +5,26 @@ import { Countdown } from "@/components/motion/passing";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { explain, explainOutcome, headline, type Part } from "@/lib/page/selectors/explain";
+import { useCaughtUp } from "@/lib/page/state/display/useCaughtUp";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useDisplayed, usePhase, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 const AFTERWARDS = ["This was the state when this tab left the table."] as const;
 
+/** The height is fixed, so that the ring stands still. A longer text extends into the ring's empty top. */
+const SIZES = {
+  full: "min-h-17 justify-center-safe text-balance sm:min-h-18 md:h-18 presenting:@max-[36rem]:h-22",
+  small: "h-17 justify-center-safe text-balance [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs",
+  tile: "min-h-19 justify-end",
+} as const;
+
 interface SentenceProps {
   /** Its place: in the middle over the ring, at the left in a text. */
   readonly className?: string;
-  readonly isSmall?: boolean;
+  readonly size?: keyof typeof SIZES;
 }
 
-export function Sentence({ className = "items-center text-center", isSmall = false }: SentenceProps) {
+export function Sentence({ className = "items-center text-center", size = "full" }: SentenceProps) {
   const { displayed } = useTab();
   const phase = usePhase(); // The sentence may change by time alone.
   const hasLeft = useTabState(({ left }) => left);
@@ -25,33 +33,31 @@ export function Sentence({ className = "items-center text-center", isSmall = fal
     round?.outcome ? explainOutcome(round, view) : explain(view, displayed.nowMs()),
   );
   const draw = useShown(headline);
+  const caughtUp = useCaughtUp();
   const isOver = hasLeft && !isHeld;
   // The button of idle mode needs the room.
-  const hasDraw = !isOver && draw.length > 0 && !(isSmall && phase === "rest");
+  const hasDraw = !isOver && draw.length > 0 && !(size !== "full" && phase === "rest");
   return (
-    <div
-      className={cn(
-        // The height is fixed, so that the ring stands still. A longer text extends into the ring's empty top.
-        "mx-auto flex w-full max-w-3xl shrink-0 flex-col justify-center-safe gap-0.5 text-balance",
-        isSmall
-          ? "h-17 [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs"
-          : "min-h-17 sm:min-h-18 md:h-18 presenting:@max-[36rem]:h-22",
-        className,
-      )}
-    >
+    <div className={cn("mx-auto flex w-full max-w-3xl shrink-0 flex-col gap-0.5", SIZES[size], className)}>
       {hasDraw && (
-        <p className="text-base sm:text-xl presenting:text-[clamp(1.1875rem,3.7cqw,1.5rem)]/tight">
+        <p className="text-base sm:text-xl tiled:text-lg/5 presenting:text-[clamp(1.1875rem,3.7cqw,1.5rem)]/tight">
           <Parts parts={draw} />
         </p>
       )}
       <p
         className={
           hasDraw
-            ? "text-muted text-sm max-sm:min-h-10 presenting:text-[clamp(0.8125rem,2.7cqw,1rem)]/tight"
-            : "text-lg presenting:text-[clamp(1rem,3.4cqw,1.25rem)]/tight"
+            ? "text-muted text-sm max-sm:min-h-10 tiled:min-h-8 tiled:leading-4 presenting:text-[clamp(0.8125rem,2.7cqw,1rem)]/tight"
+            : "text-lg tiled:text-sm presenting:text-[clamp(1rem,3.4cqw,1.25rem)]/tight"
         }
       >
-        <Parts parts={isOver ? AFTERWARDS : explained} />
+        {caughtUp === null || isOver ? (
+          <Parts parts={isOver ? AFTERWARDS : explained} />
+        ) : (
+          <b role="status" className="font-semibold text-final tiled:text-lg/4">
+            {caughtUp}
+          </b>
+        )}
         {phase === "rest" && !hasLeft && !isHeld && <ExitIdle />}
       </p>
     </div>

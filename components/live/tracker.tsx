@@ -3,6 +3,7 @@
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { useSelection } from "@/components/shell/address";
+import { useIsTile } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { statusWords } from "@/lib/page/selectors/txWords";
@@ -27,6 +28,9 @@ export function Tracker() {
   const [newest] = submissions;
   const [, select] = useSelection();
   const isRestricted = useView(({ table, seat }) => table?.params.submitters !== undefined && seat === null);
+  const isTile = useIsTile();
+  if (isTile)
+    return newest && <Brief submission={newest} onOpen={() => select({ type: "transaction", id: newest.id })} />;
   if (newest === undefined)
     return (
       <p
@@ -49,12 +53,30 @@ export function Tracker() {
           onClick={() => select({ type: "transaction", id: newest.id })}
           className="touchable min-w-0 truncate text-left font-medium hover:underline"
         >
-          {newest.text ?? `Transaction ${shortHash(newest.id)}`}
+          {titleOf(newest)}
         </button>
         {more > 0 && <span className="shrink-0 text-faint text-xs">{`and ${more} more pending`}</span>}
       </div>
       <Steps submission={newest} className="md:flex-nowrap md:overflow-x-auto @max-[46rem]:text-xs" />
     </div>
+  );
+}
+
+const titleOf = ({ text, id }: Submission): string => text ?? `Transaction ${shortHash(id)}`;
+
+const useOthers = (): number => useView(({ table, seat }) => (table === null ? 0 : table.n - (seat === null ? 0 : 1)));
+
+/** One line, with only the step that the transaction has reached. */
+function Brief({ submission, onOpen }: { readonly submission: Submission; readonly onOpen: () => void }) {
+  const step = submission.status.type === "refused" ? null : stepReached(submission);
+  const others = useOthers();
+  return (
+    <button type="button" onClick={onOpen} className="flex h-6 min-w-0 items-center gap-1.5 text-sm hover:underline">
+      <span className="truncate font-medium">{titleOf(submission)}</span>
+      <span className={cn(step === null ? "truncate" : "shrink-0", step === "final" ? "text-final" : "text-muted")}>
+        {step === null ? statusWords(submission.status) : wordsOf(step, submission, others)}
+      </span>
+    </button>
   );
 }
 
@@ -65,7 +87,7 @@ export interface StepsProps {
 
 export function Steps({ submission, className }: StepsProps) {
   const reached = stepReached(submission);
-  const others = useView(({ table, seat }) => (table === null ? 0 : table.n - (seat === null ? 0 : 1)));
+  const others = useOthers();
   const envelope = useOwnEnvelope(submission.id);
   if (submission.status.type === "refused")
     return (

@@ -62,7 +62,7 @@ export function Compact({ sandbox }: { readonly sandbox: Sandbox }) {
           ) : (
             // A narrow frame needs this room for the card of a held round.
             <div className={cn("contents", isHeld && "max-[36rem]:hidden")}>
-              <Sentence isSmall />
+              <Sentence size="small" />
             </div>
           ))}
       </div>

@@ -63,7 +63,7 @@ function isSameRun(a: string, b: string): boolean {
 function Full({ sandbox, ...rest }: Omit<ClockBarProps, "onFork">) {
   const [fork, setFork] = useState<Instant | null>(null);
   return (
-    <div className="flex min-h-dvh flex-col md:h-dvh">
+    <div className="flex min-h-dvh flex-col md:h-dvh tile:has-data-live:h-dvh">
       <ClockBar
         sandbox={sandbox}
         onFork={() => setFork(sandbox.store.getState().standing?.instant ?? null)}
@@ -71,7 +71,12 @@ function Full({ sandbox, ...rest }: Omit<ClockBarProps, "onFork">) {
       />
       {fork !== null && <Fork instant={fork} original={sandbox} onClose={() => setFork(null)} />}
       {/* With a fork open, the table keeps its minimum height, and the page scrolls if the window is low. */}
-      <div className={cn("min-h-0 flex-1 [&>div]:md:h-full", fork !== null && "md:min-h-160")}>
+      <div
+        className={cn(
+          "min-h-0 flex-1 [&>div]:md:h-full tile:has-data-live:min-h-68 tile:[&>div]:has-data-live:h-full! tile:[&>div]:has-data-live:min-h-0",
+          fork !== null && "md:min-h-160",
+        )}
+      >
         <Shell />
       </div>
     </div>

@@ -11,7 +11,7 @@ import { THUMB_VIEWS, VIEWS, type ViewEntry } from "./views";
 /** Tabs before the submit button. */
 const BEFORE_SUBMIT = 2;
 
-export function BottomTabs() {
+export function BottomTabs({ className }: { readonly className: string }) {
   const [current] = useViewId();
   const { open } = useShell();
   // A recording accepts no transactions.
@@ -19,7 +19,10 @@ export function BottomTabs() {
   return (
     <nav
       aria-label="Views"
-      className="sticky bottom-0 z-20 flex border-line border-t bg-page pb-[env(safe-area-inset-bottom)] md:hidden"
+      className={cn(
+        "sticky bottom-0 z-20 flex border-line border-t bg-page pb-[env(safe-area-inset-bottom)] md:hidden",
+        className,
+      )}
     >
       {THUMB_VIEWS.slice(0, BEFORE_SUBMIT).map((view) => (
         <ViewTab key={view.id} view={view} />

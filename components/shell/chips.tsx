@@ -17,11 +17,11 @@ export function PeersChip() {
     <>
       <span
         className={cn(
-          "hidden overflow-hidden whitespace-nowrap text-center text-2xs leading-tight @min-[22rem]:@max-[64rem]:block",
+          "hidden overflow-hidden whitespace-nowrap text-center text-2xs leading-tight tile:text-sm @min-[22rem]:@max-[64rem]:block",
           tone,
         )}
       >
-        <b className="block font-semibold text-xs">{votingShare(voting)}</b> voting
+        <b className="block font-semibold text-xs tile:inline tile:text-sm">{votingShare(voting)}</b> voting
       </span>
       <span className={cn("hidden items-center gap-2 whitespace-nowrap text-sm @min-[64rem]:flex", tone)}>
         {quorum === "missing" && <b className="font-medium">no quorum</b>}

@@ -1,34 +1,47 @@
 "use client";
 /**
- * The bottom of every view: the time slider and the chain. On a phone the slider is displayed only while the view is
- * not live, and in a sandbox never, because its own bar shows the time. In a low window they share a row.
+ * The bottom of every view: the time slider and the chain. In Live and on a phone, the slider appears only while the view is
+ * frozen or held. A sandbox has no slider, because its own bar shows the time. In a low window the two share a row.
  */
 import { ChainStrip } from "@/components/chain/strip";
+import { TileBlocks } from "@/components/tile/blocks";
 import { Scrubber } from "@/components/transport/scrubber";
 import { FreezeButton } from "@/components/transport/transport";
 import { useMoment } from "@/components/transport/useMoment";
 import { cn } from "@/components/ui/cn";
 import { useWalk } from "@/lib/page/state/history/useWalk";
-import { useTab } from "@/lib/page/state/useTab";
+import { usePlayer, useTab } from "@/lib/page/state/useTab";
+import { useViewId } from "./address";
+import { useIsTile } from "./useWide";
 
 /** @param isDrawn false: only its space is reserved */
 export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
-  const { isSandbox } = useTab();
+  const { isSandbox, replay } = useTab();
   const isHeld = useWalk(({ held }) => held !== null);
+  const [view] = useViewId();
+  const isLive = usePlayer(({ mode }) => mode === "live");
+  const hasSlider = !isSandbox && (view !== "live" || !isLive || replay !== undefined);
+  if (useIsTile() && view === "live")
+    return (
+      <section aria-label="Chain" className="h-12 shrink-0 px-3 pb-3">
+        <Address />
+        {hasSlider && !isLive && !isHeld ? <Scrubber /> : isDrawn && <TileBlocks />}
+      </section>
+    );
   return (
     <section aria-label="Chain" className="border-line border-t compact:flex compact:justify-end">
       <Address />
-      {!isSandbox && <Scrubber />}
+      {hasSlider && <Scrubber />}
       <div
         className={cn(
           "flex items-center flat:hidden",
-          isSandbox ? "compact:flex-1" : "compact:w-[calc(3*6.875rem+0.5rem)]",
+          !hasSlider ? "compact:flex-1" : "compact:w-[calc(3*6.875rem+0.5rem)]",
           // A held round brings its own buttons, so the strip shows one block less.
-          isHeld && "compact:pl-[6.875rem]",
+          isHeld && hasSlider && "compact:pl-[6.875rem]",
         )}
       >
         {!isSandbox && (
-          <span className="pl-1 md:hidden">
+          <span className={cn("pl-1 md:w-[4.5rem] md:pl-0 md:text-center", hasSlider && "md:hidden")}>
             <FreezeButton />
           </span>
         )}

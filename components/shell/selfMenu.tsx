@@ -1,7 +1,8 @@
 "use client";
-/** The menu "You: seat 2": this tab's seat and mode now, its steps of joining, and a button to leave. */
+/** The menu "You": this tab's name, seat and mode now, its steps of joining, and a button to leave. */
 import { ChevronDown, Eye, LogOut } from "lucide-react";
 import { useState } from "react";
+import { Face } from "@/components/glyphs/face";
 import { JoinSteps } from "@/components/lobby/joinSteps";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -22,11 +23,13 @@ const MODES: Readonly<Record<Mode["type"], string>> = {
   stopped: "Stopped",
 };
 
-export function SelfMenu() {
+/** @param isLarge true in a tile, where the name tells the windows apart */
+export function SelfMenu({ isLarge = false }: { readonly isLarge?: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const seat = useLiveView((view) => view.seat);
   const mode = useLiveView((view) => view.mode.type);
-  const name = useTabState((state) => state.name);
+  const own = useLiveView((view) => (view.seat === null ? undefined : view.table?.validators[view.seat]));
+  const name = useTabState((state) => own?.name ?? state.name);
   const hasLeft = useTabState((state) => state.left);
   const isKeptOut = useTabState((state) => keptOut(state) !== null);
   const { isSandbox } = useTab();
@@ -38,12 +41,28 @@ export function SelfMenu() {
       onOpenChange={setOpen}
       label="You"
       trigger={
-        <Button variant="ghost" size="sm" className="font-normal @max-[26rem]:px-1.5">
-          <span className="hidden text-muted @min-[40rem]:inline @min-[48rem]:@max-[56rem]:hidden">You:</span>
-          {who === "watching" && <Eye className="@min-[26rem]:hidden" />}
-          <span className={cn("font-medium text-ink", who === "watching" && "@max-[26rem]:sr-only")}>{who}</span>
-          <ChevronDown className="opacity-60 @max-[26rem]:hidden" />
-        </Button>
+        isLarge ? (
+          <Button variant="ghost" aria-label={`You: ${name}, ${who}`} className="min-w-0 shrink! px-1.5!">
+            {own === undefined ? (
+              <Eye />
+            ) : (
+              <Face signingKey={own.signingKey} head={null} className="size-5! text-ink!" />
+            )}
+            <span className="truncate font-semibold text-2xl text-ink tracking-tight">{name}</span>
+          </Button>
+        ) : (
+          <Button variant="ghost" size="sm" className="font-normal @max-[26rem]:px-1.5">
+            <span className="hidden text-muted @min-[40rem]:inline @min-[48rem]:@max-[56rem]:hidden">You:</span>
+            {own !== undefined && (
+              <span className="hidden max-w-28 truncate font-semibold text-ink @min-[59rem]:inline @min-[64rem]:@max-[84rem]:hidden">
+                {name}
+              </span>
+            )}
+            {who === "watching" && <Eye className="@min-[26rem]:hidden" />}
+            <span className={cn("font-medium text-ink", who === "watching" && "@max-[26rem]:sr-only")}>{who}</span>
+            <ChevronDown className="opacity-60 @max-[26rem]:hidden" />
+          </Button>
+        )
       }
     >
       <p className="truncate font-semibold">{name}</p>

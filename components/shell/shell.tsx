@@ -54,7 +54,7 @@ export function Shell() {
   useEffect(loadToasts, []);
   return (
     <ShellProvider>
-      <div className="flex min-h-dvh flex-col md:h-dvh md:min-h-0 md:overflow-hidden">
+      <div className="flex min-h-dvh flex-col md:h-dvh md:min-h-0 md:overflow-hidden tile:has-[>[data-live]]:h-dvh">
         <Guarded what="The top bar">
           <TopBar />
         </Guarded>
@@ -121,7 +121,7 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   }, [id, main]);
   return (
     <>
-      <div className="flex min-h-0 flex-1">
+      <div data-live={id === "live" || undefined} className="flex min-h-0 flex-1">
         {!isBare && <Rail />}
         <main
           ref={main}
@@ -159,7 +159,7 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
         <Guarded what="The chain">
           <Dock isDrawn={turn >= DOCK_TURN && !isBare} />
         </Guarded>
-        <BottomTabs />
+        <BottomTabs className={id === "live" ? "tile:hidden" : ""} />
       </div>
     </>
   );

@@ -5,6 +5,7 @@ import { DropdownMenu } from "radix-ui";
 import { Fragment, useRef } from "react";
 import { Button } from "@/components/ui/button";
 import { useCommands } from "./commands";
+import { useIsTile } from "./useWide";
 
 /** The IDs of commands, in groups. */
 const GROUPS = [
@@ -34,7 +35,7 @@ export function TableMenu() {
             if (chosen.current !== null) queueMicrotask(chosen.current);
             chosen.current = null;
           }}
-          className="z-50 max-h-(--radix-dropdown-menu-content-available-height) min-w-56 overflow-y-auto rounded-lg border border-line bg-raised p-1 text-sm shadow-pop"
+          className="z-50 max-h-(--radix-dropdown-menu-content-available-height) min-w-56 tile:grid tile:grid-cols-3 overflow-y-auto rounded-lg border border-line bg-raised p-1 text-sm shadow-pop"
         >
           <Items
             onChoose={(run) => {
@@ -49,17 +50,20 @@ export function TableMenu() {
 
 function Items({ onChoose }: { readonly onChoose: (run: () => void) => void }) {
   const commands = useCommands();
-  const groups = GROUPS.map((ids) => ids.flatMap((id) => commands.filter((command) => command.id === id)));
+  const views = commands.map(({ id }) => id).filter((id) => id.startsWith("view-"));
+  // A tile has no other buttons for these.
+  const all = useIsTile() ? [views, ["freeze", "present"], ...GROUPS] : GROUPS;
+  const groups = all.map((ids) => ids.flatMap((id) => commands.filter((command) => command.id === id)));
   return groups
     .filter((group) => group.length > 0)
     .map((group, at) => (
       <Fragment key={group[0]?.id}>
-        {at > 0 && <DropdownMenu.Separator className="my-1 h-px bg-line" />}
+        {at > 0 && <DropdownMenu.Separator className="col-span-full my-1 h-px bg-line" />}
         {group.map(({ id, title, shows, run }) => (
           <DropdownMenu.Item
             key={id}
             onSelect={() => onChoose(run)}
-            className="touchable flex h-8 cursor-default items-center justify-between gap-6 rounded-md px-2 outline-none data-highlighted:bg-chosen"
+            className="touchable flex h-8 tile:h-6 cursor-default items-center justify-between gap-6 rounded-md px-2 outline-none data-highlighted:bg-chosen"
           >
             {id === "display" ? "Display" : title}
             <span aria-hidden className="font-mono text-faint text-xs pointer-coarse:hidden">

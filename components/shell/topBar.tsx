@@ -2,6 +2,7 @@
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
 import { Mark } from "@/components/theme/mark";
+import { RoleBadge } from "@/components/tile/roleBadge";
 import { Transport } from "@/components/transport/transport";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -17,6 +18,7 @@ import { SelfMenu } from "./selfMenu";
 import { useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { TableMenu } from "./tableMenu";
+import { useIsTile } from "./useWide";
 
 export function TopBar() {
   const { open } = useShell();
@@ -25,6 +27,7 @@ export function TopBar() {
   const hasTable = useView(({ table }) => table !== null);
   // A recording has no validator, no peers, and no address to share.
   const isTable = replay === undefined;
+  if (useIsTile() && isTable && hasTable) return <TileBar />;
   return (
     // What there is room for is reckoned in the size of letters, which are larger in a presentation. With very large ones on a
     // phone the bar takes two lines.
@@ -60,6 +63,27 @@ export function TopBar() {
         </div>
       </header>
     </div>
+  );
+}
+
+/** Tiles stand side by side, so a tile's bar starts with its validator instead of the table. */
+function TileBar() {
+  const { isPresenting } = useShell();
+  const name = useView(({ table }) => table?.name);
+  const hasLeft = useTabState(({ left }) => left);
+  return (
+    <header className="@container z-20 flex h-12 shrink-0 items-center gap-2 border-line border-b bg-page px-2">
+      <h1 className="sr-only">{name}</h1>
+      <SelfMenu isLarge />
+      {!hasLeft && <RoleBadge />}
+      <div className="mr-1 ml-auto flex shrink-0 items-center gap-3">
+        <ServerChip />
+        <PeersChip />
+      </div>
+      {isPresenting && <PresentButton />}
+      <PauseButton />
+      <TableMenu />
+    </header>
   );
 }
 

@@ -20,7 +20,7 @@ export function Scrubber() {
   return (
     <div
       className={cn(
-        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex md:pl-1.5 compact:h-auto compact:min-w-0 compact:flex-1 compact:border-r compact:border-b-0",
+        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex md:pl-1.5 compact:h-auto compact:min-w-0 compact:flex-1 compact:border-r compact:border-b-0 tile:border-b-0",
         mode === "live" ? "hidden" : "flex",
       )}
     >

@@ -202,7 +202,7 @@ const RECEIVING: ReadonlySet<View["mode"]["type"]> = new Set(["listening", "vali
 
 /** The description of a seat for screen readers, with the same facts as the drawing. */
 export function seatWords(summary: SeatSummary): string {
-  const { seat, name, isPractice, link, rttMs } = summary;
+  const { seat, name, isPractice, link } = summary;
   const part = [
     summary.isCommitter && (summary.hasCommitted ? "committed" : "must commit"),
     summary.isProposer && (summary.hasProposed ? "proposed" : "must propose"),
@@ -212,12 +212,11 @@ export function seatWords(summary: SeatSummary): string {
     summary.evidence > 0 && "signed twice",
     summary.isSkipped && SKIPPED_WORDS,
   ];
-  const rtt = rttMs === null ? "" : ` ${Math.round(rttMs)} ms`;
   return [
     `Seat ${seat}`,
     !isSeatNumber(name, seat) && name,
     isPractice && "practice",
-    `${LINK_WORDS[link]}${rtt}`,
+    LINK_WORDS[link],
     summary.isThroughServer && THROUGH_SERVER_WORDS,
     ...part,
   ]

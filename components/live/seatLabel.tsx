@@ -1,0 +1,88 @@
+/** The name of a seat on the ring, with its duty in the round or the reason why it takes no part. */
+import { memo } from "react";
+import { cn } from "@/components/ui/cn";
+import { isSeatNumber } from "@/lib/page/selectors/names";
+import { LINK_WORDS, type SeatSummary, SKIPPED_WORDS, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
+import { isCrowd } from "./ringFrame";
+
+type SeatLabelProps = Pick<
+  SeatSummary,
+  "seat" | "name" | "link" | "isThroughServer" | "isPractice" | "isSkipped" | "isCommitter" | "isProposer"
+> & {
+  /** Its name is displayed at a crowded table too. */
+  readonly isChosen: boolean;
+  readonly isPaused: boolean;
+  readonly n: number;
+};
+
+export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
+  const { seat, name, link, isPractice, isChosen, isPaused, isSkipped, isCommitter, isProposer, n } = props;
+  const isNormal = !isPaused && (link === "linked" || link === "self");
+  // A tile has room for one line below the name.
+  const isAbsent = isSkipped || !isNormal;
+  const state = isPaused
+    ? "paused"
+    : link === "linked" && props.isThroughServer
+      ? THROUGH_SERVER_WORDS
+      : LINK_WORDS[link];
+  return (
+    <span
+      aria-hidden
+      className={cn(
+        // Where a name lies on the clock, the halo keeps it readable.
+        "flex flex-col [--gap:calc(var(--seat)/2+0.6rem)] leading-tight [text-shadow:0_0_3px_var(--page),0_0_3px_var(--page),0_0_3px_var(--page)]",
+        n > 10 ? "max-w-18 text-2xs" : "max-w-28 text-xs",
+        n <= 8 && "presenting:max-w-[25cqw] presenting:text-[max(0.75rem,3.8cqw)]/[1.15]",
+        isBeside(seat, n)
+          ? "absolute left-(--gap) -translate-y-1/2 max-sm:@max-[20rem]:max-w-[min(4.25rem,26vw-1.5rem)]"
+          : "mt-[calc(var(--seat)/-2+0.5rem)] items-center text-center",
+        outsideOf(seat, n),
+        isCrowd(n) && "pointer-events-none z-20 rounded-md border border-line bg-raised px-1.5 py-0.5",
+        isCrowd(n) && !isChosen && "invisible group-hover:visible group-has-focus-visible:visible",
+      )}
+    >
+      <span className="flex max-w-full items-baseline gap-1">
+        {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
+        <span className="truncate font-medium">{name}</span>
+      </span>
+      {/* Below the lowest seat there is room for one more line only. */}
+      <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>
+        {isSkipped && (
+          <span className="w-max max-w-full text-warn presenting:text-xs">
+            {isPaused ? "paused" : LINK_WORDS.suspect}
+            <span className="tiled:hidden">{`: ${SKIPPED_WORDS}`}</span>
+          </span>
+        )}
+        {isCommitter && (
+          <span className={cn("font-medium text-commit", (isProposer || isAbsent) && "tiled:hidden")}>committer</span>
+        )}
+        {isProposer && <span className={cn("font-medium text-propose", isAbsent && "tiled:hidden")}>proposer</span>}
+        {!isSkipped && (!(isCommitter || isProposer) || !isNormal) && (
+          <span
+            // A small ring and a presentation leave out the normal states.
+            className={cn(
+              "truncate",
+              isNormal && "presenting:hidden @max-[25rem]:hidden",
+              link === "self" && "tiled:inline",
+              isPaused || link === "suspect" ? "text-warn" : link === "reported" ? "text-fault" : "text-muted",
+            )}
+          >
+            {state !== LINK_WORDS.linked ? state : isPractice && "practice"}
+          </span>
+        )}
+      </span>
+    </span>
+  );
+});
+
+/** The topmost seat has the clock below it, so its label stands beside it, unless the table is crowded. */
+const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
+
+/** A tile is wider than its ring, so the labels stand outside. Those at the top and the bottom lean away from their neighbours. */
+const outsideOf = (seat: number, n: number): string =>
+  cn(
+    "tiled:absolute tiled:mt-0 tiled:max-w-22 tiled:leading-[1.1] tiled:[text-shadow:none]",
+    2 * seat <= n ? "tiled:left-(--gap) tiled:items-start" : "tiled:right-(--gap) tiled:items-end",
+    seat === 0 ? "tiled:-translate-y-[70%]" : 2 * seat === n ? "tiled:-translate-y-[30%]" : "tiled:-translate-y-1/2",
+    n > 8 && "tiled:invisible tiled:group-hover:visible tiled:group-has-focus-visible:visible",
+  );
