@@ -19,7 +19,7 @@ export function Centre() {
     return { height: it?.height ?? view.height, round: it?.round ?? 0, failed, skipped: before.length - failed };
   });
   return (
-    <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center @max-[27rem]:-mt-1 tiled:mt-0 tiled:leading-none">
+    <div className="absolute top-1/2 left-1/2 flex w-[31cqw] -translate-x-1/2 -translate-y-1/2 flex-col items-center text-center @max-[27rem]:-mt-1 tiled:mt-0 tiled:leading-tight">
       {!isUnknown && (
         <>
           <span className="text-[clamp(0.6875rem,2.1cqw,0.8125rem)] text-muted tiled:@max-[19rem]:sr-only presenting:text-[max(0.6875rem,2.7cqw)]">
@@ -37,7 +37,7 @@ export function Centre() {
       )}
       <span
         className={cn(
-          "mt-1 tiled:@max-[19rem]:sr-only flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.3cqw,0.875rem)] presenting:text-[max(0.6875rem,3.2cqw)]",
+          "mt-1 tiled:mt-0 tiled:@max-[19rem]:sr-only flex items-center gap-1 font-medium text-[clamp(0.6875rem,2.3cqw,0.875rem)] presenting:text-[max(0.6875rem,3.2cqw)]",
           SIGNS[sign].color,
         )}
       >

@@ -110,14 +110,7 @@ function SamplePayments({ className }: { readonly className?: string }) {
   const { isOn, canSet, set } = usePayments();
   const title = "Submits a text such as “Ada pays Ben 5” for each block.";
   return (
-    <Switch
-      label="Sample payments"
-      title={title}
-      isOn={isOn}
-      disabled={!canSet}
-      onChange={set}
-      className={className}
-    />
+    <Switch label="Sample payments" title={title} isOn={isOn} disabled={!canSet} onChange={set} className={className} />
   );
 }
 

@@ -26,7 +26,13 @@ const GRID_FIRST_SEATS_MIN = 13;
 export const usePresentedWidth = (): string =>
   useView(({ table }) => ((table?.n ?? 0) < GRID_FIRST_SEATS_MIN ? "w-[46%]" : "w-[58.5%]"));
 
-export function LivePanel({ className, ref }: { readonly className?: string; readonly ref?: Ref<HTMLDivElement> }) {
+interface LivePanelProps {
+  readonly className?: string;
+  readonly hasGrid?: boolean;
+  readonly ref?: Ref<HTMLDivElement>;
+}
+
+export function LivePanel({ className, hasGrid = true, ref }: LivePanelProps) {
   const { replay } = useTab();
   const { isPresenting } = useShell();
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
@@ -45,7 +51,7 @@ export function LivePanel({ className, ref }: { readonly className?: string; rea
           <FailureCard />
         </div>
       )}
-      <RoundsGrid className="md:min-h-48" />
+      {hasGrid && <RoundsGrid className="md:min-h-48" />}
       {isTile && replay === undefined && <ComposerSwitches />}
     </div>
   );

@@ -7,6 +7,7 @@ import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
 import { useIsTile, useWide } from "@/components/shell/useWide";
 import { BelowButton } from "@/components/tile/below";
 import { Paused } from "@/components/tile/paused";
+import { useIsInSight } from "@/components/tile/useIsInSight";
 import { Votes } from "@/components/tile/votes";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -28,7 +29,7 @@ const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), 
 
 /** A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. */
 const TILE =
-  "grid min-h-full grid-rows-[minmax(0,1fr)_auto] gap-x-3 px-3 py-1 flat:grid-cols-[minmax(0,54fr)_minmax(0,46fr)] flat:grid-rows-1";
+  "grid min-h-full grid-rows-[minmax(0,1fr)_auto] gap-x-4 px-3 flat:grid-cols-[minmax(0,54fr)_minmax(0,46fr)] flat:grid-rows-1";
 
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
@@ -40,6 +41,8 @@ export function LiveView() {
   const takesAny = useTab().replay === undefined && !isPresenting;
   const scroller = useRef<HTMLDivElement>(null);
   const panel = useRef<HTMLDivElement>(null);
+  // Below the first screen of a tile, the grid would cost CPU at every vote.
+  const isPanelInSight = useIsInSight(panel, isTile);
   // In a small window the held round's card is at the top, and the press that held the round was far below.
   useEffect(() => {
     if (place !== null) for (const part of [window, scroller.current]) part?.scrollTo({ top: 0 });
@@ -67,14 +70,8 @@ export function LiveView() {
             <Sentence />
           </div>
         )}
-        {isSeatTable ? <AsTable /> : isTile ? <Ring className="px-14" /> : <AsRing isHeld={isHeld} />}
-        <div
-          className={
-            isTile
-              ? "mx-auto flex w-full max-w-md flex-col justify-center gap-[clamp(0.25rem,10dvh-1.8rem,1rem)]"
-              : "contents"
-          }
-        >
+        {isSeatTable ? <AsTable /> : isTile ? <Ring className="px-15 py-1" /> : <AsRing isHeld={isHeld} />}
+        <div className={isTile ? "mx-auto flex w-full max-w-md flex-col justify-center" : "contents"}>
           {isTile && (isHeld ? <FailureCard /> : <TileRound />)}
           <div className={cn("mx-auto w-full max-w-3xl md:mt-2 low:max-w-none", isTile && isHeld && "hidden")}>
             <OwnTransactions takesAny={takesAny}>{isTile && <BelowButton panel={panel} />}</OwnTransactions>
@@ -85,6 +82,7 @@ export function LiveView() {
       {!isWide && (
         <LivePanel
           ref={panel}
+          hasGrid={!isTile || isPanelInSight}
           className={
             isTile
               ? "min-h-full px-3 py-2"
@@ -103,8 +101,8 @@ export function LiveView() {
 function TileRound() {
   const isPaused = useView(({ mode }) => mode.type === "paused");
   return (
-    <div className="grid items-center gap-[inherit] *:col-start-1 *:row-start-1 *:min-w-0">
-      <div className={cn("flex flex-col gap-[inherit]", isPaused && "invisible")}>
+    <div className="grid max-h-44 grow items-center not-flat:pb-3 *:col-start-1 *:row-start-1 *:min-w-0">
+      <div className={cn("flex h-full flex-col justify-evenly pb-1", isPaused && "invisible")}>
         <Sentence size="tile" className="" />
         <Votes />
       </div>

@@ -10,7 +10,7 @@ export const RingFrame = ({
   readonly children: ReactNode;
   readonly className?: string | undefined;
 }) => (
-  <div className={cn("flex min-h-0 min-w-0 items-center justify-center [container-type:size]", className)}>
+  <div className={cn("flex min-h-0 min-w-0 items-center justify-center [container:ring/size]", className)}>
     <div className="relative aspect-square w-[min(100cqw,100cqh)] [container-type:inline-size]">{children}</div>
   </div>
 );

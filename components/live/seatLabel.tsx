@@ -1,6 +1,7 @@
 /** The name of a seat on the ring, with its duty in the round or the reason why it takes no part. */
 import { memo } from "react";
 import { cn } from "@/components/ui/cn";
+import { seatAngle } from "@/lib/page/ring/ringPlan";
 import { isSeatNumber } from "@/lib/page/selectors/names";
 import { LINK_WORDS, type SeatSummary, SKIPPED_WORDS, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { isCrowd } from "./ringFrame";
@@ -36,6 +37,7 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         isBeside(seat, n)
           ? "absolute left-(--gap) -translate-y-1/2 max-sm:@max-[20rem]:max-w-[min(4.25rem,26vw-1.5rem)]"
           : "mt-[calc(var(--seat)/-2+0.5rem)] items-center text-center",
+        isOverClock(seat, n) && OVER_CLOCK[2 * seat < n ? "right" : "left"],
         outsideOf(seat, n),
         isCrowd(n) && "pointer-events-none z-20 rounded-md border border-line bg-raised px-1.5 py-0.5",
         isCrowd(n) && !isChosen && "invisible group-hover:visible group-has-focus-visible:visible",
@@ -43,7 +45,15 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
     >
       <span className="flex max-w-full items-baseline gap-1">
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
-        <span className="truncate font-medium">{name}</span>
+        <span
+          className={cn(
+            "truncate font-medium",
+            isAtSide(seat, n) &&
+              "tiled:flat:max-[52rem]:line-clamp-2 tiled:flat:max-[52rem]:w-min tiled:flat:max-[52rem]:whitespace-normal",
+          )}
+        >
+          {name}
+        </span>
       </span>
       {/* Below the lowest seat there is room for one more line only. */}
       <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>
@@ -78,11 +88,25 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
 /** The topmost seat has the clock below it, so its label stands beside it, unless the table is crowded. */
 const isBeside = (seat: number, n: number): boolean => seat === 0 && n <= 8;
 
+/** Below these seats a label would lie on the clock. */
+const isOverClock = (seat: number, n: number): boolean => seat > 0 && n <= 8 && Math.cos(seatAngle(seat, n)) > 0.1;
+
+const OVER_CLOCK = {
+  right: "roomy:absolute roomy:left-(--gap) roomy:mt-0 roomy:-translate-y-1/2 roomy:items-start roomy:text-left",
+  left: "roomy:absolute roomy:right-(--gap) roomy:mt-0 roomy:-translate-y-1/2 roomy:items-end roomy:text-right",
+} as const;
+
+/** In a narrow tile, the names of the outermost seats take two lines. */
+const isAtSide = (seat: number, n: number): boolean => Math.abs(Math.sin(seatAngle(seat, n))) > 0.85;
+
 /** A tile is wider than its ring, so the labels stand outside. Those at the top and the bottom lean away from their neighbours. */
 const outsideOf = (seat: number, n: number): string =>
   cn(
-    "tiled:absolute tiled:mt-0 tiled:max-w-22 tiled:leading-[1.1] tiled:[text-shadow:none]",
-    2 * seat <= n ? "tiled:left-(--gap) tiled:items-start" : "tiled:right-(--gap) tiled:items-end",
+    "tiled:absolute tiled:mt-0 tiled:max-w-24 tiled:leading-[1.1] tiled:[text-shadow:none]",
+    2 * seat <= n
+      ? "tiled:left-(--gap) tiled:items-start tiled:text-left"
+      : "tiled:right-(--gap) tiled:items-end tiled:text-right",
     seat === 0 ? "tiled:-translate-y-[70%]" : 2 * seat === n ? "tiled:-translate-y-[30%]" : "tiled:-translate-y-1/2",
+    isAtSide(seat, n) && "tiled:flat:max-[52rem]:max-w-16",
     n > 8 && "tiled:invisible tiled:group-hover:visible tiled:group-has-focus-visible:visible",
   );

@@ -15,7 +15,7 @@ const AFTERWARDS = ["This was the state when this tab left the table."] as const
 const SIZES = {
   full: "min-h-17 justify-center-safe text-balance sm:min-h-18 md:h-18 presenting:@max-[36rem]:h-22",
   small: "h-17 justify-center-safe text-balance [&_b]:whitespace-nowrap [&_p]:min-h-0! [&_p]:text-xs",
-  tile: "min-h-19 justify-end",
+  tile: "min-h-22.5 justify-center",
 } as const;
 
 interface SentenceProps {
@@ -54,7 +54,7 @@ export function Sentence({ className = "items-center text-center", size = "full"
         {caughtUp === null || isOver ? (
           <Parts parts={isOver ? AFTERWARDS : explained} />
         ) : (
-          <b role="status" className="font-semibold text-final tiled:text-lg/4">
+          <b role="status" className="font-semibold text-final tiled:text-base/4">
             {caughtUp}
           </b>
         )}

@@ -66,7 +66,10 @@ export function GridTable({ plan, rows, columns, heldAt, isFirst, hint }: GridTa
         {rows.map((row) => (
           <tr
             key={row.signingKey}
-            className={cn("*:border-line *:border-t", isDense ? "h-[max(24px,1.25rem)]" : isLarge ? large : "h-12")}
+            className={cn(
+              "*:border-line *:border-t",
+              isDense ? "h-[max(24px,1.25rem)]" : isLarge ? large : "h-12 low:h-10",
+            )}
           >
             <Validator row={row} plan={plan} />
             {columns.map((column, at) => (

@@ -23,7 +23,7 @@ export function Dock({ isDrawn }: { readonly isDrawn: boolean }) {
   const hasSlider = !isSandbox && (view !== "live" || !isLive || replay !== undefined);
   if (useIsTile() && view === "live")
     return (
-      <section aria-label="Chain" className="h-12 shrink-0 px-3 pb-3">
+      <section aria-label="Chain" className="h-12 shrink-0 px-3 pt-1 pb-2.5">
         <Address />
         {hasSlider && !isLive && !isHeld ? <Scrubber /> : isDrawn && <TileBlocks />}
       </section>

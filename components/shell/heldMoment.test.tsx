@@ -54,7 +54,7 @@ describe("while the page shows a past moment,", () => {
   test("submitting is disabled only if the validator is paused now, whatever its state was then", () => {
     const refuses = (moment: Parameters<typeof htmlOf>[1]) =>
       [<Composer key="live" id="c" />, <Compose key="pool" />].map((it) =>
-        htmlOf(it, moment).includes("Your validator is not accepting transactions"),
+        htmlOf(it, moment).includes("Your validator is not running"),
       );
     expect(refuses({ view: paused, now: running })).toEqual([false, false]);
     expect(refuses({ view: running, now: paused })).toEqual([true, true]);

@@ -5,6 +5,7 @@ import { DropdownMenu } from "radix-ui";
 import { Fragment, useRef } from "react";
 import { Button } from "@/components/ui/button";
 import { useCommands } from "./commands";
+import { useRoutes } from "./routes";
 import { useIsTile } from "./useWide";
 
 /** The IDs of commands, in groups. */
@@ -14,7 +15,11 @@ const GROUPS = [
   ["display", "theme", "help", "search", "manual"],
 ] as const;
 
+const ITEM =
+  "touchable flex h-8 tile:h-6 cursor-default items-center justify-between gap-6 rounded-md px-2 outline-none data-highlighted:bg-chosen";
+
 export function TableMenu() {
+  const [isTile, routes] = [useIsTile(), useRoutes()];
   const chosen = useRef<(() => void) | null>(null);
   return (
     <DropdownMenu.Root modal={false}>
@@ -42,6 +47,11 @@ export function TableMenu() {
               chosen.current = run;
             }}
           />
+          {isTile && routes !== null && (
+            <DropdownMenu.Item asChild className={ITEM}>
+              <routes.HomeLink>Start page</routes.HomeLink>
+            </DropdownMenu.Item>
+          )}
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>
@@ -60,11 +70,7 @@ function Items({ onChoose }: { readonly onChoose: (run: () => void) => void }) {
       <Fragment key={group[0]?.id}>
         {at > 0 && <DropdownMenu.Separator className="col-span-full my-1 h-px bg-line" />}
         {group.map(({ id, title, shows, run }) => (
-          <DropdownMenu.Item
-            key={id}
-            onSelect={() => onChoose(run)}
-            className="touchable flex h-8 tile:h-6 cursor-default items-center justify-between gap-6 rounded-md px-2 outline-none data-highlighted:bg-chosen"
-          >
+          <DropdownMenu.Item key={id} onSelect={() => onChoose(run)} className={ITEM}>
             {id === "display" ? "Display" : title}
             <span aria-hidden className="font-mono text-faint text-xs pointer-coarse:hidden">
               {shows}

@@ -38,7 +38,7 @@ export function TileBlocks() {
           onOpen={() => open(height)}
           aria-label={words}
           style={hashStyle(id)}
-          className="hash-ink keep-colors flex flex-wrap content-center items-baseline justify-center gap-x-2 rounded-md bg-current font-mono *:text-page hover:opacity-85"
+          className="hash-ink keep-colors flex flex-wrap content-center items-baseline justify-center gap-x-2 rounded-md bg-current font-mono [--hash-lightness:0.8] *:text-[#0b0f14] hover:opacity-85"
         >
           <span className="font-bold text-lg/none">#{height}</span>
           <span className="font-medium text-sm/none">{shortHash(id)}</span>

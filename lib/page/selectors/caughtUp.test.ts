@@ -7,11 +7,18 @@ import { caughtUpWords, firstReturn, followReturn } from "./caughtUp";
 /** An event, or the milliseconds that pass. */
 type Step = Parameters<typeof viewOf>[0][number] | number;
 
-const finals = (synced: boolean, heights: readonly number[]): Step[] =>
-  heights.map((height) => ({ type: "final", block: block(height), synced }));
-const decided = (...heights: number[]) => finals(false, heights);
-const fetched = (...heights: number[]) => finals(true, heights);
-const PAUSE: Step[] = [{ type: "mode", mode: { type: "paused" } }, 20_000, { type: "mode", mode: { type: "validating" } }];
+const finals =
+  (synced: boolean, timestampMs: number) =>
+  (...heights: number[]): Step[] =>
+    heights.map((height) => ({ type: "final", block: block(height, { timestampMs }), synced }));
+const decided = finals(false, Number.MAX_SAFE_INTEGER);
+const fetched = finals(true, 0);
+const queued = finals(false, 0);
+const PAUSE: Step[] = [
+  { type: "mode", mode: { type: "paused" } },
+  20_000,
+  { type: "mode", mode: { type: "validating" } },
+];
 
 function wordsAfter(steps: readonly Step[]): string | null {
   let view = viewOf([]);
@@ -27,6 +34,7 @@ function wordsAfter(steps: readonly Step[]): string | null {
 test.each<[string, Step[], string]>([
   ["after a start", fetched(1, 2, 3), "blocks 1 to 3"],
   ["after a pause", [...decided(1), ...PAUSE, ...fetched(2, 3), 3_000, ...decided(4)], "blocks 2 to 3"],
+  ["from messages that waited", [...decided(1), ...PAUSE, ...queued(2, 3), ...decided(4)], "blocks 2 to 3"],
   ["after a second pause", [...fetched(1, 2), ...PAUSE, ...fetched(3)], "block 3"],
   ["after a long download", [{ type: "behind", by: 2 }, ...fetched(1), 60_000, ...fetched(2)], "blocks 1 to 2"],
   ["without the blocks that it skipped", [...decided(1), ...PAUSE, ...fetched(900, 901)], "blocks 900 to 901"],

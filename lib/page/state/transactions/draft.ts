@@ -62,7 +62,7 @@ export function draftOf(
 /** Why this tab accepts no transactions, short enough for a field on a phone. Null if the tab accepts them. */
 export function draftRefusal({ view: { mode, table, seat }, left }: TabState): string | null {
   if (left || mode.type === "paused" || mode.type === "halted" || mode.type === "stopped")
-    return "Your validator is not accepting transactions";
+    return "Your validator is not running";
   // P19: a tab has no listed key, so it may submit to a table with `submitters` only while it has a seat.
   return table?.params.submitters !== undefined && seat === null ? "You need a seat to submit here" : null;
 }

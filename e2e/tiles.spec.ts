@@ -1,0 +1,56 @@
+/** Windows side by side: each first screen is whole, and everything else is a press away. */
+import { expect } from "@playwright/test";
+import { type Actor, choose, expectBlocks, expectRole, JOIN_MS, openView, test } from "./actors";
+import { expectAccessible } from "./axe";
+import { layoutFaults, WINDOWS } from "./layout";
+import { button, EDGE_CASES, nameOf, playEdgeCase, press } from "./visitor";
+
+/** The round waits for a transaction, so that the page stands still while it is measured. */
+const STILL = { roundMs: 120_000, clearingMs: 0, idleMs: 90_000 };
+
+for (const seats of [4, 7])
+  test(`with ${seats} seats, no part of the first screen is covered or cut off in any window`, async ({ network }) => {
+    const ada = await network.tab(await network.room({ seats, params: STILL }), "?new");
+    const { page } = ada;
+    await press(page, /^Fill with/);
+    await expectRole(ada, "validating");
+    const field = page.getByRole("textbox", { name: "A transaction" });
+    await field.fill("pay Ben 5");
+    await field.press("Enter");
+    await expect(page.getByRole("main")).toContainText("Final in #1", { timeout: JOIN_MS });
+    await field.fill("a draft");
+    const parts = [button(page, "Pause"), button(page, /^Block 1,/), page.getByText(`mod ${seats} =`), field];
+    for (const size of WINDOWS) {
+      await page.setViewportSize(size);
+      for (const colorScheme of ["dark", "light"] as const) {
+        await page.emulateMedia({ colorScheme });
+        await expect.poll(() => layoutFaults(page), `${size.width} × ${size.height}, ${colorScheme}`).toEqual([]);
+      }
+      for (const part of [...parts, ...(await page.locator("button[data-seat]").all())])
+        await expect(part).toBeInViewport({ ratio: 0.99 });
+      await expect(page.getByRole("banner")).toContainText(await nameOf(ada));
+      await expect(field).toHaveValue("a draft");
+    }
+  });
+
+test("a tile shows its pause and its catching up, plays an edge case, and opens the other views", async ({
+  network,
+}) => {
+  const [{ page }, ben] = (await network.open(4)) as [Actor, Actor];
+  await page.setViewportSize(WINDOWS[1]);
+  await press(page, "Pause");
+  const paused = page.getByText(/This chain stays at #\d+/);
+  await expect(paused).toBeInViewport();
+  await expectBlocks(ben, 3);
+  await expectAccessible(page, "a paused tile");
+  const height = Number(/#(\d+)/.exec(await paused.innerText())?.[1]);
+  await press(page, "Resume");
+  await expect(page.getByText(`Caught up: fetched and verified blocks ${height + 1} to`)).toBeInViewport();
+  await press(page, "Edge cases");
+  await expect(page.getByRole("region", { name: "Rounds", exact: true })).toBeVisible();
+  await playEdgeCase(page, EDGE_CASES[0]);
+  await choose(page, "Validators");
+  await expect(page.getByRole("main", { name: "Validators" })).toBeVisible();
+  await openView(page, "Live");
+  await expect(page.getByText("Voted final")).toBeInViewport();
+});
