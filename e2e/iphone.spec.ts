@@ -6,10 +6,10 @@ import { button, notices } from "./visitor";
 test.use({ hasTouch: true, isMobile: true, viewport: { width: 390, height: 844 } });
 
 for (const [isGranted, notice] of [
-  [true, "The screen stays on"],
-  [false, "Keep your screen on"],
+  [true, /^$/],
+  [false, /^Keep your screen on/],
 ] as const)
-  test(`a tap requests a screen wake lock, and if the lock is ${isGranted ? "granted" : "denied"}, the page shows "${notice}"`, async ({
+  test(`a tap requests a screen wake lock, and if the lock is ${isGranted ? "granted" : "denied"}, the page shows ${isGranted ? "no" : "a"} notice`, async ({
     network,
     page,
   }) => {
@@ -22,7 +22,7 @@ for (const [isGranted, notice] of [
     }, isGranted);
     await page.goto(`/r/${await network.room({ seats: 4 })}?new`);
     await button(page, "Keep screen on").tap({ timeout: JOIN_MS });
-    await expect(notices(page).getByText(notice)).toBeVisible();
+    await expect(notices(page)).toHaveText(notice);
   });
 
 const FINGER = { identifier: 0, clientX: 100, clientY: 100 };

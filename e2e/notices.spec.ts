@@ -123,15 +123,7 @@ test("notices distinguish unreachable validators from closed tabs", { tag: "@lon
   await expect(ada.page.getByRole("heading", { name: "2 of 4 voting, 3 needed ·" })).toBeVisible({ timeout: JOIN_MS });
   await ben.page.close();
   await cai.page.close();
-  await expectNotice(
-    ada.page,
-    "2 of 4 voting, 3 needed: rounds will fail",
-    "Nothing is lost",
-    "Start over",
-    "Share the link",
-  );
-  await notices(ada.page).getByRole("button", { name: "Share the link" }).click();
-  await expect(ada.page.getByRole("dialog", { name: "Share this table" })).toBeVisible();
+  await expectNotice(ada.page, "No quorum: 1 more tab needed", "Nothing is lost", "Reopen", "Start over");
   await expectRole(dee, "validating");
 });
 
@@ -158,7 +150,10 @@ test("with the server down, a notice says that the table keeps running, or that 
   }
 });
 
-test("notices report clock skew, and what happened while the tab was hidden", async ({ network, context }) => {
+test("a notice reports clock skew, a tab switch adds none, and a second notice waits behind a count", async ({
+  network,
+  context,
+}) => {
   await context.addInitScript((aheadMs) => {
     const { now } = Date;
     window.aheadMs = aheadMs;
@@ -173,11 +168,13 @@ test("notices report clock skew, and what happened while the tab was hidden", as
     window.aheadMs += awayMs;
   }, AWAY_MS);
   await page.evaluate(show, "visible");
-  await expect(
-    notices(page).getByText(/^This tab was hidden for \d+ s: \d+ blocks?, \d+ failed rounds?\.$/),
-  ).toBeVisible();
-  await notices(page).getByRole("button", { name: "Replay" }).click();
-  await expect(notices(page).getByText("Playing back")).toBeVisible();
+  await expectBlocks(ada, 2);
+  await expect(notices(page).getByRole("button")).toHaveCount(0);
+  await page.keyboard.press("Space");
+  await expectNotice(page, "View frozen", "behind", "Go live", "+1");
+  await expect(notices(page).getByText(/^This clock/)).toBeHidden();
+  await notices(page).getByRole("button", { name: "Details and other notices" }).click();
+  await expect(notices(page).getByText(/^This clock/)).toBeVisible();
 });
 
 /** Runs inside the page. */

@@ -61,7 +61,7 @@ test("late joiners get new seats, and the remaining users start a new table when
   await expectRole(ben, "validating");
   // A phone shows one notice at a time, and the news of the added seat comes first.
   await press(notices(ben.page), "Dismiss");
-  await expect(ben.page.getByText("The screen stays on while this tab validates.")).toBeVisible();
+  await expect(notices(ben.page)).not.toContainText("screen on");
 
   const other = await browser.newContext({ reducedMotion: "reduce" });
   const cai = await network.tab(room, "", other);

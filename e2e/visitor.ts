@@ -24,10 +24,15 @@ export const lastFailure = (page: Page): Locator => page.getByRole("region", { n
 /** Runs after each step, with the page in which the visitor acted or arrived. */
 export type AfterStep = (actor: Actor) => Promise<void>;
 
-/** One press for the table, and one for each further tab. The first tab stays in sight. */
-export async function openTabs(network: Network, seats: number, after?: AfterStep): Promise<Actor[]> {
+/** One press for the table, and one for each further tab. The first tab stays in sight, or all do as windows of size `tile`. */
+export async function openTabs(
+  network: Network,
+  seats: number,
+  after?: AfterStep,
+  tile?: typeof LAPTOP,
+): Promise<Actor[]> {
   const page = await network.context.newPage();
-  await page.setViewportSize(LAPTOP);
+  await page.setViewportSize(tile ?? LAPTOP);
   await page.goto(network.origin);
   await expect(button(page, "Start a table")).toBeEnabled({ timeout: JOIN_MS });
   if (seats !== 4) await page.getByLabel("Number of seats").fill(String(seats));
@@ -39,7 +44,7 @@ export async function openTabs(network: Network, seats: number, after?: AfterSte
     const [opened] = await Promise.all([network.context.waitForEvent("page"), press(page, "Open another tab")]);
     actors.push(network.adopt(opened));
     await opened.waitForFunction(() => window.roundtable !== undefined, undefined, { timeout: JOIN_MS });
-    await keepBehind(opened, true);
+    await (tile === undefined ? keepBehind(opened, true) : opened.setViewportSize(tile));
   }
   for (const actor of actors) await expectRole(actor, "validating");
   return actors;

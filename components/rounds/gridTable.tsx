@@ -1,6 +1,5 @@
 "use client";
-/** Draws the heads and the rows of the Rounds grid. */
-import { Pause, Play } from "lucide-react";
+import { Pause, Play, SquareArrowOutUpRight } from "lucide-react";
 import { memo } from "react";
 import { Face } from "@/components/glyphs/face";
 import { cn } from "@/components/ui/cn";
@@ -9,7 +8,9 @@ import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { GridRow } from "@/lib/page/selectors/gridRows";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
 import { setPaused } from "@/lib/page/state/neighbours/pauses";
-import { useTab } from "@/lib/page/state/useTab";
+/** Draws the heads and the rows of the Rounds grid. */
+import { reopen } from "@/lib/page/state/neighbours/reopen";
+import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Cell, TINTS } from "./cell";
 
 interface GridTableProps {
@@ -127,7 +128,7 @@ const Head = memo(function Head({ column, isHeld }: { readonly column: Column; r
 });
 
 const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow; readonly plan: GridPlan }) {
-  const { name, signingKey, head, note, isSelf, isStopped, control } = row;
+  const { name, signingKey, head, note, isSelf, isStopped } = row;
   const hasNote = isStopped || !plan.isDense;
   return (
     <th scope="row" className="p-0 pr-1 text-left font-normal">
@@ -153,32 +154,36 @@ const Validator = memo(function Validator({ row, plan }: { readonly row: GridRow
             </div>
           )}
         </div>
-        {control !== null && <PauseSeat name={name} {...control} hasText={plan.hasButtonText} />}
+        <SeatButton row={row} hasText={plan.hasButtonText} />
       </div>
     </th>
   );
 });
 
-interface PauseSeatProps {
-  readonly seat: number;
-  readonly name: string;
-  readonly isPaused: boolean;
-  readonly hasText: boolean;
-}
+const ICONS = { Pause, Resume: Play, Reopen: SquareArrowOutUpRight } as const;
 
-function PauseSeat({ seat, name, isPaused, hasText }: PauseSeatProps) {
+function SeatButton({ row, hasText }: { readonly row: GridRow; readonly hasText: boolean }) {
+  const { name, signingKey, control } = row;
   const tab = useTab();
-  const [verb, Icon] = isPaused ? ["Resume", Play] : ["Pause", Pause];
+  const query = useTabState(({ closed }) => closed.find((it) => it.signingKey === signingKey)?.query);
+  if (control === null && query === undefined) return null;
+  const verb = query !== undefined ? "Reopen" : control?.isPaused ? "Resume" : "Pause";
+  const Icon = ICONS[verb];
+  function act(): void {
+    if (query !== undefined) reopen(tab.session.store.getState(), [query]);
+    else if (control !== null)
+      setPaused(tab, control.seat, !control.isPaused).catch(({ message }: Error) => errorToast(message));
+  }
   return (
     <button
       type="button"
       aria-label={`${verb} ${name}`}
       title={hasText ? undefined : verb}
-      onClick={() => setPaused(tab, seat, !isPaused).catch(({ message }: Error) => errorToast(message))}
+      onClick={act}
       className={cn(
         "flex pointer-coarse:min-h-11 pointer-coarse:min-w-11 shrink-0 items-center justify-center rounded-md font-medium text-xs outline-offset-[-2px]",
         hasText ? "h-7 w-15 border" : "-mt-px size-[24px]",
-        isPaused
+        verb !== "Pause"
           ? "border-warn/60 bg-warn/12 text-warn"
           : hasText
             ? "border-line bg-raised hover:border-edge"

@@ -26,6 +26,7 @@ export function useGrid(widthRem: number, isAimedAt: boolean) {
   const held = useWalk((state) => state.held);
   const presence = useTabState(({ members, online }) => ({ members, online }));
   const pausable = usePausable();
+  const hasClosed = useTabState(({ closed }) => closed.length > 0);
   const isTouched = useMedia("(pointer: coarse)");
   const drawn = useRef<{ readonly view: View; readonly columns: readonly Column[] } | null>(null);
   return useDisplayed(({ view: displayed, held: isPast }) => {
@@ -33,7 +34,7 @@ export function useGrid(widthRem: number, isAimedAt: boolean) {
     const view = held === null ? displayed : steadyView(held, before?.view ?? displayed, live, displayed);
     const rows = gridRows(view, live, presence, pausable, pauses.ranAt);
     if (!isPast) note(pauses, rows, view.height);
-    const hasButtons = rows.some(({ control }) => control !== null);
+    const hasButtons = hasClosed || rows.some(({ control }) => control !== null);
     const plan = gridPlan({ widthRem, seats: rows.length, digits: String(view.height).length, hasButtons, isTouched });
     const mayStand = before !== null && before.view.seatedFrom === view.seatedFrom && before.view.height <= view.height;
     const stands = mayStand && (held === null ? isAimedAt && !isPast : showsEnd(before.columns, held, plan.columns));

@@ -1,5 +1,5 @@
 "use client";
-/** Says that the screen of a phone stays on for its validator, or asks the user to keep it on. */
+/** Keeps the screen of a phone on for its validator, or asks the user to do so. */
 import { Sun } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
@@ -33,11 +33,6 @@ export function AwakeBars({ children }: { readonly children: ReactNode }) {
         </Bar>
       )}
       {children}
-      {state === "held" && (
-        <p className="flex items-center justify-center gap-1.5 border-line border-b px-4 py-0.5 text-muted text-xs">
-          <Sun aria-hidden className="size-3.5 shrink-0" /> The screen stays on while this tab validates.
-        </p>
-      )}
     </>
   );
 }

@@ -1,7 +1,4 @@
 "use client";
-/**
- * The bars above the view: the question before a pause, a held view, notices, faults, and a summary after an absence.
- */
 import { Info, Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
@@ -19,8 +16,13 @@ import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/offers";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
+/**
+ * The bars above the view: the question before a pause, a held view, notices and faults.
+ */
+import { reopen } from "@/lib/page/state/neighbours/reopen";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
+import { tabsToReopen } from "@/lib/page/state/notices/reopenNotice";
 import { useDismissed } from "@/lib/page/state/notices/useDismissed";
 import { useDisplayed, usePlayer, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { Mode } from "@/lib/trace/trace";
@@ -36,7 +38,7 @@ import { Leaving } from "./leaving";
 import { LookBars } from "./looks";
 import { useShell } from "./shellState";
 import { ThroughBar } from "./throughBar";
-import { useAbsence } from "./useAbsence";
+import { useIsTile } from "./useWide";
 
 export function Bars() {
   const { replay } = useTab();
@@ -55,8 +57,13 @@ const MINOR: readonly NoticeKind[] = [
   "not-durable",
   "late-proposer",
   "discarded",
-  "may-be-discarded",
 ];
+
+function rankOf({ kind, tone, action }: Notice): "failure" | "warning" | "status" | "minor" {
+  if (MINOR.includes(kind)) return "minor";
+  if (tone === "fail") return "failure";
+  return tone === "plain" && (action === "none" || action === "dismiss") ? "status" : "warning";
+}
 
 function TableBars() {
   const { isSandbox } = useTab();
@@ -76,25 +83,28 @@ function TableBars() {
       ? noticesOf(state, isSandbox, paused).find(({ kind }) => !hidden.includes(kind))
       : undefined,
   );
-  const isMinor = notice !== undefined && MINOR.includes(notice.kind);
-  const bar = notice && (request === null || notice.kind !== "paused") && (
+  const rank = notice && rankOf(notice);
+  // The top bar of a tile shows its own pause.
+  const isPauseShown = useIsTile() || request !== null;
+  const bar = notice && !(isPauseShown && notice.kind === "paused") && (
     <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />
   );
   return (
     <BarStack>
       {isArmed && <ArmedBar />}
       {request !== null && <PauseRequestBar request={request} />}
+      {rank === "failure" && bar}
       {isHeld && <HeldBar />}
       {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
-      {!isMinor && bar}
-      <Leaving />
-      <SeatNewsBar />
-      <ThroughBar />
-      <FollowBar />
       <LookBars />
+      {rank === "warning" && bar}
+      <Leaving />
+      <ThroughBar />
       <FaultChips />
-      <AbsenceBar />
-      <AwakeBars>{isMinor && bar}</AwakeBars>
+      <SeatNewsBar />
+      <FollowBar />
+      {rank === "status" && bar}
+      <AwakeBars>{rank === "minor" && bar}</AwakeBars>
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
     </BarStack>
   );
@@ -198,6 +208,7 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
     resume: ["Resume", () => setOwnPaused(tab, false)],
     resumeAll: ["Resume all", () => resumeAll(tab)],
+    reopen: ["Reopen", () => reopen(session.store.getState(), tabsToReopen(session.store.getState()))],
     rejoin: ["Rejoin", () => void session.rejoin()],
     retry: ["Try again", () => window.location.reload()],
     reload: ["Reload", () => window.location.reload()],
@@ -215,28 +226,12 @@ export function ActionButton({ action }: { readonly action: Exclude<NoticeAction
   };
   const [label, act] = acts[action];
   return (
-    <Button size="sm" variant={action.startsWith("resume") ? "warn" : "secondary"} onClick={act}>
+    <Button
+      size="sm"
+      variant={action === "reopen" ? "primary" : action.startsWith("resume") ? "warn" : "secondary"}
+      onClick={act}
+    >
       {label}
     </Button>
-  );
-}
-
-function AbsenceBar() {
-  const { player } = useTab();
-  const [returned, dismiss] = useAbsence();
-  if (returned === null) return null;
-  const replay = async () => {
-    dismiss();
-    if (await player.seek(returned.seq)) player.toggle();
-  };
-  return (
-    <Bar tone="plain" icon={<Snowflake />} title={returned.words}>
-      <Button size="sm" onClick={() => void replay()}>
-        Replay
-      </Button>
-      <Button size="sm" variant="ghost" onClick={dismiss}>
-        Dismiss
-      </Button>
-    </Bar>
   );
 }

@@ -1,8 +1,4 @@
 "use client";
-/**
- * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
- * if it is still active.
- */
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { handFocusOn } from "@/components/ui/focusReturn";
@@ -13,6 +9,11 @@ import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { useViewId } from "./address";
+/**
+ * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
+ * if it is still active.
+ */
+import { BarFrame } from "./bar";
 import { useShell } from "./shellState";
 
 const keyOf = ({ seat, id }: ActiveFault): string => `${seat}/${id}`;
@@ -29,36 +30,34 @@ export function FaultChips() {
   const isInGrid = useShell().isPresenting && viewId === "live" && active.every(({ fault }) => fault.type === "pause");
   if (active.length === 0 || isInGrid || isNarrated || isStepping) return null;
   return (
-    <section
-      ref={handFocusOn}
-      aria-label="Active faults"
-      className="flex flex-wrap items-center gap-2 border-fault/40 border-b border-dashed bg-fault/8 px-4 py-1.5"
-    >
-      {active.map((fault) => (
-        <span
-          key={keyOf(fault)}
-          ref={handFocusOn}
-          className="inline-flex min-h-7 items-center gap-1 rounded-md border border-fault/50 border-dashed px-2 has-[button]:pr-0 text-fault text-sm"
-        >
-          {`seat ${fault.seat}: ${faultWords(fault.fault)}`}
-          {stillActive.includes(keyOf(fault)) && (
-            <Button
-              variant="ghost"
-              size="icon"
-              className="size-6 text-fault"
-              aria-label={`End: seat ${fault.seat} ${faultWords(fault.fault)}`}
-              onClick={() => void faults.heal(fault)}
-            >
-              <X />
-            </Button>
-          )}
-        </span>
-      ))}
+    <BarFrame tone="fault" label="Active faults">
+      <div className="flex min-w-0 flex-1 flex-wrap gap-2 tile:flex-nowrap tile:overflow-x-auto tile:whitespace-nowrap tile:[scrollbar-width:none]">
+        {active.map((fault) => (
+          <span
+            key={keyOf(fault)}
+            ref={handFocusOn}
+            className="inline-flex min-h-7 items-center gap-1 rounded-md border border-fault/50 border-dashed px-2 has-[button]:pr-0 text-fault text-sm"
+          >
+            {`seat ${fault.seat}: ${faultWords(fault.fault)}`}
+            {stillActive.includes(keyOf(fault)) && (
+              <Button
+                variant="ghost"
+                size="icon"
+                className="size-6 text-fault"
+                aria-label={`End: seat ${fault.seat} ${faultWords(fault.fault)}`}
+                onClick={() => void faults.heal(fault)}
+              >
+                <X />
+              </Button>
+            )}
+          </span>
+        ))}
+      </div>
       <Tooltip label="Remove all faults from this browser's validators (h)">
         <Button variant="ghost" size="sm" className="ml-auto" onClick={() => void faults.healAll()}>
           <HeartPulse /> Heal everything
         </Button>
       </Tooltip>
-    </section>
+    </BarFrame>
   );
 }

@@ -1,5 +1,4 @@
 "use client";
-/** The columns of the table of validators, with their sort keys and cells. */
 import { Pause, Play } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Glyph } from "@/components/glyphs/glyph";
@@ -15,7 +14,9 @@ import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
 import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
-import { useTab, useView } from "@/lib/page/state/useTab";
+/** The columns of the table of validators, with their sort keys and cells. */
+import { reopen } from "@/lib/page/state/neighbours/reopen";
+import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 export const ROSTER_COLUMNS: readonly DataColumn<SeatRow>[] = [
   { id: "seat", name: "Seat", className: "font-mono", sort: ({ seat }) => seat, cell: ({ seat }) => seat },
@@ -83,6 +84,19 @@ function Name({ row: { seat, name, summary } }: { readonly row: SeatRow }) {
 function PauseSeat({ row: { seat, name } }: { readonly row: SeatRow }) {
   const tab = useTab();
   const isPaused = usePausable().find((it) => it.seat === seat)?.isPaused;
+  const query = useTabState(({ closed }) => closed.find((it) => it.seat === seat)?.query);
+  if (query !== undefined)
+    return (
+      <Button
+        size="sm"
+        variant="warn"
+        className="min-w-22"
+        aria-label={`Reopen ${name}`}
+        onClick={() => reopen(tab.session.store.getState(), [query])}
+      >
+        Reopen
+      </Button>
+    );
   if (isPaused === undefined) return <span className="text-faint">–</span>;
   const verb = isPaused ? "Resume" : "Pause";
   const toggle = () => setPaused(tab, seat, !isPaused).catch(({ message }: Error) => errorToast(message));

@@ -95,6 +95,8 @@ export interface Asked {
 export type Wish =
   /** The seat that this tab had, and no other: a duplicated tab must not take over another tab's seat. */
   | { readonly type: "return"; readonly signingKey: PublicKey }
+  /** The seat whose signing key starts with these hex digits, if this browser has it and no tab uses it. */
+  | { readonly type: "prefer"; readonly keyStart: string; readonly otherwise: Wish }
   /** A free seat of this browser, else a new one if the lobby is open, else none (observer). */
   | { readonly type: "join"; readonly lobbyOpen: boolean }
   /** A new seat, even if this browser has a free one ("open another validator here"). */

@@ -38,7 +38,7 @@ const FORMATS = [
   ["Proof file", "protocol/lightClient/bundle.ts BUNDLE_FORMAT", "The file is rejected."],
   [
     "Seat database and journal in a browser",
-    "validator/storage/seats.ts SCHEMA",
+    "base/storeNames.ts SCHEMA",
     "The version is part of their names, so a release does not see those of another version.",
   ],
   [

@@ -7,7 +7,7 @@ import type { StoreApi } from "zustand/vanilla";
 import type { Result } from "@/lib/base/result";
 import { friendlyName, ownName } from "@/lib/page/selectors/names";
 import type { PoolMeter } from "@/lib/page/selectors/poolMeter";
-import { databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
+import { databaseNames, databases, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { pageVisibility } from "@/lib/page/state/browser/visibility";
 import { openDevnet } from "@/lib/page/state/devnet/devnet";
@@ -26,6 +26,7 @@ import { askedBy, askedFor } from "@/lib/page/state/joining/invite";
 import { watchOffers } from "@/lib/page/state/joining/offers";
 import { openSession } from "@/lib/page/state/joining/open";
 import { rememberTable } from "@/lib/page/state/joining/recentTables";
+import { searchFor, seatIn } from "@/lib/page/state/joining/seatAddress";
 import { answerScans } from "@/lib/page/state/joining/secondScan";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { openControls } from "@/lib/page/state/lab/controls";
@@ -35,9 +36,9 @@ import { createLoad, type Load, loadClock } from "@/lib/page/state/lab/load";
 import type { PauseRequests } from "@/lib/page/state/lab/pauseRequests";
 import { createPractice, type Practice } from "@/lib/page/state/lab/practice";
 import { createPracticeMemory, practiceKeys } from "@/lib/page/state/lab/practiceMemory";
+import { watchClosedSeats } from "@/lib/page/state/neighbours/closedSeats";
 import type { BrowserSeats } from "@/lib/page/state/neighbours/neighbours";
 import { watchClock } from "@/lib/page/state/notices/clockWatch";
-import { watchDiscards } from "@/lib/page/state/notices/discards";
 import { keepStorage } from "@/lib/page/state/notices/keepStorage";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
@@ -104,9 +105,9 @@ export interface Tab {
 
 export function openTab(page: Window & typeof globalThis, roomCode: string): Tab {
   const secret = takeSecret(page, sessionMemory(), roomCode);
-  const { watch, another } = wishesOf(page, roomCode);
+  const { watch, another, keyStart } = wishesOf(page, roomCode);
   const name = another ? friendlyName(Math.random) : ownName(localMemory(), Math.random);
-  const session = openSession(page, roomCode, { name, watch, another, practice: false });
+  const session = openSession(page, roomCode, { name, watch, another, keyStart, practice: false });
   const { after } = pageTimers;
   const clock = { dateMs: Date.now, after };
   const visibility = pageVisibility(page.document);
@@ -147,11 +148,10 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     ...(starter === null ? [] : [admitOwn(session, practice.sessions, starter)]),
     displayed.store.subscribe(pace.drawing),
     followOwn(session, displayed, submissions, visibility),
-    session.store.subscribe((state, before) => {
-      if (state.networkId !== before.networkId) keepLink(page, state);
-      if (state.room !== before.room || state.networkId !== before.networkId) rememberInList(state);
-    }),
+    session.store.subscribe((state, before) => keepWayBack(page, state, before)),
   ];
+  // https://developer.mozilla.org/docs/Web/API/Document/wasDiscarded
+  session.store.setState({ wasDiscarded: "wasDiscarded" in page.document && page.document.wasDiscarded === true });
   void session.start();
   return {
     roomCode,
@@ -208,7 +208,12 @@ const watchBrowser = (
   watchClock(page, roomCode, (clockOffMs) => store.setState({ clockOffMs })),
   watchAlone(store, clock),
   watchLosses(store, clock.after),
-  watchDiscards(page.document, store, localMemory()),
+  watchClosedSeats(store, {
+    stored: databaseNames,
+    locks: page.navigator.locks,
+    practice: createPracticeMemory(localMemory(), undefined, roomCode).list,
+    after: clock.after,
+  }),
   keepStorage(page.navigator.storage, store),
 ];
 
@@ -233,12 +238,26 @@ function onRestored(page: Window, rejoin: () => void): () => void {
  * The role that the URL requests. A tab that was opened at a block only watches. `?watch` is added to its URL, so that
  * it does not take a seat when it is reloaded in another view.
  */
-function wishesOf({ location, history }: Window, roomCode: string): ReturnType<typeof askedBy> {
+function wishesOf({ location, history }: Window, roomCode: string) {
   const { pathname, search, hash } = location;
   const asked = askedBy(location, rememberedSeat(sessionMemory(), roomCode) !== null);
   if (asked.watch && !askedFor(search).watch)
     history.replaceState(history.state, "", `${pathname}?watch${search.replace("?", "&")}${hash}`);
-  return asked;
+  const { watch, another } = askedFor(search);
+  return { ...asked, keyStart: watch || another ? undefined : seatIn(search) };
+}
+
+/** Updates the two ways back to a closed tab: its address, and the start page's list. */
+function keepWayBack(page: Window, state: TabState, before: TabState): void {
+  if (state.self !== before.self || state.view.seat !== before.view.seat) keepSeat(page, state);
+  if (state.networkId !== before.networkId) keepLink(page, state);
+  if (state.room !== before.room || state.networkId !== before.networkId) rememberInList(state);
+}
+
+function keepSeat({ location, history }: Window, state: TabState): void {
+  const search = searchFor(location.search, state);
+  if (search !== location.search)
+    history.replaceState(history.state, "", `${location.pathname}${search}${location.hash}`);
 }
 
 /**

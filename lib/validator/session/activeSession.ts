@@ -38,6 +38,8 @@ export interface SessionOptions {
   readonly watch: boolean;
   /** Take a new seat even if this browser has one already. */
   readonly another: boolean;
+  /** The first digits of a signing key. If its seat is stored and free, it overrides `watch` and `another`. */
+  readonly keyStart?: string | undefined;
   readonly practice: boolean;
   /** Fetches every block in order, as an archive needs; else those of a long past come last (P22). */
   readonly inOrder?: boolean;

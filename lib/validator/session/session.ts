@@ -185,8 +185,14 @@ function absent(hasLeft: boolean): never {
   throw new NodeError("not-started", "this tab has not joined the table yet");
 }
 
+function wishOf(options: SessionOptions): Wish {
+  const { keyStart } = options;
+  const otherwise = usualWishOf(options);
+  return keyStart === undefined || otherwise.type === "return" ? otherwise : { type: "prefer", keyStart, otherwise };
+}
+
 /** P17: the seat that this tab had, if any. A duplicated tab finds it in use and watches. */
-function wishOf({ platform, roomCode, watch, another, practice, standIn }: SessionOptions): Wish {
+function usualWishOf({ platform, roomCode, watch, another, practice, standIn }: SessionOptions): Wish {
   if (watch) return { type: "watch", why: "asked" };
   const remembered = rememberedSeat(platform.memory, roomCode);
   if (remembered !== null) return { type: "return", signingKey: remembered };

@@ -33,8 +33,9 @@ export interface TabState {
   readonly freed: Freed | null;
   /** Milliseconds by which this clock was ahead of the server's at the last joining, at least; null before. */
   readonly clockOffMs: number | null;
-  /** Whether the browser may discard this tab when it is hidden, or has: null until that matters. */
-  readonly discard: "possible" | "happened" | null;
+  /** True if this page was loaded because the browser had discarded its tab. */
+  readonly wasDiscarded: boolean;
+  readonly closed: readonly ClosedSeat[];
   readonly networkId: NetworkId | null;
   /** The checkpoint in the link that opened the session (P34). */
   readonly checkpoint: Checkpoint | null;
@@ -60,6 +61,14 @@ export interface TabState {
   readonly isServerJustBack: boolean;
   /** A validator's offer of a new table, with the validator's name and the table's room code. */
   readonly offer: { readonly by: string; readonly code: string; readonly issuedAtMs: number } | null;
+}
+
+/** A validator whose keys are in this browser, and whose tab is closed. */
+export interface ClosedSeat {
+  readonly seat: number;
+  readonly signingKey: PublicKey;
+  /** The query of the address that reopens its tab. Practice validators share the query of their page. */
+  readonly query: string;
 }
 
 export interface Freed {
@@ -115,7 +124,8 @@ export const initialState = (roomCode: string, name: string, networkId: NetworkI
   linkage: null,
   freed: null,
   clockOffMs: null,
-  discard: null,
+  wasDiscarded: false,
+  closed: [],
   networkId,
   checkpoint: null,
   record: null,

@@ -3,9 +3,11 @@
  * are created in one transaction (P17). Another schema means another name, so no database is upgraded while a tab uses
  * it.
  */
+
 import { deleteDB, type IDBPDatabase } from "idb";
 import { assert } from "@/lib/base/assert";
 import { type Bytes, toHex } from "@/lib/base/bytes";
+import { STORE_PREFIX, storeNameOf } from "@/lib/base/storeNames";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 import { birthMark, FIRST_MARKS, retiredIdentity } from "./birth";
@@ -17,11 +19,8 @@ import { connect, openConnected, type SeatOptions, type Upgrade } from "./seatDa
 import { canListDatabases, register, registered, unregister } from "./seatRegistry";
 import { type Identity, StorageError } from "./store";
 
-/** Raised with every change of tables, keys or records. */
-const SCHEMA = 1;
-const PREFIX = `roundtable/${SCHEMA}/`;
-const NAME = new RegExp(`^${PREFIX}([^/]+)/([0-9a-f]{64})$`);
-const REGISTRY = `${PREFIX}seats`;
+const NAME = new RegExp(`^${STORE_PREFIX}([^/]+)/([0-9a-f]{64})$`);
+const REGISTRY = `${STORE_PREFIX}seats`;
 
 export interface SeatName {
   /** Of the database. */
@@ -32,7 +31,7 @@ export interface SeatName {
 
 export function seatName(roomCode: string, publicKey: Bytes): string {
   assert(ROOM_CODE.test(roomCode), "a seat belongs to a room");
-  return `${PREFIX}${roomCode}/${toHex(publicKey)}`;
+  return storeNameOf(roomCode, toHex(publicKey));
 }
 
 /**

@@ -44,6 +44,18 @@ describe("a tab that reopens its validator's store", () => {
   });
 });
 
+test("an address opens the seat that it names, unless that seat is in use or unknown", async () => {
+  const platform = platformOf();
+  const create = () => openIdentity(ROOM, { type: "new", purpose: "seat" }, platform);
+  const seats = [await create(), await create()] as const;
+  for (const seat of seats) seat.release();
+  const key = publicKeysOf(seats[1]).signingKey as PublicKey;
+  const otherwise = { type: "watch", why: "asked" } as const;
+  const keyBy = async (keyStart: string) =>
+    publicKeysOf(await openIdentity(ROOM, { type: "prefer", keyStart, otherwise }, platform)).signingKey;
+  expect([await keyBy(key.slice(0, 8)), await keyBy(key.slice(0, 8)), await keyBy("00000000")]).toEqual([key, null, null]);
+});
+
 /**
  * Seats in memory, and holders that queue for a name as Web Locks do. Who waits for a while only, waits no time here.
  */

@@ -92,11 +92,10 @@ async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
       const name = opening.seats.nameOf(opening.roomCode, fromHex(wish.signingKey));
       const release = await opening.seats.hold(name, LOCK_WAIT_MS);
       if (release === null) return watchMeanwhile(name, opening);
-      const opened = await openExisting(name, release, opening);
-      // P32: its key was erased when somebody else got the seat.
-      const isReplaced = opened.keys === null && hadSeat(opened.image, wish.signingKey);
-      return isReplaced ? { ...opened, why: "replaced" } : opened;
+      return openOwn(wish.signingKey, release, opening);
     }
+    case "prefer":
+      return (await openPreferred(wish.keyStart, opening)) ?? openChosen(wish.otherwise, opening);
     case "join":
       return (
         (await openFree(isSeated, opening)) ??
@@ -111,6 +110,23 @@ async function openChosen(wish: Wish, opening: Opening): Promise<Opened> {
     case "watch":
       return watch(wish.why, opening);
   }
+}
+
+async function openOwn(signingKey: PublicKey, release: () => void, opening: Opening): Promise<Opened> {
+  const opened = await openExisting(opening.seats.nameOf(opening.roomCode, fromHex(signingKey)), release, opening);
+  // P32: its key was erased when somebody else got the seat.
+  const isReplaced = opened.keys === null && hadSeat(opened.image, signingKey);
+  return isReplaced ? { ...opened, why: "replaced" } : opened;
+}
+
+/** Null if the store is missing, in use or damaged. The search for another store then reports what is wrong. */
+async function openPreferred(keyStart: string, opening: Opening): Promise<Opened | null> {
+  const { seats, roomCode } = opening;
+  const keyIn = (name: string) => name.slice(name.lastIndexOf("/") + 1) as PublicKey;
+  const name = (await seats.list(roomCode).catch(() => [])).find((it) => keyIn(it).startsWith(keyStart));
+  if (name === undefined) return null;
+  const release = await seats.hold(name, LOCK_WAIT_MS);
+  return release === null ? null : openOwn(keyIn(name), release, opening).catch(() => null);
 }
 
 /** A seat of the started table. Preferred to all others, or its vote would be missing while its tab only watches. */

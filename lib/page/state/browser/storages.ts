@@ -14,3 +14,12 @@ function reach<T>(get: () => T | undefined): T | null {
     return null;
   }
 }
+
+/** Empty if the browser cannot list its databases. */
+export async function databaseNames(): Promise<readonly string[]> {
+  try {
+    return (await window.indexedDB.databases()).map(({ name = "" }) => name);
+  } catch {
+    return [];
+  }
+}

@@ -8,7 +8,6 @@ import { failureOf } from "@/lib/page/selectors/failure";
 import { blockWords } from "@/lib/page/selectors/finality";
 import { createPoolMeter } from "@/lib/page/selectors/poolMeter";
 import { votingOf } from "@/lib/page/selectors/quorum";
-import { absenceSince, absenceWords } from "@/lib/page/selectors/returning";
 import { browserWords, healthOf, rosterOf, spareWords } from "@/lib/page/selectors/roster";
 import { failedRounds, lastFailed, nextChangeMs } from "@/lib/page/selectors/rounds";
 import { seatSummaries, seatWords } from "@/lib/page/selectors/seatSummary";
@@ -96,8 +95,6 @@ function drawView(view: View, before: View): void {
     blockWords(block, "Ada");
     new Date(block.timestampMs).toISOString();
   }
-  const absence = absenceSince({ atMs: 0, height: 0, round: 0 }, view, nowMs);
-  if (absence !== null) absenceWords(absence);
   changesOf(before, view);
 }
 

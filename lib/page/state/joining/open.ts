@@ -1,8 +1,9 @@
 /** Opens a session of this page. Only this file uses the real window. */
 
 import { identityIn } from "@/lib/base/pasted";
+import { storeNameOf } from "@/lib/base/storeNames";
 import { readPreferences } from "@/lib/page/state/browser/preferences";
-import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
+import { databaseNames, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SessionOptions } from "@/lib/validator/session/activeSession";
@@ -10,7 +11,7 @@ import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platf
 import { rememberedSeat, rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { distinctName } from "./lobby";
-import { createNamesHere, type NamesHere } from "./nameHere";
+import { createNamesHere, hasNameAt, type NamesHere } from "./nameHere";
 import { recentTables } from "./recentTables";
 import { findHeldSeat } from "./secondScan";
 import { takeWorker } from "./validatorWorker";
@@ -25,7 +26,7 @@ let platform: TabPlatform | undefined;
 export function openSession(
   page: Window & typeof globalThis,
   roomCode: string,
-  about: Pick<SessionOptions, "name" | "watch" | "another" | "practice">,
+  about: Pick<SessionOptions, "name" | "watch" | "another" | "keyStart" | "practice">,
   kept: PublicKey | null = null,
 ): Session {
   platform ??= browserPlatform(page, takeWorker);
@@ -48,14 +49,29 @@ export function openSession(
     page.matchMedia("(pointer: coarse)").matches &&
     rememberedSeat(own.memory, roomCode) === null &&
     recentTables(localMemory()).some(({ code }) => code === roomCode);
-  return named(session, createNamesHere(roomCode, page.navigator.locks, sessionMemory(), Math.random), mayBeSecondScan);
+  const names = createNamesHere(roomCode, page.navigator.locks, sessionMemory(), Math.random);
+  return named(session, names, async () => (mayBeSecondScan ? firstScan(roomCode, about.keyStart) : null));
+}
+
+/** The seat of another tab, unless the address names a different seat of this browser. */
+async function firstScan(roomCode: string, keyStart: string | undefined): ReturnType<typeof findHeldSeat> {
+  const held = await findHeldSeat(roomCode);
+  if (keyStart === undefined || held?.signingKey.startsWith(keyStart)) return held;
+  return (await databaseNames()).some((name) => name.startsWith(storeNameOf(roomCode, keyStart))) ? null : held;
 }
 
 /** A session that has a name of its own at the table, or after a second scan the name and the seat of the first. */
-function named(session: Session, names: NamesHere, mayBeSecondScan: boolean): Session {
+function named(session: Session, names: NamesHere, findHeld: () => ReturnType<typeof findHeldSeat>): Session {
   const { store } = session;
   const { roomCode } = store.getState();
+  let isNewTab = !hasNameAt(sessionMemory(), roomCode);
   store.subscribe((state, before) => {
+    const seated = state.view.table?.validators[state.view.seat ?? -1];
+    // A reopened seat has a name already.
+    if (isNewTab && seated !== undefined && state.online === true) {
+      isNewTab = false;
+      if (seated.name !== state.name) void session.rename(seated.name);
+    }
     if (state.name !== before.name) names.keep(state.name);
     if (state.lobbySeats === before.lobbySeats) return;
     const other = distinctName(state, Math.random);
@@ -64,7 +80,7 @@ function named(session: Session, names: NamesHere, mayBeSecondScan: boolean): Se
   return {
     ...session,
     async start() {
-      const held = mayBeSecondScan ? await findHeldSeat(roomCode) : null;
+      const held = await findHeld();
       if (held !== null) rememberSeat(sessionMemory(), roomCode, held.signingKey);
       store.setState({ name: held?.name ?? (await names.take(store.getState().name)) });
       // The session may have been closed meanwhile.

@@ -137,13 +137,13 @@ function renew(sessions: Iterable<Session>): void {
   }
 }
 
-const OBSERVER = "observer";
+export const OBSERVER = "observer";
 
 /**
  * Identifies the page across reloads. Null until it has joined, and while another tab uses its seat. A key without a seat
  * does not count, because a new tab does not open it again.
  */
-function hostIdOf({ self, view: { mode } }: TabState): string | null {
+export function hostIdOf({ self, view: { mode } }: TabState): string | null {
   if (self === null || self.why === "seat-in-use") return null;
   return mode.type === "observing" ? OBSERVER : (self.signingKey ?? OBSERVER);
 }

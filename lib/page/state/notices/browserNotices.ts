@@ -59,23 +59,13 @@ const keyNotice = ({ self }: TabState): Notice | null =>
       }
     : null;
 
-const HOW_TO_KEEP =
-  "To prevent this, keep the tab open in its own window, or add this site to those that always stay active (in Chrome: Settings, Performance).";
-
-function discardNotice({ discard }: TabState): Notice | null {
-  if (discard === null) return null;
-  const about = { tone: "plain", action: "dismiss" } as const;
-  return discard === "happened"
+const discardNotice = ({ wasDiscarded }: TabState): Notice | null =>
+  wasDiscarded
     ? {
-        ...about,
         kind: "discarded",
+        tone: "plain",
         title: "Your browser discarded this tab",
-        text: `The tab was hidden, and its validator was offline until now. Your seat and your votes were kept. ${HOW_TO_KEEP}`,
+        text: "The tab was hidden, and its validator was offline until now. Your seat and your votes were kept. To prevent this, keep the tab open in its own window, or add this site to those that always stay active (in Chrome: Settings, Performance).",
+        action: "dismiss",
       }
-    : {
-        ...about,
-        kind: "may-be-discarded",
-        title: "A browser may discard a hidden tab",
-        text: `Your validator keeps running in a hidden tab, but a browser that is low on memory may stop it. ${HOW_TO_KEEP}`,
-      };
-}
+    : null;

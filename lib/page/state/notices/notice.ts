@@ -8,6 +8,7 @@ export type NoticeAction =
   | UserError["action"]
   | "resume"
   | "resumeAll"
+  | "reopen"
   | "rejoin"
   | "moveSeat"
   | "standIn"
@@ -58,6 +59,5 @@ export type NoticeKind =
   | "late-proposer"
   | "clock-off"
   | "readable-key"
-  | "may-be-discarded"
   | "discarded"
   | "plain-http";

@@ -132,8 +132,7 @@ describe("notices", () => {
       { self: { ...SELF, isKeyReadable: true, overPlainHttp: true } },
       ["plain-http"],
     ],
-    ["a tab that the browser may discard shows a warning", { discard: "possible" }, ["may-be-discarded"]],
-    ["a tab that the browser has discarded says so", { discard: "happened" }, ["discarded"]],
+    ["a tab that the browser has discarded says so", { wasDiscarded: true }, ["discarded"]],
     [
       "a wrong clock is reported above the plain HTTP warning",
       { self: { ...SELF, overPlainHttp: true }, clockOffMs: 18_000 },

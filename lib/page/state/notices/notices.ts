@@ -19,6 +19,7 @@ import { pendingLoss } from "./leaving";
 import { modeNotices } from "./modeNotices";
 import type { Notice } from "./notice";
 import { quorumNotice } from "./quorumNotice";
+import { tabsToReopen } from "./reopenNotice";
 import { stuckNotice, unlistedNotice } from "./tableNotices";
 
 /**
@@ -76,6 +77,7 @@ function errorNotice(state: TabState): Notice | null {
   if (trouble === null || left || isPassing(state)) return null;
   const isToldByName = view.table === null && (linkage?.unlinked.length ?? 0) > 0;
   if (trouble.code === "no-route" && (view.peers.length > 0 || online === false || isToldByName)) return null;
+  if (trouble.code === "no-route" && tabsToReopen(state).length > 0) return null;
   // The other tabs may not have noticed yet that the server is back.
   if (trouble.code === "no-route" && state.isServerJustBack) return null;
   // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.

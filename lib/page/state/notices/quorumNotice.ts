@@ -8,6 +8,7 @@ import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { relayFaultWords } from "@/lib/validator/session/userError";
 import type { Notice } from "./notice";
+import { reopenNotice } from "./reopenNotice";
 
 /** For the parameters, see `noticesOf`. */
 export function quorumNotice(state: TabState, inSandbox: boolean, paused: readonly number[]): Notice | null {
@@ -16,6 +17,8 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   const known = { ...state, controlled: paused.map((seat) => ({ seat, isPaused: true })) };
   const links = linksOf(known);
   if (table === null || left || isStandingStill(view)) return null;
+  const reopening = reopenNotice(state);
+  if (reopening !== null && paused.length === 0) return reopening;
   // If only this tab's own vote is missing, the notice of its mode says why.
   if (quorumOf(known) !== "missing" || !isShort(links, table.q)) return null;
   const title = `${votingWords(votingOf(known))}: rounds will fail`;
@@ -30,6 +33,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
       action: "resumeAll",
     };
   }
+  if (reopening !== null) return reopening;
   if (state.isServerJustBack && state.online === true)
     return { kind: "no-quorum", tone: "warn", title, text: `${BACK_WORDS} ${WAITING_WORDS}`, action: "links" };
   const named = (wanted: SeatLink) => links.flatMap((link, seat) => (link === wanted ? [seatName(view, seat)] : []));
