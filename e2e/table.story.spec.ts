@@ -59,6 +59,7 @@ test("four tiled windows finalize a transaction before, during and after a pause
   }
   const addresses = [cai.page.url(), dee.page.url()] as const;
   await Promise.all([cai.page.close(), dee.page.close()]);
+  await expect(notices(ada.page)).toContainText("No quorum", { timeout: JOIN_MS });
   await expect(button(notices(ada.page), "Reopen")).toBeInViewport({ timeout: JOIN_MS });
   expect((await notices(ada.page).boundingBox())?.height).toBeLessThanOrEqual(36);
   const third = await reopen("Reopen", addresses[0], 2);

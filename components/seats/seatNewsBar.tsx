@@ -1,5 +1,4 @@
 "use client";
-/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
 import { Armchair, ScrollText } from "lucide-react";
 import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/shell/address";
@@ -7,14 +6,17 @@ import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
+/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
+import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { ChoiceButton } from "./choiceButton";
 
 export function SeatNewsBar() {
-  const { faults, isSandbox } = useTab();
+  const { faults, isSandbox, session } = useTab();
   const [dismissed, setDismissed] = useState<readonly string[]>([]);
   const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
   const hasLeft = useTabState(({ left }) => left);
+  const closed = useTabState((state) => state.closed[0]?.query);
   const [viewId] = useViewId();
   const [tab, show] = useValidatorsTab();
   // A user who has paused a validator knows that it is missing, and a new bar would move the button that resumes it.
@@ -41,6 +43,11 @@ export function SeatNewsBar() {
       {news.tab !== undefined && news.choices.length === 0 && (
         <Button size="sm" onClick={() => show(news.tab ?? tab)}>
           Review
+        </Button>
+      )}
+      {news.id.startsWith("spare") && closed !== undefined && (
+        <Button size="sm" onClick={() => reopen(session.store.getState(), [closed])}>
+          Reopen
         </Button>
       )}
       {!news.isAwaited && (

@@ -26,7 +26,7 @@ function useMoving() {
   return { session, moveTo };
 }
 
-export function StartOverButton(props: Pick<ButtonProps, "size">) {
+export function StartOverButton(props: Pick<ButtonProps, "size" | "variant">) {
   const { session, moveTo } = useMoving();
   const [isAsking, setAsking] = useState(false);
   function start(): void {

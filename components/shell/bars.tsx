@@ -185,20 +185,25 @@ function NoticeBar({ notice, onDismiss }: { readonly notice: Notice; readonly on
       ) : (
         <ActionButton action={action} />
       )}
-      {also !== undefined && <ActionButton action={also} />}
+      {also !== undefined && <ActionButton action={also} isSecond />}
     </Bar>
   );
 }
 
+interface ActionButtonProps {
+  readonly action: Exclude<NoticeAction, "dismiss">;
+  readonly isSecond?: boolean;
+}
+
 /** The button of a notice, if there is something to do. */
-export function ActionButton({ action }: { readonly action: Exclude<NoticeAction, "dismiss"> }) {
+export function ActionButton({ action, isSecond = false }: ActionButtonProps) {
   const tab = useTab();
   const { open } = useShell();
   const [, show] = useValidatorsTab();
   const key = useTabState(({ unlisted }) => unlisted?.key ?? "");
   const { session, roomCode } = tab;
   if (action === "none") return null;
-  if (action === "startOver") return <StartOverButton size="sm" />;
+  if (action === "startOver") return <StartOverButton size="sm" variant={isSecond ? "secondary" : "primary"} />;
   if (action === "copyKey")
     return (
       <CopyButton size="sm" text={key} label="Copy the key">

@@ -53,7 +53,11 @@ test("an address opens the seat that it names, unless that seat is in use or unk
   const otherwise = { type: "watch", why: "asked" } as const;
   const keyBy = async (keyStart: string) =>
     publicKeysOf(await openIdentity(ROOM, { type: "prefer", keyStart, otherwise }, platform)).signingKey;
-  expect([await keyBy(key.slice(0, 8)), await keyBy(key.slice(0, 8)), await keyBy("00000000")]).toEqual([key, null, null]);
+  expect([await keyBy(key.slice(0, 8)), await keyBy(key.slice(0, 8)), await keyBy("00000000")]).toEqual([
+    key,
+    null,
+    null,
+  ]);
 });
 
 /**

@@ -18,5 +18,10 @@ test.each([
 });
 
 test("an address names a seat by eight hex digits", () => {
-  expect(["?seat=ABABABAB).", "?seat=2", "?seat=", ""].map(seatIn)).toEqual(["abababab", undefined, undefined, undefined]);
+  expect(["?seat=ABABABAB).", "?seat=2", "?seat=", ""].map(seatIn)).toEqual([
+    "abababab",
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });

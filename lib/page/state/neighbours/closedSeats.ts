@@ -63,6 +63,9 @@ async function missingSeats(state: TabState, deps: ClosedSeatsDeps) {
     const host = nameParts(name).isPractice ? practice.find(({ key }) => key === signingKey)?.host : signingKey;
     if (host === undefined || host === hostIdOf(state)) return [];
     const closed: ClosedSeat = { seat, signingKey, query: host === OBSERVER ? "watch" : seatQuery(host) };
-    return [{ ...closed, isClosed: locks === undefined ? link === "away" : !isHeld(signingKey) && !isHeld(host) }];
+    const isUnlocked = locks !== undefined && !isHeld(signingKey) && !isHeld(host);
+    // A reopened tab takes its lock before it joins. Meanwhile "Start over" must not replace the button that was just pressed.
+    const mayBeClosed = locks === undefined || state.closed.some((it) => it.signingKey === signingKey);
+    return [{ ...closed, isClosed: isUnlocked || (mayBeClosed && link === "away") }];
   });
 }
