@@ -4,7 +4,6 @@ import { UserPlus, X } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { forget, keysLostWith } from "@/lib/page/state/joining/forgetting";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
@@ -47,7 +46,7 @@ export function RecentTables() {
             {asked?.code === table.code && (
               <div role="alert" className="mb-3 rounded-md border border-fail/40 bg-fail/8 p-3 text-sm">
                 <p>{asked.loss}</p>
-                <div ref={handFocusOn} className="mt-2 flex flex-wrap gap-2">
+                <div className="mt-2 flex flex-wrap gap-2">
                   <Button size="sm" onClick={() => ask(null)}>
                     Keep the table
                   </Button>

@@ -4,7 +4,6 @@ import { ChevronRight } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { failureStory, unseenFailureWords } from "@/lib/page/selectors/failureStory";
 import { useVoting } from "@/lib/page/state/display/useVoting";
 import { useWalk } from "@/lib/page/state/history/useWalk";
@@ -54,7 +53,7 @@ function Coming() {
         <p className="text-muted tabular-nums">
           {obstacle ?? wait ?? "Waiting for this browser's validators: a few seconds."}
         </p>
-        <Button ref={handFocusOn} size="sm" onClick={() => lab.clear()}>
+        <Button size="sm" onClick={() => lab.clear()}>
           Cancel
         </Button>
       </div>
@@ -80,7 +79,6 @@ function LastFailure() {
     );
   return (
     <Button
-      ref={handFocusOn}
       variant="ghost"
       size="sm"
       className="-mx-1.5 h-auto! justify-start! whitespace-normal! px-1.5! py-1 text-left font-normal!"

@@ -8,7 +8,6 @@ import { askToVerify } from "@/components/chain/verifyRequest";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
@@ -45,7 +44,7 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
         {hasDetails && !hasFailed && !isOpen && <Verify height={height} />}
       </div>
       <Step held={held} />
-      <div ref={handFocusOn} className="flex flex-wrap items-center gap-x-1.5 gap-y-1">
+      <div className="flex flex-wrap items-center gap-x-1.5 gap-y-1">
         <Button size="sm" aria-disabled={at === 0} onClick={() => walk.step(-1)}>
           <ChevronLeft /> Back
         </Button>

@@ -11,7 +11,6 @@ import { useIsInSight } from "@/components/tile/useIsInSight";
 import { Votes } from "@/components/tile/votes";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
@@ -132,7 +131,7 @@ function AsTable() {
   const { showSeatTable } = useShell();
   return (
     <div className="mx-auto flex w-full max-w-3xl flex-1 flex-col gap-2 pb-6 max-sm:[&_:is(td,th)]:px-1">
-      <Button ref={handFocusOn} variant="ghost" size="sm" className="self-end" onClick={() => showSeatTable(false)}>
+      <Button variant="ghost" size="sm" className="self-end" onClick={() => showSeatTable(false)}>
         <Circle /> Ring view
       </Button>
       <Guarded what="The list of seats">

@@ -3,7 +3,6 @@
 import { UserCheck } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { errorToast } from "@/components/ui/toaster";
 import type { Lobby } from "@/lib/page/state/joining/lobby";
 import { starterOf } from "@/lib/page/state/joining/starter";
@@ -48,7 +47,6 @@ function Applicants({ lobby, starter }: { readonly lobby: Lobby; readonly starte
         {lobby.applicants.map((applicant) => (
           <li
             key={applicant.seatKey}
-            ref={handFocusOn}
             className="flex items-center gap-3 rounded-lg border border-line bg-raised px-3 py-2"
           >
             <Face signingKey={applicant.seatKey} head={null} className="w-6 shrink-0" />

@@ -1,14 +1,13 @@
 "use client";
 /** The lobby: the table before it starts, who has which seat, and the ways to invite others and to start. */
 import { Armchair, Gem, QrCode } from "lucide-react";
-import { type RefObject, useEffect, useState } from "react";
+import { useEffect, useState } from "react";
 import { isCrowd, RingFrame } from "@/components/live/ringFrame";
 import { ActionButton } from "@/components/shell/bars";
 import { Invitation } from "@/components/shell/shareDialog";
 import { useShell } from "@/components/shell/shellState";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { handFocusOn, useInheritedFocus } from "@/components/ui/focusReturn";
 import { CLOCK_RADIUS, SEAT_RADIUS } from "@/lib/page/ring/ringPlan";
 import type { HostPresence } from "@/lib/page/state/joining/hostPresence";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
@@ -25,9 +24,7 @@ import { LobbySeatNode } from "./lobbySeat";
 import { NameField } from "./nameField";
 import { Welcome } from "./welcome";
 
-/** @param hadFocus whether the part in whose place it appears had the focus */
-export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
-  const main = useInheritedFocus<HTMLElement>(hadFocus);
+export function Lobby() {
   // Does not use the displayed view, which a hidden tab does not update while its validator already works.
   const state = useTabState(lobbyPartOf);
   const obstacle = useTabState(keptOut);
@@ -49,7 +46,6 @@ export function Lobby({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   );
   return (
     <main
-      ref={main}
       tabIndex={-1}
       className={cn(
         "grid min-h-0 flex-1 grid-cols-1 content-start overflow-y-auto outline-none",
@@ -172,7 +168,7 @@ function WithoutHost({ lobby, host }: { readonly lobby: LobbyState; readonly hos
   return (
     <div aria-live="polite" className="empty:absolute">
       {words !== null && (
-        <div ref={handFocusOn} className="flex flex-col gap-2 rounded-lg border border-line bg-panel p-3">
+        <div className="flex flex-col gap-2 rounded-lg border border-line bg-panel p-3">
           <p className="font-medium">{words}</p>
           {isOffered && <StartNow lobby={lobby} />}
           <p className="text-muted text-sm">

@@ -3,7 +3,6 @@
 import { Play, SquarePlus, Users } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { countOf } from "@/lib/base/words";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { type Lobby, practiceWords, presentWords } from "@/lib/page/state/joining/lobby";
@@ -25,7 +24,7 @@ export function LobbyActions({ lobby, isWatching }: LobbyActionsProps) {
   const { roomCode } = useTab();
   if (lobby.takenCount >= lobby.seats.length || lobby.isFounding) return null;
   return (
-    <div ref={handFocusOn} className="flex flex-col gap-2 flat:gap-[max(0.125rem,5dvh-0.875rem)]">
+    <div className="flex flex-col gap-2 flat:gap-[max(0.125rem,5dvh-0.875rem)]">
       <Button
         variant={isWatching ? "secondary" : "primary"}
         size="lg"

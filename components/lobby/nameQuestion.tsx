@@ -3,7 +3,6 @@
 import { type FormEvent, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Field, Input } from "@/components/ui/field";
-import { handFocusOn } from "@/components/ui/focusReturn";
 
 interface NameQuestionProps {
   readonly given: string;
@@ -22,7 +21,7 @@ export function NameQuestion({ given, faultOf, take, onAnswered }: NameQuestionP
     onAnswered();
   }
   return (
-    <form ref={handFocusOn} onSubmit={save} noValidate className="flex flex-col gap-3">
+    <form onSubmit={save} noValidate className="flex flex-col gap-3">
       <h2 className="font-semibold text-2xl tracking-tight">Who is joining?</h2>
       <Field label="Your name" hint={`Everyone at the table sees it. Without one, you are ${given}.`} fault={fault}>
         {(aria) => (

@@ -1,10 +1,9 @@
 "use client";
+/** A bar above the view: what is the matter, and what can be done about it. */
 import { ChevronDown } from "lucide-react";
 import { createContext, type ReactNode, useContext, useEffect, useLayoutEffect, useRef, useState } from "react";
-/** A bar above the view: what is the matter, and what can be done about it. */
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { handFocusOn } from "@/components/ui/focusReturn";
 
 const TONES = {
   fail: "border-fail/40 bg-fail/10 [&_svg]:text-fail",
@@ -77,7 +76,6 @@ export function BarFrame({ tone, label, children }: Pick<BarProps, "tone" | "chi
   useEffect(() => () => setOpen(false), [setOpen]);
   return (
     <section
-      ref={handFocusOn}
       aria-label={label}
       className={cn(
         "flex items-start gap-1 border-b px-4 py-2 text-sm upright:py-0.5 upright:pr-1 upright:pl-3 tile:[&_.touchable]:min-h-6",

@@ -1,7 +1,6 @@
 "use client";
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { faultWords } from "@/lib/page/selectors/faultWords";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
@@ -35,7 +34,6 @@ export function FaultChips() {
         {active.map((fault) => (
           <span
             key={keyOf(fault)}
-            ref={handFocusOn}
             className="inline-flex min-h-7 items-center gap-1 rounded-md border border-fault/50 border-dashed px-2 has-[button]:pr-0 text-fault text-sm"
           >
             {`seat ${fault.seat}: ${faultWords(fault.fault)}`}

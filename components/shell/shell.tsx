@@ -1,6 +1,6 @@
 "use client";
 /** The layout of a table's page: top bar, view, chain, details, and dialogs. */
-import { type RefObject, useEffect, useRef, useState } from "react";
+import { useEffect, useState } from "react";
 import { SplitDialog } from "@/components/faults/splitDialog";
 import { Composer } from "@/components/live/composer";
 import { prepareRingThread } from "@/components/live/ringThread";
@@ -8,7 +8,6 @@ import { Steps } from "@/components/live/tracker";
 import { Lobby } from "@/components/lobby/lobby";
 import { StartOverDialog } from "@/components/seats/startOver";
 import { cn } from "@/components/ui/cn";
-import { useInheritedFocus } from "@/components/ui/focusReturn";
 import { fetchParts, later, loadedAhead } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
@@ -85,8 +84,7 @@ function Presenting() {
 
 function Body() {
   const hasTable = useView(({ table }) => table !== null);
-  const hadFocus = useRef(false);
-  return hasTable ? <TableBody hadFocus={hadFocus} /> : <Lobby hadFocus={hadFocus} />;
+  return hasTable ? <TableBody /> : <Lobby />;
 }
 
 /** The order in which the parts are rendered: the layout, the view, the chain below, the details. */
@@ -96,7 +94,7 @@ const PANEL_TURN = 3;
 /** Other views are loaded this long after the start. */
 const SETTLED_MS = 5_000;
 
-function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
+function TableBody() {
   const tab = useTab();
   const [id] = useViewId();
   const turn = useTurns(PANEL_TURN);
@@ -104,7 +102,6 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   const isBare = useShell().isPresenting && id === "live";
   const view = VIEWS.find((it) => it.id === id);
   const View = view?.view;
-  const main = useInheritedFocus<HTMLElement>(hadFocus);
   useEffect(() => {
     const timer = setTimeout(() => void fetchParts(), SETTLED_MS);
     return () => clearTimeout(timer);
@@ -113,18 +110,11 @@ function TableBody({ hadFocus }: { readonly hadFocus: RefObject<boolean> }) {
   useEffect(() => {
     if (hasEthereum) loadEthereumView().catch(() => undefined);
   }, [hasEthereum]);
-  const before = useRef(id);
-  // If the old view had the focus, the new one takes it, and a screen reader says its name.
-  useEffect(() => {
-    if (before.current !== id && document.activeElement === document.body) main.current?.focus({ preventScroll: true });
-    before.current = id;
-  }, [id, main]);
   return (
     <>
       <div data-live={id === "live" || undefined} className="flex min-h-0 flex-1">
         {!isBare && <Rail />}
         <main
-          ref={main}
           tabIndex={-1}
           aria-label={view?.label}
           className="flex min-w-0 flex-1 flex-col outline-none md:contain-strict"

@@ -1,7 +1,5 @@
 "use client";
-import { createContext, type ReactNode, useContext, useEffect, useMemo, useState } from "react";
-/** The state of the page around the views: the open dialog, the question before a pause, and whom it follows. */
-import { keepFocus } from "@/components/ui/keepFocus";
+import { createContext, type ReactNode, useContext, useMemo, useState } from "react";
 import { present } from "@/lib/base/assert";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
 import type { Person } from "@/lib/page/state/history/sight";
@@ -54,7 +52,6 @@ const Context = createContext<ShellState | null>(null);
 export const useShell = (): ShellState => present(useContext(Context), "a component inside the shell");
 
 export function ShellProvider({ children }: { readonly children: ReactNode }) {
-  useEffect(keepFocus, []);
   const [dialog, open] = useState<DialogName | null>(null);
   const [isArmed, arm] = useState(false);
   const [following, follow] = useState<Person | null>(null);

@@ -1,7 +1,8 @@
 "use client";
-/** The providers of the whole page: theme, tooltips, toasts, and preferences. */
+/** The providers of the whole page: theme, tooltips, toasts, preferences, and the rule for the focus. */
 import { ThemeProvider } from "next-themes";
 import { type ReactNode, useEffect } from "react";
+import { keepFocus } from "@/components/ui/keepFocus";
 import { Toaster } from "@/components/ui/toaster";
 import { TooltipProvider } from "@/components/ui/tooltip";
 import { loadPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
@@ -16,6 +17,7 @@ interface ProvidersProps {
 
 export function Providers({ nonce, children }: ProvidersProps) {
   const asked = useAskedTheme();
+  useEffect(keepFocus, []);
   return (
     <ThemeProvider
       attribute="data-theme"

@@ -4,7 +4,6 @@ import { Play, Radio, SkipBack, SkipForward, Snowflake, StepBack, StepForward } 
 import type { ReactNode } from "react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
-import { handFocusOn } from "@/components/ui/focusReturn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { SPEEDS, type Speed } from "@/lib/page/state/history/player";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
@@ -18,7 +17,7 @@ export function Transport({ className }: { readonly className?: string }) {
   if (!hasTable || isStepping || (mode === "live" && replay === undefined)) return null;
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
-    <div ref={handFocusOn} role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
+    <div role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
       <TransportButton label="Round back" keys="⇧←" onClick={() => player.stepRound(-1)}>
         <SkipBack />
       </TransportButton>
