@@ -20,7 +20,7 @@ export async function recordFirstMinute(browser: Browser, url: string, file: str
   context.setDefaultTimeout(TIMEOUT_MS);
   const host = await context.newPage();
   const { frames, shoot, press, until } = createCamera(() => context.pages());
-  const finalHeight = () => host.evaluate(() => window.roundtable?.status().final ?? 0);
+  const finalHeight = () => host.evaluate(() => window.roundtable?.status().tip.height ?? 0);
   async function blocks(count: number): Promise<void> {
     const wanted = (await finalHeight()) + count;
     await until(`block ${wanted}`, async () => (await finalHeight()) >= wanted);
