@@ -37,7 +37,7 @@ export function StartOverButton(props: Pick<ButtonProps, "size" | "variant">) {
     });
   }
   return (
-    <Button {...props} variant="primary" aria-disabled={isAsking} onClick={() => isAsking || start()}>
+    <Button variant="primary" {...props} aria-disabled={isAsking} onClick={() => isAsking || start()}>
       Start over
     </Button>
   );
