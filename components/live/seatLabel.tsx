@@ -43,13 +43,15 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         isCrowd(n) && !isChosen && "invisible group-hover:visible group-has-focus-visible:visible",
       )}
     >
-      <span className="flex max-w-full items-baseline gap-1">
+      <span
+        className={cn("flex max-w-full items-baseline gap-1", isAtSide(seat, n) && "tiled:flat:max-[52rem]:contents")}
+      >
         {!isSeatNumber(name, seat) && <span className="font-mono text-faint">{seat}</span>}
         <span
           className={cn(
             "truncate font-medium",
             isAtSide(seat, n) &&
-              "tiled:flat:max-[52rem]:line-clamp-2 tiled:flat:max-[52rem]:w-min tiled:flat:max-[52rem]:whitespace-normal",
+              "tiled:flat:max-[52rem]:line-clamp-2 tiled:flat:max-[52rem]:w-min tiled:flat:max-[52rem]:max-w-full tiled:flat:max-[52rem]:whitespace-normal",
           )}
         >
           {name}
@@ -102,7 +104,7 @@ const isAtSide = (seat: number, n: number): boolean => Math.abs(Math.sin(seatAng
 /** A tile is wider than its ring, so the labels stand outside. Those at the top and the bottom lean away from their neighbours. */
 const outsideOf = (seat: number, n: number): string =>
   cn(
-    "tiled:absolute tiled:mt-0 tiled:max-w-24 tiled:leading-[1.1] tiled:[text-shadow:none]",
+    "tiled:absolute tiled:mt-0 tiled:max-w-24 tiled:not-flat:max-w-32 tiled:leading-[1.1] tiled:[text-shadow:none]",
     2 * seat <= n
       ? "tiled:left-(--gap) tiled:items-start tiled:text-left"
       : "tiled:right-(--gap) tiled:items-end tiled:text-right",

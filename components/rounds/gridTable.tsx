@@ -1,4 +1,6 @@
 "use client";
+/** Draws the heads and the rows of the Rounds grid. */
+
 import { Pause, Play, SquareArrowOutUpRight } from "lucide-react";
 import { memo } from "react";
 import { Face } from "@/components/glyphs/face";
@@ -8,7 +10,6 @@ import type { GridPlan } from "@/lib/page/selectors/gridPlan";
 import type { GridRow } from "@/lib/page/selectors/gridRows";
 import type { Column } from "@/lib/page/selectors/roundsGrid";
 import { setPaused } from "@/lib/page/state/neighbours/pauses";
-/** Draws the heads and the rows of the Rounds grid. */
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Cell, TINTS } from "./cell";
@@ -170,7 +171,7 @@ function SeatButton({ row, hasText }: { readonly row: GridRow; readonly hasText:
   const verb = query !== undefined ? "Reopen" : control?.isPaused ? "Resume" : "Pause";
   const Icon = ICONS[verb];
   function act(): void {
-    if (query !== undefined) reopen(tab.session.store.getState(), [query]);
+    if (query !== undefined) reopen(tab, [query]);
     else if (control !== null)
       setPaused(tab, control.seat, !control.isPaused).catch(({ message }: Error) => errorToast(message));
   }

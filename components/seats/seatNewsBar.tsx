@@ -1,24 +1,26 @@
 "use client";
+/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
+
 import { Armchair, ScrollText } from "lucide-react";
 import { useState } from "react";
 import { useValidatorsTab, useViewId } from "@/components/shell/address";
 import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
+import { seatName } from "@/lib/page/selectors/rounds";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
-/** Tells of amendments and of seats that change hands, one thing at a time, with what this person can do about it. */
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { ChoiceButton } from "./choiceButton";
 
-export function SeatNewsBar() {
-  const { faults, isSandbox, session } = useTab();
+/** The most urgent news that the user has not dismissed. */
+export function useSeatNews(): SeatNewsProps | null {
+  const { faults, isSandbox } = useTab();
   const [dismissed, setDismissed] = useState<readonly string[]>([]);
   const presence = useTabState(({ members, online, returning }) => ({ members, online, returning }));
   const hasLeft = useTabState(({ left }) => left);
-  const closed = useTabState((state) => state.closed[0]?.query);
   const [viewId] = useViewId();
-  const [tab, show] = useValidatorsTab();
+  const [tab] = useValidatorsTab();
   // A user who has paused a validator knows that it is missing, and a new bar would move the button that resumes it.
   const hasPaused = usePausable().some(({ isPaused }) => isPaused);
   const isNew = (it: SeatNews) =>
@@ -29,13 +31,27 @@ export function SeatNewsBar() {
     seatNews(view, presence, view.at, isSandbox ? [] : faults.practiceSeats()).find(isNew),
   );
   if (news === undefined || hasLeft) return null;
-  const dismiss = () => setDismissed([...dismissed, news.id]);
+  return { news, dismiss: () => setDismissed([...dismissed, news.id]) };
+}
+
+interface SeatNewsProps {
+  readonly news: SeatNews;
+  readonly dismiss: () => void;
+}
+
+export function SeatNewsBar({ news, dismiss }: SeatNewsProps) {
+  const page = useTab();
+  const [tab, show] = useValidatorsTab();
+  const closed = useTabState(({ closed: all, view }) => {
+    const absent = all.find(({ seat }) => news.id.startsWith("spare") || news.id === `away ${seat}`);
+    return absent && { query: absent.query, name: seatName(view, absent.seat) };
+  });
   return (
     <Bar
       tone="plain"
       icon={news.tab === "amendments" ? <ScrollText /> : <Armchair />}
-      title={news.title}
-      text={news.text}
+      title={closed ? `The tab of ${closed.name} is closed` : news.title}
+      text={closed ? "Its keys and votes are in this browser." : news.text}
     >
       {news.choices.map((choice, at) => (
         <ChoiceButton key={choice.label} choice={choice} variant={at === 0 ? "primary" : "secondary"} />
@@ -45,8 +61,8 @@ export function SeatNewsBar() {
           Review
         </Button>
       )}
-      {news.id.startsWith("spare") && closed !== undefined && (
-        <Button size="sm" onClick={() => reopen(session.store.getState(), [closed])}>
+      {closed !== undefined && (
+        <Button size="sm" onClick={() => reopen(page, [closed.query])}>
           Reopen
         </Button>
       )}

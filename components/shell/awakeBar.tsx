@@ -1,15 +1,14 @@
 "use client";
 /** Keeps the screen of a phone on for its validator, or asks the user to do so. */
 import { Sun } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { useState } from "react";
 import { Button } from "@/components/ui/button";
 import { useWakeLock } from "@/lib/page/state/browser/wakeLock";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { Bar } from "./bar";
 import { useMedia } from "./useWide";
 
-/** @param children notices that are less urgent than a screen that may turn off */
-export function AwakeBars({ children }: { readonly children: ReactNode }) {
+export function AwakeBar() {
   const state = useWakeLock(useNeedsScreen());
   const [isDismissed, setDismissed] = useState(false);
   return (
@@ -32,7 +31,6 @@ export function AwakeBars({ children }: { readonly children: ReactNode }) {
           </Button>
         </Bar>
       )}
-      {children}
     </>
   );
 }

@@ -78,7 +78,7 @@ export function BarFrame({ tone, label, children }: Pick<BarProps, "tone" | "chi
     <section
       aria-label={label}
       className={cn(
-        "flex items-start gap-1 border-b px-4 py-2 text-sm upright:py-0.5 upright:pr-1 upright:pl-3 tile:[&_.touchable]:min-h-6",
+        "flex items-start gap-1 border-b px-4 py-2 text-sm upright:py-0.5 upright:pr-1 upright:pl-3 tile:pointer-coarse:py-0 tile:pointer-coarse:[&_.touchable]:min-h-9",
         TONES[tone],
       )}
     >

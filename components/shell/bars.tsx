@@ -1,10 +1,14 @@
 "use client";
+/**
+ * The bars above the view: the question before a pause, a held view, notices and faults.
+ */
+
 import { Info, Pause, Play, Snowflake, TriangleAlert } from "lucide-react";
 import { useLayoutEffect, useRef, useState } from "react";
 import { ReviveDialog } from "@/components/amendments/reviveDialog";
 import { PauseRequestBar } from "@/components/faults/pauseRequestBar";
 import { ReplayBar } from "@/components/replay/replayBar";
-import { SeatNewsBar } from "@/components/seats/seatNewsBar";
+import { SeatNewsBar, useSeatNews } from "@/components/seats/seatNewsBar";
 import { OfferBar, StartOverButton } from "@/components/seats/startOver";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
@@ -16,9 +20,6 @@ import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/offers";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
-/**
- * The bars above the view: the question before a pause, a held view, notices and faults.
- */
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import type { Notice, NoticeAction, NoticeKind } from "@/lib/page/state/notices/notice";
 import { noticesOf } from "@/lib/page/state/notices/notices";
@@ -29,7 +30,7 @@ import type { Mode } from "@/lib/trace/trace";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { keptOut } from "@/lib/validator/session/userError";
 import { useValidatorsTab } from "./address";
-import { AwakeBars } from "./awakeBar";
+import { AwakeBar } from "./awakeBar";
 import { Bar, BarStack } from "./bar";
 import { exportTrace } from "./exportTrace";
 import { FaultChips } from "./faultChips";
@@ -76,7 +77,9 @@ function TableBars() {
   const paused = usePausable().flatMap(({ seat, isPaused }) => (isPaused ? [seat] : []));
   const offered = useTabState(openOffer);
   const offer = offered?.code === declined ? null : offered;
-  const hidden = offer === null ? dismissed : [...dismissed, ...BESIDE_THE_POINT];
+  // A tile shows its own pause.
+  const isPauseShown = useIsTile() || request !== null;
+  const hidden = [...dismissed, ...(offer === null ? [] : BESIDE_THE_POINT), ...(isPauseShown ? ["paused"] : [])];
   // An error that keeps this tab from joining fills the page below, and is not repeated here.
   const notice = useTabState((state) =>
     keptOut(state) === null
@@ -84,27 +87,29 @@ function TableBars() {
       : undefined,
   );
   const rank = notice && rankOf(notice);
-  // The top bar of a tile shows its own pause.
-  const isPauseShown = useIsTile() || request !== null;
-  const bar = notice && !(isPauseShown && notice.kind === "paused") && (
-    <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />
-  );
+  const seats = useSeatNews();
+  const news = seats && <SeatNewsBar {...seats} />;
+  const needsAnswer =
+    seats !== null && rank !== "warning" && (seats.news.choices.length > 0 || seats.news.tab !== undefined);
+  const bar = notice && <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />;
   return (
     <BarStack>
       {isArmed && <ArmedBar />}
       {request !== null && <PauseRequestBar request={request} />}
       {rank === "failure" && bar}
-      {isHeld && <HeldBar />}
       {offer !== null && <OfferBar offer={offer} onDismiss={() => decline(offer.code)} />}
       <LookBars />
+      {needsAnswer && news}
+      {isHeld && <HeldBar />}
       {rank === "warning" && bar}
       <Leaving />
       <ThroughBar />
       <FaultChips />
-      <SeatNewsBar />
+      <AwakeBar />
+      {!needsAnswer && news}
       <FollowBar />
       {rank === "status" && bar}
-      <AwakeBars>{rank === "minor" && bar}</AwakeBars>
+      {rank === "minor" && bar}
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
     </BarStack>
   );
@@ -213,7 +218,7 @@ export function ActionButton({ action, isSecond = false }: ActionButtonProps) {
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
     resume: ["Resume", () => setOwnPaused(tab, false)],
     resumeAll: ["Resume all", () => resumeAll(tab)],
-    reopen: ["Reopen", () => reopen(session.store.getState(), tabsToReopen(session.store.getState()))],
+    reopen: ["Reopen", () => reopen(tab, tabsToReopen(session.store.getState()))],
     rejoin: ["Rejoin", () => void session.rejoin()],
     retry: ["Try again", () => window.location.reload()],
     reload: ["Reload", () => window.location.reload()],

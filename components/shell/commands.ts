@@ -1,4 +1,6 @@
 "use client";
+/** All actions of the page in one table, for the palette, the keyboard and the help. */
+
 import { useSightUrl } from "@/components/chain/chainAddress";
 import { useThemeChoice } from "@/components/theme/useThemeChoice";
 import { copyText } from "@/components/ui/copyText";
@@ -6,7 +8,6 @@ import { toast } from "@/components/ui/toaster";
 import { useIsOperator } from "@/lib/page/state/amending/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
-/** All actions of the page in one table, for the palette, the keyboard and the help. */
 import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";

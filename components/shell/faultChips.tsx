@@ -1,4 +1,9 @@
 "use client";
+/**
+ * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
+ * if it is still active.
+ */
+
 import { HeartPulse, X } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { Tooltip } from "@/components/ui/tooltip";
@@ -8,10 +13,6 @@ import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useLiveView, useTab, useView } from "@/lib/page/state/useTab";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { useViewId } from "./address";
-/**
- * The active faults of this browser's validators at the displayed moment, in every view, each with a button that ends it
- * if it is still active.
- */
 import { BarFrame } from "./bar";
 import { useShell } from "./shellState";
 

@@ -1,7 +1,8 @@
 "use client";
+/** Informs a user who is in another tab: by the title, and by notifications of the browser if they are switched on. */
+
 import { useEffect } from "react";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
-/** Informs a user who is in another tab: by the title, and by notifications of the browser if they are switched on. */
 import { keepTitle } from "@/lib/page/state/browser/title";
 import { watchNews } from "@/lib/page/state/notices/news";
 import { useTab } from "@/lib/page/state/useTab";

@@ -1,4 +1,6 @@
 "use client";
+/** The state of the page around the views: the open dialog, the question before a pause, and whom it follows. */
+
 import { createContext, type ReactNode, useContext, useMemo, useState } from "react";
 import { present } from "@/lib/base/assert";
 import type { RoundPlace } from "@/lib/page/state/history/looks";

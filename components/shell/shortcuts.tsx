@@ -1,7 +1,8 @@
 "use client";
+/** Runs commands by keyboard, except while somebody types, in dialogs and menus, or if shortcuts are switched off. */
+
 import { useEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
-/** Runs commands by keyboard, except while somebody types, in dialogs and menus, or if shortcuts are switched off. */
 import { useEscape } from "@/components/ui/useEscape";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
 import { isStepping } from "@/lib/page/state/history/useWalk";

@@ -1,6 +1,6 @@
 "use client";
 /** The newest final blocks of a tile. Each is filled with the colour of its ID, so that windows that agree look the same. */
-import { useRef } from "react";
+import { type CSSProperties, useRef } from "react";
 import { BlockLink } from "@/components/chain/blockLink";
 import { useBlockHref, useOpenBlock } from "@/components/chain/chainAddress";
 import { useHold } from "@/components/chain/useHold";
@@ -37,8 +37,8 @@ export function TileBlocks() {
           isPressed={false}
           onOpen={() => open(height)}
           aria-label={words}
-          style={hashStyle(id)}
-          className="hash-ink keep-colors flex flex-wrap content-center items-baseline justify-center gap-x-2 rounded-md bg-current font-mono [--hash-lightness:0.8] *:text-[#0b0f14] hover:opacity-85"
+          style={{ ...hashStyle(id), ...lightnessOf(id) }}
+          className="hash-ink keep-colors flex flex-wrap content-center items-baseline justify-center gap-x-2 rounded-md bg-current font-mono *:text-[#0b0f14] hover:opacity-85"
         >
           <span className="font-bold text-lg/none">#{height}</span>
           <span className="font-medium text-sm/none">{shortHash(id)}</span>
@@ -48,6 +48,10 @@ export function TileBlocks() {
     </div>
   );
 }
+
+/** Two hues are often close, so the lightness varies too. All values keep dark text legible, in both themes. */
+const lightnessOf = (id: string) =>
+  ({ "--hash-lightness": 0.68 + 0.07 * (Number.parseInt(id.slice(4, 5), 16) % 4) }) as CSSProperties;
 
 const blocksOf = (view: View) =>
   newestBlocks(view)

@@ -39,7 +39,7 @@ export function useMoment(): void {
       if (isThere) return;
       const why = isShared
         ? "This trace has no such event."
-        : "The event exists only in the tab that the link was copied from.";
+        : "Only the tab that recorded the event has it, until that tab is reloaded.";
       toast(`The linked event ${asked.slice(0, 20)} cannot be shown`, { description: why, duration: TOLD_MS });
       void setAt(null);
     });

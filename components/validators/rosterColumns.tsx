@@ -1,4 +1,6 @@
 "use client";
+/** The columns of the table of validators, with their sort keys and cells. */
+
 import { Pause, Play } from "lucide-react";
 import { Face } from "@/components/glyphs/face";
 import { Glyph } from "@/components/glyphs/glyph";
@@ -14,7 +16,6 @@ import { errorToast } from "@/components/ui/toaster";
 import type { SeatRow } from "@/lib/page/selectors/roster";
 import { type SeatLink, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { setPaused, usePausable, usePausedSeats } from "@/lib/page/state/neighbours/pauses";
-/** The columns of the table of validators, with their sort keys and cells. */
 import { reopen } from "@/lib/page/state/neighbours/reopen";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
@@ -92,7 +93,7 @@ function PauseSeat({ row: { seat, name } }: { readonly row: SeatRow }) {
         variant="warn"
         className="min-w-22"
         aria-label={`Reopen ${name}`}
-        onClick={() => reopen(tab.session.store.getState(), [query])}
+        onClick={() => reopen(tab, [query])}
       >
         Reopen
       </Button>

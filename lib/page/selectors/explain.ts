@@ -67,6 +67,7 @@ export function headline(round: ShownRound | undefined, view: View): readonly Pa
   const { height, committer, drawn } = round;
   const head = [`Block ${height}: `, named(view, committer)];
   const isOver = round.outcome !== null || hasTimedOut(view, round);
+  if (drawn === null && round.outcome === "final") return [`Block ${height}: this tab did not see the draw.`];
   if (drawn === null) return [...head, ` ${isOver ? "was" : "is"} due to draw the proposer.`];
   return [
     ...head,

@@ -1,4 +1,9 @@
 "use client";
+/**
+ * Hooks through which components read their table's state. They use context and selectors, so that a component renders
+ * only when its part of the state changes.
+ */
+
 import {
   createContext,
   createElement,
@@ -17,10 +22,6 @@ import { type SeatSummary, seatSummaries } from "@/lib/page/selectors/seatSummar
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import type { DisplayedState } from "@/lib/page/state/display/displayedView";
 import { shared } from "@/lib/page/state/display/sharing";
-/**
- * Hooks through which components read their table's state. They use context and selectors, so that a component renders
- * only when its part of the state changes.
- */
 import { withLiveActions } from "@/lib/page/state/history/liveActions";
 import type { PlayerState } from "@/lib/page/state/history/player";
 import type { LabState } from "@/lib/page/state/lab/lab";

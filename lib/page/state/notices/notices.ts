@@ -48,7 +48,8 @@ function modes(state: TabState): readonly Notice[] {
   // P42: a tab has a key only as a newcomer, although a reader may want no seat.
   const isReader =
     view.mode.type === "observing" && view.mode.why === "standing-in" && isListedReader(view, self?.signingKey);
-  if (isReader) return [];
+  // A validator would wait in vain for closed tabs, and the notice of the quorum can reopen them.
+  if (isReader || (view.mode.type === "listening" && tabsToReopen(state).length > 0)) return [];
   // Without a quorum, no seat can change hands.
   const isFutile = ({ action }: Notice): boolean => action === "standIn" && quorumOf(state) === "missing";
   return modeNotices(view).flatMap((notice) => (notice === null || isFutile(notice) ? [] : [notice]));

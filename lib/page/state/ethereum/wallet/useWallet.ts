@@ -1,9 +1,10 @@
 "use client";
+/** The hooks of the Ethereum view. */
+
 import { useEffect, useMemo, useState } from "react";
 import { useStore } from "zustand";
 import { type WalletChain, walletChain } from "@/lib/page/selectors/walletChain";
 import type { EthereumNode, EthereumState } from "@/lib/page/state/ethereum/node";
-/** The hooks of the Ethereum view. */
 import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";

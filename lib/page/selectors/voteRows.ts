@@ -1,0 +1,24 @@
+/** The two rows of votes that a tile shows: attestations, and the votes that end the round. */
+import type { View, VoteView } from "@/lib/trace/view";
+import { type Tally, tallyOf } from "./rounds";
+import type { ShownRound } from "./shownRound";
+
+interface VoteRow {
+  readonly kind: "attest" | "finality" | "failed";
+  readonly tally: Tally;
+  readonly words: string;
+}
+
+export function voteRows(round: ShownRound | undefined, view: View): readonly VoteRow[] {
+  const { attested = [], finality = [], nullified = [], outcome = null } = round ?? {};
+  function row(kind: VoteRow["kind"], votes: readonly VoteView[], hadQuorum: boolean): VoteRow {
+    const tally = tallyOf(view, votes);
+    const rest = tally.isReached ? ", a quorum" : hadQuorum ? " seen here" : `, need ${tally.need}`;
+    return { kind, tally, words: `${tally.count}${rest}` };
+  }
+  const isFailing = outcome === null ? nullified.length > finality.length : outcome === "failed";
+  return [
+    row("attest", attested, outcome === "final" || round?.certificates.attest === true),
+    isFailing ? row("failed", nullified, outcome !== null) : row("finality", finality, outcome !== null),
+  ];
+}
