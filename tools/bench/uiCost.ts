@@ -7,7 +7,7 @@ import type { Browser, Page } from "playwright";
 import { percentile } from "./statistics";
 
 const SECOND_MS = 1_000;
-const round = (value: number): number => Math.round(value * 10) / 10;
+const round = (value: number): number => Math.round(value * 100) / 100;
 
 /**
  * CPU use in a window with one visible tab, as percentages of one CPU: for the visible tab, for each hidden tab, and
