@@ -17,14 +17,16 @@ export interface RingBrush {
 }
 
 /** @returns null if the browser cannot transfer a canvas to a worker */
-export function openBrush(place: HTMLElement, displayed: DisplayedView, motion: MotionLevel): RingBrush | null {
+export function openBrush(place: HTMLElement, displayed: DisplayedView, wanted: MotionLevel): RingBrush | null {
   // A canvas can be transferred only once.
   const canvas = document.createElement("canvas");
   if (canvas.transferControlToOffscreen === undefined) return null;
   canvas.className = "size-full";
   place.append(canvas);
   const port = handOver(canvas);
-  const isCostly = motion === "full" && !hasGpu();
+  // Tiles share one machine, and their rings are too small for the eye to follow a message.
+  const motion = wanted === "full" && place.closest("[data-tiled]") !== null ? "reduced" : wanted;
+  const isCostly = wanted === "full" && !hasGpu();
   document.documentElement.toggleAttribute("data-no-gpu", isCostly);
   const isRacing = (): boolean => displayed.racingMs() !== undefined;
   const tell = (message: ToPainter) => port.postMessage(message);

@@ -24,7 +24,7 @@ export function FailureCard({ hasDetails = true }: { readonly hasDetails?: boole
     <section
       aria-label={held?.failure === null ? "Held round" : "Last failed round"}
       className={cn(
-        "@container flex min-h-12 flex-col justify-center gap-1.5 rounded-lg border px-3 py-2 text-sm tiled:my-1 tiled:gap-1 tiled:py-1.5 tiled:leading-4",
+        "@container flex min-h-12 flex-col justify-center gap-1.5 rounded-lg border px-3 py-2 text-sm tiled:my-1 tiled:shrink-0 tiled:gap-1 tiled:py-1.5 tiled:leading-4",
         isHeld ? "border-frozen/50 bg-frozen/8" : "border-line",
       )}
     >

@@ -26,9 +26,14 @@ import { Tracker } from "./tracker";
 
 const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), <Loading what="the list of seats" />);
 
-/** A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. */
-const TILE =
-  "grid min-h-full grid-rows-[minmax(0,1fr)_auto] gap-x-4 px-3 flat:grid-cols-[minmax(0,54fr)_minmax(0,46fr)] flat:grid-rows-1";
+/**
+ * A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. No size depends on
+ * the content, because the browser would then lay out the ring several times for each changed word.
+ */
+const TILE = "relative h-full min-h-50";
+const TILE_RING = "absolute inset-0 px-15 py-1 contain-layout not-flat:bottom-56 flat:right-[46.5%] flat:left-3";
+const TILE_TEXT =
+  "absolute inset-x-2 bottom-0 mx-auto flex h-56 max-w-md flex-col justify-center-safe overflow-y-auto px-1 contain-strict [scrollbar-width:none] flat:left-[55%] flat:h-full";
 
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
@@ -52,7 +57,7 @@ export function LiveView() {
       ref={scroller}
       className={cn(
         "min-h-0 flex-1",
-        isTile ? "relative overflow-y-auto [scrollbar-width:thin]" : "flex flex-col md:flex-row",
+        isTile ? "relative overflow-y-auto contain-strict [scrollbar-width:thin]" : "flex flex-col md:flex-row",
       )}
     >
       <div
@@ -60,7 +65,9 @@ export function LiveView() {
         data-tiled={isTile || undefined}
         className={
           isTile
-            ? cn(TILE, isSeatTable && "block!")
+            ? isSeatTable
+              ? "px-3"
+              : TILE
             : "flex min-h-0 min-w-0 flex-1 flex-col px-4 pt-2 pb-3 md:overflow-y-auto"
         }
       >
@@ -69,8 +76,8 @@ export function LiveView() {
             <Sentence />
           </div>
         )}
-        {isSeatTable ? <AsTable /> : isTile ? <Ring className="px-15 py-1" /> : <AsRing isHeld={isHeld} />}
-        <div className={isTile ? "mx-auto flex w-full max-w-md flex-col justify-center" : "contents"}>
+        {isSeatTable ? <AsTable /> : isTile ? <Ring className={TILE_RING} /> : <AsRing isHeld={isHeld} />}
+        <div className={isTile && !isSeatTable ? TILE_TEXT : "contents"}>
           {isTile && (isHeld ? <FailureCard /> : <TileRound />)}
           <div className={cn("mx-auto w-full max-w-3xl md:mt-2 low:max-w-none", isTile && isHeld && "hidden")}>
             <OwnTransactions takesAny={takesAny}>{isTile && <BelowButton panel={panel} />}</OwnTransactions>
@@ -100,8 +107,13 @@ export function LiveView() {
 function TileRound() {
   const isPaused = useView(({ mode }) => mode.type === "paused");
   return (
-    <div className="grid max-h-44 grow items-center not-flat:pb-3 *:col-start-1 *:row-start-1 *:min-w-0">
-      <div className={cn("flex h-full flex-col justify-evenly pb-1", isPaused && "invisible")}>
+    <div className="relative max-h-44 min-h-34 grow">
+      <div
+        className={cn(
+          "absolute inset-0 flex flex-col justify-evenly pb-1 contain-layout contain-size",
+          isPaused && "invisible",
+        )}
+      >
         <Sentence size="tile" className="" />
         <Votes />
       </div>
