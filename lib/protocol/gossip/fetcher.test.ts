@@ -4,6 +4,7 @@ import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import {
+  BLOCK_DELIVERING_MAX_MS,
   createFetcher,
   DELIVERING_MAX_MS,
   due,
@@ -11,7 +12,11 @@ import {
   type Fetcher,
   forgetAnnounced,
   forgetHolder,
+  forgetNeeded,
   got,
+  need,
+  noteDelivery,
+  noteStream,
   want,
 } from "./fetcher";
 
@@ -24,7 +29,7 @@ const asked = (fetcher: Fetcher<TxId>, nowMs: number, anyone = ""): string =>
   [...due(fetcher, nowMs, peers(anyone))].map(([to, ids]) => `${to}${ids.length}`).join(" ");
 
 describe("P23: a missing transaction", () => {
-  test("is re-requested later if the asked peer is still delivering others, unless a block needs the transaction", () => {
+  test("is re-requested later if the asked peer is still delivering others, but only one interval later if a block needs it", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("xy"), false);
     const askedAfterDelivery = (nowMs: number): string => {
@@ -33,9 +38,54 @@ describe("P23: a missing transaction", () => {
     };
     expect([asked(fetcher, 0), askedAfterDelivery(2 * FETCH_RETRY_MS)]).toEqual(["x2", ""]);
     want(fetcher, A, [], true);
-    expect(askedAfterDelivery(3 * FETCH_RETRY_MS)).toBe("y1");
+    expect([askedAfterDelivery(3 * FETCH_RETRY_MS), askedAfterDelivery(4 * FETCH_RETRY_MS)]).toEqual(["", "y1"]);
     got(fetcher, A);
     expect([askedAfterDelivery(DELIVERING_MAX_MS - 1), askedAfterDelivery(DELIVERING_MAX_MS)]).toEqual(["", "y1"]);
+  });
+
+  test("is requested from its only holder again once that holder has answered a later request", () => {
+    const fetcher = createFetcher<TxId>();
+    const askedAfter = (id: TxId, nowMs: number): string => {
+      noteDelivery(fetcher, peer("x"), id, nowMs);
+      got(fetcher, id);
+      return asked(fetcher, nowMs);
+    };
+    for (const [atMs, id] of [A, B, C].entries()) {
+      want(fetcher, id, peers("x"), false);
+      asked(fetcher, atMs);
+    }
+    expect([askedAfter(A, 60_000), askedAfter(C, 60_001)]).toEqual(["", "x1"]);
+  });
+
+  test("that a block needs is requested from other peers if its holder delivers slowly", () => {
+    const fetcher = createFetcher<TxId>();
+    want(fetcher, A, peers("x"), true);
+    asked(fetcher, 0);
+    noteDelivery(fetcher, peer("x"), B, BLOCK_DELIVERING_MAX_MS - 1);
+    expect([-1, 0].map((ms) => asked(fetcher, BLOCK_DELIVERING_MAX_MS + ms, "xy"))).toEqual(["", "y1"]);
+  });
+
+  test("stays requested from its announcer when the block that needed it is dropped", () => {
+    const fetcher = createFetcher<TxId>();
+    want(fetcher, A, peers("x"), false);
+    for (const id of [A, B]) want(fetcher, id, peers("y"), true);
+    asked(fetcher, 0);
+    forgetNeeded(fetcher);
+    expect([asked(fetcher, 1), asked(fetcher, FETCH_RETRY_MS)]).toEqual(["", "x1"]);
+  });
+
+  test.each<[string, (fetcher: Fetcher<TxId>) => unknown, number, string]>([
+    ["one retry interval has passed", (it) => noteStream(it, peer("g"), true, 1), FETCH_RETRY_MS, "x1"],
+    ["the stream has passed the block", (it) => noteStream(it, peer("g"), false, 1), 1, "x1"],
+    ["the observer disconnects", (it) => forgetHolder(it, peer("g")), 1, "x1"],
+    ["the observer announces it", (it) => want(it, A, peers("g"), false), 1, "g1"],
+  ])("that a block needs is expected from an observer's stream until %s", (_, happen, atMs, request) => {
+    const fetcher = createFetcher<TxId>();
+    noteStream(fetcher, peer("g"), false, 0);
+    need(fetcher, A, peers("x"), 0);
+    expect(asked(fetcher, 0)).toBe("");
+    happen(fetcher);
+    expect(asked(fetcher, atMs)).toBe(request);
   });
 
   test("is requested from a second peer once the first peer's announcements are discarded", () => {

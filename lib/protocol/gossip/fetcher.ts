@@ -11,6 +11,10 @@ export interface Fetcher<Id extends string> {
   readonly announced: Map<PeerId, number>;
   /** Per peer, when it last delivered something that was wanted, on the monotonic clock. */
   readonly deliveredAtMs: Map<PeerId, number>;
+  /** Per peer, the time of the request that it has answered last. A peer answers in order, so older requests are lost. */
+  readonly answeredMs: Map<PeerId, number>;
+  /** The last delivery of an observer that sends to all validators, and whether more is expected from that observer. */
+  stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
 }
 
 interface Want {
@@ -23,6 +27,12 @@ interface Want {
   needed: boolean;
   /** The peer whose limit it counts towards; null if a block needs it. */
   announcer: PeerId | null;
+  /** True while the first holder has not really been asked: see `need`. */
+  isExpected?: boolean;
+  /** The announcer from before a block needed it. */
+  formerAnnouncer?: PeerId;
+  /** When `due` first saw that a block needs it. */
+  neededAtMs?: number | undefined;
 }
 
 /** The next holder is asked after this long: a few round trips of a bad link. */
@@ -35,10 +45,16 @@ const RETRY_PER_WANT_MS = 3;
 /** Maximal time between two requests for an id. */
 const RETRY_MAX_MS = 30_000;
 /**
- * Large transactions queue at their holder, and a second request would only lengthen that queue. So a request that no block
- * depends on waits while its holder keeps delivering, but not longer than this.
+ * Transactions queue at their holder, and a second request would only add a copy. So a request waits while its holder keeps
+ * delivering earlier ones. A faulty holder can deliver slowly on purpose, so after this time another announcer is asked.
  */
 export const DELIVERING_MAX_MS = 5_000;
+/** The same for a block whose known holders have all been asked. The next known holder is asked after one retry interval. */
+export const BLOCK_DELIVERING_MAX_MS = 2_000;
+/** A holder counts as delivering for this long: the time of two full messages at 500 kbit/s. */
+const QUIET_MS = 2_000;
+/** A stream has ended after a pause of this length. */
+const STREAM_GAP_MS = 200;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
@@ -53,6 +69,7 @@ export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
   wants: new Map(),
   announced: new Map(),
   deliveredAtMs: new Map(),
+  answeredMs: new Map(),
 });
 
 /** Records that `id` is wanted and that `holders` may have it. If it is `needed`, no limit applies. */
@@ -71,11 +88,71 @@ export function want<Id extends string>(
     fetcher.wants.set(id, wanted);
     return;
   }
+  const [announcer] = holders;
+  if (known.isExpected && !needed && announcer !== undefined) {
+    stopExpecting(known);
+    if (!known.holders.includes(announcer)) known.holders.unshift(announcer);
+    known.formerAnnouncer = announcer;
+  }
   for (const holder of holders)
     if (known.holders.length < HOLDERS_MAX && !known.holders.includes(holder)) known.holders.push(holder);
   if (!needed) return;
+  if (!known.needed) known.attempts = Math.min(1, known.attempts);
   known.needed = true;
+  if (known.announcer !== null) known.formerAnnouncer = known.announcer;
   move(fetcher, known, null);
+}
+
+/**
+ * A block needs this transaction. A proposal overtakes the transactions that queue on a link. So while an observer streams
+ * transactions to all validators, an unknown one is expected from that observer, as if it had been requested there.
+ */
+export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
+  const { stream, wants } = fetcher;
+  if (stream !== undefined && nowMs - stream.atMs < STREAM_GAP_MS && !wants.has(id)) {
+    wants.set(id, {
+      holders: [stream.peer],
+      askedAtMs: nowMs,
+      attempts: 1,
+      needed: true,
+      announcer: null,
+      isExpected: true,
+    });
+    stream.isAwaited = true;
+  }
+  want(fetcher, id, holders, true);
+}
+
+/**
+ * An observer has delivered transactions that it sends to all validators. If none of them was wanted, its stream has passed
+ * the block, and what is still expected must be requested.
+ * @returns true if requests have become due
+ */
+export function noteStream<Id extends string>(
+  fetcher: Fetcher<Id>,
+  peer: PeerId,
+  wasWanted: boolean,
+  nowMs: number,
+): boolean {
+  const isAwaited = fetcher.stream?.isAwaited === true;
+  if (isAwaited && fetcher.stream?.peer !== peer) return false;
+  fetcher.stream = { peer, atMs: nowMs, isAwaited: isAwaited && wasWanted };
+  if (!isAwaited || wasWanted) return false;
+  for (const wanted of fetcher.wants.values()) if (wanted.isExpected) stopExpecting(wanted);
+  return true;
+}
+
+function stopExpecting(wanted: Want): void {
+  wanted.holders.shift();
+  Object.assign(wanted, { isExpected: false, askedAtMs: null, attempts: 0 });
+}
+
+/** The peer has delivered a wanted id. Call it before {@link got}. */
+export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId, id: Id, nowMs: number): void {
+  const wanted = fetcher.wants.get(id);
+  fetcher.deliveredAtMs.set(peer, nowMs);
+  if (wanted?.holders[0] === peer && wanted.attempts === 1 && !wanted.isExpected)
+    fetcher.answeredMs.set(peer, wanted.askedAtMs ?? 0);
 }
 
 /** The id has arrived or is not wanted any more. True if it was wanted. */
@@ -86,9 +163,20 @@ export function got<Id extends string>(fetcher: Fetcher<Id>, id: Id): boolean {
   return fetcher.wants.delete(id);
 }
 
-/** Drops what only blocks of the previous height needed. */
+/** Drops what only blocks of the previous height needed. What was announced too is probably still on its way. */
 export function forgetNeeded<Id extends string>(fetcher: Fetcher<Id>): void {
-  for (const [id, { needed }] of fetcher.wants) if (needed) fetcher.wants.delete(id);
+  if (fetcher.stream !== undefined) fetcher.stream.isAwaited = false;
+  for (const [id, wanted] of fetcher.wants) {
+    if (!wanted.needed) continue;
+    const announcer = wanted.holders.find((holder) => holder === wanted.formerAnnouncer);
+    if (announcer === undefined || (fetcher.announced.get(announcer) ?? 0) >= WANTS_PER_ANNOUNCER_MAX)
+      fetcher.wants.delete(id);
+    else {
+      Object.assign(wanted, { needed: false, neededAtMs: undefined, attempts: Math.min(1, wanted.attempts) });
+      wanted.holders.splice(0, wanted.holders.length, announcer);
+      move(fetcher, wanted, announcer);
+    }
+  }
 }
 
 /** Drops what this peer announced first and no block needs. An id that others have announced too is requested from them. */
@@ -105,13 +193,15 @@ export function forgetHolder<Id extends string>(fetcher: Fetcher<Id>, peer: Peer
   for (const wanted of fetcher.wants.values()) dropHolder(fetcher, wanted, peer);
   fetcher.announced.delete(peer);
   fetcher.deliveredAtMs.delete(peer);
+  fetcher.answeredMs.delete(peer);
+  if (fetcher.stream?.peer === peer) fetcher.stream = undefined;
 }
 
 function dropHolder<Id extends string>(fetcher: Fetcher<Id>, wanted: Want, peer: PeerId): void {
   const at = wanted.holders.indexOf(peer);
   if (at < 0) return;
   wanted.holders.splice(at, 1);
-  if (at === 0) wanted.askedAtMs = null;
+  if (at === 0) Object.assign(wanted, { isExpected: false, askedAtMs: null });
   if (wanted.announcer === peer) move(fetcher, wanted, wanted.holders[0] ?? null);
 }
 
@@ -125,9 +215,11 @@ export function due<Id extends string>(
   let needed = 0;
   for (const wanted of fetcher.wants.values()) needed += wanted.needed ? 1 : 0;
   for (const [id, wanted] of fetcher.wants) {
+    if (wanted.needed) wanted.neededAtMs ??= nowMs;
     const many = wanted.needed ? needed : (fetcher.announced.get(wanted.announcer as PeerId) ?? 0);
     if (wanted.askedAtMs !== null && nowMs - wanted.askedAtMs < retryMs(wanted.attempts, many)) continue;
     if (isOnItsWay(fetcher, wanted, nowMs)) continue;
+    if (wanted.isExpected) stopExpecting(wanted);
     if (wanted.askedAtMs !== null) rotate(wanted.holders);
     // The known holders may be gone or lying, so in the end every peer is asked.
     if (wanted.needed && wanted.attempts >= wanted.holders.length) addOneOf(anyone, wanted.holders);
@@ -148,11 +240,17 @@ export function due<Id extends string>(
 
 function isOnItsWay<Id extends string>(
   fetcher: Fetcher<Id>,
-  { needed, askedAtMs, holders }: Want,
+  { neededAtMs, askedAtMs, holders, attempts }: Want,
   nowMs: number,
 ): boolean {
-  if (needed || askedAtMs === null || nowMs - askedAtMs >= DELIVERING_MAX_MS || holders[0] === undefined) return false;
-  return nowMs - (fetcher.deliveredAtMs.get(holders[0]) ?? Number.NEGATIVE_INFINITY) < FETCH_RETRY_MS;
+  const [holder] = holders;
+  if (askedAtMs === null || holder === undefined) return false;
+  const quietMs = nowMs - (fetcher.deliveredAtMs.get(holder) ?? Number.NEGATIVE_INFINITY);
+  if (quietMs >= QUIET_MS || (fetcher.answeredMs.get(holder) ?? askedAtMs) > askedAtMs) return false;
+  if (neededAtMs === undefined) return holders.length === 1 || nowMs - askedAtMs < DELIVERING_MAX_MS;
+  return (
+    nowMs - Math.max(askedAtMs, neededAtMs) < (attempts < holders.length ? FETCH_RETRY_MS : BLOCK_DELIVERING_MAX_MS)
+  );
 }
 
 const retryMs = (attempts: number, many: number): number =>

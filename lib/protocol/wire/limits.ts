@@ -8,9 +8,10 @@ export const MESSAGE_BYTES_MAX = 4 * MIB + 256 * KIB;
 /** Ids in one announcement or request: 128 KiB. */
 export const IDS_PER_MESSAGE_MAX = 4_096;
 /**
- * Transactions are packed into one message up to about this size; a single one may be larger, as the genesis allows.
+ * Transactions are packed into one message up to about this size; a single one may be larger, as the genesis allows. A
+ * receiver sees progress only in whole messages, and on a thin link it would take a larger one for silence.
  */
-export const BODIES_PER_MESSAGE_BYTES = 256 * KIB;
+export const BODIES_PER_MESSAGE_BYTES = 64 * KIB;
 /** Bounds the time that decoding one message of tiny transactions takes. */
 export const TXS_PER_MESSAGE_MAX = 4_096;
 /** Blocks in one range. */

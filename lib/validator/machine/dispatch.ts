@@ -11,6 +11,7 @@ import {
   onChangeVerified,
   onDrawVerified,
   onRepeatsFound,
+  onWantBlock,
   resumeBuild,
 } from "@/lib/validator/machine/blocks/blocks";
 import { onExecuted } from "@/lib/validator/machine/execution/feature";
@@ -57,7 +58,7 @@ import {
 } from "@/lib/validator/machine/requests/seating";
 import { onInvite, renewOwnAsk } from "@/lib/validator/machine/requests/standIn";
 import { onAnswering, onAnswersLookedUp } from "@/lib/validator/machine/sealing/answering";
-import { type Context, feed, sendTo } from "@/lib/validator/machine/state/context";
+import { type Context, feed } from "@/lib/validator/machine/state/context";
 import type { NodeInput, NodeTimer } from "@/lib/validator/machine/state/effect";
 import { latenessAfter } from "@/lib/validator/machine/state/gatherTime";
 import { isBelowCheckpoint } from "@/lib/validator/machine/state/joinState";
@@ -161,11 +162,8 @@ function onMessage(context: Context, from: PeerId, message: WireMessage): void {
       return greetReaders(context, [from]);
     case "standing":
       return onStanding(context, from, message);
-    case "wantBlock": {
-      const block = node.assembly.blocks.get(message.blockId) ?? node.lastFinal;
-      if (block?.blockId !== message.blockId || block.header === null) return;
-      return sendTo(context, [from], { type: "block", header: block.header, txIds: block.txIds });
-    }
+    case "wantBlock":
+      return onWantBlock(context, from, message.blockId);
     case "block":
       return onBlockContent(context, from, message.header, message.txIds);
     case "wantRange":

@@ -21,7 +21,8 @@ import { bodyFault, bytesFault, drawFault, envelopesFault, headerFault, idsFault
 import type { CheckBlock } from "@/lib/protocol/consensus/effect";
 import type { BuiltBlock } from "@/lib/protocol/consensus/input";
 import { type Assembling, abandon, begin, bodyIn, supply } from "@/lib/protocol/gossip/assembly";
-import { got, want } from "@/lib/protocol/gossip/fetcher";
+import { got, need, want } from "@/lib/protocol/gossip/fetcher";
+import { createSentLog, noteSent, takeRequest } from "@/lib/protocol/gossip/sentLog";
 import { heldTx } from "@/lib/protocol/mempool/early";
 import { type Pooled, pooledTx, poolSize } from "@/lib/protocol/mempool/pool";
 import { takeFromPool } from "@/lib/protocol/mempool/selection";
@@ -31,8 +32,8 @@ import {
   envelopesInBlock,
   withoutChanges,
 } from "@/lib/validator/machine/sealing/rules/proposing";
-import { txsNow } from "@/lib/validator/machine/state/blockSize";
-import { type Context, feed, seatedPeers } from "@/lib/validator/machine/state/context";
+import { bytesNow, txsNow } from "@/lib/validator/machine/state/blockSize";
+import { type Context, feed, seatedPeers, sendTo } from "@/lib/validator/machine/state/context";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { growLog } from "@/lib/validator/machine/state/log";
 import { proposalDelayMs } from "@/lib/validator/machine/state/pacing";
@@ -71,7 +72,7 @@ export function buildBlock(context: Context, build: Build): void {
   const capped = params.sealedMax
     ? { max: envelopesInBlock(node, height), has: (tx: Transaction) => isEnvelope(params, tx) }
     : undefined;
-  const taken = takeFromPool(node.pool, { txs, bytes: params.maxBlockBytes, capped }, height);
+  const taken = takeFromPool(node.pool, { txs, bytes: bytesNow(node), capped }, height);
   if (awaitsVerdicts(context, taken, height)) {
     node.gathering = build;
     return;
@@ -148,6 +149,19 @@ export function fetchBlock(context: Context, { blockId, header, txIds, holders }
   want(node.blockWants, blockId, from, true);
   node.wantsChanged = true;
 }
+
+/** Sends a block's header and transaction IDs, unless they may be on their way to this peer. */
+export function onWantBlock(context: Context, from: PeerId, blockId: BlockId): void {
+  const { node, now } = context;
+  const [block, peer] = [node.assembly.blocks.get(blockId) ?? node.lastFinal, node.peers.get(from)];
+  if (block?.blockId !== blockId || block.header === null || peer === undefined) return;
+  peer.sent ??= createSentLog();
+  if (!takeRequest(peer.sent, blockId, now.monotonicMs, () => false)) return;
+  noteSent(peer.sent, blockId, null, ID_BYTES * block.txIds.length, now.monotonicMs);
+  sendTo(context, [from], { type: "block", header: block.header, txIds: block.txIds });
+}
+
+const ID_BYTES = 32;
 
 /** Handles a peer's response to `wantBlock`: the block's header and transaction IDs. */
 export function onBlockContent(context: Context, from: PeerId, header: Header, txIds: readonly TxId[]): void {
@@ -267,9 +281,9 @@ export function onChangeVerified(context: Context, id: TxId, valid: boolean): vo
   if (![...node.changes.values()].includes("checking")) resumeBuild(context);
 }
 
-function fetchBodies({ node }: Context, { txIds, body }: Assembling, holders: readonly PeerId[]): void {
+function fetchBodies({ node, now }: Context, { txIds, body }: Assembling, holders: readonly PeerId[]): void {
   const there = holders.filter((peer) => node.peers.has(peer));
-  for (const [i, id] of txIds.entries()) if (body[i] === undefined) want(node.txWants, id, there, true);
+  for (const [i, id] of txIds.entries()) if (body[i] === undefined) need(node.txWants, id, there, now.monotonicMs);
   node.wantsChanged = true;
 }
 

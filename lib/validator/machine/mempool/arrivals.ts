@@ -12,7 +12,7 @@ import { reject } from "@/lib/protocol/chain/rejection";
 import { isReserved } from "@/lib/protocol/chain/reserved";
 import { encodedTxBytes, type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
-import { forgetAnnounced, got, want } from "@/lib/protocol/gossip/fetcher";
+import { forgetAnnounced, got, noteDelivery, noteStream, want } from "@/lib/protocol/gossip/fetcher";
 import {
   awaitedBy,
   heldAfter,
@@ -68,6 +68,7 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
   const ids: TxId[] = [];
   const after: (TxId | null)[] = [];
   let previous: TxId | null = null;
+  let wasWanted = false;
   const answers: Candidate[] = [];
   const discarded: TxId[] = [];
   for (let i = 0; i < message.txs.length; i++) {
@@ -84,7 +85,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     // With `unknown`, any peer may only be serving a proposed block, whose transactions it has not verified.
     const predecessor = isAllowed || message.after?.[i] === "unknown" ? (message.after?.[i] ?? unnamed) : "none";
     const isWanted = node.txWants.wants.has(id);
-    if (isWanted && node.peers.has(from)) node.txWants.deliveredAtMs.set(from, context.now.monotonicMs);
+    if (isWanted && node.peers.has(from)) noteDelivery(node.txWants, from, id, context.now.monotonicMs);
+    wasWanted ||= isWanted;
     if (isWanted && endsRequest(node, from, id)) got(node.txWants, id);
     supplyBody(context, id, tx);
     const isNew = !node.pool.laneOf.has(id) && predecessor !== "unknown";
@@ -107,6 +109,8 @@ export function onTransactions(context: Context, from: PeerId, message: Transact
     }
     previous = id;
   }
+  if (toAll && namesOrder && noteStream(node.txWants, from, wasWanted, context.now.monotonicMs))
+    node.wantsChanged = true;
   deliverSuccessors(context, from, discarded);
   if (node.early.get(from)?.ready.size) {
     releaseEarly(context);

@@ -9,6 +9,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
+import { createSentLog, mayBeOnItsWay, noteSent } from "@/lib/protocol/gossip/sentLog";
 import { forgetOrder } from "@/lib/protocol/mempool/early";
 import {
   guestIds,
@@ -99,7 +100,7 @@ export function forward(context: Context): void {
  * The peers that get this node's transactions without the flag `toAll`, and so forward them if this node is an observer. An
  * observer that reaches a quorum asks only one validator to do so, and none if the seats that it misses are silent (P44).
  */
-function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
+export function forwardersAmong({ core, peers, table }: NodeState, to: readonly PeerId[]): readonly PeerId[] {
   const reached = new Set(to.flatMap((peer) => peers.get(peer)?.seat ?? []));
   if (core.seat !== null || reached.size < table.q) return to;
   for (const { seat } of core.bySeat.silent) reached.add(seat);
@@ -156,7 +157,14 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // A peer that has missed the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  announce(context, to, late);
+  for (const peer of to) {
+    const sent = node.peers.get(peer)?.sent;
+    announce(
+      context,
+      [peer],
+      late.filter((id) => sent === undefined || !mayBeOnItsWay(sent, id, context.now.monotonicMs)),
+    );
+  }
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {
@@ -199,14 +207,24 @@ export function sendBodies(
   const extras = { ...(hasWindow && { pendingAt: log.range.size }), ...(toAll && { toAll }) };
   for (const batch of batchesOf(bodies)) {
     const txs = batch.map(([, tx]) => tx);
-    const after = batch.map(([id], i) => predecessorOf(pool, id, batch[i - 1]?.[0]));
+    const named = batch.map(([id]) => predecessorToSend(pool, id));
+    const after = named.map((id, i) => predecessorOf(id, batch[i - 1]?.[0]));
+    for (const peer of to) noteBatch(context, peer, batch, named);
     sendTo(context, ordering, { type: "transactions", txs, after, ...extras });
     sendTo(context, others, { type: "transactions", txs });
   }
 }
 
-function predecessorOf(pool: Pool, id: TxId, previous: TxId | undefined): Predecessor {
-  const predecessor = predecessorToSend(pool, id);
+function noteBatch({ node, now }: Context, to: PeerId, batch: readonly Body[], named: readonly Named[]): void {
+  const peer = node.peers.get(to);
+  if (peer === undefined) return;
+  peer.sent ??= createSentLog();
+  for (const [i, [id, tx]] of batch.entries()) noteSent(peer.sent, id, named[i], encodedTxBytes(tx), now.monotonicMs);
+}
+
+type Named = ReturnType<typeof predecessorToSend>;
+
+function predecessorOf(predecessor: Named, previous: TxId | undefined): Predecessor {
   if (predecessor === undefined) return "unknown";
   return predecessor === previous ? "previous" : (predecessor ?? "none");
 }
@@ -239,6 +257,7 @@ export const greet = (context: Context, to: PeerId): void => sendTo(context, [to
 export function onGreeting(context: Context, from: PeerId): void {
   const peer = context.node.peers.get(from);
   if (peer === undefined) return;
+  peer.sent = undefined;
   if (peer.keepsOrder) return forgetOrder(context.node.pool, context.node.early, from, laneOf(peer));
   peer.keepsOrder = true;
   // Until now, this node did not know that the peer supports predecessor IDs, so it sent transactions without them. The

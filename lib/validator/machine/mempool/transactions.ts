@@ -10,6 +10,7 @@ import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { type Rejection, reject } from "@/lib/protocol/chain/rejection";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { bodyIn } from "@/lib/protocol/gossip/assembly";
+import { takeRequest } from "@/lib/protocol/gossip/sentLog";
 import {
   type Added,
   confirm,
@@ -19,17 +20,18 @@ import {
   ownSize,
   pooledTx,
   poolSize,
+  predecessorToSend,
   submitToPool,
   withdraw,
 } from "@/lib/protocol/mempool/pool";
-import { type Context, feed, trace } from "@/lib/validator/machine/state/context";
+import { type Context, feed, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import type { Storing } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
 import { isStranded, shareOf } from "@/lib/validator/machine/state/logRoom";
 import { type NodeState, proposable } from "@/lib/validator/machine/state/state";
 import { maySubmit } from "@/lib/validator/machine/state/submitters";
 import type { WriteBatch } from "@/lib/validator/records/writes";
-import { onFlush, sendBodies } from "./spreading";
+import { forwardersAmong, onFlush, sendBodies } from "./spreading";
 import { submitterRefusal } from "./submitters";
 import { forgetExpired } from "./window";
 
@@ -142,20 +144,25 @@ export function poolChanged(context: Context): void {
 }
 
 /**
- * Sends a peer the requested transactions that this node has in memory, up to a size limit. The peer gets any remaining
- * transactions from other peers or through sync.
+ * Sends a peer the requested transactions that this node has in memory, up to a size limit, except those that may be on
+ * their way. The peer gets any remaining transactions from other peers or through sync.
  */
 export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): void {
   const { node } = context;
   const final = new Map(node.lastFinal?.txIds.map((id, i) => [id, node.lastFinal?.body[i]]));
   const bodies = new Map<TxId, Transaction>();
+  const sent = node.peers.get(from)?.sent;
   let bytes = 0;
   for (const id of new Set(ids)) {
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
-    if (tx === undefined) continue;
+    const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
+    if (tx === undefined || (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews))) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);
   }
-  sendBodies(context, [from], bodies);
+  // An observer has announced its own transactions to the same validators that get its small ones.
+  const to = node.core.seat === null ? towardsSeats(context) : [];
+  const isAnnounced = to.includes(from) && [...bodies.keys()].every((id) => isOwn(node.pool, id));
+  sendBodies(context, [from], bodies, isAnnounced && !forwardersAmong(node, to).includes(from));
 }

@@ -11,6 +11,7 @@ import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
+import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { idleMs } from "@/lib/protocol/consensus/clock";
 import type { State } from "@/lib/protocol/consensus/state";
 
@@ -41,6 +42,9 @@ const GROWTH = 1.2;
 const SLOW_BLOCKS_MAX = 8;
 /** The weight of a small block that was slower than its proposer's earlier ones, because its committer may have delayed it. */
 const SLOWER = 1 / 4;
+
+/** On a thin link a block's bytes take the time, so this many bytes count as one transaction. */
+const BYTES_PER_TX = 320;
 
 export interface SlowBlock {
   /**
@@ -79,6 +83,25 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
 export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): number =>
   txsInBlock(table, blockTxsMax, current.round - current.leaderless);
 
+/** The limit on the bytes of a block in the current round. The largest transaction always fits. */
+export function bytesNow(node: Sizing): number {
+  const { maxBlockTxs, maxBlockBytes, maxTxBytes } = node.table.params;
+  const txs = txsNow(node);
+  return txs >= maxBlockTxs
+    ? maxBlockBytes
+    : Math.min(maxBlockBytes, Math.max(txs * BYTES_PER_TX, maxTxBytes + BYTES_PER_TX));
+}
+
+/** A block's size in transactions. A block without room for another one like its largest counts as full. */
+function sizeOf({ txCount }: Header, body: readonly Transaction[], sizeMax: number): number {
+  let [bytes, largest] = [0, 0];
+  for (const tx of body) {
+    bytes += encodedTxBytes(tx);
+    largest = Math.max(largest, encodedTxBytes(tx));
+  }
+  return Math.max(txCount, Math.floor(bytes / BYTES_PER_TX), bytes + largest > sizeMax * BYTES_PER_TX ? sizeMax : 0);
+}
+
 /**
  * Returns the block size limit suggested by one measurement: a block of `txs` transactions took `tookMs` longer to finalize
  * than a small block.
@@ -90,18 +113,25 @@ export function sizeAfter({ params }: ChainConfig, sizeMax: number, txs: number,
 }
 
 /** Updates the limit after a block was finalized by the votes of `round`. */
-export function adaptSize(node: Sizing, header: Header, round: Round, nowMs: number): void {
+export function adaptSize(
+  node: Sizing,
+  header: Header,
+  round: Round,
+  nowMs: number,
+  body: readonly Transaction[] = [],
+): void {
   const { table, blockTxsMax } = node;
+  const txs = sizeOf(header, body, blockTxsMax);
   const { current } = node.core;
   const tookMs = nowMs - current.enteredAtMs;
   const proposer = current.rounds.get(round)?.proposal?.proposal.seat ?? header.proposer;
   // The proposer of an empty block has first waited for transactions.
   if (header.txCount === 0) noteSmallBlock(node, proposer, tookMs - idleMs(table, current));
-  else if (header.txCount <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, proposer, tookMs);
-  const size = sizeAfter(table, blockTxsMax, header.txCount, tookMs - smallBlockMs(node));
+  else if (txs <= BLOCK_TXS_MIN && node.isBacklogged) noteSmallBlock(node, proposer, tookMs);
+  const size = sizeAfter(table, blockTxsMax, txs, tookMs - smallBlockMs(node));
   if (size >= blockTxsMax) {
     node.blockTxsMax = size;
-    if (header.txCount >= blockTxsMax) node.bySeat.slowBlocks = [];
+    if (txs >= blockTxsMax) node.bySeat.slowBlocks = [];
   } else if (node.isBacklogged) {
     shrink(node, { leaders: [proposer, committerOf(table, header.height, round)], fitting: size });
   }

@@ -20,6 +20,7 @@ import type { Effect } from "@/lib/protocol/consensus/effect";
 import type { State } from "@/lib/protocol/consensus/state";
 import { type Assembled, type Assembly, createAssembly } from "@/lib/protocol/gossip/assembly";
 import { createFetcher, type Fetcher } from "@/lib/protocol/gossip/fetcher";
+import type { SentLog } from "@/lib/protocol/gossip/sentLog";
 import type { Early } from "@/lib/protocol/mempool/early";
 import { createPool, type GuestLane, type Pool, poolSize } from "@/lib/protocol/mempool/pool";
 import { type Ancestry, createAncestry } from "@/lib/protocol/sync/ancestry";
@@ -203,6 +204,8 @@ export interface Neighbour {
   readonly gapAsks: TokenBucket;
   /** The peer's newest transactions that no mempool takes because of their namespace, each with its predecessor (P38). */
   readonly discarded: Map<TxId, TxId | null>;
+  /** The transactions that may still be on their way to this peer. Absent before the first, and after the peer has restarted. */
+  sent?: SentLog | undefined;
   /** The number of store lookups in progress for this peer. A large lookup counts as several lookups. */
   lookUps: number;
 }

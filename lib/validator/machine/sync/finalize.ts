@@ -173,7 +173,7 @@ function settleFinal(context: Context, writing: Writing, tip: Tip, certificate: 
   releaseEarly(context);
   requestOrphans(context);
   if (!synced) {
-    adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs);
+    adaptSize(node, node.lastFinal.header, certificate.round, context.now.monotonicMs, node.lastFinal.body);
     node.settledHeight = tip.height;
   }
   node.isBacklogged = proposable(node) > 0;

@@ -1,0 +1,60 @@
+/** P19, S38: what a link has accepted is not sent on it again, unless the peer has lost it. */
+import { describe, expect, test } from "vitest";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
+import { LOST_AFTER_MS, QUEUED_MAX_MS } from "@/lib/protocol/gossip/sentLog";
+import type { WireMessage } from "@/lib/protocol/wire/message";
+import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
+import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
+
+const bodiesIn = (messages: readonly WireMessage[]) =>
+  messages.flatMap((it) => (it.type === "transactions" ? it.txs : []));
+
+function origin(count: number, bytes: number) {
+  const node = createTestNode();
+  for (const other of [0, 2, 3]) node.link(other);
+  const txs: Transaction[] = Array.from({ length: count }, (_, at) => txOf(`${at}`, bytes));
+  node.settle(node.dispatch({ type: "submit", request: 1, txs }));
+  const last = idIn(node.table, txs.at(-1) as Transaction);
+  const ids = txs.map((tx) => idIn(node.table, tx));
+  const request = (peer: number, wanted = [last]) =>
+    bodiesIn(sentTo(node.hear(peer, { type: "want", ids: wanted }), peer)).length;
+  return { node, ids, last, request };
+}
+
+describe("P19: a transaction that may be on its way", () => {
+  test("is sent once to each peer that requests it", () => {
+    const { request } = origin(1, 60_000);
+    expect([request(2), request(2), request(3)]).toEqual([1, 0, 1]);
+  });
+
+  test("is not sent on request if it was pushed into a long queue", () => {
+    expect(origin(200, 250).request(2)).toBe(0);
+  });
+
+  test("is sent again to a peer that has restarted", () => {
+    const { node, request } = origin(1, 60_000);
+    request(2);
+    node.hear(2, { type: "hello", sealed: null });
+    expect(request(2)).toBe(1);
+  });
+
+  test("is sent again to a peer that keeps asking", () => {
+    const { node, ids, request } = origin(10, 60_000);
+    request(2, ids);
+    const after = (ms: number) => {
+      node.wait(ms);
+      return request(2);
+    };
+    expect([after(5_000), after(LOST_AFTER_MS - 1), after(1)]).toEqual([0, 0, 1]);
+  });
+
+  test("is announced again only when even a slow link would have delivered it", () => {
+    const { node, last } = origin(40, 10_000);
+    const isRemindedAfter = (ms: number) => {
+      node.wait(ms);
+      const sent = sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 2);
+      return sent.some((it) => it.type === "announce" && it.ids.includes(last));
+    };
+    expect([isRemindedAfter(5_000), isRemindedAfter(QUEUED_MAX_MS)]).toEqual([false, true]);
+  });
+});
