@@ -6,6 +6,7 @@
 import { ADMISSION_MUTANTS } from "./admissionMutants";
 import { AMENDMENT_MUTANTS } from "./amendmentMutants";
 import { BRIDGE_MUTANTS } from "./bridgeMutants";
+import { COPY_MUTANTS } from "./copyMutants";
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
 import { FORGERY_MUTANTS } from "./forgeryMutants";
 import { HISTORY_MUTANTS } from "./historyMutants";
@@ -311,6 +312,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...KEY_FILE_MUTANTS,
   ...ENVELOPE_MUTANTS,
   ...ADMISSION_MUTANTS,
+  ...COPY_MUTANTS,
   ...STATE_MUTANTS,
   ...BRIDGE_MUTANTS,
   ...AMENDMENT_MUTANTS,

@@ -15,6 +15,7 @@ import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
 import { stragglerOf } from "./stragglerSwarm";
 import { dialsOf } from "./swarm";
+import { thinUplinksOf } from "./uplinkSwarm";
 import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
 
 /** The share of the swarm's tables whose validator set changes, and the maximum size of those tables. */
@@ -28,6 +29,8 @@ const LATE_ROUNDS_EVERY = 24;
 const LONG_HEIGHT_EVERY = 48;
 /** One seed in this many is a run with a slow or distant validator, which makes hundreds of blocks. */
 const STRAGGLER_EVERY = 96;
+/** One seed in this many is a run with finite uplinks and large transactions. */
+const THIN_UPLINKS_EVERY = 48;
 /** One seed in this many is a run with envelopes. */
 const ENVELOPES_EVERY = 24;
 /** In one run with envelopes in this many, a change of the set meets validators that owe answers. */
@@ -49,6 +52,7 @@ export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
   if (seed % STRAGGLER_EVERY === 24 && seats === undefined) return stragglerOf(seed);
+  if (seed % THIN_UPLINKS_EVERY === 42 && seats === undefined) return thinUplinksOf(seed);
   return sometimesRetried(seed, sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats))));
 }
 

@@ -11,6 +11,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { exponential, logNormal, pareto, type Random, unit } from "@/lib/lab/simulator/world/random";
 import { count, type Host, isOlder, type Link, type World } from "@/lib/lab/simulator/world/world";
 import { priorityOf, type WireMessage } from "@/lib/protocol/wire/message";
+import { enqueue, takesUplink } from "./uplink";
 import { byteSizeOf, throughWire } from "./wire";
 
 export const peerOf = (index: number, epoch: number): PeerId => `${index}/${epoch}` as PeerId;
@@ -76,11 +77,13 @@ export function mend(world: World): void {
 function transmit(world: World, from: number, to: number, link: Link, message: WireMessage): void {
   const { nowMs, dials, healed } = world;
   let atMs = nowMs + delayMs(world, link.random, from, to);
+  const delivery = { type: "deliver", from, to, epoch: link.epoch, message, sentMs: nowMs } as const;
+  if (takesUplink(world, from, to)) return enqueue(world, link, delivery, atMs - nowMs);
   if (!healed && dials.network.bandwidth > 0) atMs += queueing(world, link, message);
   if (link.cloggedUntilMs > atMs) atMs = link.cloggedUntilMs;
   if (!drawFault(world, link.random, "reordering", dials.network.reordering)) atMs = Math.max(atMs, link.lastArrivalMs);
   link.lastArrivalMs = Math.max(atMs, link.lastArrivalMs);
-  put(world.heap, atMs, { type: "deliver", from, to, epoch: link.epoch, message, sentMs: world.nowMs });
+  put(world.heap, atMs, delivery);
 }
 
 /** How long the link is busy with earlier messages and this one. */

@@ -17,6 +17,8 @@ function wireFor(table: ChainConfig): Wire {
   return wire;
 }
 
+export const encodedSizeOf = ({ table }: World, message: WireMessage): number => wireFor(table).encode(message).length;
+
 /**
  * The message as the receiver decodes it; null if it cannot be encoded or decoded. A liar's messages are encoded in
  * every tier, because the validator relies on the codec to reject malformed messages.

@@ -66,6 +66,8 @@ export interface NetworkDials {
   readonly duplication: number;
   /** The probability that a message overtakes earlier messages on its link. */
   readonly reordering: number;
+  /** Bytes per millisecond that each site, or else each host, can send (uplink.ts). Default: no limit. */
+  readonly uplink?: number;
   /** Bytes per millisecond on each link. */
   readonly bandwidth: number;
   /** Mean time between partitions, and how long one lasts. */

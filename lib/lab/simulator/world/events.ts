@@ -31,6 +31,7 @@ import { act, onSeated, quit } from "@/lib/lab/simulator/hosts/people";
 import { throughInbox } from "@/lib/lab/simulator/network/inbox";
 import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/simulator/network/links";
 import { mend, peerOf } from "@/lib/lab/simulator/network/network";
+import { runUplinks } from "@/lib/lab/simulator/network/uplink";
 import { judgeAmplification } from "@/lib/lab/simulator/oracle/amplification";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
@@ -108,6 +109,8 @@ export function happen(world: World, event: SimEvent): void {
       return burst(world, event.number);
     case "away":
       return goAway(world, hostAt(world, event.host), event.forMs);
+    case "uplinks":
+      return runUplinks(world);
     case "call":
       return event.call();
     case "crashAll":

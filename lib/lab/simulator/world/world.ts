@@ -49,6 +49,8 @@ export interface World {
   cuts: number;
   /** After healing the network, disks and hosts no longer fail. Liars and faulty observers continue. */
   healed: boolean;
+  /** True while an event `uplinks` is scheduled. */
+  uplinksTick?: boolean;
   /** After the whole table has crashed, only these hosts may run until healing. Null if all hosts may run. */
   returning: ReadonlySet<number> | null;
   events: number;
@@ -201,6 +203,15 @@ export interface Link {
   /** When the last message of the control lane arrives, and the standing that waits for the end of a partition. */
   controlMs?: number;
   heldStanding?: WireMessage | undefined;
+  /** The messages that wait for a finite uplink. */
+  queue?: Queued[];
+}
+
+export interface Queued {
+  readonly delivery: Delivery;
+  readonly delayMs: number;
+  /** The bytes that have not left yet. */
+  bytes: number;
 }
 
 export type SimEvent =
@@ -227,6 +238,7 @@ export type SimEvent =
     }
   /** Actions of users (people.ts). */
   | { readonly type: PeopleEvent; readonly number: number }
+  | { readonly type: "uplinks" }
   | { readonly type: "join"; readonly cuts: number }
   | { readonly type: "historyFault" | "windowFault" | "burst"; readonly number: number }
   /** The host crashes or pauses for a long time (windowFaults.ts). */
