@@ -32,7 +32,7 @@ export const STATE_MUTANTS: readonly Mutant[] = [
   // Hedging alone would get past a silent peer, so the bug removes it too.
   alsoEdit(
     bug("a request for pieces never times out", DOWNLOAD, " || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source)"),
-    edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < LATE_MS", "nowMs >= 0"),
+    edit(DOWNLOAD, "request.isHedged || nowMs - request.atMs < lateMs", "nowMs >= 0"),
   ),
   bug("a piece is not checked", "evm/snapshot/walk", "!isPieceOf(wanted.key, value)", "false"),
   bug("a snapshot has no code", "evm/snapshot/pieces", "equalBytes(codeHash, NO_CODE)", "true"),

@@ -18,6 +18,8 @@ export interface Download {
   /** Missing pieces that are in no request. */
   readonly unasked: Wanted[];
   readonly requests: Map<string, Request>;
+  /** Each peer's last request that timed out. Its response is probably on its way, and is still accepted. */
+  readonly overdue: Map<string, Request>;
   /** A piece can be in two requests, and counts only once. */
   readonly arrived: WeakSet<Wanted>;
   /** Checked pieces that are not in the storage yet, their size, and when the oldest arrived. */
@@ -56,6 +58,8 @@ const LATE_MS = 500;
 /** Pieces lie all over the storage's index, so a small write changes as many pages as a large one. A crash loses this much. */
 const UNWRITTEN_MAX = { bytes: 4 * 1024 * 1024, ms: 3_000 };
 const TIMEOUT_MS = { first: 3_000, longest: 24_000 };
+/** A silent peer is asked again this long after a request. Six responses share a line of 1 Mbit/s for eight seconds. */
+const LOST_MS = 10_000;
 const REST_MS = { first: 500, longest: 8_000 };
 
 const delayOf = ({ first, longest }: typeof REST_MS, { failures }: Source) => doubled(first, longest, failures);
@@ -72,6 +76,7 @@ export function startDownload({ deps, nowMs }: Context, certificate: Certificate
     hadPieces,
     unasked: [],
     requests: new Map(),
+    overdue: new Map(),
     arrived: new WeakSet(),
     unwritten: null,
     grownAtMs: nowMs,
@@ -81,17 +86,13 @@ export function startDownload({ deps, nowMs }: Context, certificate: Certificate
 /** Returns true if more work is left that needs no peer. */
 export function pumpDownload(context: Context, download: Download, sources: Sources): boolean {
   const { requests, unasked } = download;
-  for (const [peer, { atMs }] of requests) {
-    const source = sources.byPeer.get(peer);
-    if (source === undefined || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source))
-      endRequest(context, download, sources, peer, false);
-  }
+  expireRequests(context, download, sources);
   const found = unasked.length < PIECES_PER_REQUEST_MAX ? download.walk.next(PIECES_PER_REQUEST_MAX) : [];
   takeStored(context, download, found);
   const { bytes = 0, atMs = context.nowMs } = download.unwritten ?? {};
   const isComplete = download.walk.progress.missing === 0;
   if (isComplete || bytes >= UNWRITTEN_MAX.bytes || context.nowMs - atMs >= UNWRITTEN_MAX.ms) flush(context, download);
-  if (found.length === 0 && unasked.length === 0) hedge(context, download);
+  if (found.length === 0 && unasked.length === 0) hedge(context, download, sources);
   const peer = unasked.length > 0 && requests.size < REQUESTS_MAX ? nextPeer(context, download, sources) : undefined;
   if (peer === undefined) return found.length > 0;
   const [id, wanted] = [++sources.lastId, missingOf(download, unasked.splice(-PIECES_PER_REQUEST_MAX))];
@@ -100,6 +101,21 @@ export function pumpDownload(context: Context, download: Download, sources: Sour
   const { tableHeight } = download.certificate.state;
   send(context, [peer], { type: "wantPieces", id, tableHeight, keys: wanted.map(({ key }) => key) });
   return true;
+}
+
+function expireRequests(context: Context, download: Download, sources: Sources): void {
+  const { requests, overdue } = download;
+  for (const peer of overdue.keys()) if (!sources.byPeer.has(peer)) overdue.delete(peer);
+  for (const [peer, request] of requests) {
+    const source = sources.byPeer.get(peer);
+    const { atMs } = request;
+    const isOver = source === undefined || context.nowMs - atMs >= delayOf(TIMEOUT_MS, source);
+    if (!isOver) continue;
+    endRequest(context, download, sources, peer, false);
+    if (source === undefined) continue;
+    overdue.set(peer, request);
+    source.restsUntilMs = Math.max(source.restsUntilMs, atMs + LOST_MS);
+  }
 }
 
 function takeStored(context: Context, download: Download, found: readonly Wanted[]): void {
@@ -123,9 +139,14 @@ export function flush({ deps }: Context, download: Download): void {
 }
 
 /** With nothing else to ask for, the node also asks another peer for the pieces of a late request. */
-function hedge({ nowMs }: Context, download: Download): void {
+function hedge(context: Context, download: Download, sources: Sources): void {
+  const { nowMs } = context;
+  const other = nextPeer(context, download, sources);
+  if (other === undefined) return;
+  // A peer that is just as slow would only send copies.
+  const lateMs = Math.max(LATE_MS, sources.byPeer.get(other)?.tookMs ?? 0);
   for (const request of download.requests.values()) {
-    if (request.isHedged || nowMs - request.atMs < LATE_MS) continue;
+    if (request.isHedged || nowMs - request.atMs < lateMs) continue;
     request.isHedged = true;
     download.unasked.push(...missingOf(download, request.wanted));
   }
@@ -147,7 +168,8 @@ export function onPieces(
   peer: string,
   { id, values }: MessageOf<"pieces">,
 ): void {
-  const request = download.requests.get(peer);
+  const isLate = download.overdue.get(peer)?.id === id;
+  const request = (isLate ? download.overdue : download.requests).get(peer);
   if (request?.id !== id) return;
   const isTrue = values.every((value, at) => {
     const wanted = request.wanted[at];
@@ -161,7 +183,10 @@ export function onPieces(
   if (!isTrue) ban(context, peer);
   // A peer that sends a few pieces at a time must not keep its turn.
   const isWhole = values.length === request.wanted.length || sizeOf(values) >= RESPONSE_BYTES;
-  endRequest(context, download, sources, peer, isTrue && isWhole);
+  if (!isLate) return endRequest(context, download, sources, peer, isTrue && isWhole);
+  download.overdue.delete(peer);
+  const source = sources.byPeer.get(peer);
+  if (source !== undefined && isWhole) source.restsUntilMs = 0;
 }
 
 function endRequest({ nowMs }: Context, download: Download, sources: Sources, peer: string, isGood: boolean): void {

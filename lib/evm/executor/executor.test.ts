@@ -8,6 +8,7 @@ import type { StorageTable, TableBlock } from "@/lib/evm/chain/types";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import type { Engine } from "@/lib/evm/engine/types";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
+import { type PeerMessage, peerMessageCodec } from "./messages";
 import { createTestTable, seatKeyOf, type TestNode } from "./testing/testTable";
 import type { Policy } from "./types";
 
@@ -136,6 +137,20 @@ describe("E18: snapshots", () => {
     },
   );
 
+  test("a response that arrives after its timeout is used, and its peer is not asked for the same pieces again", async () => {
+    const table = await oldTable();
+    for (const name of ["b", "c", "d"]) table.nodes.delete(name);
+    const held: PeerMessage[] = [];
+    table.node("a").filter = (message) => (message.type === "pieces" && held.push(message) ? null : message);
+    const joined = table.start("new", { first: 5 });
+    table.wait(8_000);
+    expect(held).toHaveLength(1);
+    table.node("a").filter = (message) => message;
+    joined.executor.receive("a", peerMessageCodec.encode(present(held[0], "the response")));
+    table.wait(500);
+    expect(joined.chain?.head()).toEqual(table.node("a").chain?.head());
+  });
+
   test("an interrupted download resumes with a newer state, reuses downloaded chunks, and leaves no obsolete chunk", async () => {
     const table = await oldTable({ history: "none" });
     const [asked, limit] = [{ requests: 0, keys: 0 }, { requests: 7 }];
@@ -224,7 +239,7 @@ describe("E18: snapshots", () => {
     table.wait(2_500);
     expect(joined.chain).toBeNull();
     joined.filter = filter;
-    table.wait(5_000);
+    table.wait(10_000);
     expect(joined.chain?.firstBlock()).toBe(6);
   });
 
