@@ -24,3 +24,11 @@ test("P34: an honest peer is asked for a checkpoint's ancestors at least every 2
   expect(Math.max(...waitsMs)).toBeLessThanOrEqual(2_000);
   expect(ancestry.sources.size).toBe(3);
 });
+
+test("P34: a second peer is asked for a page of headers only when it could have sent the page twice", () => {
+  const ancestry = createAncestry({ height: 100_000, blockId: hashOf<BlockId>("the checkpoint") });
+  const peers = ["first" as PeerId, HONEST];
+  present(nextSource(ancestry, peers, 0), "a source")[1].request = { from: 1, needed: 100_000 };
+  present(ancestry.sources.get(HONEST), "a source").pageMs = 5_000;
+  expect([9_999, 10_000].map((nowMs) => nextSource(ancestry, peers, nowMs)?.[0])).toEqual([undefined, HONEST]);
+});

@@ -33,6 +33,8 @@ export interface Source {
   hasFailed: boolean;
   /** How many blocks to request from a peer that serves only ranges. A range is cut at its upper end if it is too large. */
   span: number;
+  /** How long the peer's last response with a full page took; 0 before the first one. */
+  pageMs: number;
 }
 
 const ID_BYTES = 32;
@@ -94,7 +96,8 @@ export function extendAncestry(ancestry: Ancestry, headers: readonly Header[]): 
 
 /**
  * Returns the peer to ask now, if any. The peers take turns, and a late response makes the node ask the next peer too. A
- * faulty peer can therefore delay the node only by about a second for each response of an honest peer.
+ * faulty peer can therefore delay the node only by about a second, or twice the time of a page, for each response of an
+ * honest peer.
  * @param peers the peers that may be asked; all others are forgotten
  */
 export function nextSource(
@@ -105,7 +108,7 @@ export function nextSource(
   for (const peer of sources.keys()) if (!peers.includes(peer)) sources.delete(peer);
   for (const peer of peers)
     if (!sources.has(peer))
-      sources.set(peer, { request: null, askedAtMs: nowMs, hasFailed: false, span: RANGE_BLOCKS_MAX });
+      sources.set(peer, { request: null, askedAtMs: nowMs, hasFailed: false, span: RANGE_BLOCKS_MAX, pageMs: 0 });
   const isWaiting = ({ request, askedAtMs }: Source): boolean => request !== null && nowMs - askedAtMs < TIMEOUT_MS;
   for (const source of sources.values()) source.hasFailed ||= source.request !== null && !isWaiting(source);
   const waiting = [...sources.values()].filter(
@@ -116,7 +119,9 @@ export function nextSource(
   const free = [...sources].filter(
     ([, source]) => !isWaiting(source) && (!source.hasFailed || nowMs - source.askedAtMs >= PAUSE_MS),
   );
-  return free.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
+  // On thin links the page is probably on its way, so a peer is asked only when it could itself have sent the page twice.
+  const quicker = free.filter(([, { pageMs }]) => nowMs - lastAskedMs >= 2 * pageMs);
+  return quicker.sort(([, a], [, b]) => a.askedAtMs - b.askedAtMs)[0] ?? null;
 }
 
 /** True if there are peers, and none of them has the next header. */

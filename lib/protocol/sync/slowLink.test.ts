@@ -29,10 +29,14 @@ test.each([
   ["three peers over one line of 1 Mbit/s", 3, 125],
   ["six peers over one line of 2 Mbit/s", 6, 250],
   ["six peers over one line of 20 Mbit/s", 6, 2_500],
-])("P22: %s: sync takes under three times the ideal bytes and time", (_, peers, bytesPerMs) => {
+])("P22: %s: sync takes under 1.35 times the ideal bytes and time", (_, peers, bytesPerMs) => {
   const { tookMs, bytes } = catchUp(peers, bytesPerMs);
-  expect(bytes / LACKING_BYTES).toBeLessThan(3);
-  expect(tookMs).toBeLessThan(3 * (LACKING_BYTES / bytesPerMs));
+  expect(bytes / LACKING_BYTES).toBeLessThan(1.35);
+  expect(tookMs).toBeLessThan(1.35 * (LACKING_BYTES / bytesPerMs));
+});
+
+test.each([1, 3, 10])("P22: from four uplinks of %i Mbit/s, nearly every block is sent once", (mbits) => {
+  expect(catchUp(4, 125 * mbits, false).bytes / LACKING_BYTES).toBeLessThan(1.1);
 });
 
 interface Sending {
@@ -41,8 +45,8 @@ interface Sending {
   leftBytes: number;
 }
 
-/** The peers share the line evenly; each sends one range after the other. */
-function catchUp(peers: number, bytesPerMs: number) {
+/** The peers share one line evenly, or have a line each; each sends one range after the other. */
+function catchUp(peers: number, bytesPerMs: number, isShared = true) {
   const sync = createSync();
   const lines = new Map(Array.from({ length: peers }, (_, i) => [`${i}` as PeerId, [] as Sending[]]));
   let [tip, nowMs, bytes] = [0, 0, 0];
@@ -52,7 +56,7 @@ function catchUp(peers: number, bytesPerMs: number) {
     for (const { to, from, count } of requestsDue(sync, tip, nowMs)) bytes += serve(lines.get(to) ?? [], from, count);
     const busy = [...lines].filter(([, line]) => line.length > 0);
     for (const [peer, line] of busy)
-      for (const sent of carried(line, (STEP_MS * bytesPerMs) / busy.length))
+      for (const sent of carried(line, (STEP_MS * bytesPerMs) / (isShared ? busy.length : 1)))
         arrive(sync, peer, rangeOf(sent), nowMs + STEP_MS);
   }
   return { tookMs: nowMs, bytes };

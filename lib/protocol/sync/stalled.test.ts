@@ -58,12 +58,12 @@ describe("P22: a peer that responds just before the timeout", () => {
 });
 
 describe("P22: the block range right after the tip", () => {
-  test("is requested from a second peer after half the timeout", () => {
+  test("is requested in small parts from a second peer after half the timeout", () => {
     const sync = createSync();
     noteHead(sync, peer("a"), 100);
     expect(due(sync, 0, 0)).toEqual(["a 1+100"]);
     for (const name of "bc") noteHead(sync, peer(name), 100);
-    expect([due(sync, 0, 2_499), due(sync, 0, 2_500), due(sync, 0, 2_600)]).toEqual([[], ["b 1+100"], []]);
+    expect([due(sync, 0, 2_499), due(sync, 0, 2_500), due(sync, 0, 2_600)]).toEqual([[], ["b 1+4"], []]);
   });
 
   test("is requested again after 1 s from a peer that has responded quickly, and after 2 s from a third peer", () => {
@@ -71,8 +71,26 @@ describe("P22: the block range right after the tip", () => {
     for (const name of "abc") noteHead(sync, peer(name), 512);
     expect(due(sync, 0, 0)).toEqual(["a 1+256", "b 257+256"]);
     arrive(sync, peer("b"), rangeOf(257, 256), 50);
-    expect([due(sync, 0, 999), due(sync, 0, 1_000)]).toEqual([[], ["b 1+256"]]);
-    expect([due(sync, 0, 1_999), due(sync, 0, 2_000)]).toEqual([[], ["c 1+256"]]);
+    expect([due(sync, 0, 999), due(sync, 0, 1_000)]).toEqual([[], ["b 1+4"]]);
+    expect([due(sync, 0, 1_999), due(sync, 0, 2_000)]).toEqual([[], ["c 1+4"]]);
+  });
+
+  test("is requested from the same peer again only when the response counts as lost", () => {
+    const sync = createSync();
+    const asked = [0, 5_000, 19_999, 20_000].map((nowMs) => {
+      noteHead(sync, peer("a"), 100);
+      return due(sync, 0, nowMs);
+    });
+    expect(asked).toEqual([["a 1+100"], [], [], ["a 1+100"]]);
+  });
+
+  test("is requested from a quick peer in time, however slow the other peers have made themselves look", () => {
+    const sync = createSync();
+    for (const [name, tookMs] of Object.entries({ liar: 60_000, helper: 60_000, honest: 1_500 })) {
+      noteHead(sync, peer(name), 100);
+      sync.transfers.set(peer(name), { blocks: 100, bytes: 1_000_000, tookMs });
+    }
+    expect([0, 2_999, 3_000].map((nowMs) => due(sync, 0, nowMs))).toEqual([["liar 1+100"], [], ["honest 1+100"]]);
   });
 
   test("is requested first from peers that responded in full, then new peers, then peers that failed", () => {

@@ -7,7 +7,6 @@
 import { doubled } from "@/lib/base/doubled";
 import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
-import { encodedTxBytes } from "@/lib/protocol/chain/transaction";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import {
@@ -22,10 +21,17 @@ import {
   type Reach,
   type Request,
 } from "./gaps";
+import { bodyBytes, expectedMs, type Transfer, transferOf } from "./transfer";
 
 export interface Sync extends Reach, Coverage {
   /** Each peer's last request that timed out. A late response to that request is still accepted. */
   readonly overdue: Map<PeerId, Request>;
+  /** Peers whose overdue response may still be on its way, and the time from which that response counts as lost. */
+  readonly sending: Map<PeerId, number>;
+  /** Each peer's last large response. */
+  readonly transfers: Map<PeerId, Transfer>;
+  /** The last block whose request was postponed because its transactions were arriving, and since when. */
+  postponed: { readonly height: Height; readonly sinceMs: number } | null;
   readonly banned: Set<PeerId>;
   /**
    * Peers that responded with no blocks, and the time of that request. Such a peer has pruned the blocks or cannot
@@ -67,6 +73,13 @@ const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
+/** A second peer of unknown bandwidth is asked for late blocks in parts, because they may be copies. The parts double. */
+const SAMPLE_BLOCKS = { first: 4, most: 64 };
+/**
+ * Links are reliable, so a response is lost only by a restart or a full buffer. A request is repeated to the same peer
+ * after this time at the earliest, in which a full range crosses a link of 0.7 Mbit/s.
+ */
+const LOST_MIN_MS = 20_000;
 
 /** @param reach default: every block is fetched, in order */
 export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER }): Sync => ({
@@ -74,6 +87,9 @@ export const createSync = (reach: Reach = { landmark: 0, wholeUntil: IN_ORDER })
   heads: new Map(),
   requests: new Map(),
   overdue: new Map(),
+  sending: new Map(),
+  transfers: new Map(),
+  postponed: null,
   ranges: new Map(),
   banned: new Set(),
   empty: new Map(),
@@ -122,6 +138,8 @@ export function dropPeer(sync: Sync, peer: PeerId): void {
   sync.heads.delete(peer);
   sync.requests.delete(peer);
   sync.overdue.delete(peer);
+  sync.sending.delete(peer);
+  sync.transfers.delete(peer);
   sync.banned.delete(peer);
   sync.empty.delete(peer);
   sync.paces.delete(peer);
@@ -150,6 +168,8 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
     sync.paces.set(peer, nowMs - request.askedAtMs);
     sync.timeoutMs = bounded(2 * (nowMs - request.askedAtMs));
   }
+  const transfer = transferOf(range, nowMs - request.askedAtMs);
+  if (transfer !== null) sync.transfers.set(peer, transfer);
   for (const requests of all) requests.delete(peer);
   const count = countIn(range);
   const held = sync.ranges.get(range.from);
@@ -171,8 +191,7 @@ export function arrive(sync: Sync, peer: PeerId, range: Range | Outline, nowMs: 
 const isComplete = (range: Range | Outline, { count }: Request): boolean =>
   range.type === "outline" ||
   range.blocks.length === Math.min(count, RANGE_BLOCKS_MAX) ||
-  range.blocks.reduce((sum, { body }) => body.reduce((size, tx) => size + encodedTxBytes(tx), sum), 0) >=
-    RANGE_BYTES / 2;
+  bodyBytes(range.blocks) >= RANGE_BYTES / 2;
 
 /** Ranks the peer behind all responsive peers, and behind the peers that failed earlier. */
 function putLast(sync: Sync, peer: PeerId, nowMs: number): void {
@@ -218,6 +237,7 @@ export interface Due {
 export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, appliedTo = tipHeight): Due[] {
   if (sync.heads.size === 0 && sync.requests.size === 0) return []; // Fast path for the usual case.
   giveUpLate(sync, nowMs);
+  releaseSenders(sync, tipHeight, nowMs);
   for (const [peer, head] of sync.heads) if (head <= tipHeight) sync.heads.delete(peer);
   for (const [peer, atMs] of sync.empty) if (nowMs - atMs >= TIMEOUT_MIN_MS) sync.empty.delete(peer);
   const requests: Due[] = [];
@@ -228,8 +248,7 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
     if (due === null) break;
     requests.push(due);
   }
-  const late = lateGap(sync, last + 1, nowMs);
-  const due = late && ask(sync, late, nowMs);
+  const due = askSecond(sync, last + 1, nowMs);
   return due === null ? requests : [...requests, due];
 }
 
@@ -241,53 +260,94 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
 function noteLack(sync: Sync, next: Height): void {
   const { heads, requests, ranges, empty, lacked, wholeUntil } = sync;
   if (lacked === next || wholeUntil === IN_ORDER || requests.size > 0 || ranges.size > 0 || heads.size === 0) return;
-  if (![...heads.keys()].every((peer) => empty.has(peer))) return;
+  if (![...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer))) return;
   sync.lacked = next;
   sync.wholeUntil = 0;
   empty.clear();
 }
 
 /** The peers that have this block and no open request, the quickest first. */
-export function freePeers({ heads, requests, empty, paces }: Sync, height: Height): readonly PeerId[] {
+export function freePeers({ heads, requests, sending, empty, paces }: Sync, height: Height): readonly PeerId[] {
   const paceOf = (peer: PeerId): number => paces.get(peer) ?? SECOND_ASKED_MIN_MS;
   return [...heads]
-    .filter(([peer, head]) => head >= height && !requests.has(peer) && !empty.has(peer))
+    .filter(([peer, head]) => head >= height && !requests.has(peer) && !sending.has(peer) && !empty.has(peer))
     .map(([peer]) => peer)
     .sort((a, b) => paceOf(a) - paceOf(b));
 }
 
 /** Requests blocks from the quickest free peer that has the first of them. */
-export function ask(sync: Sync, { from, count: wanted, least = 1 }: Gap, nowMs: number): Due | null {
-  const [to] = freePeers(sync, from);
-  if (to === undefined) return null;
+export function ask(sync: Sync, gap: Gap, nowMs: number): Due | null {
+  const [to] = freePeers(sync, gap.from);
+  return to === undefined ? null : askPeer(sync, to, gap, nowMs);
+}
+
+function askPeer(sync: Sync, to: PeerId, { from, count: wanted, least = 1 }: Gap, nowMs: number): Due {
   const count = Math.max(least, Math.min(wanted, (sync.heads.get(to) as Height) - from + 1));
   sync.requests.set(to, { from, count, askedAtMs: nowMs });
   return { to, from, count };
 }
 
-/** The blocks right after the tip, if their request is late. Every range that has arrived waits for these blocks. */
-function lateGap({ requests, ranges, paces, timeoutMs }: Sync, next: Height, nowMs: number): Gap | null {
+/**
+ * Asks a further peer for the blocks right after the tip, if their request is late. Every range that has arrived waits for
+ * these blocks. Each peer is judged by its own bandwidth, so a faulty peer cannot postpone the request to an honest one.
+ */
+function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
+  const { requests, ranges, paces, transfers, timeoutMs } = sync;
   const holdsNext = (from: Height, count: number): boolean => from <= next && next < from + count;
   if ([...ranges].some(([from, { range }]) => holdsNext(from, countIn(range)))) return null;
   const asked = [...requests.values()].filter(({ from, count }) => holdsNext(from, count));
-  const [first] = asked;
+  const [first, latest] = [asked[0], asked.at(-1)];
+  if (first === undefined || latest === undefined) return null;
   // The quickest peer indicates the speed of the validator's own link. Each further request doubles the wait, to avoid
   // congesting that link.
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
-  const waitMs = doubled(usualMs, Number.POSITIVE_INFINITY, asked.length - 1);
-  if (first === undefined || nowMs - first.askedAtMs < waitMs) return null;
-  return { from: next, count: first.from + first.count - next };
+  const waitedMs = nowMs - latest.askedAtMs;
+  if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
+  const to = freePeers(sync, next).find((peer) => {
+    const transfer = transfers.get(peer);
+    return asked.every((request) => !transfer || nowMs - request.askedAtMs >= allowedMs(transfer, request));
+  });
+  if (to === undefined) return null;
+  const count = first.from + first.count - next;
+  const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
+  // A peer that has failed before, and has never sent a large response, is probably not sending one now.
+  const mayBeSending = [...requests].some(
+    ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
+  );
+  // An outline is useless once the tip has moved, so it is not requested in parts.
+  const isSample = mayBeSending && !transfers.has(to) && first.count <= RANGE_BLOCKS_MAX;
+  return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);
+}
+
+const allowedMs = (transfer: Transfer, { count }: Request): number =>
+  Math.min(TIMEOUT_MAX_MS, 2 * expectedMs(transfer, count));
+
+/** A request does not time out before the quickest measured peer could have responded twice. */
+function timeoutOf({ timeoutMs, transfers }: Sync, request: Request): number {
+  const allowed = [...transfers.values()].map((transfer) => allowedMs(transfer, request));
+  return allowed.length === 0 ? timeoutMs : Math.max(timeoutMs, Math.min(...allowed));
 }
 
 function giveUpLate(sync: Sync, nowMs: number): void {
-  const late = [...sync.requests].filter(([, { askedAtMs }]) => nowMs - askedAtMs >= sync.timeoutMs);
+  const late = [...sync.requests].filter(([, request]) => nowMs - request.askedAtMs >= timeoutOf(sync, request));
   if (late.length === 0) return;
   sync.timeoutMs = doubled(sync.timeoutMs, TIMEOUT_MAX_MS);
   for (const [peer, request] of late) {
     const before = sync.overdue.get(peer);
-    dropPeer(sync, peer);
+    sync.heads.delete(peer);
+    sync.requests.delete(peer);
+    const transfer = sync.transfers.get(peer);
+    sync.sending.set(peer, request.askedAtMs + Math.max(LOST_MIN_MS, transfer ? 2 * allowedMs(transfer, request) : 0));
     sync.overdue.set(peer, before?.from === request.from ? { ...request, askedAtMs: before.askedAtMs } : request);
     putLast(sync, peer, nowMs);
+  }
+}
+
+/** A peer may be asked again once its overdue response has arrived, is no longer needed, or counts as lost. */
+function releaseSenders({ sending, overdue }: Sync, tipHeight: Height, nowMs: number): void {
+  for (const [peer, lostAtMs] of sending) {
+    const request = overdue.get(peer);
+    if (!request || request.from + request.count <= tipHeight + 1 || nowMs >= lostAtMs) sending.delete(peer);
   }
 }
 

@@ -142,8 +142,8 @@ describe("P22: blocks that a node skipped during sync", () => {
       BLOCKS.map(({ blockId }) => blockId),
     ]);
     expect(own.blocks.map(({ body }) => body)).toEqual(BLOCKS.map(({ body }) => body));
-    expect(asked).toEqual([`${peerOf(2)} 324+256`, `${peerOf(2)} 68+256`, `${peerOf(2)} 3+65`]);
-    expect(told).toEqual([577, 321, 65, 0].map((blocks) => ({ type: "missing", blocks })));
+    expect(asked).toEqual(["548+32", "484+64", "356+128", "100+256", "3+97"].map((span) => `${peerOf(2)} ${span}`));
+    expect(told).toEqual([577, 545, 481, 353, 97, 0].map((blocks) => ({ type: "missing", blocks })));
   });
 
   test("are fetched on demand when a client reads them", async () => {
@@ -182,7 +182,7 @@ describe("P22: blocks that a node skipped during sync", () => {
     runner.begin([]);
     await wait();
     expect(own.missing).toBeNull();
-    expect(asked.slice(0, 3)).toEqual([`${peerOf(2)} 324+256`, `${peerOf(2)} 540+40`, `${peerOf(2)} 490+50`]);
+    expect(asked.slice(0, 3)).toEqual([`${peerOf(2)} 548+32`, `${peerOf(2)} 484+64`, `${peerOf(2)} 508+40`]);
     expect(asked.length).toBeLessThan(40);
   });
 

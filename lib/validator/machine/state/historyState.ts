@@ -7,9 +7,9 @@
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
 import type { Header } from "@/lib/protocol/chain/header";
-import type { BlockId, Height, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, Height, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import type { SignatureCheck } from "@/lib/protocol/chain/votes";
-import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+import type { Range } from "@/lib/protocol/wire/message";
 import type { FinalBlock, Span } from "@/lib/validator/records/blocks";
 
 export interface History {
@@ -29,6 +29,8 @@ export interface History {
   readonly failures: (Span & { readonly type: Task["type"]; readonly atMs: number })[];
   /** The time at which the fetcher's timer is due; null if no timer is set. */
   timerMs: number | null;
+  /** How long the last useful response took. */
+  tookMs: number;
   readonly backfill: Backfill;
   readonly review: Review;
 }
@@ -42,6 +44,8 @@ export interface Backfill {
   isStale: boolean;
   /** True if the trace says that the peers have pruned `missing`. No decision depends on it. */
   isReportedPruned: boolean;
+  /** If no peer had the newest block of `missing`, the signing keys of the peers at that time. */
+  lackedBy: readonly PublicKey[];
   /**
    * The sequence number of the latest store read that refreshes `missing`. A result that carries an older number is
    * ignored.
@@ -49,7 +53,7 @@ export interface Backfill {
   reads: number;
   /** The earliest start time of the next backfill task; null if no block needs to be downloaded. */
   dueMs: number | null;
-  /** The number of blocks to ask for in the next request, adapted to how many blocks fitted into recent responses. */
+  /** The number of blocks to ask for in the next request, adapted to the size of the blocks in the last response. */
   count: number;
   /**
    * How many extra blocks to request beyond the missing ones. A response must end with a block whose certificate the
@@ -99,13 +103,20 @@ export interface Job {
   readonly candidates: readonly PeerId[];
   /** The peers that were asked so far. Each peer is asked once per job. */
   readonly asked: PeerId[];
+  /** The peers that have not responded yet, and when each was asked. A late response is accepted. */
+  readonly awaited: Map<PeerId, number>;
+  /** The mean size of the blocks in the accepted response; 0 before that. */
+  blockBytes: number;
+  /** The wait for the peer that was asked last, and its response if that came during the check of a late response. */
+  turn: Extract<Stage, { type: "peer" }> | null;
+  held: Range | null;
   stage: Stage;
 }
 
 /** What a job is waiting for: a store read, a peer's response, the check of that response, or a store write. */
 export type Stage =
   | { readonly type: "store" }
-  | { readonly type: "peer"; readonly peer: PeerId; readonly askedMs: number }
+  | { readonly type: "peer"; readonly peer: PeerId; readonly untilMs: number }
   | { readonly type: "check"; readonly peer: PeerId; readonly tookMs: number; readonly blocks: readonly FinalBlock[] }
   | { readonly type: "write"; readonly blocks: readonly FinalBlock[] };
 
@@ -179,19 +190,24 @@ export type HistoryInput =
   /** A read has found that the stored record of this block is damaged. */
   | { readonly type: "damaged"; readonly height: Height };
 
+/** Backfill cannot use a response that was cut short, so it starts with few blocks until it knows their size. */
+const FIRST_BACKFILL_BLOCKS = 32;
+
 export const createHistory = (): History => ({
   job: null,
   queue: [],
   costs: new Map(),
   failures: [],
   timerMs: null,
+  tookMs: 0,
   backfill: {
     missing: null,
     isStale: false,
     isReportedPruned: false,
+    lackedBy: [],
     reads: 0,
     dueMs: null,
-    count: RANGE_BLOCKS_MAX,
+    count: FIRST_BACKFILL_BLOCKS,
     beyond: 0,
     upwardsUntilMs: 0,
     oldest: 0,

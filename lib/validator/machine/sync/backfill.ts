@@ -6,7 +6,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { hasPruned } from "@/lib/protocol/sync/anchoring";
-import { RANGE_BLOCKS_MAX } from "@/lib/protocol/wire/limits";
+import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
 import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult, Job, Task } from "@/lib/validator/machine/state/historyState";
 import { finalTableAt } from "@/lib/validator/machine/state/sets";
@@ -21,6 +21,8 @@ import { pruneLostBlocks } from "./prune";
 export const BACKGROUND_DELAY_MS = 2_000;
 /** The delay before backfill asks again for blocks that no peer had. */
 const RETRY_MS = 30_000;
+/** The intended size of a response. It leaves room for larger blocks, because a response that was cut short is useless. */
+const RESPONSE_BYTES = RANGE_BYTES / 2;
 
 /**
  * Asks the store for the range of missing heights. Called at startup and after each write that may change the range.
@@ -41,6 +43,7 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
   }
   if (sizeOf(missing) !== sizeOf(backfill.missing)) {
     backfill.isReportedPruned = false;
+    backfill.lackedBy = [];
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
   // A skipped block cannot be the first kept block, so a pruning node may now be able to drop more.
@@ -116,7 +119,11 @@ function reportIfPruned(context: Context): void {
  * Plans the next step after a backfill job.
  * @param got the number of consecutive blocks that the job obtained; null if the store failed
  */
-export function onBackfilled(context: Context, { task, beganMs }: Job, got: number | null): void {
+export function onBackfilled(
+  context: Context,
+  { task, beganMs, candidates, blockBytes }: Job,
+  got: number | null,
+): void {
   if (task.type === "oldest" && got === 0) {
     reportIfPruned(context);
     pruneLostBlocks(context);
@@ -130,13 +137,17 @@ export function onBackfilled(context: Context, { task, beganMs }: Job, got: numb
   else if (task.type === "oldest") backfill.oldest = task.from + got;
   else if (task.type === "newest") {
     const wanted = task.until - task.from;
-    if (got >= wanted) backfill.count = Math.min(RANGE_BLOCKS_MAX, Math.ceil(1.25 * backfill.count));
+    const fitting = Math.ceil(RESPONSE_BYTES / Math.max(1, blockBytes));
+    if (got >= Math.min(wanted, fitting)) backfill.count = Math.min(RANGE_BLOCKS_MAX, 2 * backfill.count, fitting);
     // The peer's response was shorter than requested, perhaps because the peer has no certificate for the last blocks.
     // Extend the next request, so that the response can end at a later block that has a certificate.
     else if (backfill.beyond === 0 && wanted - got < PROOF_BLOCKS_MAX) backfill.beyond = PROOF_BLOCKS_MAX;
-    // The response was cut short because the blocks are large, so request fewer blocks next time.
+    // The response was cut short for another reason, so request fewer blocks next time.
     else if (got > 0) backfill.count = got;
     else if (wanted > 1) backfill.count = 1;
-    else backfill.upwardsUntilMs = nowMs + RETRY_MS;
+    else {
+      backfill.upwardsUntilMs = nowMs + RETRY_MS;
+      backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
+    }
   }
 }

@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { genesisTip } from "@/lib/protocol/chain/validity";
 import { carrying, finalized, peerOf, proposal, status } from "@/lib/protocol/consensus/testing/testMessages";
+import { noteHead } from "@/lib/protocol/sync/sync";
 import type { Range, RangeBlock, WireMessage } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
@@ -23,6 +24,7 @@ import {
   sentTo,
   type TestNode,
 } from "@/lib/validator/machine/testing/testNode";
+import { pumpSync } from "./catchUp";
 
 const { table } = createTestNode();
 const CHAIN = chainOf(table, [["a"], ["b", "c"], [], ["d"], ["e"]]);
@@ -293,7 +295,7 @@ const finalWrites = (effects: readonly NodeEffect[]) =>
   effectsOf(effects, "write").filter(({ batch }) => batch.final !== undefined);
 
 describe("P12: when block sync races with consensus,", () => {
-  test("a downloaded range is dropped if votes finalize its first block earlier, and sync continues from the new tip", () => {
+  test("the rest of a downloaded range is used if votes finalize its first block earlier", () => {
     const node = behind(2);
     const first = at(1);
     all(node, node.hear(2, { type: "transactions", txs: first.body }));
@@ -301,12 +303,29 @@ describe("P12: when block sync races with consensus,", () => {
     const range = node.hear(2, RANGE);
     const decided = node.hear(2, { type: "certificate", certificate: first.certificate });
     expect([heightOf(node), node.tables.blocks.length]).toEqual([1, 0]);
-    expect(finalWrites(node.settle(range))).toEqual([]);
     all(node, decided);
     expect(heightOf(node)).toBe(1);
-    all(node, node.hear(2, carrying(status({ height: 6, tipId: TIP.blockId, tipCertificate: TIP.certificate }))));
-    all(node, node.hear(2, rangeOf(2, RANGE.blocks.slice(1))));
+    expect(finalWrites(node.settle(range))).toHaveLength(1);
     expect(heightOf(node)).toBe(5);
     expect(node.tables.blocks.map(({ blockId }) => blockId)).toEqual(CHAIN.map(({ blockId }) => blockId));
   });
+});
+
+test.each([
+  ["at once if none is arriving", -1, 0],
+  ["2 s after the last delivery", 3, 5],
+  ["after 10 s, however long deliveries continue", 60, 10],
+])("P22: a validator that lacks the transactions of one final block requests the block %s", (_, lastS, askedS) => {
+  const { node, link, hear } = createTestNode();
+  link(2);
+  hear(2, carrying(proposal(table, PROPOSER, at(1), { round: 0 })));
+  hear(2, { type: "certificate", certificate: at(1).certificate });
+  noteHead(node.sync, peerOf(2), 1);
+  const sent = Array.from({ length: 12 }, (_, second) => {
+    const [now, out] = [{ monotonicMs: 1_000 * second, wallMs: 0 }, [] as NodeEffect[]];
+    if (second <= lastS) node.txWants.deliveredAtMs.set(peerOf(2), now.monotonicMs);
+    pumpSync({ node, now, out, queue: [], features: [] });
+    return sentTo(out, 2);
+  });
+  expect(sent.findIndex(([message]) => message?.type === "wantRange")).toBe(askedS);
 });

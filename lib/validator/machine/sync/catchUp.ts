@@ -24,6 +24,7 @@ import { ancestryFault, isAncestryUnserved } from "@/lib/protocol/sync/ancestry"
 import { blocksOf } from "@/lib/protocol/sync/gaps";
 import { newestDue, takeNewest } from "@/lib/protocol/sync/newest";
 import { arrive, ban, nextRange, noteClaim, requestsDue, unserved } from "@/lib/protocol/sync/sync";
+import { bodyBytes } from "@/lib/protocol/sync/transfer";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, sendTo, trace } from "@/lib/validator/machine/state/context";
 import { skipIfLong } from "@/lib/validator/machine/state/executionState";
@@ -42,7 +43,7 @@ export function pumpSync(context: Context): void {
   const { height } = node.core.tip;
   if (openAncestry(node) !== null) return tellUnserved(context);
   if (awaitsAnchor(context)) return;
-  if (node.sync.heads.size > 0 || node.sync.requests.size > 0) {
+  if ((node.sync.heads.size > 0 || node.sync.requests.size > 0) && !awaitsTransactions(context)) {
     const newest = isBelowCheckpoint(node) ? [] : newestDue(node.sync, height, now.monotonicMs);
     for (const { to, from, count } of [...newest, ...requestsDue(node.sync, height, now.monotonicMs, appliedTo(node))])
       sendTo(context, [to], { type: "wantRange", from, count });
@@ -53,6 +54,21 @@ export function pumpSync(context: Context): void {
   if (node.applying !== null) return finish(context, node.applying);
   const next = node.sync.ranges.size > 0 ? nextRange(node.sync, height) : null;
   if (next !== null) begin(context, next.peer, next.range);
+}
+
+/** Transactions count as arriving for this long after a delivery. One full message takes that time at 1 Mbit/s. */
+const ARRIVING_MS = 2_000;
+/** A faulty peer can keep delivering other transactions, so the wait for one block has a limit. */
+const POSTPONED_MAX_MS = 10_000;
+
+/** True while the node lacks only the transactions of one final block, and is receiving some. A range would copy them. */
+function awaitsTransactions({ node: { core, sync, assembly, txWants }, now }: Context): boolean {
+  const { decision, height } = core.current;
+  if (decision === null || !assembly.blocks.get(decision.certificate.blockId)?.header) return false;
+  if (Math.max(...sync.heads.values()) !== height) return false;
+  if (now.monotonicMs - Math.max(...txWants.deliveredAtMs.values()) >= ARRIVING_MS) return false;
+  if (sync.postponed?.height !== height) sync.postponed = { height, sinceMs: now.monotonicMs };
+  return now.monotonicMs - sync.postponed.sinceMs < POSTPONED_MAX_MS;
 }
 
 /**
@@ -269,8 +285,12 @@ function finish(context: Context, applying: Applying): void {
   const { node } = context;
   if (!applying.verified || !applying.unrepeated) return;
   node.applying = null;
-  // Consensus may have finalized the range's first block while the range was being validated.
-  if (applying.range.from !== node.core.tip.height + 1) return pumpSync(context);
+  // Consensus may have finalized the range's first block while the range was being validated. The rest is still of use.
+  const { peer, range } = applying;
+  if (range.from !== node.core.tip.height + 1) {
+    node.sync.ranges.set(range.from, { peer, range });
+    return pumpSync(context);
+  }
   const { skipped, blocks, grown, set } = applying;
   // Keep a certificate only if it names the block that it came with. Only the last block's certificate has been
   // verified, so `writeFinal` stores the rest as unverified.
@@ -278,7 +298,7 @@ function finish(context: Context, applying: Applying): void {
     certificate?.blockId === blocks[i]?.blockId ? certificate : null,
   );
   const { trial } = node.joining;
-  if (trial !== null) for (const { body } of blocks) for (const tx of body) trial.bytes += encodedTxBytes(tx);
+  if (trial !== null) trial.bytes += bodyBytes(blocks);
   const last = present(certificates.at(-1), "the certificate of a verified range");
   writeFinal(context, { skipped, blocks, grown, synced: true, set }, last, certificates);
 }

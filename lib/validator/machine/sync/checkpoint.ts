@@ -50,6 +50,7 @@ export function onAncestryResponse(context: Context, peer: PeerId, response: Hea
   const { needed } = source.request;
   source.request = null;
   const headers = response.type === "headers" ? response.headers : response.blocks.map(({ header }) => header);
+  if (headers.length === HEADERS_MAX) source.pageMs = context.now.monotonicMs - source.askedAtMs;
   const learned = extendAncestry(ancestry, headers);
   if (typeof learned === "object") {
     ancestry.sources.delete(peer);

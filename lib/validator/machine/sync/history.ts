@@ -13,7 +13,7 @@ import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { History, HistoryInput, Task } from "@/lib/validator/machine/state/historyState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { BACKGROUND_DELAY_MS, nextBackfill, onMissingRead, readMissing, yieldsToExecutor } from "./backfill";
-import { beginJob, expireRequest, hasJustFailed, onJobResult, RESPONSE_TIMEOUT_MS } from "./historyJob";
+import { beginJob, expireRequest, hasJustFailed, onJobResult } from "./historyJob";
 import { PROOF_BLOCKS_MAX, proofSpan } from "./proof";
 import { onAnchorFound } from "./prune";
 import { retryLacking } from "./review";
@@ -103,7 +103,7 @@ const nextStartMs = ({ queue, backfill, review }: History): number =>
 function nextDeadlineMs(history: History): number {
   if (history.job === null) return nextStartMs(history);
   const { stage } = history.job;
-  return stage.type === "peer" ? stage.askedMs + RESPONSE_TIMEOUT_MS : NEVER;
+  return stage.type === "peer" ? stage.untilMs : NEVER;
 }
 
 /**

@@ -8,6 +8,7 @@
 import { assert, present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import { hasPruned } from "@/lib/protocol/sync/anchoring";
+import { bodyBytes } from "@/lib/protocol/sync/transfer";
 import type { Outline, Range } from "@/lib/protocol/wire/message";
 import { type Context, neighbours, sendTo, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryIo, HistoryResult, Inspected, Job, Stage, Task } from "@/lib/validator/machine/state/historyState";
@@ -20,6 +21,8 @@ import { onReviewed, reviewLater } from "./review";
 
 /** How long a peer may take to respond before the next peer is asked. */
 export const RESPONSE_TIMEOUT_MS = 10_000;
+/** The timeout grows up to this value after a slow response. A node's only peer always gets this much time. */
+const SLOW_TIMEOUT_MS = 30_000;
 /**
  * The response time per block that this node assumes for a peer that it has not measured yet. The node also adds this
  * value to a peer's measured time after an incomplete response. It asks the fastest peers first.
@@ -46,7 +49,17 @@ export function beginJob(context: Context, wanted: Task): void {
   const last = Math.min(from + wanted.count - 1, node.core.tip.height, lastBefore(node, from));
   const task = { ...wanted, count: Math.max(1, last - from + 1) };
   const candidates = neighbours(context);
-  const job: Job = { task, beganMs: now.monotonicMs, candidates, asked: [], stage: { type: "store" } };
+  const job: Job = {
+    task,
+    beganMs: now.monotonicMs,
+    candidates,
+    asked: [],
+    awaited: new Map(),
+    blockBytes: 0,
+    turn: null,
+    held: null,
+    stage: { type: "store" },
+  };
   node.history.job = job;
   if (task.type === "repair") return askNextPeer(context, job);
   // Check the store first: the blocks may have been downloaded while this task was queued. For a client's read request,
@@ -128,7 +141,10 @@ function askNextPeer(context: Context, job: Job): void {
     .sort((a, b) => costOf(node, a) - costOf(node, b));
   if (peer === undefined) return onUnserved(context, job);
   asked.push(peer);
-  job.stage = { type: "peer", peer, askedMs: now.monotonicMs };
+  job.awaited.set(peer, now.monotonicMs);
+  const slowMs = candidates.length === 1 ? SLOW_TIMEOUT_MS : Math.min(SLOW_TIMEOUT_MS, 2 * node.history.tookMs);
+  job.turn = { type: "peer", peer, untilMs: now.monotonicMs + Math.max(RESPONSE_TIMEOUT_MS, slowMs) };
+  job.stage = job.turn;
   sendTo(context, [peer], { type: "wantRange", from: task.from, count: task.count });
 }
 
@@ -146,7 +162,11 @@ function onUnserved(context: Context, job: Job): void {
 function giveUpOn(context: Context, job: Job, peer: PeerId): void {
   const { node } = context;
   if (node.peers.has(peer)) node.history.costs.set(peer, costOf(node, peer) + RESPONSE_TIMEOUT_MS);
-  askNextPeer(context, job);
+  // A useless late response must not end the turn of the peer that was asked last.
+  const { turn, held } = job;
+  if (turn === null || turn.peer === peer) return askNextPeer(context, job);
+  [job.stage, job.held] = [turn, null];
+  if (held !== null) onHistoryResponse(context, turn.peer, held);
 }
 
 /** Moves on to the next peer if the current request has timed out or the peer has disconnected. */
@@ -154,24 +174,29 @@ export function expireRequest(context: Context): void {
   const { node, now } = context;
   const { job } = node.history;
   if (job?.stage.type !== "peer") return;
-  const { peer, askedMs } = job.stage;
-  if (!node.peers.has(peer) || now.monotonicMs >= askedMs + RESPONSE_TIMEOUT_MS) giveUpOn(context, job, peer);
+  const { peer, untilMs } = job.stage;
+  if (!node.peers.has(peer) || now.monotonicMs >= untilMs) giveUpOn(context, job, peer);
 }
 
 /** True if the message is the response that the current job waits for. */
 export const isHistoryResponse = ({ history: { job } }: NodeState, peer: PeerId, message: Range | Outline): boolean =>
-  message.type === "range" && job?.stage.type === "peer" && job.stage.peer === peer && job.task.from === message.from;
+  message.type === "range" && job !== null && job.awaited.has(peer) && job.task.from === message.from;
 
 export function onHistoryResponse(context: Context, peer: PeerId, range: Range): void {
   const { node, now } = context;
   const job = present(node.history.job, "the job that waits for a response");
-  assert(job.stage.type === "peer", "the job waits for a peer");
+  if (job.stage.type !== "peer") {
+    if (peer === job.turn?.peer) job.held = range;
+    return;
+  }
+  const tookMs = now.monotonicMs - present(job.awaited.get(peer), "the time of the request");
+  job.awaited.delete(peer);
   const blocks = range.blocks.length > job.task.count ? [] : linkedBlocks(node, range);
   if (blocks.length === 0) return giveUpOn(context, job, peer);
   const { height, logSize } = lastOf(blocks).header;
   const logFrom = blocks.reduce((size, { txIds }) => size - txIds.length, logSize);
   if (logFrom < 0 || logSize > node.log.range.size) return giveUpOn(context, job, peer);
-  job.stage = { type: "check", peer, tookMs: now.monotonicMs - job.stage.askedMs, blocks };
+  job.stage = { type: "check", peer, tookMs, blocks };
   request(context, { type: "inspect", height, logFrom, logUntil: logSize });
 }
 
@@ -190,6 +215,8 @@ function onInspected(context: Context, job: Job, stage: Checking, inspected: Ins
 function accept(context: Context, job: Job, { peer, tookMs, blocks: all }: Checking): void {
   const { node } = context;
   const { task } = job;
+  node.history.tookMs = tookMs;
+  job.blockBytes = bodyBytes(all) / all.length;
   const penaltyMs = all.length < task.count ? UNKNOWN_COST_MS : 0;
   if (node.peers.has(peer)) node.history.costs.set(peer, tookMs / all.length + penaltyMs);
   if (task.type === "repair" || task.type === "certify") {
