@@ -7,6 +7,7 @@ import type { Context, Feature, Handled } from "@/lib/validator/machine/state/co
 import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import { noteVoter } from "./absence";
 import { endOvertaken } from "./ending";
+import { historyObstacle } from "./historyHold";
 import { greetReaders, pumpRequests } from "./requests";
 import { renewSeating, reviewAsks } from "./seating";
 import { tellHeight } from "./standIn";
@@ -18,11 +19,12 @@ export const SEAT_REQUESTS: Feature = {
   },
   onSetChanged: renewSeating,
   onHandled: [reviewAfterBlock],
-  obstacleTo({ bySeat, core, pool }, leaver) {
+  obstacleTo(node, leaver) {
+    const { bySeat, core, pool } = node;
     const awaited = leaver === core.seat ? [...bySeat.asks.values()].flatMap((ask) => ask.awaited ?? []) : [];
     const count = new Set(awaited.filter((id) => isOwn(pool, id))).size;
     const reason = `${countOf(count, "transaction")} that this validator has accepted must be final first`;
-    return count > 0 ? { reason, stopsApproval: false } : undefined;
+    return count > 0 ? { reason, stopsApproval: false } : historyObstacle(node, leaver);
   },
 };
 

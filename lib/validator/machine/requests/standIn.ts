@@ -25,6 +25,7 @@ import { hasKey } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { silentSince } from "./absence";
 import { submitIfApproved } from "./approvals";
+import { historyObstacle } from "./historyHold";
 
 type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
@@ -78,14 +79,14 @@ export function onInvite(context: Context, from: PeerId, seat: Seat): void {
 }
 
 /**
- * Creates or renews this node's seat request. Also resubmits an approved validator set change that was finalized
- * without taking effect, which happens when the change is not the first transaction in its block.
+ * Creates or renews this node's seat request. Also submits an approved change that has waited for backfill, or that was
+ * finalized without taking effect, which happens when the change is not the first transaction in its block.
  */
 export function renewOwnAsk(context: Context): void {
   const { node, now, out } = context;
   const { seating, table, core } = node;
   const { own, bucket } = seating;
-  if (own?.id && own.txId !== null && !isChangePending(node, own.txId)) {
+  if (own?.id) {
     const ask = node.bySeat.asks.get(own.id);
     if (ask !== undefined) submitOwn(context, ask);
   }
@@ -159,6 +160,7 @@ export function askForRemoval(node: NodeState, seat: Seat): AskMessage | null {
 export function submitOwn(context: Context, ask: SeatRequest): void {
   const { own } = context.node.seating;
   if (own?.id !== ask.id || isChangePending(context.node, own.txId)) return;
+  if (ask.change.type === "replace" && historyObstacle(context.node, ask.change.seat) !== undefined) return;
   own.txId = submitIfApproved(context, ask) ?? own.txId;
 }
 

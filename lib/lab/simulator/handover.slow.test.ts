@@ -1,0 +1,63 @@
+/** A sole validator gives its table to a newcomer that has skipped the old blocks, at the product's own threshold. */
+import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
+import { dispatch } from "@/lib/lab/simulator/hosts/host";
+import { connectAll, kill } from "@/lib/lab/simulator/network/links";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { happen } from "@/lib/lab/simulator/world/events";
+import { take } from "@/lib/lab/simulator/world/heap";
+import { signerOf } from "@/lib/lab/simulator/world/keys";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { FAR_BEHIND } from "@/lib/protocol/sync/gaps";
+
+const SUCCESSOR = signerOf(1).publicKey;
+const NO_USERS = { clickEveryMs: 0, departEveryMs: 0, absenceEveryMs: 0, absenceMs: 0, silent: 0 };
+
+test("P32: a seat is handed over only when the successor has the old blocks", () => {
+  const { world, founder, newcomer, until } = joinedTable();
+  dispatch(world, founder, { type: "vouch", key: SUCCESSOR, seat: 0 });
+  until(() => founder.node?.core.seat === null);
+  expect(newcomer.disk.missing).toBeNull();
+});
+
+test("P32: an additional seat does not wait for the old blocks, but the removal of their holder does", () => {
+  const { world, founder, newcomer, until } = joinedTable();
+  dispatch(world, founder, { type: "vouch", key: SUCCESSOR, seat: 1 });
+  until(() => newcomer.node?.core.seat === 1);
+  expect(newcomer.disk.missing).not.toBeNull();
+  dispatch(world, founder, { type: "leave", successor: null });
+  until(() => founder.node?.core.seat === null);
+  expect(newcomer.disk.missing).toBeNull();
+});
+
+test("P32: a handover does not wait for a block that the leaving validator has lost", () => {
+  const { world, founder, newcomer, until } = joinedTable();
+  founder.unreadable.add(100);
+  dispatch(world, founder, { type: "vouch", key: SUCCESSOR, seat: 0 });
+  until(() => founder.node?.core.seat === null);
+  expect(newcomer.disk.missing).toEqual({ from: 1, until: 101 });
+});
+
+function joinedTable() {
+  const calm = calmDials(1, { ...PRESETS.fast, idleMs: 200, awayMs: 0 });
+  const seating = { ...NO_USERS, newcomers: 1, seatsMax: 2 };
+  const world = createWorld(1, { ...calm, seating, chaosMs: Number.MAX_SAFE_INTEGER }, { judging: false });
+  const [founder, newcomer] = [present(world.hosts[0], "the founder"), present(world.hosts[1], "the newcomer")];
+  function until(isDone: () => boolean, withinMs = 120_000): void {
+    for (const endMs = world.nowMs + withinMs; !isDone() && world.nowMs < endMs; ) {
+      const { atMs, event } = present(take(world.heap), "an event");
+      world.nowMs = atMs;
+      happen(world, event);
+    }
+    expect(isDone()).toBe(true);
+  }
+  until(() => founder.links.has(1));
+  newcomer.offlineUntilMs = Number.MAX_SAFE_INTEGER;
+  kill(world, founder, newcomer);
+  until(() => founder.disk.blocks.length > FAR_BEHIND + 10, 2 * FAR_BEHIND * 60_000);
+  newcomer.offlineUntilMs = 0;
+  connectAll(world, newcomer);
+  until(() => newcomer.disk.missing !== null);
+  return { world, founder, newcomer, until };
+}
