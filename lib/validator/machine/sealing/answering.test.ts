@@ -107,7 +107,17 @@ describe("P38: a validator", () => {
       [],
     );
     const task = { type: "newest", from: 1, count: 1, until: 2 } as const;
-    node.node.history.job = { task, beganMs: 0, candidates: [], asked: [], stage: { type: "write", blocks: [FIRST] } };
+    node.node.history.job = {
+      task,
+      beganMs: 0,
+      candidates: [],
+      asked: [],
+      awaited: new Map(),
+      blockBytes: 0,
+      turn: null,
+      held: null,
+      stage: { type: "write", blocks: [FIRST] },
+    };
     const stored = node.dispatch({ type: "history", input: { type: "stored" } });
     expect(firstOf(stored, "answerEnvelopes")).toMatchObject({ height: 1, envelopes: [ENVELOPE] });
   });
