@@ -7,6 +7,8 @@ import type { World } from "@/lib/lab/simulator/world/world";
 
 /** In multiples of `roundMs`. A slow validator must first read its backlog. */
 const RECOVERY_ROUNDS = { distant: 5, slow: 25 };
+/** On a long link, the syncs and the Status messages between them take longer than those rounds. */
+const RECOVERY_DELAYS = 50;
 
 /** Yields the times until which the world must advance. */
 export function* probeStraggler(world: World, straggler: NonNullable<Dials["straggler"]>): Generator<number> {
@@ -16,7 +18,8 @@ export function* probeStraggler(world: World, straggler: NonNullable<Dials["stra
   yield roundMs;
   Object.assign(host, { cpuMs, paused: [], pausedAtMs: world.nowMs });
   put(world.heap, world.nowMs + stallMs, { type: "resume", host: host.index });
-  yield world.nowMs + stallMs + RECOVERY_ROUNDS[cpuMs > 0 ? "slow" : "distant"] * roundMs;
+  const roundsMs = RECOVERY_ROUNDS[cpuMs > 0 ? "slow" : "distant"] * roundMs;
+  yield world.nowMs + stallMs + Math.max(roundsMs, RECOVERY_DELAYS * world.dials.network.delay.meanMs);
   const from = world.oracle.chain.size;
   while (world.nowMs + roundMs <= world.dials.chaosMs) {
     yield world.nowMs + roundMs;

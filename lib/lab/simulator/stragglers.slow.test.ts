@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { stop } from "@/lib/lab/simulator/faults/failures";
-import { stragglerOf } from "@/lib/lab/simulator/faults/stragglerSwarm";
+import { farStragglerOf, stragglerOf } from "@/lib/lab/simulator/faults/stragglerSwarm";
 import { advance, run } from "./run";
 import { probeStraggler } from "./stragglerProbe";
 
@@ -28,3 +28,13 @@ test.each([
     expect(violation).toBeNull();
   },
 );
+
+test("a validator whose round trip takes most of a deadline leads rounds again at a busy table after a stall", () => {
+  const dials = present(
+    Array.from({ length: 200 }, (_, seed) => farStragglerOf(seed)).find(
+      ({ seats, network, load }) => seats === 4 && network.delay.meanMs > 350 && load.transactions >= 3_000,
+    ),
+    "a busy run with a long link",
+  );
+  expect(run(dials.variant, dials).violation).toBeNull();
+});

@@ -18,7 +18,7 @@ import {
 import { isCollected, judgeCollector } from "./collect";
 import type { EntryCause, TimerKind } from "./effect";
 import { failsDoubleSignCheck } from "./memory";
-import { markSilent } from "./silent";
+import { markSilent, notePassed } from "./silent";
 import { isToTell } from "./spread";
 import { freshPhase, type HeightState } from "./state";
 import { broadcastStatus, sendStatus, spreadStatus, tellSilent } from "./status";
@@ -100,6 +100,7 @@ export function enterHeight(
   if (isByPeers) judgeCollector(context);
   if (sameSeats && pace.slowLeaders !== context.state.bySeat.slowLeaders)
     changeBySeat(context, { slowLeaders: pace.slowLeaders });
+  notePassed(context);
   const next = draftState(context);
   next.tip = tip;
   next.tipCertificate = certificate;

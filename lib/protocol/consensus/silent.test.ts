@@ -116,8 +116,40 @@ describe("P44: a Status message", () => {
     expect(marked(seat)).toEqual(expected);
   });
 
-  test("is all that is sent to a validator that has been silent for five heights, once per half roundMs", () => {
+  test.each([
+    ["clears the silent mark if its height ended two deadlines ago, however many heights have followed", 2, []],
+    ["keeps the silent mark if its height ended earlier", 2.5, [SILENT]],
+  ])("%s", (_, rounds, expected) => {
     const seat = withMark();
+    reach(seat, HEIGHT + 1);
+    seat.wait(rounds * seat.table.params.roundMs);
+    reach(seat, HEIGHT + 1_000);
+    seat.hear(SILENT, status({ height: HEIGHT, voteFloor: 1 }));
+    expect(marked(seat)).toEqual(expected);
+  });
+
+  test.each([
+    ["from many heights behind protects its sender from a new mark for two deadlines", 2, []],
+    ["from many heights behind does not protect its sender for longer", 2.5, [SILENT]],
+  ])("%s", (_, rounds, expected) => {
+    const [seat, height] = [withMark(), HEIGHT + 10 * N];
+    reach(seat, height);
+    seat.hear(SILENT, status({ height: HEIGHT, voteFloor: 1 }));
+    seat.wait(rounds * seat.table.params.roundMs);
+    seat.hear(2, nullified(OTHERS, { height, round: 0 }));
+    expect(marked(seat)).toEqual(expected);
+  });
+
+  test("does not replace the consensus messages to a silent validator before roundMs has passed", () => {
+    const seat = withMark();
+    seat.wait(seat.table.params.roundMs - 1);
+    reach(seat, HEIGHT + 1_000);
+    expect(followsBySync(seat.table, seat.state, SILENT)).toBe(false);
+  });
+
+  test("is all that is sent to a validator that has been silent for five heights and roundMs, once per half roundMs", () => {
+    const seat = withMark();
+    seat.wait(seat.table.params.roundMs);
     const isBySync = [4, 5].map((heights) => {
       reach(seat, HEIGHT + heights);
       return followsBySync(seat.table, seat.state, SILENT);

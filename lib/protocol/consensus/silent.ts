@@ -42,10 +42,19 @@ export function markSilent(context: StepContext): void {
   const seat = awaitedLeader(table, state);
   if (nullified === null || seat === null || seat === state.seat) return;
   if (nullifications[seat] !== null || state.bySeat.silent.some((mark) => mark.seat === seat)) return;
+  // A returning validator needs as long to reach the tip as it may lag. A new mark would let the quorum outrun it again.
+  if (tickOf(context) - (state.bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
   // An observer is not linked with every committer, and may only have missed the commitment.
   if (state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal)) return;
   const { height, round } = state.current;
-  const mark = { seat, height, round, isTraced: skips(table, state), toldMs: now.monotonicMs };
+  const mark = {
+    seat,
+    height,
+    round,
+    isTraced: skips(table, state),
+    markedMs: now.monotonicMs,
+    toldMs: now.monotonicMs,
+  };
   changeBySeat(context, { silent: [...state.bySeat.silent, mark] });
   if (mark.isTraced) note(context, { type: "silent", height, round, seat });
 }
@@ -81,18 +90,47 @@ export function clearSilent(context: StepContext, seat: Seat): void {
   if (mark.isTraced) note(context, { type: "heardAgain", seat });
 }
 
-/** A validator that is at most this many heights behind follows the chain. */
+/** A validator that is at most this many heights behind follows the chain, however old those heights are. */
 const LAG_MAX = 16;
+/**
+ * So does one that is at most this many ticks behind, however many heights they have held. A leader needs one round trip to meet
+ * a deadline, and a Status that follows a sync is two round trips old.
+ */
+const LAG_TICKS_MAX = 4;
+
+/** The monotonic clock in halves of `roundMs`, so that a mark remembers few heights at any block rate. */
+const tickOf = ({ table, now }: StepContext): number => Math.floor((2 * now.monotonicMs) / table.params.roundMs);
+
+const recentlyPassed = (context: StepContext, { passed = [] }: SilentMark) =>
+  passed.filter(({ tick }) => tickOf(context) - tick <= LAG_TICKS_MAX);
+
+/** Call before this validator leaves its height. */
+export function notePassed(context: StepContext): void {
+  const { bySeat, current } = context.state;
+  const tick = tickOf(context);
+  for (const mark of bySeat.silent)
+    if (mark.passed?.at(-1)?.tick !== tick)
+      changeMark(context, mark, { passed: [...recentlyPassed(context, mark), { tick, height: current.height }] });
+}
 
 /**
  * Call for the Status of a validator that may vote. A quorum that skips a distant or slow validator outruns it, so that its votes
- * never count. The table therefore waits again for a validator that follows the chain.
+ * never count. The table therefore waits again for a validator that follows the chain (L20).
  */
 export function noteLag(context: StepContext, seat: Seat, height: Height): void {
-  if (context.state.current.height - height <= LAG_MAX) clearSilent(context, seat);
+  const { bySeat, current } = context.state;
+  const mark = bySeat.silent.find((each) => each.seat === seat);
+  if (mark === undefined) return;
+  const isRecent = recentlyPassed(context, mark).some((passed) => passed.height <= height);
+  const isNear = current.height - height <= LAG_MAX;
+  if (isRecent || isNear) clearSilent(context, seat);
+  if (isRecent && !isNear) changeBySeat(context, { returned: new Map(bySeat.returned).set(seat, tickOf(context)) });
 }
 
-/** A mark that was a mistake ends within this many heights, so its validator misses nothing. */
+/**
+ * A mark that was a mistake ends within this many heights, or within a round trip, which is shorter than `roundMs`. Live traffic
+ * outlasts both. Otherwise a distant validator would need a sync before each turn, and miss each deadline because of that sync.
+ */
 const LIVE_HEIGHTS = 4;
 
 /**
@@ -102,5 +140,7 @@ const LIVE_HEIGHTS = 4;
 export function followsBySync(table: ChainConfig, state: State, seat: Seat | null): boolean {
   const { bySeat, current, mode } = state;
   if (bySeat.silent.length === 0 || !skips(table, state) || mode.type === "stopped") return false;
-  return bySeat.silent.some((mark) => mark.seat === seat && current.height - mark.height > LIVE_HEIGHTS);
+  const mark = bySeat.silent.find((each) => each.seat === seat);
+  if (mark === undefined || current.height - mark.height <= LIVE_HEIGHTS) return false;
+  return current.enteredAtMs - mark.markedMs >= table.params.roundMs;
 }

@@ -52,6 +52,8 @@ export interface State {
 export interface BySeat {
   /** P44: the leaders that have let a round time out, and have not been heard since. */
   readonly silent: readonly SilentMark[];
+  /** P44: the tick in which each seat last lost its mark while it still had many blocks to fetch. */
+  readonly returned?: ReadonlyMap<Seat, number> | undefined;
   /** P14: the seats that led every slow round which has raised the exponent since it was 0; null if none has. */
   readonly slowLeaders: readonly Seat[] | null;
   /** P17: the final heights that the others have reported since this validator began to listen or to recover. */
@@ -257,6 +259,9 @@ export interface SilentMark {
   readonly round: Round;
   /** The note `silent` has been made. */
   readonly isTraced: boolean;
+  readonly markedMs: number;
   /** When the seat was marked, or last got a Status while it followed by sync. */
   readonly toldMs: number;
+  /** The first height that this validator has left in each recent tick since it made the mark, oldest first. */
+  readonly passed?: readonly { readonly tick: number; readonly height: Height }[];
 }

@@ -56,8 +56,8 @@ export function draftState(context: StepContext): Draft<State> {
 }
 
 export function changeBySeat(context: StepContext, change: Partial<BySeat>): void {
-  const { silent, slowLeaders, reported } = context.state.bySeat;
-  draftState(context).bySeat = { silent, slowLeaders, reported, ...change };
+  const { silent, returned, slowLeaders, reported } = context.state.bySeat;
+  draftState(context).bySeat = { silent, returned, slowLeaders, reported, ...change };
 }
 
 export function changePeer(context: StepContext, id: PeerId, change: Partial<PeerState>): void {

@@ -13,7 +13,7 @@ import { envelopeDials } from "./envelopeSwarm";
 import { historyDials } from "./historySwarm";
 import { lateRoundsOf, longHeightOf } from "./lateRoundSwarm";
 import { withProbe } from "./probeSwarm";
-import { stragglerOf } from "./stragglerSwarm";
+import { farStragglerOf, stragglerOf } from "./stragglerSwarm";
 import { dialsOf } from "./swarm";
 import { thinUplinksOf } from "./uplinkSwarm";
 import { sometimesVersion3, version3, windowDials } from "./windowSwarm";
@@ -51,6 +51,7 @@ const QUICK = { roundMs: 1_000, clearingMs: 0, idleMs: 400 };
 export function swarmOf(seed: number, seats?: number): Dials {
   if (seed % HISTORY_EVERY === HISTORY_EVERY - 1 && (seats ?? 0) <= SEATS_MAX) return historyOf(seed, seats);
   if (seed % ENVELOPES_EVERY === ENVELOPES_EVERY - 3 && seats === undefined) return envelopesOf(seed);
+  if (seed % (2 * STRAGGLER_EVERY) === STRAGGLER_EVERY + 24 && seats === undefined) return farStragglerOf(seed);
   if (seed % STRAGGLER_EVERY === 24 && seats === undefined) return stragglerOf(seed);
   if (seed % THIN_UPLINKS_EVERY === 42 && seats === undefined) return thinUplinksOf(seed);
   return sometimesRetried(seed, sometimesShared(seed, sometimesVersion3(seed, ordinaryOf(seed, seats))));

@@ -2,6 +2,7 @@
  * P44: the oracle's own marks of silent leaders, for each host, from the votes, commitments and Status messages that the host
  * has taken. L19: the host has exactly these marks, and skips the rounds of marked leaders without waiting.
  */
+import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
@@ -11,6 +12,7 @@ import { fail, hostBook, type SeenRound, type SilenceBook } from "./state";
 
 const SKIPPED_ROUNDS_MAX = 16;
 const LAG_MAX = 16;
+const LAG_TICKS_MAX = 4;
 
 /** Call before the host gets the input. */
 export function noteStatus(world: World, host: Host, input: NodeInput): void {
@@ -21,8 +23,14 @@ export function noteStatus(world: World, host: Host, input: NodeInput): void {
   const seat = core.peers.get(input.from)?.seat ?? null;
   if (seat === null || voteFloor > height) return;
   if (core.mode.type === "stopped" || own <= (host.checkpoint?.height ?? 0)) return;
-  if (own - height <= LAG_MAX) clear(world, silence, seat);
+  const since = tickOf(world, host, own) - LAG_TICKS_MAX;
+  const isRecent = [...(silence.marks.get(seat) ?? [])].some(([left, tick]) => left <= height && tick >= since);
+  if (isRecent || own - height <= LAG_MAX) clear(world, silence, seat);
+  if (isRecent && own - height > LAG_MAX) silence.returned.set(seat, tickOf(world, host, own));
 }
+
+const tickOf = (world: World, host: Host, height: number): number =>
+  Math.floor((2 * instantOf(world, host).monotonicMs) / paramsAt(world, height).roundMs);
 
 /** Call before the note of a new round has changed the host's book. */
 export function noteSilence(world: World, host: Host, note: NodeNote): void {
@@ -57,10 +65,17 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
     const own = host.node?.core.seat;
     const isMissed = own === null && seen.proposer === null && seen.reasons?.includes(2);
     const isSilent = leader !== null && leader !== own && seen.reasons !== null && !seen.nullifiers.has(leader);
-    if (isSilent && !isMissed && skips(world, host, height)) silence.marks.add(leader);
+    const isReturning =
+      isSilent && tickOf(world, host, height) - (silence.returned.get(leader) ?? -Infinity) <= LAG_TICKS_MAX;
+    if (isSilent && !isMissed && !isReturning && skips(world, host, height) && !silence.marks.has(leader))
+      silence.marks.set(leader, new Map());
   }
   if (note.height !== height) {
-    if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) silence.marks.clear();
+    if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) {
+      silence.marks.clear();
+      silence.returned.clear();
+    }
+    for (const passed of silence.marks.values()) passed.set(height, tickOf(world, host, height));
     for (const [key, seen] of silence.rounds) if (seen.height < note.height) silence.rounds.delete(key);
   }
   silence.isIdle = note.idleMs > paramsAt(world, note.height).idleMs;
@@ -112,7 +127,7 @@ export function judgeSilence(world: World, host: Host): void {
   if (!skips(world, host, height)) return;
   const seats = core.bySeat.silent.map(({ seat }) => seat);
   if (seats.length !== marks.size || seats.some((seat) => !marks.has(seat)))
-    fail("L19", `host ${host.index} skips seats [${seats}], but seats [${[...marks]}] are silent`);
+    fail("L19", `host ${host.index} skips seats [${seats}], but seats [${[...marks.keys()]}] are silent`);
   const isVoting = core.seat !== null && core.mode.type === "active" && core.voteFloor <= height && !core.revival;
   if (isVoting && decision === null && skippedLeader(world, host) !== null && !rounds.get(round)?.mine.resolved)
     fail("L19", `seat ${seatAt(world, height, host)} waits in ${height}/${round} for a leader that is silent`);

@@ -98,6 +98,8 @@ export interface LogBook {
   readonly bodies: Map<TxId, Transaction>;
   /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
   readonly repeatable: Set<TxId>;
+  /** IDs that a liar has sent in a message of its own making. That is a submission at a second origin, at any later time. */
+  readonly resent: Set<TxId>;
   /** Submissions to a host whose newest final block the oracle has not seen yet, by the height of that block. */
   readonly submittedAhead: Map<Height, TxId[]>;
   /** Unanswered submissions of such IDs: "host/request" → the position of the ID's entry. */
@@ -260,7 +262,10 @@ export interface HostBook {
 
 /** What a host knows about silent leaders (silence.ts). */
 export interface SilenceBook {
-  readonly marks: Set<Seat>;
+  /** For each silent seat, the tick in which the host has left each height since it marked that seat. */
+  readonly marks: Map<Seat, Map<Height, number>>;
+  /** The tick in which each seat last lost its mark by a Status that was many heights behind. */
+  readonly returned: Map<Seat, number>;
   isIdle: boolean;
   /** By "height/round". */
   readonly rounds: Map<string, SeenRound>;
@@ -297,6 +302,7 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
     newest: new Map(),
     bodies: new Map(),
     repeatable: new Set(),
+    resent: new Set(),
     submittedAhead: new Map(),
     resubmitted: new Map(),
     renewed: new Map(),
@@ -357,7 +363,7 @@ export const freshHostBook = (): HostBook => ({
   baseStep: null,
   excused: 0,
   skipped: 0,
-  silence: { marks: new Set(), isIdle: false, rounds: new Map() },
+  silence: { marks: new Map(), returned: new Map(), isIdle: false, rounds: new Map() },
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),

@@ -1,5 +1,6 @@
 /**
- * L20: at a table whose validators are all correct and can meet a deadline, each one stays near the tip and gets its turns.
+ * L20: at a table whose validators are all correct and can meet a deadline, each one stays near the tip and gets its turns,
+ * at any distance and load.
  * These checks read only the chain and the disks, so they also find a flaw in P44 itself, which silence.ts would share.
  */
 import type { World } from "@/lib/lab/simulator/world/world";
