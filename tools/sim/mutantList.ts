@@ -5,6 +5,7 @@
 
 import { ADMISSION_MUTANTS } from "./admissionMutants";
 import { AMENDMENT_MUTANTS } from "./amendmentMutants";
+import { BOUNDARY_MUTANTS } from "./boundaryMutants";
 import { BRIDGE_MUTANTS } from "./bridgeMutants";
 import { COPY_MUTANTS } from "./copyMutants";
 import { ENVELOPE_MUTANTS } from "./envelopeMutants";
@@ -307,6 +308,7 @@ export function writeTo(tables: MemoryTables, batch: WriteBatch): WriteResult {
   ...SEAT_MUTANTS,
   ...LIVENESS_MUTANTS,
   ...SILENCE_MUTANTS,
+  ...BOUNDARY_MUTANTS,
   ...WINDOW_MUTANTS,
   ...FORGERY_MUTANTS,
   ...KEY_FILE_MUTANTS,

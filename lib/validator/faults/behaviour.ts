@@ -33,6 +33,8 @@ export interface Liar {
   readonly unit: () => number;
   /** Adds a front-runner's attacks on an application that only the host can execute, such as an Ethereum chain. */
   readonly frontRun?: ((body: readonly Transaction[]) => readonly Transaction[]) | undefined;
+  /** Sets fields of a message to boundary values and signs it again, which only the simulator can do. Null if that fails. */
+  readonly atBoundary?: (message: WireMessage) => WireMessage | null;
 }
 
 /** Plain data, so that a simulated world can be copied. */

@@ -5,7 +5,6 @@
 import { idOf, type TxId } from "@/lib/protocol/chain/ids";
 import type { SlotMessage, Vote } from "@/lib/protocol/chain/votes";
 import { REASON } from "@/lib/protocol/chain/votes";
-import type { WireMessage } from "@/lib/protocol/wire/message";
 import { type Behaviour, entersRound, type Forge, type Liar, seats, unknownBlock } from "./behaviour";
 
 /** Rounds beyond any that a receiver keeps (P23). */
@@ -77,51 +76,9 @@ function someVote({ node }: Liar): SlotMessage | null {
 }
 
 export const alterFields: Behaviour = {
-  what: "alters a field of every third message after signing it",
+  what: "sets fields of every third message to boundary values",
   alter(effect, liar) {
     if (effect.type !== "send" || liar.unit() > 1 / 3) return [effect];
-    return [{ ...effect, message: altered(effect.message, liar.unit()) }];
+    return [{ ...effect, message: liar.atBoundary?.(effect.message) ?? effect.message }];
   },
 };
-
-function altered(message: WireMessage, draw: number): WireMessage {
-  switch (message.type) {
-    case "vote": {
-      const { vote } = message;
-      if (draw < 0.3) return { type: "vote", vote: { ...vote, round: vote.round + 1 } };
-      if (draw < 0.6) return { type: "vote", vote: { ...vote, seat: vote.seat + 1 } };
-      return { type: "vote", vote: { ...vote, signature: flipped(vote.signature) } };
-    }
-    case "commitment": {
-      const { commitment } = message;
-      return { type: "commitment", commitment: { ...commitment, proof: flipped(commitment.proof) } };
-    }
-    case "proposal": {
-      const { bundle } = message;
-      const { header, txIds } = bundle;
-      if (draw < 0.5)
-        return { type: "proposal", bundle: { ...bundle, header: { ...header, logSize: header.logSize + 1 } } };
-      return { type: "proposal", bundle: { ...bundle, txIds: [...txIds].reverse(), nullifications: [] } };
-    }
-    case "certificate": {
-      const { certificate } = message;
-      if (draw < 0.5) return { type: "certificate", certificate: { ...certificate, round: certificate.round + 1 } };
-      return { type: "certificate", certificate: { ...certificate, signers: certificate.signers.slice(1) } };
-    }
-    case "status": {
-      const { status } = message;
-      return {
-        type: "status",
-        status: { ...status, height: status.height + (draw < 0.5 ? 1 : 0), tipId: unknownBlock(1) },
-      };
-    }
-    default:
-      return message;
-  }
-}
-
-function flipped(bytes: Vote["signature"]): Vote["signature"] {
-  const out = bytes.slice();
-  out[3] = (out[3] as number) ^ 16;
-  return out;
-}

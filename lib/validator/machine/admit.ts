@@ -7,13 +7,14 @@ import type { PeerId } from "@/lib/base/peer";
 import { takeToken } from "@/lib/base/tokenBucket";
 import type { Certificate, FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { CheckContext } from "@/lib/protocol/chain/checks";
-import { isChanging, networkIdOf } from "@/lib/protocol/chain/genesis";
+import { type ChainConfig, isChanging, networkIdOf } from "@/lib/protocol/chain/genesis";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
 import { ignore, type Rejection } from "@/lib/protocol/chain/rejection";
 import { changeIdOf, type SeatChange } from "@/lib/protocol/chain/seatChange";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { type SignedMessage, sameValue } from "@/lib/protocol/chain/votes";
 import { FUTURE_ROUNDS_MAX, heldCertificate } from "@/lib/protocol/consensus/state";
 import { countedVote } from "@/lib/protocol/consensus/tally";
@@ -47,6 +48,8 @@ export const WAITS = ignore("future", "got a message of the next height");
  */
 export const MADE_FOR_ANOTHER = ignore("stale", "got a commitment that follows another block than the final one");
 const UNWANTED_APPROVAL = ignore("unwanted", "got an approval of a change that is not known here");
+/** Not a fault of the sender, because release 1.5.0 and earlier forward such a request. */
+const NO_SUCH_SEAT = ignore("unwanted", "got a request for a seat that cannot exist");
 const TOO_MANY = ignore("rate-limited", "got more requests for a seat than one neighbour may pass on");
 const NOT_SUBMITTER = ignore("not-submitter", "got a proof for another session");
 const UNKNOWN_PEER = ignore("wrong-network", "got a message before a hello of this network");
@@ -69,6 +72,8 @@ export function admit(node: NodeState, from: PeerId, message: WireMessage, nowMs
       return admitEvidence(node, peer, message);
     case "ask":
       return admitAsk(node, peer, message.change, nowMs);
+    case "invite":
+      return message.seat < SEATS_MAX ? "deliver" : NO_SUCH_SEAT;
     case "approval":
       return admitApproval(node, message);
     case "submitter":
@@ -107,15 +112,19 @@ function admitHello(node: NodeState, from: PeerId, signedGenesis: SignedGenesis 
 }
 
 /**
- * P23, P31: admits a seat request (a request to join or leave the validator set) if the request is new, refers to the
- * current validator set, and is within the peer's rate limit.
+ * P23, P31: admits a seat request (a request to join or leave the validator set) if the request is new, refers to a
+ * seat of the current validator set, and is within the peer's rate limit.
  */
 function admitAsk({ table, bySeat }: NodeState, peer: Neighbour, change: SeatChange, nowMs: number): Admission {
   if (change.before !== table.setHash) return LATE;
+  if (!namesSeat(table, change)) return NO_SUCH_SEAT;
   if (bySeat.asks.has(changeIdOf(table.networkId, change))) return KNOWN;
   const bucket = isAskedBy(peer, change) ? peer.ownAsks : peer.asks;
   return takeToken(bucket, ASK_RATE, nowMs) ? "verify" : TOO_MANY;
 }
+
+const namesSeat = ({ n }: ChainConfig, { type, seat }: SeatChange): boolean =>
+  type === "add" ? seat === n && n < SEATS_MAX : seat < n;
 
 function admitApproval(
   { seating, bySeat }: NodeState,

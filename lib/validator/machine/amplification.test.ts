@@ -1,5 +1,6 @@
 /** P23: a peer that repeats itself, or connects again and again, cannot make a node flood its other peers. */
 import { expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { PublicKey, SetHash } from "@/lib/protocol/chain/ids";
 import { DEDUP_WINDOW, type Params } from "@/lib/protocol/chain/params";
@@ -156,4 +157,23 @@ test("P23: a peer whose read access is granted and revoked repeatedly at one hei
   const ofStranger = toggle("cd".repeat(32) as PublicKey);
   expect(ofStranger.filter(({ type }) => type === "send")).toEqual([]);
   expect(typesTo(toggle(GUEST_KEY), GUEST)).toEqual(["status"]);
+});
+
+test.each([
+  ["add", 4, true],
+  ["add", 5, false],
+  ["replace", 3, true],
+  ["replace", 4, false],
+  ["replace", 255, false],
+] as const)("P31: a request to %s seat %i at a table of four is admitted: %s", (type, seat, isAdmitted) => {
+  const { node, table } = linkedValidator();
+  const newcomer = present(table.validators[0], "an identity");
+  const change = { type, before: table.setHash as SetHash, until: 100, seat, newcomer };
+  expect(admit(node, peerOf(BYSTANDER), { type: "ask", change, consent: NO_CONSENT }, 0) === "verify").toBe(isAdmitted);
+});
+
+test("P31: an invitation to a seat beyond the largest table is ignored", () => {
+  const { node } = linkedValidator();
+  const admissions = [63, 64].map((seat) => admit(node, peerOf(BYSTANDER), { type: "invite", seat }, 0));
+  expect(admissions).toMatchObject(["deliver", { action: "ignore" }]);
 });

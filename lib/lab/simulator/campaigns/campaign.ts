@@ -4,6 +4,7 @@
  */
 
 import { amendmentsOf } from "@/lib/lab/simulator/faults/amendmentSwarm";
+import { withBoundaries } from "@/lib/lab/simulator/faults/boundaryLiar";
 import { forgeriesOf } from "@/lib/lab/simulator/faults/forgerySwarm";
 import { changesOf, envelopesOf, historyOf, swarmOf, windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { type Broken, type RunResult, run } from "@/lib/lab/simulator/run";
@@ -104,8 +105,17 @@ async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number
   return kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
 }
 
+/** One seed in this many has boundary values. The number is prime, so that they meet every mix that a remainder selects. */
+const BOUNDARIES = { every: 37, remainder: 20, seatsMax: 7 };
+
 export function dialsFor(kind: Part["kind"], seed: number, seats: number | null): Dials {
   if (kind === "twins") return twinsOf(seed);
+  const dials = drawnDials(kind, seed, seats);
+  const isCheap = dials.seats <= BOUNDARIES.seatsMax && dials.tier !== "real" && dials.straggler === undefined;
+  return isCheap && seed % BOUNDARIES.every === BOUNDARIES.remainder ? withBoundaries(dials) : dials;
+}
+
+function drawnDials(kind: Part["kind"], seed: number, seats: number | null): Dials {
   if (kind === "amendment") return amendmentsOf(seed, seats ?? undefined);
   if (kind === "forgery") return forgeriesOf(seed, seats ?? undefined);
   if (kind === "window") return windowsOf(seed, seats ?? undefined);

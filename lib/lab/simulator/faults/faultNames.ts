@@ -133,6 +133,7 @@ export const FAULT_NAMES = [
   "withdrawn request",
   "false standing",
   "repeated messages",
+  "boundary values",
   "replayed approvals",
   "message across a change",
   "liar gives up its seat",

@@ -7,6 +7,7 @@
 import { AssertionError, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
 import { lieAcrossChange } from "@/lib/lab/simulator/faults/acrossChange";
+import { atBoundary, sendBoundaries } from "@/lib/lab/simulator/faults/boundaryLiar";
 import { atWindowEdge } from "@/lib/lab/simulator/faults/edgeProposals";
 import { withEnvelopeLies } from "@/lib/lab/simulator/faults/envelopeLies";
 import { crashAndReturn, crashAroundWrite, restartNode, stop } from "@/lib/lab/simulator/faults/failures";
@@ -174,6 +175,7 @@ function act(world: World, host: Host, immediate: ImmediateAct): void {
     now: instantOf(world, host),
     unit: () => unit(random),
     frontRun: frontRunOf(world, host),
+    atBoundary: atBoundary.bind(null, world, host, node),
   };
   for (const done of misbehave(host.behaviours, immediate, liar)) {
     if (done !== immediate) count(world, "lies");
@@ -235,6 +237,7 @@ const later = (world: World, host: Host, delayMs: number, event: NewEvent): void
 function carryOut(world: World, host: Host, effect: NodeEffect): void {
   const height = world.oracle.chain.size;
   observe.effect(world, host, effect);
+  sendBoundaries(world, host, effect);
   if (world.oracle.chain.size > height) keepSealing(world, world.oracle.chain.size);
   const answer = (delayMs: number, input: NodeInput | null) => {
     if (input !== null) later(world, host, delayMs, { type: "input", input });

@@ -50,7 +50,7 @@ export function received(world: World, host: Host, from: PeerId, message: WireMe
     recordHandled(world, host);
     return null;
   }
-  if (admission === "deliver") return deliver(world, host, from, message as Verified<WireMessage>, null);
+  if (admission === "deliver") return deliver(world, host, from, message, null);
   const checks = checksOf(message as ConsensusMessage, checkContextOf(node));
   // P33: a later validator set may have signed the message. That is not a fault, only a reason to request blocks.
   const claimed = claimedHeight(node, message);
@@ -77,7 +77,7 @@ export function received(world: World, host: Host, from: PeerId, message: WireMe
     return { type: "forked", certificates: [ours, past] }; // P24, P34
   if (admission === "compare") return null;
   const minted = mintVerified(message as ConsensusMessage, checks.value, beta) as Verified<WireMessage>;
-  return deliver(world, host, from, minted, true);
+  return deliver(world, host, from, message, minted);
 }
 
 /** The host's own finality certificate for the height, if that certificate is valid and names a different block. */
@@ -105,15 +105,16 @@ function doubt(world: World, peer: PeerId, height: number): NodeInput {
   return { type: "ahead", peer, height };
 }
 
+/** @param minted the message after its checks, which can have a type that no link carries; null if it needs no check */
 function deliver(
   world: World,
   host: Host,
   from: PeerId,
-  message: Verified<WireMessage>,
-  verified: boolean | null,
+  message: WireMessage,
+  minted: Verified<WireMessage> | null,
 ): NodeInput {
-  recordMessage(world, host, { direction: "in", peer: from, message, verified });
-  return { type: "message", from, message };
+  recordMessage(world, host, { direction: "in", peer: from, message, verified: minted === null ? null : true });
+  return { type: "message", from, message: minted ?? (message as Verified<WireMessage>) };
 }
 
 function recordRefused(world: World, host: Host, from: PeerId, message: WireMessage): void {

@@ -1,8 +1,6 @@
 /** Encodes and decodes messages between hosts, and estimates their size. */
 import { AssertionError } from "@/lib/base/assert";
 import { Violation } from "@/lib/lab/simulator/oracle/state";
-import { integer } from "@/lib/lab/simulator/world/random";
-import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { count, type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import { type Wire, wireOf } from "@/lib/protocol/wire/codec";
@@ -11,7 +9,7 @@ import type { WireMessage } from "@/lib/protocol/wire/message";
 
 const wires = new WeakMap<ChainConfig, Wire>();
 
-function wireFor(table: ChainConfig): Wire {
+export function wireFor(table: ChainConfig): Wire {
   const wire = wires.get(table) ?? wireOf(table);
   wires.set(table, wire);
   return wire;
@@ -21,14 +19,14 @@ export const encodedSizeOf = ({ table }: World, message: WireMessage): number =>
 
 /**
  * The message as the receiver decodes it; null if it cannot be encoded or decoded. A liar's messages are encoded in
- * every tier, because the validator relies on the codec to reject malformed messages.
+ * every tier, because the validator relies on the codec to reject malformed messages. In a run with boundary values
+ * all messages are encoded, because a correct host may repeat such a value.
  */
 export function throughWire(world: World, from: Host, message: WireMessage): WireMessage | null {
-  if (world.dials.tier === "symbolic" && from.behaviours.length === 0) return message;
+  if (world.dials.tier === "symbolic" && from.behaviours.length === 0 && !world.dials.boundaries) return message;
   const wire = wireFor(world.table);
   const bytes = encoded(wire, from, message);
   if (bytes === null) return null;
-  if (from.behaviours.includes("alter fields")) scratch(world, bytes);
   count(world, "bytes", bytes.length);
   const decoded = wire.decode(bytes);
   if (decoded.ok) return decoded.value;
@@ -51,14 +49,6 @@ function encoded(wire: Wire, from: Host, message: WireMessage): Uint8Array | nul
     return null;
   }
   throw new AssertionError(`host ${from.index} made a ${message.type} of more than ${MESSAGE_BYTES_MAX} bytes`);
-}
-
-/** Flips a bit in one of eight messages. */
-function scratch(world: World, bytes: Uint8Array): void {
-  const random = streamOf(world, "scratch");
-  if (integer(random, 0, 7) > 0 || bytes.length === 0) return;
-  const at = integer(random, 0, bytes.length - 1);
-  bytes[at] = (bytes[at] as number) ^ (1 << integer(random, 0, 7));
 }
 
 const SIGNED_BYTES = 110;

@@ -33,6 +33,7 @@ import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
 import { judgeSilence, noteSilence, noteStatus } from "./silence";
 import { fail, freshHostBook, hostBook } from "./state";
+import { judgeAgenda, judgeTraces } from "./traces";
 import {
   judgeForgetful,
   judgeIntent,
@@ -100,6 +101,7 @@ export const observe = {
     judgeVigilance(world, host);
     judgeAwake(world, host);
     judgeSilence(world, host);
+    judgeAgenda(world, host, input);
     judgeBehaviour(world, host, input, witnessed.behaviour, effects);
     judgeForgetful(world, host, input, witnessed.seen);
     markInput(world, host, input, witnessed.seen, effects);
@@ -177,6 +179,7 @@ export const observe = {
 
   /** The run is over: checks what must hold at the end. */
   end(world: World): void {
+    judgeTraces(world);
     judgeLog(world);
     judgeDisks(world);
     judgeLogs(world);

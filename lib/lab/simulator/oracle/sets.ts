@@ -6,7 +6,7 @@
  */
 
 import { toHex } from "@/lib/base/bytes";
-import { cryptoOf, keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
+import { cryptoOf, isSimKey, keyIndexOf, signerOf } from "@/lib/lab/simulator/world/keys";
 import { count, type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -134,7 +134,8 @@ function isMeant(world: World, { keys }: SetBook, { id, newcomer, consent, appro
   const consents =
     newcomer === null
       ? consent.every((byte) => byte === 0)
-      : isBy(keyIndexOf(newcomer.signingKey as PublicKey), consented(id), consent);
+      : isSimKey(newcomer.signingKey as PublicKey) &&
+        isBy(keyIndexOf(newcomer.signingKey as PublicKey), consented(id), consent);
   return (
     consents &&
     approvals.every(({ seat, vouched, signature }) =>

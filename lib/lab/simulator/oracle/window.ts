@@ -52,6 +52,7 @@ function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: 
   if (age === windowOf(world) + 1) mark(world, "a final block repeated the first ID outside the window");
   if (oracle.log.renewed.delete(id)) oracle.waiting--;
   if (oracle.log.repeatable.delete(id)) return mark(world, "a resubmission after the window made a second entry");
+  if (oracle.log.resent.has(id)) return;
   // A twin runs the correct code, so only the other liars are excused.
   const key = keyAt(world, height, proposer);
   const isTwin = world.dials.weak.some(({ seat, kind }) => seat === key && kind === "twin");

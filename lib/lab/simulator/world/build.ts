@@ -62,7 +62,7 @@ export function createWorld(seed: number, dials: Dials, options: RunOptions = {}
     marks: new Map(),
     spared: options.spared ?? new Set(),
     digest: [0x811c9dc5, seed | 0],
-    recording: options.recorded ? createRecording() : null,
+    recording: options.recorded || dials.boundaries ? createRecording() : null,
   };
   seatHosts(world);
   if (options.crashAt !== undefined) (world.hosts[options.crashAt.host] as Host).crashAfter = options.crashAt.effect;

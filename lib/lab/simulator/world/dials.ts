@@ -44,6 +44,8 @@ export interface Dials {
   readonly amendments?: AmendmentDials;
   /** Liars and faulty observers repeat valid messages (repeaters.ts). `hasObserver` adds a faulty observer that does only that. */
   readonly repeats?: { readonly everyMs: number; readonly hasObserver: boolean };
+  /** Liars send messages with boundary values (boundaryLiar.ts), and the run is recorded for S39. Requires `repeats`. */
+  readonly boundaries?: true;
   /** P44: bit i is set if host i skips silent leaders also where the table has a clearing phase. */
   readonly skipping?: number;
   /** The only fault: this host stalls at the start, and needs `cpuMs` for each input (stragglerProbe.ts). */

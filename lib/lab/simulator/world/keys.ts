@@ -56,6 +56,8 @@ export const identityOf = (key: number, name: string): Validator => ({
 export const seatIn = (table: Pick<ChainConfig, "validators">, key: number | null): Seat | null =>
   key === null ? null : seatOf(table, signerOf(key).publicKey);
 
+export const isSimKey = (publicKey: PublicKey): boolean => byPublicKey.has(publicKey);
+
 /** The inverse of `signerOf`. */
 export const keyIndexOf = (publicKey: PublicKey): number =>
   keys.indexOf(present(byPublicKey.get(publicKey), "a key of the simulator")) >> 1;
