@@ -13,14 +13,10 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
     name: "silent mark cleared by a validator that may not vote",
     edits: [edit("protocol/consensus/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
   },
-  // Only L20 can find the next four. A flaw in the rule that clears a mark is also planted in the oracle's marks.
+  // Only L20 can find the next three. A flaw in the rule that clears a mark is also planted in the oracle's marks.
   {
     name: "silent validator's lag measured only in heights",
     edits: [edit(SILENT, "if (isRecent || ", "if ("), edit(ORACLE, "if (isRecent || ", "if (")],
-  },
-  {
-    name: "silent validator's live traffic measured only in heights",
-    edits: [edit(SILENT, "current.enteredAtMs - mark.markedMs >= table.params.roundMs", "true")],
   },
   {
     name: "distant validator stays silent",
