@@ -78,10 +78,11 @@ test("tabs that cannot connect show an alert, and the table starts once they can
   for (const tab of tabs) await expectRole(tab, "validating");
 });
 
-test("two tabs that WebRTC does not connect are linked through a third", { tag: "@long" }, async ({
+test("two tabs that neither WebRTC nor the server connects are linked through a third", { tag: "@long" }, async ({
   network,
   context,
 }) => {
+  await withoutRelay(context);
   await context.addInitScript(partTwo);
   const tabs = await network.open(3);
   const [ada, ben] = tabs as [Actor, Actor, Actor];

@@ -30,7 +30,7 @@ const README: readonly Guarded[] = [
   promise(
     "validators without a direct path link through the server",
     "lib/network/links/serverWay",
-    edit("network/links/ways", "asksServer ? [SERVER] : []", "[]"),
+    edit("network/links/ways", "...wired, SERVER,", "...wired,"),
   ),
   promise(
     "the lab makes validators fail",

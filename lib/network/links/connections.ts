@@ -221,10 +221,7 @@ function onEnded(set: PeerSet, connection: Connection, reason: LinkDownReason): 
   connections.delete(connection.id);
   const kind = encrypted.delete(connection.id) ? "encrypted" : "webrtc";
   if (direct.get(session) === connection) direct.delete(session);
-  if (liveSinceMs !== null && nowMs - liveSinceMs >= STABLE_MS) {
-    held(dials, keyOf(member));
-    set.askedNeighbours.delete(member);
-  }
+  if (liveSinceMs !== null && nowMs - liveSinceMs >= STABLE_MS) held(dials, keyOf(member));
   const isOurs = reason.code === "replaced" || reason.code === "shutdown";
   // An attempt beside a link or another attempt says nothing about whether the peer can be reached.
   const isFailure = !isOurs && (liveSinceMs !== null || reason.code === "fault" || !isConnected(set, session));

@@ -8,9 +8,10 @@ import { CONNECT_MS } from "./negotiation";
 import { parseSignal } from "./sdp";
 import { createMemoryTable, elapse, isFullMesh, openSeats, story, type Tab } from "./testing/memoryTable";
 
-/** Two seats of four cannot reach each other. */
+/** Two seats of four cannot reach each other, and the server does not relay. */
 async function parted(seed: number) {
   const table = createMemoryTable(seed);
+  table.relay.refusal = "The relay is off.";
   table.network.sever("ada", "ben");
   const tabs = openSeats(table, 4) as [Tab, Tab, Tab, Tab];
   expect(await table.whenReady(() => isFullMesh(tabs), 30_000), "all have links with all").toBe(true);

@@ -73,8 +73,6 @@ export interface PeerSet {
   toldServerWay: string;
   /** The kind of the last attempt that found no path to a peer, until there is a direct link with that peer. */
   readonly pathless: WeakMap<Member, "webrtc" | "encrypted">;
-  /** The peers for which neighbours have been asked to relay, until a link with that peer has been stable. */
-  readonly askedNeighbours: WeakSet<Member>;
   /** The peers to which this process has sent its own addresses, and the links on which it has done so. */
   readonly told: WeakSet<Member | Connection>;
   /** By way, oldest first. */
@@ -176,7 +174,6 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   server: createServerWay(deps.self.session, deps.openRelay),
   toldServerWay: "",
   pathless: new WeakMap(),
-  askedNeighbours: new WeakSet(),
   roster: createRoster(),
   dials: createDials(),
   connections: new Map(),

@@ -199,24 +199,49 @@ describe("peers without a direct path", () => {
   });
 });
 
-describe("the server relays no traffic", () => {
-  test("for validators that another peer can relay between", async () => {
+describe.each([
+  ["tabs", false],
+  ["processes", true],
+])("three %s that have a direct path only to a fourth", (_, hasWires) => {
+  async function star(prepare?: (table: MemoryTable) => void) {
     const table = createMemoryTable(5);
     isolate(table, ["ada", "ben", "cai"]);
-    const tabs = openSeats(table, 4);
-    expect(await table.whenReady(() => isFullMesh(tabs), 4_000)).toBe(true);
-    await elapse(table, 40_000);
-    expect([table.relay.forwardedBytes, table.relay.sockets.size]).toEqual([0, 0]);
+    prepare?.(table);
+    const tabs = SEAT_NAMES.slice(0, 4).map((name) => table.open(name, name, true, hasWires));
+    expect(await table.whenReady(() => isFullMesh(tabs), 6_000)).toBe(true);
+    return { table, tabs };
+  }
+
+  test("use the server, also after it has closed their sockets, and stay linked without the fourth", async () => {
+    const { table, tabs } = await star();
+    expect(relayedOf(tabs)).toEqual([2, 2, 2, 0]);
+    table.relay.cut();
+    await elapse(table, 8_000);
+    expect(relayedOf(tabs)).toEqual([2, 2, 2, 0]);
+    tabs.pop()?.hide();
+    await elapse(table, 200);
+    expect(isFullMesh(tabs)).toBe(true);
   });
 
-  test("for two processes that a third process can relay between", async () => {
-    const table = createMemoryTable(6);
-    isolate(table, ["ada", "ben"]);
-    const nodes = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, true));
-    expect(await table.whenReady(() => isFullMesh(nodes), 4_000)).toBe(true);
-    expect(table.relay.forwardedBytes).toBe(0);
+  test.each([
+    ["is off", { refusal: "The relay is off." }],
+    ["never responds", { openingMs: 1e9 }],
+  ])("use the fourth if the server's relay %s", async (_, fault) => {
+    const { tabs } = await star(({ relay }) => Object.assign(relay, fault));
+    expect(relayedOf(tabs)).toEqual([0, 0, 0, 0]);
   });
 
+  test("move to the fourth when the server stops", async () => {
+    const { table, tabs } = await star();
+    await elapse(table, 20_000);
+    table.server.isUp = false;
+    table.relay.cut();
+    await elapse(table, 5_000);
+    expect([isFullMesh(tabs), ...relayedOf(tabs)]).toEqual([true, 0, 0, 0, 0]);
+  });
+});
+
+describe("the server relays no traffic", () => {
   test("for tabs with a direct path, also after a crash or a silent link", async () => {
     const table = createMemoryTable(7);
     const tabs = openSeats(table, 2) as [Tab, Tab];
@@ -270,7 +295,7 @@ test("processes that neither TCP nor WebRTC connects are linked through the serv
 test.each([
   ["tabs", false],
   ["Node processes", true],
-])("two %s switch to the server's relay if a relaying peer corrupts their packets", async (_, hasWires) => {
+])("two %s are linked although their only neighbour corrupts relayed packets", async (_, hasWires) => {
   const table = createMemoryTable(17);
   isolate(table, ["ada", "ben"]);
   const { host } = table.network;

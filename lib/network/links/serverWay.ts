@@ -1,5 +1,5 @@
 /**
- * The last way of an encrypted link: a WebSocket to the web server, which forwards packets within the room. The socket is open
+ * A way of encrypted links: a WebSocket to the web server, which forwards packets within the room. The socket is open
  * only while a link uses it or looks for a way. There are no timers: timeouts are counted in `tick`.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
@@ -20,7 +20,7 @@ export interface ServerWay {
   /** Called every PULSE_MS. */
   tick(): void;
   close(): void;
-  /** Whether the socket is open, or is opening and has not failed before. */
+  /** Whether the socket is open, or is about to open and has not failed before. */
   readonly isUsable: boolean;
   /** Why the last socket failed, in whole sentences; null if it has not, or if a later socket has carried a packet. */
   readonly fault: string | null;
@@ -103,7 +103,7 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
     tick: () => tick(state),
     close: () => hangUp(state),
     get isUsable() {
-      return state.isOpen || (state.socket !== null && state.fault === null);
+      return state.isOpen || (state.fault === null && (state.socket !== null || state.retryTicks > 0));
     },
     get fault() {
       return state.fault;

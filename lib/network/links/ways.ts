@@ -1,7 +1,7 @@
 /**
- * The ways of encrypted links, in order of preference: TCP, between validators without a browser; a neighbour that has direct
- * links with both ends; the server (serverWay.ts). A neighbour passes on what it cannot read, and does so for seats only,
- * because all of them depend on each other.
+ * The ways of encrypted links, in order of preference: TCP, between validators without a browser; the server (serverWay.ts);
+ * a neighbour that has direct links with both ends. Neighbours come last, because one tab could otherwise carry all links of a
+ * table, and stop the table by falling asleep. A neighbour passes on what it cannot read, and does so for seats only.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
 import type { SessionId } from "@/lib/network/signaling/fields";
@@ -17,10 +17,8 @@ import { SERVER } from "./serverWay";
 const SESSION_BYTES = 32;
 /** Of a message of the `relayed` lane: the route, a session, and the id of the connection between both ends. */
 const HEADER_BYTES = 1 + SESSION_BYTES + 16;
-/** The neighbours are asked so many times, in about a second, before the server is asked too. */
-const NEIGHBOUR_FINDS = 2;
-/** If the server comes first, it is asked so many times before the neighbours, because both sockets may have to open. */
-const SERVER_FINDS = 5;
+/** The server is asked so many times, in about two seconds, before the neighbours, because both sockets may have to open. */
+const SERVER_FINDS = 4;
 
 /** Makes this end of an encrypted link with `member`. */
 export const encryptedLinks =
@@ -31,21 +29,15 @@ export const encryptedLinks =
     const header = headerOf(ROUTE.onward, to, id);
     const route = server.route(to, id, () => link);
     let relayFinds = 0;
-    // A faulty neighbour could otherwise answer first in every attempt, and then spoil the link.
-    const isServerFirst =
-      set.askedNeighbours.has(member) && !connectionsTo(set, to).some((each) => each.peerLink.isLive);
     const ways: Ways = {
       find() {
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
         if (!mayRelay(set, member, id)) return wired;
-        const finds = relayFinds++;
-        const waitsForServer = isServerFirst && server.isUsable && finds < SERVER_FINDS;
-        const neighbours = waitsForServer ? [] : neighboursFor(set, member);
-        if (neighbours.length > 0) set.askedNeighbours.add(member);
-        const asksServer = neighbours.length === 0 || finds >= NEIGHBOUR_FINDS;
-        return [...wired, ...neighbours, ...(asksServer ? [SERVER] : [])];
+        server.prepare();
+        const waitsForServer = relayFinds++ < SERVER_FINDS && server.isUsable;
+        return [...wired, SERVER, ...(waitsForServer ? [] : neighboursFor(set, member))];
       },
       isPatient,
       send(way, message) {
@@ -63,7 +55,7 @@ export const encryptedLinks =
     const link: EncryptedLink = createEncryptedLink(initiator, events, ways, deps.channelHalf(), deps.world);
     set.encrypted.set(id, link);
     // The socket opens while the offer and the answer travel.
-    if (wires === null || !addresses.get(to) || isServerFirst) server.prepare();
+    if (wires === null || !addresses.get(to)) server.prepare();
     return link;
   };
 

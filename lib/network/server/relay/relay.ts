@@ -1,5 +1,5 @@
 /**
- * The relay: one WebSocket for each session that has no other way to a peer. This file admits sockets and ends them, and
+ * The relay: one WebSocket for each session that has no direct path to a peer. This file admits sockets and ends them, and
  * exchange.ts forwards their packets. Packets stay in this process, also where several servers share their rooms.
  */
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
