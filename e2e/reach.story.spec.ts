@@ -1,4 +1,4 @@
-/** People who can load the page can join the table, whatever their network does to WebRTC. */
+/** People whose WebSockets reach the server can join the table, whatever their network does to WebRTC. */
 import { test as base, expect } from "@playwright/test";
 import { openTunnel } from "@/lib/network/testing/tunnel";
 import { type Actor, createNetwork, expectFinal, expectRole, expectSameOrder } from "./actors";
