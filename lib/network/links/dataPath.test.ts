@@ -170,6 +170,12 @@ describe("a data channel is reported as broken", () => {
     expect(ben.broken).toMatchObject([{ code: "handshake" }]);
   });
 
+  test("when an unauthenticated peer floods it with empty messages", () => {
+    const { ben } = pair();
+    for (let count = 0; count < 5_000; count++) ben.channel.say("message", new ArrayBuffer(0));
+    expect(ben.broken).toMatchObject([{ code: "handshake" }]);
+  });
+
   test("when the channel closes unexpectedly, but not after a local close", () => {
     const { ada, ben } = pair();
     ada.channel.say("close");

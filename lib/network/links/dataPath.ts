@@ -16,6 +16,8 @@ import type { ConnectionId } from "./ports";
 
 /** The other side may finish the handshake first and send already. */
 export const HELD_BYTES_MAX = 1024 * 1024;
+/** A held message counts as at least this, which is about what its objects take. */
+const HELD_BYTES_MIN = 256;
 
 export interface DataPath {
   /** The peer is authenticated: held frames are read, and sending begins. @param readsBundles see bundles.ts */
@@ -129,7 +131,7 @@ function listen(path: Path, pump: () => void): void {
 function onBytes(path: Path, message: Bytes): void {
   path.bytesIn += message.length;
   if (path.mux !== null) return onMessage(path, message);
-  path.heldBytes += message.length;
+  path.heldBytes += Math.max(message.length, HELD_BYTES_MIN);
   if (path.heldBytes > HELD_BYTES_MAX)
     return end(path, "handshake", `got more than ${HELD_BYTES_MAX} bytes before the handshake completed`);
   path.held.push(message);

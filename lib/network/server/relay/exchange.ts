@@ -9,6 +9,7 @@ import { fullBucket, spend, type TokenBucket, tokensAt } from "@/lib/base/tokenB
 import type { Buckets } from "@/lib/network/http/buckets";
 import type { RoomCode, SessionId } from "@/lib/network/signaling/fields";
 import { PACKET_HEADER_BYTES, PEER_BYTES, ROUTE } from "@/lib/network/signaling/relayPacket";
+import { createInbox, type Inbox } from "./inbox";
 import type { RelayLimits } from "./limits";
 import type { RelayCounts } from "./metrics";
 import { createOutbox, type Outbox } from "./outbox";
@@ -31,7 +32,7 @@ export interface Member {
   readonly address: string;
   readonly isProxied: boolean;
   readonly openedAtMs: number;
-  readonly inbox: Buffer[];
+  readonly inbox: Inbox;
   readonly outbox: Outbox<Member>;
   readonly patience: TokenBucket;
   /** Since when the first packet of the inbox has waited for a full queue. */
@@ -47,6 +48,8 @@ export interface ExchangeDeps {
   readonly counts: RelayCounts;
   now(): number;
   onSpent(member: Member): void;
+  /** Must end the member: the relay is out of memory, and this inbox is the longest queue. */
+  onCrowded(member: Member): void;
   onNoRoute(room: RoomCode): void;
 }
 
@@ -60,24 +63,22 @@ export function createExchange(deps: ExchangeDeps) {
   return {
     memberOf(place: Pick<Member, "socket" | "wire" | "room" | "session" | "address" | "isProxied">): Member {
       const { socket, wire } = place;
-      const outbox = createOutbox<Member>(
-        (packet, done) => {
-          // The packets of one turn share a system call.
-          if (wire.writableCorked === 0) {
-            wire.cork();
-            process.nextTick(() => wire.uncork());
-          }
-          socket.send(packet, done);
-        },
-        (bytes) => {
-          place.room.queuedBytes += bytes;
-          counts.queuedBytes += bytes;
-        },
-      );
+      function onGrowth(bytes: number): void {
+        place.room.queuedBytes += bytes;
+        counts.queuedBytes += bytes;
+      }
+      const outbox = createOutbox<Member>((packet, done) => {
+        // The packets of one turn share a system call.
+        if (wire.writableCorked === 0) {
+          wire.cork();
+          process.nextTick(() => wire.uncork());
+        }
+        socket.send(packet, done);
+      }, onGrowth);
       return {
         ...place,
         openedAtMs: deps.now(),
-        inbox: [],
+        inbox: createInbox(onGrowth),
         outbox,
         patience: fullBucket(),
         blockedAtMs: null,
@@ -86,8 +87,10 @@ export function createExchange(deps: ExchangeDeps) {
     },
     /** @param packet has a header with the route `onward` */
     receive(sender: Member, packet: Buffer): void {
-      if (sender.inbox.push(packet) === 1) giveTurns(sender);
-      if (sender.inbox.length === 0 || sender.socket.isPaused) return;
+      sender.inbox.push(packet);
+      if (sender.inbox.first === packet) giveTurns(sender);
+      if (counts.queuedBytes > deps.limits.totalBytesMax) shed(deps, sender, sender);
+      if (sender.inbox.first === undefined || sender.socket.isPaused) return;
       sender.socket.pause();
       counts.slowed++;
     },
@@ -96,12 +99,12 @@ export function createExchange(deps: ExchangeDeps) {
 
 function forward(deps: ExchangeDeps, sender: Member): boolean {
   const { room, inbox } = sender;
-  const packet = inbox[0] as Buffer;
+  const packet = inbox.first as Buffer;
   const peer = packet.toString("hex", 1, 1 + PEER_BYTES);
   const receiver = room.members.get(peer);
   if (deps.now() < sender.notBeforeMs || waitsFor(deps, sender, receiver) || !pay(deps, sender, packet)) return false;
   inbox.shift();
-  if (inbox.length === 0 && sender.socket.isPaused) sender.socket.resume();
+  if (inbox.first === undefined && sender.socket.isPaused) sender.socket.resume();
   if (receiver === undefined) {
     deps.counts.unrouted++;
     deps.onNoRoute(room.code);
@@ -133,7 +136,7 @@ function pay({ limits, budgets, now, onSpent }: ExchangeDeps, sender: Member, { 
 }
 
 /** Restores the bounds of the queues. The longest queue goes first, so that a flood costs only its own links. */
-function shed({ limits, counts, rooms }: ExchangeDeps, receiver: Member, sender: Member): void {
+function shed({ limits, counts, rooms, onCrowded }: ExchangeDeps, receiver: Member, sender: Member): void {
   function drop(
     to: Member | undefined,
     from = to && largest(to.outbox.queues, ([, { bytes }]) => bytes)?.[0],
@@ -149,7 +152,9 @@ function shed({ limits, counts, rooms }: ExchangeDeps, receiver: Member, sender:
   while (receiver.outbox.bytes > limits.receiverBytesMax && drop(receiver));
   while (counts.queuedBytes > limits.totalBytesMax) {
     const members = largest(rooms.values(), (room) => room.queuedBytes)?.members.values() ?? [];
-    if (!drop(largest(members, ({ outbox }) => outbox.bytes))) return;
+    const member = largest(members, ({ inbox, outbox }) => Math.max(inbox.bytes, outbox.bytes));
+    if (member !== undefined && member.inbox.bytes > member.outbox.bytes) onCrowded(member);
+    else if (!drop(member)) return;
   }
 }
 

@@ -2,7 +2,7 @@
 
 const RELAY_METRICS = {
   sockets: ["roundtable_relay_sockets", "gauge", "Open sockets"],
-  queuedBytes: ["roundtable_relay_queued_bytes", "gauge", "Memory of the packets that wait for their receivers"],
+  queuedBytes: ["roundtable_relay_queued_bytes", "gauge", "Memory of the packets that wait in any of the queues"],
   bytes: ["roundtable_relay_bytes_total", "counter", "Bytes forwarded, without the headers of WebSocket and TCP"],
   packets: ["roundtable_relay_packets_total", "counter", "Packets forwarded"],
   unrouted: ["roundtable_relay_unrouted_total", "counter", "Packets whose receiver had no socket at this server"],

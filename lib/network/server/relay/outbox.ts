@@ -4,7 +4,7 @@
  */
 
 /** About what the objects of a waiting packet take. */
-const OVERHEAD_BYTES = 256;
+export const OVERHEAD_BYTES = 256;
 /** Bytes that are handed to the socket at a time. They can no longer be overtaken. */
 const WRITING_BYTES_MAX = 8 * 1024;
 

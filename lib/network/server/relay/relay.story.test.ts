@@ -378,3 +378,15 @@ test("an address has a limited number of sockets", async () => {
   await relay.member(code);
   expect(await (await relay.member(code)).closed).toEqual(CLOSINGS.full);
 });
+
+test("packets that wait for their sender's turn count towards the total, and only the longest queue is lost", async () => {
+  const relay = await startRelay({ room: { burst: 0, perSecond: 1 }, totalBytesMax: 8 * 1024 });
+  const code = await relay.room();
+  const [ada, eve] = [await relay.member(code), await relay.member(code)];
+  ada.send(ada, "vote");
+  await until(() => expect(relay.counts.queuedBytes).toBeGreaterThan(0));
+  const { queuedBytes } = relay.counts;
+  for (let sent = 0; sent < 1_000; sent++) eve.send(eve, "");
+  expect(await eve.closed).toEqual(CLOSINGS.full);
+  expect(relay.counts).toMatchObject({ sockets: 1, queuedBytes });
+});

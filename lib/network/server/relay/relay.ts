@@ -29,6 +29,8 @@ const SOCKET_OPTIONS = {
   perMessageDeflate: false,
   maxPayload: PACKET_BYTES_MAX,
   maxFragments: 32,
+  // Each read of an unfinished packet is an object. The largest packet has 33 TCP segments of the smallest usual size.
+  maxBufferedChunks: 128,
   skipUTF8Validation: true,
   // One read can contain thousands of packets. With this option, the event loop runs between them.
   allowSynchronousEvents: false,
@@ -89,6 +91,7 @@ export function createRelay(hub: Hub, settings: RelaySettings) {
     closed: settings.isOn ? undefined : "off",
     now: hub.now,
     onSpent: (member) => end(state, member, "budget"),
+    onCrowded: (member) => end(state, member, "full"),
     onNoRoute,
   };
   const exchange = createExchange(state);
@@ -197,7 +200,7 @@ function watch(state: State, member: Member): void {
   let stuckAt: number | null = null;
   const pinging = setInterval(() => {
     // While its packets wait, the socket is not read.
-    if ((!isHeard && inbox.length === 0) || stuckAt === outbox.written) return end(state, member, "stalled");
+    if ((!isHeard && inbox.first === undefined) || stuckAt === outbox.written) return end(state, member, "stalled");
     [isHeard, stuckAt] = [false, outbox.bytes > 0 ? outbox.written : null];
     socket.ping();
     // A server drops its copy of a shared room that it has not used for a minute.
@@ -230,7 +233,7 @@ function end(state: State, member: Member, closing?: Closing): void {
   state.counts.sockets--;
   const { room, outbox } = member;
   room.members.delete(peerOf(member.session));
-  member.inbox.length = 0;
+  member.inbox.clear();
   for (const sender of outbox.queues.keys()) outbox.drop(sender);
   for (const receiver of room.members.values()) receiver.outbox.drop(member);
   if (closing !== undefined) close(state, member, closing);

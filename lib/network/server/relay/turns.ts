@@ -3,6 +3,7 @@
  * cost, and the event loop runs between two turns. While the bucket of a room or of the server is empty, its senders wait.
  */
 import { fullBucket, spend, type TokenBucket, type TokenRate, tokensAt } from "@/lib/base/tokenBucket";
+import type { Inbox } from "./inbox";
 import type { RelayLimits } from "./limits";
 
 /** As much as the largest packet, so that senders of small packets get the same share. */
@@ -13,7 +14,7 @@ const RETRY_MS = 4;
 export interface Sender {
   readonly room: { readonly bucket: TokenBucket };
   /** Packets that have been read, and not forwarded yet. */
-  readonly inbox: readonly Uint8Array[];
+  readonly inbox: Pick<Inbox, "first">;
 }
 
 /**
@@ -34,7 +35,7 @@ export function createTurns<S extends Sender>(
 
   function serve(sender: S): boolean {
     let spent = 0;
-    for (let packet = sender.inbox[0]; packet !== undefined && spent < TURN_COST; packet = sender.inbox[0]) {
+    for (let packet = sender.inbox.first; packet !== undefined && spent < TURN_COST; packet = sender.inbox.first) {
       if (!forward(sender)) break;
       spent += packet.length + limits.packetCost;
     }
@@ -49,9 +50,9 @@ export function createTurns<S extends Sender>(
     for (const [room, senders] of waiting) {
       if (!has(room.bucket, limits.room)) continue;
       for (const sender of senders) {
-        if (!serve(sender) && sender.inbox.length > 0) continue;
+        if (!serve(sender) && sender.inbox.first !== undefined) continue;
         senders.delete(sender);
-        if (sender.inbox.length > 0) senders.add(sender);
+        if (sender.inbox.first !== undefined) senders.add(sender);
         waiting.delete(room);
         if (senders.size > 0) waiting.set(room, senders);
         return true;
@@ -82,7 +83,7 @@ export function createTurns<S extends Sender>(
     const { room } = sender;
     // A room in which no sender waits does not have to wait for the turns of other rooms.
     if (!waiting.has(room) && has(server, limits.server) && has(room.bucket, limits.room)) serve(sender);
-    if (sender.inbox.length === 0) return;
+    if (sender.inbox.first === undefined) return;
     waiting.set(room, (waiting.get(room) ?? new Set<S>()).add(sender));
     runSoon();
   };
