@@ -16,6 +16,10 @@
 const KEEP_ALIVE_MS = 15_000;
 /** The server sends an event or a ping every 15 s; after three missing ones the connection counts as dead. */
 const SERVER_SILENT_MS = 45_000;
+/** A link is suspect at least four seconds after a change of network, so a stream that was heard within three has survived. */
+const HEARD_LATELY_MS = 3_000;
+/** All tabs report one change of network within this time. */
+const SAME_CHANGE_MS = 500;
 /** A tab without a Web Lock sends `alive` every minute; after three missing ones it counts as closed. */
 const TAB_SILENT_MS = 180_000;
 /** Timeout of a request. The stream is reconnected then, because its connection is probably dead too. */
@@ -50,6 +54,8 @@ let failures = 0;
 let isStreamRetried = false;
 /** Time of the last event or ping on this connection. */
 let serverHeardMs = 0;
+let isPolling = false;
+let renewedMs = Number.NEGATIVE_INFINITY;
 /** Time of the last keep-alive. */
 let keptMs = Date.now();
 let isLockHeld = false;
@@ -118,7 +124,8 @@ function receive(tab, message) {
   if (message.type === "leave") return remove(tab);
   if (message.type === "alive") tell(tab, { type: "alive" });
   if (!tabs.has(tab.session)) restore(tab);
-  if (message.type === "presence") {
+  if (message.type === "renew") renew(message.isCertain);
+  else if (message.type === "presence") {
     tab.presence = message.presence;
     for (const neighbour of neighbours(tab)) tellPresence(neighbour, message.presence);
   } else if (message.type === "envelope") {
@@ -194,9 +201,21 @@ function connect() {
   request(null);
 }
 
+/** Replaces a connection that may be dead. The tabs stay online unless the new one fails. @param {boolean} isCertain */
+function renew(isCertain) {
+  const nowMs = Date.now();
+  if (isCertain ? nowMs - renewedMs < SAME_CHANGE_MS : nowMs - serverHeardMs < HEARD_LATELY_MS) return;
+  renewedMs = nowMs;
+  if (isCertain) failures = 0;
+  if (source === null) return connect();
+  clearTimeout(nextRequest);
+  request(isPolling ? "first" : null);
+}
+
 /** Replaces the current request. @param {import("@/lib/network/signaling/polls").Poll | null} poll */
 function request(poll) {
   source?.close();
+  isPolling = poll !== null;
   const after = lastEventId === "" ? "" : `&after=${encodeURIComponent(lastEventId)}`;
   const opened = new EventSource(`/api/events?stream=${stream}${after}${poll === null ? "" : `&poll=${poll}`}`);
   const [openedMs, helloBefore] = [Date.now(), hello];

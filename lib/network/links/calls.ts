@@ -198,6 +198,8 @@ function onDialRequest(set: PeerSet, member: Member): Verdict {
   // The other side has no connection: our offer may be lost, or still on its way.
   for (const { peerLink } of earlier) peerLink.repeat();
   if (earlier.some((connection) => isNew(set, connection))) return "already-connected";
+  // The other side may have moved to another network. No relay is tried while the old link counts as healthy.
+  for (const { peerLink } of earlier) peerLink.probe();
   return connect(set, member, purpose) === undefined ? "no-room" : "taken";
 }
 

@@ -1,6 +1,6 @@
 /**
  * Whether the other end of a link is alive, as pure state. WebRTC reports a lost connection late and may take it back,
- * so an application heartbeat decides. Pings are sent only on the worker's `pulse`, and only pings and messages count
+ * so an application heartbeat decides. Regular pings are sent on the worker's `pulse`, and only pings and messages count
  * as signs of life. Pongs do not: a page answers pings even when its worker is dead. Who has just sent a message can leave
  * its ping out; at a large busy table pings and pongs would be a quarter of all messages.
  */
@@ -12,6 +12,8 @@ export const MEASURED_EVERY = 8;
 const DOUBTFUL_MS = 100;
 /** Three pings missed: a replacement is dialled, and the link stays until that is live. */
 export const SUSPECT_MS = 6_000;
+/** A link that does not answer a probe in this time is suspect, at a table of any size. */
+const PROBE_MS = 1_500;
 /** The link is closed. */
 export const SILENT_MS = 15_000;
 
@@ -41,6 +43,8 @@ export interface Heartbeat {
   /** The last ping sent; the first one goes out at once. */
   pingId: number;
   pingedAtMs: number;
+  /** When the unanswered probe was sent; null if there is none. */
+  probedAtMs: number | null;
   /** When the last message went out that stands for a ping. */
   spokeAtMs: number;
   /** Round-trip time of the last answered ping; null before the first. */
@@ -57,6 +61,7 @@ export const createHeartbeat = (nowMs: number): Heartbeat => ({
   tickedAtMs: nowMs,
   pingId: 0,
   pingedAtMs: Number.NEGATIVE_INFINITY,
+  probedAtMs: null,
   spokeAtMs: Number.NEGATIVE_INFINITY,
   rttMs: null,
   leastRttMs: null,
@@ -65,6 +70,8 @@ export const createHeartbeat = (nowMs: number): Heartbeat => ({
 /** A ping or a chunk of a message arrived. */
 export function heard(heart: Heartbeat, nowMs: number): void {
   heart.heardAtMs = nowMs;
+  // An earlier message may have arrived before the probe, because the worker reports traffic late.
+  if (failsProbe(heart, nowMs)) heart.probedAtMs = null;
 }
 
 /** A message went out that the other side takes for a sign of life. */
@@ -82,7 +89,19 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
   const everyMs = PING_MS * heart.slowness;
   const mayLeaveOut = nowMs - heart.spokeAtMs < everyMs && (heart.rttMs ?? 0) <= DOUBTFUL_MS;
   const waitMs = mayLeaveOut ? MEASURED_EVERY * everyMs : everyMs;
-  if (nowMs - heart.pingedAtMs < waitMs) return undefined;
+  return nowMs - heart.pingedAtMs < waitMs ? undefined : nextPing(heart, nowMs);
+}
+
+/** The id of a ping to send now, because the link's path may be gone. */
+export function probe(heart: Heartbeat, nowMs: number): number {
+  heart.probedAtMs ??= nowMs;
+  return nextPing(heart, nowMs);
+}
+
+const failsProbe = ({ probedAtMs }: Heartbeat, nowMs: number): boolean =>
+  probedAtMs !== null && nowMs - probedAtMs >= PROBE_MS;
+
+function nextPing(heart: Heartbeat, nowMs: number): number {
   heart.pingId = (heart.pingId + 1) >>> 0;
   heart.pingedAtMs = nowMs;
   return heart.pingId;
@@ -91,6 +110,7 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
 /** Measures the round trip. Only the response to the last ping counts. */
 export function answered(heart: Heartbeat, id: number, nowMs: number): void {
   if (id !== heart.pingId) return;
+  heart.probedAtMs = null;
   heart.rttMs = nowMs - heart.pingedAtMs;
   heart.leastRttMs = Math.min(heart.rttMs, heart.leastRttMs ?? heart.rttMs);
 }
@@ -99,5 +119,5 @@ export function answered(heart: Heartbeat, id: number, nowMs: number): void {
 export function health(heart: Heartbeat, nowMs: number, isReached = false): Health {
   const silentMs = (nowMs - heart.heardAtMs) / heart.slowness / (isReached ? BUSY_PATIENCE : 1);
   if (silentMs >= SILENT_MS) return "silent";
-  return silentMs >= SUSPECT_MS ? "suspect" : "well";
+  return silentMs >= SUSPECT_MS || failsProbe(heart, nowMs) ? "suspect" : "well";
 }

@@ -24,6 +24,7 @@ export interface Mesh
     | "onPresence"
     | "onLeft"
     | "onJoined"
+    | "onNetworkChange"
     | "onDialMessage"
     | "setSeats"
     | "favour"

@@ -11,7 +11,7 @@ import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import type { DataPath, OpenData } from "./dataPath";
 import { BUFFER_HIGH_BYTES, decodeFrame, encodeFrame, type Frame, NONCE_BYTES } from "./frames";
 import { createHandshake, HANDSHAKE_MS, type Handshake, type HandshakeFrame, type Role } from "./handshake";
-import { answered, beat, createHeartbeat, type Health, type Heartbeat, health, heard, spoke } from "./heartbeat";
+import { answered, beat, createHeartbeat, type Health, type Heartbeat, health, heard, probe, spoke } from "./heartbeat";
 import { isOfPages, type Lane } from "./lanes";
 import { createMux, type Mux } from "./mux";
 import { createNegotiation, type Negotiation } from "./negotiation";
@@ -52,6 +52,10 @@ export interface PeerLink {
   signal(kind: LinkSignalKind, body: string): void;
   /** The other side seems to lack this side's offer or answer: says it again while the channel is not open. */
   repeat(): void;
+  /** Pings a live link, which becomes suspect unless the other side responds soon. */
+  probe(): void;
+  /** Whether a live link has received nothing for so long, and the other machine does not answer below it either. */
+  isUnheardFor(ms: number): boolean;
   /** Only while live. Returns false if the queue is full and the message was dropped. */
   send(lane: Lane, bytes: Uint8Array): boolean;
   consumed(lane: Lane, bytes: number): void;
@@ -109,6 +113,8 @@ export function createPeerLink(deps: PeerLinkDeps, events: PeerLinkEvents): Peer
     repeat() {
       if (core.stage.type === "connecting") core.negotiation.repeat();
     },
+    probe: () => sendProbe(core),
+    isUnheardFor: (ms) => isUnheardFor(core, ms),
     send(lane, bytes) {
       assert(core.stage.type === "live", "only a live link sends");
       return pathOf(core, core.stage.mux, lane).send(lane, bytes);
@@ -276,6 +282,14 @@ function tick(core: Core, direct?: Traffic): void {
   if (ping !== undefined) sendFrame(core, encodeFrame({ type: "ping", id: ping }));
   stage.mux.tick();
 }
+
+function sendProbe(core: Core): void {
+  const { stage, deps } = core;
+  if (stage.type === "live") sendFrame(core, encodeFrame({ type: "ping", id: probe(stage.heart, deps.world.nowMs()) }));
+}
+
+const isUnheardFor = ({ stage, deps, link }: Core, ms: number): boolean =>
+  stage.type === "live" && deps.world.nowMs() - stage.heart.heardAtMs >= ms && !link.isReached;
 
 /** Chromium gives a silent connection up after about 17 s, which is before the heartbeat does if the page has been busy. */
 function onClosed(core: Core, detail: string): void {

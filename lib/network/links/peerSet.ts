@@ -105,6 +105,10 @@ export interface PeerSet {
   countedAtMs: number;
   /** When a direct link was last tried in place of a relayed one. */
   retriedAtMs: number;
+  /** When this machine last seemed to have changed its network. */
+  movedAtMs: number;
+  /** The live links that were not healthy at the last pulse. */
+  suspects: readonly Connection[];
   reportedAtMs: number;
   isClosed: boolean;
 }
@@ -171,7 +175,9 @@ interface EarlyCandidates {
 export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => ({
   deps,
   wires,
-  server: createServerWay(deps.self.session, deps.openRelay),
+  server: createServerWay(deps.self.session, deps.openRelay, () =>
+    deps.emit({ type: "streamSuspect", isCertain: false }),
+  ),
   toldServerWay: "",
   pathless: new WeakMap(),
   roster: createRoster(),
@@ -196,6 +202,8 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   knocks: new Map(),
   countedAtMs: Number.NEGATIVE_INFINITY,
   retriedAtMs: Number.NEGATIVE_INFINITY,
+  movedAtMs: Number.NEGATIVE_INFINITY,
+  suspects: [],
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,
 });

@@ -21,6 +21,7 @@ import {
   signalIntroduced,
 } from "./introductions";
 import type { Lane } from "./lanes";
+import { hasJustMoved, onNetworkChange, watchSilence } from "./networkChange";
 import {
   type Connection,
   chance,
@@ -49,6 +50,8 @@ export interface Peers {
   onLeft(session: SessionId): void;
   /** The server has taken this session in, perhaps after an outage in which dials have failed. */
   onJoined(): void;
+  /** The platform reports that this machine is on another network. */
+  onNetworkChange(): void;
   /** @param dialMessage addressed to this session and verified by the caller */
   onDialMessage(dialMessage: MeshDialMessage): Verdict;
   /**
@@ -109,6 +112,7 @@ export function createPeers(deps: PeersDeps): Peers {
     onJoined() {
       for (const member of set.roster.members.values()) forgive(set.dials, keyOf(member));
     },
+    onNetworkChange: () => onNetworkChange(set),
     onDialMessage(dialMessage) {
       if (set.isClosed) return "no-room";
       const verdict = onDialMessage(set, dialMessage);
@@ -230,6 +234,7 @@ function tick(set: PeerSet, traffic?: PeersTraffic): void {
   const { deps } = set;
   for (const connection of [...set.connections.values()]) connection.peerLink.tick(traffic?.get(peerOf(connection)));
   tickWays(set);
+  watchSilence(set);
   fallBack(set);
   tellServerWay(set);
   tellNear(set);
@@ -326,7 +331,7 @@ function askForOffer(set: PeerSet, member: Member, lacking: number): void {
   // Seats dial other seats unasked. All others have to send a dial request at once.
   const expectedMs = DIAL_REQUEST_AFTER_MS * Math.ceil(lacking / OFFERS_AT_ONCE);
   const isExpected = set.wires === null && isSeat(set) && member.seatKey !== null && nowMs - sinceMs < expectedMs;
-  if (isExpected || asked.has(member.session)) return;
+  if ((isExpected && !hasJustMoved(set)) || asked.has(member.session)) return;
   asked.set(member.session, nowMs);
   poke(set, member);
 }

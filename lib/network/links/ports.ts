@@ -39,6 +39,8 @@ export type MeshEvent =
     }
   /** The links through the server have changed, or the reason why its relay cannot be used. */
   | ({ readonly type: "serverWay" } & ServerWayUse)
+  /** The event stream may be dead: another connection has fallen silent, or (`isCertain`) the network has changed. */
+  | { readonly type: "streamSuspect"; readonly isCertain: boolean }
   /** P42: a validator has refused a dial because this node is no reader, and no other validator has a link with it. */
   | { readonly type: "turnedAway" }
   /** A peer has sent this verified presence over TCP, and has proved its session key (introductions.ts). */

@@ -59,5 +59,12 @@ export function handOver(port: MeshBatchPort, peer: PeerId, channel: DataChannel
   }
 }
 
-const FOR_PAGE = new Set<MeshEvent["type"]>(["unreached", "serverWay", "turnedAway", "introduced", "relayedSignal"]);
+const FOR_PAGE = new Set<MeshEvent["type"]>([
+  "unreached",
+  "serverWay",
+  "streamSuspect",
+  "turnedAway",
+  "introduced",
+  "relayedSignal",
+]);
 const isForWorker = (event: MeshEvent): event is MeshEvent & MeshToNode => !FOR_PAGE.has(event.type);

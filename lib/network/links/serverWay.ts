@@ -17,11 +17,15 @@ export interface ServerWay {
   route(to: SessionId, id: ConnectionId, link: () => EncryptedLink): Route;
   /** Opens the socket, unless it is open or has just failed. */
   prepare(): void;
+  /** Replaces the socket without a pause, because it may belong to a network that this machine has left. */
+  renew(): void;
   /** Called every PULSE_MS. */
   tick(): void;
   close(): void;
   /** Whether the socket is open, or is about to open and has not failed before. */
   readonly isUsable: boolean;
+  /** Whether the socket is open without a link that needs it. Nothing checks that such a socket still works. */
+  readonly isIdle: boolean;
   /** Why the last socket failed, in whole sentences; null if it has not, or if a later socket has carried a packet. */
   readonly fault: string | null;
 }
@@ -53,14 +57,15 @@ const NO_SOCKET = "No WebSocket reaches the server's relay. A proxy on the way m
 
 interface State {
   readonly open: OpenRelay;
+  readonly onSilent: () => void;
   readonly self: SessionId;
   /** By the peer and the link of the packet's header. */
   readonly links: Map<string, () => EncryptedLink>;
   socket: RelaySocket | null;
   isOpen: boolean;
   fault: string | null;
-  /** The peers may not know that the last socket has gone. The next socket tells them, by responding to their packets. */
-  hasLostLinks: boolean;
+  /** The links that ended with an earlier socket. Their peers may not know that, so the next socket tells them. */
+  readonly lostLinks: string[];
   /** Ticks until the next socket may be opened. */
   retryTicks: number;
   /** Sockets that have failed since the last packet arrived. */
@@ -73,15 +78,17 @@ interface State {
   responses: number;
 }
 
-export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
+/** @param onSilent called when an open socket is given up because nothing arrives */
+export function createServerWay(self: SessionId, open: OpenRelay, onSilent: () => void): ServerWay {
   const state: State = {
     open,
+    onSilent,
     self,
     links: new Map(),
     socket: null,
     isOpen: false,
     fault: null,
-    hasLostLinks: false,
+    lostLinks: [],
     retryTicks: 0,
     failures: 0,
     silentTicks: 0,
@@ -100,10 +107,18 @@ export function createServerWay(self: SessionId, open: OpenRelay): ServerWay {
       };
     },
     prepare: () => prepare(state),
+    renew() {
+      hangUp(state);
+      Object.assign(state, { retryTicks: 0, failures: 0, fault: null });
+      if (state.lostLinks.length > 0) prepare(state);
+    },
     tick: () => tick(state),
     close: () => hangUp(state),
     get isUsable() {
       return state.isOpen || (state.fault === null && (state.socket !== null || state.retryTicks > 0));
+    },
+    get isIdle() {
+      return state.isOpen && state.idleTicks > 0;
     },
     get fault() {
       return state.fault;
@@ -119,11 +134,13 @@ function prepare(state: State): void {
   if (state.socket !== null || state.retryTicks > 0) return;
   const socket = state.open();
   if (socket === null) return;
-  Object.assign(state, { socket, hasLostLinks: false, silentTicks: 0, idleTicks: 0 });
+  Object.assign(state, { socket, silentTicks: 0, idleTicks: 0 });
   let error: string | undefined;
   socket.binaryType = "arraybuffer";
   socket.addEventListener("open", () => {
-    if (state.socket === socket) Object.assign(state, { isOpen: true, silentTicks: 0 });
+    if (state.socket !== socket) return;
+    Object.assign(state, { isOpen: true, silentTicks: 0 });
+    for (const name of state.lostLinks.splice(0)) socket.send(headerOf(name));
   });
   socket.addEventListener("message", ({ data }) => {
     if (state.socket === socket && data instanceof ArrayBuffer) receive(state, new Uint8Array(data));
@@ -134,6 +151,8 @@ function prepare(state: State): void {
   });
   socket.addEventListener("close", ({ code, reason }) => {
     if (state.socket !== socket) return;
+    // A relay that cannot be reached is not retried for these alone.
+    state.lostLinks.length = 0;
     if (!state.isOpen) state.fault = error ?? NO_SOCKET;
     else state.fault = REFUSALS.includes(code) ? reason : null;
     hangUp(state);
@@ -161,7 +180,8 @@ function receive(state: State, packet: Bytes): void {
 function tick(state: State): void {
   state.responses = 0;
   state.retryTicks = Math.max(0, state.retryTicks - 1);
-  const isNeeded = state.hasLostLinks || [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
+  const isNeeded =
+    state.lostLinks.length > 0 || [...state.links.values()].some((link) => (link().way ?? SERVER) === SERVER);
   state.neededTicks = isNeeded ? state.neededTicks + 1 : 0;
   if (state.socket === null) return state.neededTicks >= NEEDED_TICKS ? prepare(state) : undefined;
   state.idleTicks = isNeeded ? 0 : state.idleTicks + 1;
@@ -171,6 +191,7 @@ function tick(state: State): void {
   const isDead = silentTicks >= (state.isOpen ? SILENT_TICKS : OPENING_TICKS);
   if (state.isOpen && silentTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
   if (!state.isOpen && silentTicks >= SILENT_TICKS) state.fault = NO_SOCKET;
+  if (isDead && state.isOpen) state.onSilent();
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
 }
 
@@ -179,7 +200,7 @@ function hangUp(state: State): void {
   state.socket?.close();
   const retryTicks = doubled(RETRY_TICKS, RETRY_TICKS_MAX, state.fault === null ? 0 : state.failures++);
   Object.assign(state, { socket: null, isOpen: false, retryTicks });
-  const lost = [...state.links.values()].map((link) => link()).filter(({ way }) => way === SERVER);
-  state.hasLostLinks = lost.length > 0;
-  for (const link of lost) link.lost(SERVER);
+  const lost = [...state.links].filter(([, link]) => link().way === SERVER);
+  state.lostLinks.push(...lost.map(([name]) => name));
+  for (const [, link] of lost) link().lost(SERVER);
 }

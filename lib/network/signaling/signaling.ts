@@ -57,6 +57,8 @@ export interface SignalingClient {
   admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
   /** The path at which this session reaches the server's relay; null while it is not in the room. */
   relayPath(): string | null;
+  /** Opens the event stream again, without losing events. Unless `isCertain`, a stream that has been heard lately may be kept. */
+  renewStream(isCertain: boolean): void;
   /** Returns how to unsubscribe. */
   on(handler: (event: SignalingEvent) => void): () => void;
   /** Leaves the room and removes all handlers. */
@@ -93,6 +95,7 @@ export function createSignalingClient(deps: VisitDeps): SignalingClient {
     start: (starter) => present(visit, "a room to start").start(starter),
     admit: (starter, seatKey) => present(visit, "a room to admit to").admit(starter, seatKey),
     relayPath: () => visit?.relayPath() ?? null,
+    renewStream: (isCertain) => visit?.renewStream(isCertain),
     on: listeners.add,
     close() {
       listeners.clear();

@@ -18,6 +18,8 @@ export type ToStream =
   | { readonly type: "envelope"; readonly envelope: DialMessage }
   /** The room's signed genesis in hexadecimal, for tabs of this browser that come later. */
   | { readonly type: "sealed"; readonly record: string }
+  /** Replaces the stream's connection. Unless `isCertain`, a connection that has been heard lately may be kept. */
+  | { readonly type: "renew"; readonly isCertain: boolean }
   | { readonly type: "alive" }
   | { readonly type: "leave" };
 

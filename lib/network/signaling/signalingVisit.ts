@@ -33,6 +33,7 @@ export interface Visit {
   reportLinks(seats: readonly PublicKey[]): void;
   start(starter: string | null): Promise<Result<void, Problem>>;
   admit(starter: string, seatKey: PublicKey): Promise<Result<void, Problem>>;
+  renewStream(isCertain: boolean): void;
   relayPath(): string | null;
 }
 
@@ -69,6 +70,7 @@ export function createVisit(deps: VisitDeps, presence: Presence, options: VisitO
     reportLinks: state.reporter.report,
     start: (starter) => request(state, { type: "start", ...(starter === null ? {} : { starter }) }),
     admit: (starter, seatKey) => request(state, { type: "admit", starter, seatKey }),
+    renewStream: (isCertain) => state.port.post({ type: "renew", isCertain }),
     relayPath: () =>
       state.isJoined && state.isOnline !== false && state.stream !== null
         ? relayPath(presence.room, presence.session, state.stream)

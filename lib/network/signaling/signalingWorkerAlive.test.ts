@@ -64,3 +64,24 @@ test("if a keep-alive request fails, the worker reopens its connection", async (
   await realm.pass(500);
   expect(realm.sources).toHaveLength(2);
 });
+
+test.each([
+  ["keeps a suspected stream that it has just heard", false, 1_000, 1],
+  ["renews a suspected stream that is silent", false, 4_000, 2],
+  ["renews any stream after a change of network", true, 0, 2],
+])("the worker %s, and its tabs stay online", async (_, isCertain, silentMs, connections) => {
+  const tabs = enterThree();
+  realm.receive({ type: "hello", sessions: [] }, "7");
+  await realm.pass(silentMs);
+  for (const tab of tabs) tab.say({ type: "renew", isCertain });
+  expect(realm.sources.map(({ url }) => url.split("&")[1])).toEqual([undefined, "after=7"].slice(0, connections));
+  expect(realm.sources.filter(({ closed }) => !closed)).toEqual([realm.source()]);
+  expect(tabs.flatMap(({ heard }) => heard)).not.toContainEqual({ type: "offline" });
+});
+
+test("a worker that polls renews its connection with a poll", async () => {
+  const ada = realm.enter("ada");
+  await realm.pass(3_000);
+  ada.say({ type: "renew", isCertain: true });
+  expect(realm.sources.map(({ url }) => url.split("&")[1])).toEqual([undefined, "poll=first", "poll=first"]);
+});

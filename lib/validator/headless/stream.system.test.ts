@@ -165,3 +165,12 @@ test("the client falls back to polling while the event stream is silent, and str
     [undefined, "b:2"],
   ]);
 });
+
+test("a renewed stream resumes after its last event, and the session stays online", async () => {
+  answer = (_request, response) => streamed(response, `id: b:${requests.length}\ndata: 1\n\n`);
+  open();
+  await expect.poll(() => told).toHaveLength(2);
+  port.post({ type: "renew", isCertain: false });
+  await expect.poll(() => told.map(({ type }) => type)).toEqual(["stream", "event", "event"]);
+  expect(requests.map(({ headers }) => headers["last-event-id"])).toEqual([undefined, "b:1"]);
+});

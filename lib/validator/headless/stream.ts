@@ -68,8 +68,10 @@ export const createFetchStream =
     void connect();
     stopKeepAlive = deps.after(KEEP_ALIVE_MS, () => void keepAlive());
     return {
-      // Would pass presences and dial messages to other tabs of this browser; there are none.
-      post: () => {},
+      // The other messages are for the tabs of one browser.
+      post(message) {
+        if (message.type === "renew") cursor.renew?.();
+      },
       close() {
         closed = true;
         stopKeepAlive();
@@ -83,6 +85,8 @@ interface Cursor {
   readonly stream: StreamId;
   /** The ID of the last event; empty before the first. */
   lastId: string;
+  /** Replaces the current request, unless it still waits for its `hello`. */
+  renew?: () => void;
 }
 
 /** Reads the stream, or polls if the stream is held back, until a request fails or `signal` aborts. */
@@ -98,7 +102,8 @@ async function follow(
   while (!signal.aborted) {
     const apart = poll === null ? undefined : pause(POLLS_APART_MS);
     const outcome: Outcome = await read(deps, cursor, { poll, signal, onEvent });
-    if (outcome === "held") poll = "first";
+    if (outcome === "renewed") poll = poll === null ? null : "first";
+    else if (outcome === "held") poll = "first";
     else if (poll === null || outcome === "empty") return;
     else if (outcome === "quiet" && !isStreamRetried) [poll, isStreamRetried] = [null, true];
     else {
@@ -114,8 +119,11 @@ interface Reading {
   onEvent(event: unknown): void;
 }
 
-/** `held`: a stream's first event did not come in time. Otherwise the response had nothing, a ping, events, or a `hello`. */
-type Outcome = "held" | "empty" | "quiet" | "events" | "greeted";
+/**
+ * `held`: a stream's first event did not come in time. `renewed`: the session has asked for a new connection. Otherwise the
+ * response had nothing, a ping, events, or a `hello`.
+ */
+type Outcome = "held" | "renewed" | "empty" | "quiet" | "events" | "greeted";
 
 /** Reads one response to its end. @throws if the request fails, or is silent for {@link SILENT_MS} */
 async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }: Reading): Promise<Outcome> {
@@ -125,6 +133,11 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
   let outcome: Outcome = "empty";
   const giveUp = (): void => {
     outcome = "held";
+    abort();
+  };
+  cursor.renew = () => {
+    if (outcome === "empty" && poll !== "next") return;
+    outcome = "renewed";
     abort();
   };
   let stopWaiting = poll === null ? deps.after(HELD_BACK_MS, giveUp) : deps.after(SILENT_MS, abort);
@@ -149,7 +162,7 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
     }
   } catch (fault) {
     abort();
-    if ((outcome as Outcome) !== "held") throw fault;
+    if (!["held", "renewed"].includes(outcome)) throw fault;
   } finally {
     stopWaiting();
     signal.removeEventListener("abort", abort);

@@ -9,6 +9,7 @@ import { createDispatch } from "@/lib/network/links/dispatch";
 import { createLinkFactory } from "@/lib/network/links/link";
 import { createMesh, type Mesh } from "@/lib/network/links/mesh";
 import { createPageMessages, type PageMessages } from "@/lib/network/links/pageMessages";
+import type { Greeter } from "@/lib/network/links/ports";
 import { handOver, relay } from "@/lib/network/links/relay";
 import { createSights, type Sights } from "@/lib/network/links/sights";
 import type { SignalChecks } from "@/lib/network/signaling/checks";
@@ -92,19 +93,14 @@ export function createLinks(deps: LinksDeps): TabLinks {
       const path = signaling.relayPath();
       return path === null ? null : platform.openSocket(path);
     },
-    greeter: {
-      greeting() {
-        const networkId = deps.networkId();
-        return own === null || networkId === null ? null : { networkId, presence: own };
-      },
-      isSigned: async (presence) => (await checks.presence(presence)).ok,
-    },
+    greeter: greeterOf(deps, () => own),
     path: dispatch.path,
     keys: { sign: (message: Bytes) => sessionKey.sign(message), verify: verifier.verify },
     world: { nowMs: platform.nowMs, randomBytes: platform.randomBytes },
     onPageHide: platform.onPageHide,
   });
   dispatch.attach(mesh);
+  const stopWatching = watchNetwork(mesh, deps);
   const page = { session, room, sessionKey, verifier, mesh };
   const sights = createSights({ ...page, nowMs: platform.nowMs });
   const looks = createPageMessages("look", page);
@@ -122,6 +118,7 @@ export function createLinks(deps: LinksDeps): TabLinks {
       mesh.callContacts();
     },
     close() {
+      stopWatching?.();
       sights.close();
       looks.close();
       roots.close();
@@ -131,6 +128,22 @@ export function createLinks(deps: LinksDeps): TabLinks {
       port.close();
     },
   };
+}
+
+const greeterOf = (deps: LinksDeps, own: () => Presence | null): Greeter => ({
+  greeting() {
+    const [networkId, presence] = [deps.networkId(), own()];
+    return presence === null || networkId === null ? null : { networkId, presence };
+  },
+  isSigned: async (presence) => (await deps.checks.presence(presence)).ok,
+});
+
+/** Connects lib/network/links/networkChange.ts to the platform and to the event stream. Returns how to stop. */
+function watchNetwork(mesh: Mesh, { platform, signaling }: LinksDeps): (() => void) | undefined {
+  mesh.on((event) => {
+    if (event.type === "streamSuspect") signaling.renewStream(event.isCertain);
+  });
+  return platform.onNetworkChange?.(mesh.onNetworkChange);
 }
 
 /**

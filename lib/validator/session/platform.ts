@@ -40,6 +40,8 @@ export interface TabPlatform {
   soon(take: () => void): void;
   /** Calls back when the page is unloaded; returns how to stop. */
   onPageHide(run: () => void): () => void;
+  /** Calls back when the machine is on another network; returns how to stop. Node has no such event. */
+  onNetworkChange?(run: () => void): () => void;
   /** Tells whether the page is visible: at once, and at every change. */
   onVisible(tell: (visible: boolean) => void): void;
 }
@@ -69,12 +71,30 @@ export const browserPlatform = (page: Window & typeof globalThis, spawn: () => W
     page.addEventListener("pagehide", run);
     return () => page.removeEventListener("pagehide", run);
   },
+  onNetworkChange: (run) => onNetworkChange(page, run),
   onVisible(tell) {
     const look = () => tell(page.document.visibilityState === "visible");
     look();
     page.document.addEventListener("visibilitychange", look);
   },
 });
+
+/** `change` also fires for each new estimate of the speed (https://wicg.github.io/netinfo/), so only another `type` counts. */
+function onNetworkChange(page: Window, run: () => void): () => void {
+  const { connection } = page.navigator as { connection?: EventTarget & { readonly type?: string } };
+  let type = connection?.type;
+  function onChange(): void {
+    if (connection?.type === type) return;
+    type = connection?.type;
+    if (type !== "none") run();
+  }
+  page.addEventListener("online", run);
+  connection?.addEventListener("change", onChange);
+  return () => {
+    page.removeEventListener("online", run);
+    connection?.removeEventListener("change", onChange);
+  };
+}
 
 /** Reading the property throws where storage is forbidden. */
 function sessionStorageOf(page: Window): Storage | null {
