@@ -60,10 +60,13 @@ const MINOR: readonly NoticeKind[] = [
   "discarded",
 ];
 
-function rankOf({ kind, tone, action }: Notice): "failure" | "warning" | "status" | "minor" {
+function rankOf({ kind, tone, action }: Notice): "failure" | "warning" | "watching" | "status" | "minor" {
   if (MINOR.includes(kind)) return "minor";
   if (tone === "fail") return "failure";
-  return tone === "plain" && (action === "none" || action === "dismiss") ? "status" : "warning";
+  if (tone !== "plain") return "warning";
+  if (action === "none" || action === "dismiss") return "status";
+  // A watcher cannot dismiss this notice, so it must not hide "Stop following", or the faults of a devnet.
+  return kind === "observing" ? "watching" : "warning";
 }
 
 function TableBars() {
@@ -89,8 +92,9 @@ function TableBars() {
   const rank = notice && rankOf(notice);
   const seats = useSeatNews();
   const news = seats && <SeatNewsBar {...seats} />;
+  const outranksNews = rank === "warning" || rank === "watching";
   const needsAnswer =
-    seats !== null && rank !== "warning" && (seats.news.choices.length > 0 || seats.news.tab !== undefined);
+    seats !== null && !outranksNews && (seats.news.choices.length > 0 || seats.news.tab !== undefined);
   const bar = notice && <NoticeBar key={notice.kind} notice={notice} onDismiss={() => dismiss(notice.kind)} />;
   return (
     <BarStack>
@@ -106,8 +110,9 @@ function TableBars() {
       <ThroughBar />
       <FaultChips />
       <AwakeBar />
-      {!needsAnswer && news}
       <FollowBar />
+      {rank === "watching" && bar}
+      {!needsAnswer && news}
       {rank === "status" && bar}
       {rank === "minor" && bar}
       {dialog === "revive" && <ReviveDialog onClose={() => open(null)} />}
