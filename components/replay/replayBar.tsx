@@ -15,7 +15,7 @@ export function ReplayBar({ replay }: { readonly replay: Replay }) {
   return (
     <section
       aria-label="Replay"
-      className="flex flex-wrap items-center gap-x-4 gap-y-2 border-frozen/40 border-b bg-frozen/10 px-4 py-2 text-sm"
+      className="flex flex-wrap items-center gap-x-4 gap-y-2 border-frozen/40 border-b bg-frozen/10 px-4 py-2 text-sm tile:gap-y-0 tile:py-0.5 tile:text-xs"
     >
       <span className="flex items-center gap-3">
         <FileClock className="size-4 text-frozen" aria-hidden />

@@ -12,8 +12,8 @@ export function HealthLine({ health, hasServer }: HealthLineProps) {
   const { n, spare, bound } = health;
   const browser = browserWords(health);
   return (
-    <div className="px-4 pt-4 pb-2">
-      <h2 className="text-xl first-letter:uppercase">
+    <div className="px-4 pt-4 pb-2 tile:pt-1.5 tile:pb-0">
+      <h2 className="text-xl first-letter:uppercase tile:text-base">
         {`${votingWords(health)} · `}
         <b
           className={cn(
@@ -24,7 +24,7 @@ export function HealthLine({ health, hasServer }: HealthLineProps) {
           {spareWords(health)}
         </b>
       </h2>
-      <p className="mt-1 text-muted text-sm">
+      <p className="mt-1 text-muted text-sm tile:mt-0 tile:text-xs">
         {browser ?? "This browser does not report how many of the validators run in it."}
         {!hasServer && " The server is unreachable, so the state of seats without a link to this tab is unknown."}
       </p>

@@ -45,7 +45,7 @@ export function ValidatorsView() {
             value: "roster",
             label: "Validators",
             panel: (
-              <div className="flex flex-col gap-6 py-4">
+              <div className="flex flex-col gap-6 py-4 tile:pt-1">
                 <div className="px-2 max-2xl:[&_:is(td,th)]:px-1.5">
                   <DataTable
                     name="roster"
