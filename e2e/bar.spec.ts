@@ -3,10 +3,15 @@ import { expect, type Page } from "@playwright/test";
 import { expectBlocks, expectGuest, test } from "./actors";
 
 /** Phones, a tablet held upright, half a screen, and the widths at which the bar shows more. */
-const WIDTHS = [320, 336, 360, 384, 390, 416, 430, 640, 767, 768, 800, 895, 896, 1023, 1024, 1280];
+const WIDTHS = [320, 336, 360, 384, 390, 416, 430, 640, 767, 768, 800, 895, 896, 944, 1023, 1024, 1280, 1344];
 
 /** Of them those at which a lesson is shown to others, in larger type. */
 const PRESENTED = WIDTHS.filter((width) => width === 390 || width >= 640);
+
+/** A tile has a bar of its own. */
+const TILES = [576, 640, 767].map((width) => ({ width, height: 700 }));
+/** A window of this height is never a tile. */
+const tall = (width: number) => ({ width, height: 840 });
 
 test("items in the top bar neither overlap nor overflow the window", { tag: "@long" }, async ({ network }) => {
   const code = await network.room({ seats: 1 });
@@ -15,16 +20,18 @@ test("items in the top bar neither overlap nor overflow the window", { tag: "@lo
   const guest = await network.tab(code, "?watch");
   await expectGuest(guest);
   for (const { page, name } of [ada, guest])
-    for (const width of WIDTHS) {
-      await page.setViewportSize({ width, height: 700 });
-      await expect(page.getByRole("banner").getByText(/^#\d+$/)).toBeVisible();
-      await expect.poll(() => collisions(page), { message: `${name} at ${width} px` }).toEqual([]);
+    for (const size of [...WIDTHS.map(tall), ...TILES]) {
+      await page.setViewportSize(size);
+      // A tile has the height in its row of blocks.
+      await expect(page.getByRole("banner").getByText(/^#\d+$/)).toBeVisible({ visible: !TILES.includes(size) });
+      await expect.poll(() => collisions(page), { message: `${name} at ${size.width} × ${size.height}` }).toEqual([]);
     }
   await ada.page.keyboard.press("p");
   await expect(ada.page.locator("html")).toHaveAttribute("data-projector");
-  for (const width of PRESENTED) {
-    await ada.page.setViewportSize({ width, height: 700 });
-    await expect.poll(() => collisions(ada.page), { message: `presented at ${width} px` }).toEqual([]);
+  for (const size of [...PRESENTED.map(tall), ...TILES]) {
+    await ada.page.setViewportSize(size);
+    const message = `presented at ${size.width} × ${size.height}`;
+    await expect.poll(() => collisions(ada.page), { message }).toEqual([]);
   }
 });
 

@@ -22,21 +22,23 @@ type Four = [Actor, Actor, Actor, Actor];
 /** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
 const table = oneTableBy((network) => openTabs(network, 4));
 
-test("the Live view labels the roles and votes of a round, and has at most 35 controls", async () => {
+test("the Live view labels the roles and votes of a round, and has at most 30 controls", async () => {
   const [{ page }] = (await table.begin()).actors as Four;
   const live = page.getByRole("main", { name: "Live" });
   await expect(live.getByText(/^Block \d+: .+ drew .+ as the proposer\.$/)).toBeVisible();
   for (const word of ["committer", "proposer", "VRF commitment"])
     await expect(live.getByText(word, { exact: true })).toBeVisible();
   await expect(live.getByText(/signatures · need 3|^Quorum · \d signatures/)).toHaveCount(2);
-  // By now the strip of blocks is full.
-  await expect(button(page, /^Block 7,/)).toBeVisible({ timeout: FAILED_ROUND_MS });
+  await expect(button(page, /^Block 3,/)).toBeVisible({ timeout: FAILED_ROUND_MS });
   const controls = await controlsIn(page);
   expect(controls.filter((name) => /^\s*Pause/.test(name))).toHaveLength(4);
   const grid = page.getByRole("region", { name: "Rounds", exact: true });
   await expect(grid.locator("button:not([tabindex='-1'])"), "the grid is one tab stop").toHaveCount(1);
-  const counted = [...controls.filter((name) => !/^Pause .|^#\d+ round \d+, /.test(name)), "Rounds"];
-  expect(counted.length, counted.join(" | ")).toBeLessThanOrEqual(35);
+  const strip = page.getByRole("group", { name: "Newest blocks" });
+  await expect(strip.locator(":is(a, button):not([tabindex='-1'])"), "the strip is one tab stop").toHaveCount(1);
+  // The strip counts by its last button, the current height.
+  const counted = [...controls.filter((name) => !/^Pause .|^#\d+ round \d+, |^Block \d+, /.test(name)), "Rounds"];
+  expect(counted.length, counted.join(" | ")).toBeLessThanOrEqual(30);
 });
 
 test("one click triggers and explains each kind of failed round, and no transaction is lost (P10)", async () => {

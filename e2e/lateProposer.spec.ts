@@ -27,6 +27,8 @@ test("the page names a proposer that is consistently late, and no other", { tag:
   await expect(notices).toContainText(/proposes consistently late.*slow link/, { timeout: NAMED_MS });
   await expect(delays.nth(seat)).toContainText(/late · \d+ ms · \d+ samples/);
   await expect(delays.filter({ hasText: "late ·" })).toHaveCount(1);
+  // The injected fault is the more urgent notice.
+  await notices.getByRole("button", { name: "Details and other notices" }).click();
   await notices.getByRole("button", { name: "Dismiss" }).first().click();
   await expect(notices).not.toContainText("consistently late");
   await expect(page.getByRole("region", { name: "Validators" })).toContainText("proposes consistently late");
