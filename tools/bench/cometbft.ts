@@ -6,7 +6,7 @@
 
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -74,7 +74,7 @@ export function settingNamesIn(config: string): readonly string[] {
 }
 
 /**
- * Resolves when the first block is final.
+ * Resolves when all nodes are connected and the first block is final.
  * @param overrides replace or extend {@link SETTINGS}
  * @param sites puts each node at a site of its own
  * @throws Error if an override names no setting, or no block is finalized before the timeout
@@ -86,10 +86,12 @@ export async function startCometBft(program: string, overrides: Settings, sites?
     const homes = Array.from({ length: NODES }, (_, i) => join(folder, `node${i}`));
     // CometBFT ignores an environment variable that names no setting, so a misspelled override would have no effect.
     const known = settingNamesIn(await readFile(join(folder, "node0", "config", "config.toml"), "utf8"));
-    const unknown = Object.keys(overrides).filter((name) => !known.includes(name));
+    const unknown = Object.keys(overrides).filter((name) => name !== BLOCK_BYTES && !known.includes(name));
     // With a `code`, the command prints the message without a stack trace.
     if (unknown.length > 0)
       throw Object.assign(new Error(`CometBFT has no setting named ${unknown.join(" or ")}.`), { code: "EINVAL" });
+    const blockBytes = overrides[BLOCK_BYTES];
+    if (blockBytes !== undefined) await Promise.all(homes.map((home) => limitBlocks(home, blockBytes)));
     const ids = await Promise.all(
       homes.map(async (home) => (await execute(program, ["show-node-id", "--home", home])).stdout.trim()),
     );
@@ -98,7 +100,8 @@ export async function startCometBft(program: string, overrides: Settings, sites?
     const p2p = (i: number): string => `127.0.0.1:${ports[NODES + i]}`;
     const dialed = await Promise.all(ports.slice(NODES).map(async (port, i) => sites?.relay(port, i) ?? p2p(i)));
     const nodes = homes.map((home, i) => {
-      const others = ids.flatMap((id, other) => (other === i ? [] : [`${id}@${dialed[other]}`]));
+      // Only one node of a pair dials. If both dial at once, each may reject the other's connection as a duplicate.
+      const others = ids.slice(0, i).map((id, other) => `${id}@${dialed[other]}`);
       const env = settingsOf({
         ...SETTINGS,
         ...(sites?.hasOutage && OUTAGE_SETTINGS),
@@ -107,15 +110,31 @@ export async function startCometBft(program: string, overrides: Settings, sites?
         "p2p.laddr": `tcp://${p2p(i)}`,
       });
       const args = ["node", "--home", home, "--proxy_app", "kvstore", "--p2p.persistent_peers", others.join(",")];
-      return start(program, args, { env: { ...GO_RUNTIME, ...env }, stdout: "ignore", stderr: "ignore" });
+      const launch = { stdout: "ignore", stderr: "ignore", group: sites !== undefined } as const;
+      const node = start(program, args, { ...launch, env: { ...GO_RUNTIME, ...env } });
+      sites?.place(node.pid, i);
+      return node;
     });
-    for (const [i, node] of nodes.entries()) await node.until("CometBFT's first block", () => hasBlock(rpc(i)));
+    for (const [i, node] of nodes.entries())
+      await node.until("CometBFT's links and first block", () => isReady(rpc(i)));
     if (sites?.hasOutage) await Promise.all([nodes.at(-1)?.end("SIGKILL"), pause(OUTAGE_SETTLES_MS)]);
     return { urls: homes.map((_, i) => `ws://${rpc(i)}/websocket`), stop };
   } catch (fault) {
     await stop();
     throw fault;
   }
+}
+
+/** The only setting that belongs to the genesis file instead of config.toml. */
+const BLOCK_BYTES = "block.max_bytes";
+
+async function limitBlocks(home: string, bytes: string): Promise<void> {
+  const file = join(home, "config", "genesis.json");
+  const genesis = JSON.parse(await readFile(file, "utf8"));
+  genesis.consensus_params.block.max_bytes = bytes;
+  // The limit for evidence must not exceed the limit for blocks.
+  genesis.consensus_params.evidence.max_bytes = bytes;
+  await writeFile(file, JSON.stringify(genesis));
 }
 
 /** Four nodes share the CPUs, so each is faster with one thread and fewer garbage collections. */
@@ -155,13 +174,43 @@ const OUTAGE_SETTINGS = {
 /** Under a heavy load, the nodes flush their links less often, so that each write carries more messages. */
 export const settingsAt = (rate: number): Settings => (rate >= 2_000 ? { "p2p.flush_throttle_timeout": "5ms" } : {});
 
+/**
+ * The best settings that we found for thin links, by the size of the transactions. A transaction travels through the
+ * mempools and again in its block, and every node forwards both, so mempool gossip matters most. These are single runs
+ * of 6 s on a busy machine, as p50 and traffic over the least possible:
+ *
+ * | mempool gossip      | 1,000 × 250 bytes  | 8 × 32,000 bytes   |
+ * | to all peers        | 5.6 s, 6.6         | 2.0 s, 6.4         |
+ * | limited to one peer | 4.9 s, 6.3         | 1.3 s, 4.7         |
+ * | none                | 2.8 to 4.9 s, 3.5  | 1.8 to 2.0 s, 3.4  |
+ *
+ * Without gossip, a transaction waits until its own node proposes. For small transactions, the limit was tried only on
+ * the links that a node had dialed.
+ *
+ * A `send_rate` of a third or a half of the uplink, with packets of 1 KiB, was slower in every pair of runs. Flushes
+ * after 1, 5 or 10 ms, and gossip that sleeps 2, 5 or 10 ms, made no clear difference. Blocks of 130 or 500 kB gained
+ * nothing. Blocks of 1 MB finalized more small transactions under overload than the default size did.
+ */
+export const thinSettings = (bytes: number): Settings => ({
+  // Every flush is padded to a frame of 1 KiB, so frequent flushes cost bandwidth.
+  "p2p.flush_throttle_timeout": "10ms",
+  "consensus.peer_gossip_sleep_duration": "10ms",
+  [BLOCK_BYTES]: "1000000",
+  // Three copies of a full block take 2.4 s, which is too close to the default of 3 s.
+  "consensus.timeout_propose": "10s",
+  "mempool.broadcast": String(bytes >= 10_000),
+  "mempool.experimental_max_gossip_connections_to_persistent_peers": "1",
+  "mempool.experimental_max_gossip_connections_to_non_persistent_peers": "1",
+});
+
 /** CometBFT also accepts every setting of its configuration file as an environment variable. */
 const settingsOf = (settings: Settings): Record<string, string> =>
   Object.fromEntries(
     Object.entries(settings).map(([key, value]) => [`CMT_${key.replace(".", "_").toUpperCase()}`, value]),
   );
 
-async function hasBlock(address: string): Promise<boolean> {
-  const response = await fetch(`http://${address}/status`).catch(() => null);
-  return /"latest_block_height":\s*"[1-9]/.test((await response?.text()) ?? "");
+async function isReady(address: string): Promise<boolean> {
+  const get = async (path: string) => (await fetch(`http://${address}/${path}`).catch(() => null))?.text() ?? "";
+  const peers = Number(/"n_peers":\s*"(\d+)/.exec(await get("net_info"))?.[1]);
+  return peers === NODES - 1 && /"latest_block_height":\s*"[1-9]/.test(await get("status"));
 }

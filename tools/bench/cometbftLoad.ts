@@ -20,12 +20,17 @@ const DRAIN_MS = 30_000;
 /** The key-value store expects `key=value`. Keys of this length are unique within a run. */
 const KEY_LENGTH = 16;
 
-type Load = Readonly<Record<"rate" | "seconds" | "warmUpSeconds" | "bytes", number>>;
+export interface Load extends Readonly<Record<"rate" | "seconds" | "warmUpSeconds" | "bytes", number>> {
+  /** Replaces {@link DRAIN_MS}. */
+  readonly drainMs?: number;
+  afterWarmUp?(): void;
+}
 
 /** The transactions of the warm-up count only if they are lost. */
 export async function loadCometBft(urls: readonly string[], load: Load): Promise<LoadFigures> {
   const sockets = await Promise.all(urls.map(subscribe));
   const warmUp = await sendUntilFinal(sockets, { ...load, seconds: load.warmUpSeconds }, "_");
+  load.afterWarmUp?.();
   const figures = await sendUntilFinal(sockets, load, "0");
   for (const socket of sockets) socket.terminate();
   return { ...figures, lost: warmUp.lost + figures.lost };
@@ -34,7 +39,7 @@ export async function loadCometBft(urls: readonly string[], load: Load): Promise
 /** @param padding fills the keys, and must differ between two loads because a node drops a repeated transaction */
 async function sendUntilFinal(
   sockets: readonly WebSocket[],
-  { rate, seconds, bytes }: Load,
+  { rate, seconds, bytes, drainMs = DRAIN_MS }: Load,
   padding: string,
 ): Promise<LoadFigures> {
   /** The node and the send time of each pending transaction, by key. */
@@ -63,7 +68,7 @@ async function sendUntilFinal(
       sockets[node]?.send(JSON.stringify({ jsonrpc: "2.0", id, method: "broadcast_tx_sync", params: { tx } }));
     }
   }
-  for (const endMs = performance.now() + DRAIN_MS; sent.size > 0 && performance.now() < endMs; ) await pause(TICK_MS);
+  for (const endMs = performance.now() + drainMs; sent.size > 0 && performance.now() < endMs; ) await pause(TICK_MS);
   for (const socket of sockets) socket.removeAllListeners("message");
   return {
     tps: Math.round((1_000 * finalityMs.length) / Math.max(1, lastMs - startMs)),

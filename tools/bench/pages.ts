@@ -17,6 +17,7 @@ import { bridgeTable } from "./bridge";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
+import { type ThinResults, thinTable } from "./thin";
 import { writeAtomically } from "./writeAtomically";
 
 /** Stores a result and regenerates the tables. */
@@ -30,9 +31,10 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
   return {
     "README.md": { headline: captioned(headlineTable, readFigures("beside")) },
     "docs/internals/benchmarks.md": {
-      beside: comparison(readFigures("beside")),
-      headless: comparison(readFigures("headless")),
-      distance: comparison(readFigures("distance")),
+      beside: comparison(besideTable, readFigures("beside")),
+      headless: comparison(besideTable, readFigures("headless")),
+      distance: comparison(besideTable, readFigures("distance")),
+      thin: comparison(thinTable, readFigures("thin")),
       demo: captioned(demoTable, readFigures("demo")),
       api: captioned(apiTable, readFigures("api")),
       evm: captioned(evmTable, readFigures("evm")),
@@ -47,11 +49,11 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
 }
 
 /** A comparison with CometBFT, whose caption also states the warm-up. */
-function comparison(results: BesideResults): string {
+function comparison<R extends BesideResults | ThinResults>(tableOf: (results: R) => string, results: R): string {
   if (results.runs.length === 0) return "No results are stored.";
   const { warmUpSeconds } = results;
   const warmUp = warmUpSeconds ? `Both systems had a warm-up of ${warmUpSeconds} s.` : "Neither system had a warm-up.";
-  return `${captioned(besideTable, results)} ${warmUp}`;
+  return `${captioned(tableOf, results)} ${warmUp}`;
 }
 
 /** A simulated result has no machine. A file whose runs are saved one at a time has a source in each run. */

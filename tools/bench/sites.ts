@@ -1,12 +1,13 @@
 /**
  * Puts the nodes of a benchmark at sites with a delay between them. Peers dial a node's relay instead of the node,
- * and the relay delays the bytes in both directions. Needs Linux and `ss`.
+ * and the relay delays the bytes in both directions. Each site may also have a limited uplink. Needs Linux and `ss`.
  */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { promisify } from "node:util";
+import { createUplink, type Send, type Uplink } from "./uplink";
 
 /** The delay in one direction. */
 export const SITE_DELAY_MS = 50;
@@ -21,44 +22,67 @@ export interface Sites {
   readonly hasOutage: boolean;
   /** Returns the address of a new relay to a port on loopback at this site. */
   relay(port: number, site: number): Promise<string>;
-  /** Places a process group at a site, so that its connections to relays of that site have no delay. */
+  /** Places a process group at a site, so that its connections to relays of that site have no delay or limit. */
   place(group: number, site: number): void;
+  /** The number of bytes that have passed between different sites so far. */
+  trafficBytes(): number;
+}
+
+interface Layout {
+  readonly hasOutage?: boolean;
+  readonly delayMs?: number;
+  /** What each site can send to all others together, in Mbit/s. By default, there is no limit. */
+  readonly uplinkMegabits?: number;
 }
 
 export async function withSites<T>(
   use: (sites: Sites) => Promise<T>,
-  { hasOutage = false, delayMs = SITE_DELAY_MS } = {},
+  { hasOutage = false, delayMs = SITE_DELAY_MS, uplinkMegabits }: Layout = {},
 ): Promise<T> {
   const servers: Server[] = [];
   const siteOfGroup = new Map<number, number>();
+  const uplinks = new Map<number | undefined, Uplink>();
+  let trafficBytes = 0;
+  function route(from: number | undefined, to: number | undefined, socket: Socket): Send {
+    const arrive: Send = (bytes) => (bytes === null ? socket.destroy() : socket.write(bytes));
+    if (from === to) return arrive;
+    const travel: Send = (bytes) => {
+      trafficBytes += bytes?.length ?? 0;
+      // Timers of equal length fire in the order in which they were set, so the bytes keep their order.
+      setTimeout(arrive, delayMs, bytes);
+    };
+    if (uplinkMegabits === undefined) return travel;
+    const uplink = uplinks.get(from) ?? createUplink(uplinkMegabits);
+    uplinks.set(from, uplink);
+    return uplink(travel);
+  }
+  async function join(caller: Socket, port: number, site: number): Promise<void> {
+    const callerSite = siteOfGroup.get(await groupOf(caller));
+    if (caller.destroyed) return;
+    const node = connect({ host: "127.0.0.1", port, noDelay: true }).on("error", () => {});
+    carry(caller, route(callerSite, site, node));
+    carry(node, route(site, callerSite, caller));
+    caller.resume();
+  }
   async function relay(port: number, site: number): Promise<string> {
     const server = createServer({ noDelay: true, pauseOnConnect: true }, (caller) => {
       caller.on("error", () => {});
-      void groupOf(caller).then((group) => join(caller, port, siteOfGroup.get(group) === site ? 0 : delayMs));
+      void join(caller, port, site);
     });
     servers.push(server);
     await once(server.listen(0, "127.0.0.1"), "listening");
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
+  const place = (group: number, site: number): void => void siteOfGroup.set(group, site);
   try {
-    return await use({ hasOutage, relay, place: (group, site) => void siteOfGroup.set(group, site) });
+    return await use({ hasOutage, relay, place, trafficBytes: () => trafficBytes });
   } finally {
     for (const server of servers) server.close();
   }
 }
 
-function join(caller: Socket, port: number, delayMs: number): void {
-  const node = connect({ host: "127.0.0.1", port, noDelay: true }).on("error", () => {});
-  // Timers of equal length fire in the order in which they were set, so the bytes keep their order.
-  const later = (step: () => void): unknown => (delayMs === 0 ? step() : setTimeout(step, delayMs));
-  function carry(from: Socket, to: Socket): void {
-    from.on("data", (bytes) => later(() => to.write(bytes)));
-    from.on("close", () => later(() => to.destroy()));
-  }
-  if (caller.destroyed) return void node.destroy();
-  carry(caller, node);
-  carry(node, caller);
-  caller.resume();
+function carry(from: Socket, send: Send): void {
+  from.on("data", send).on("close", () => send(null));
 }
 
 /** The process group that owns the other end of a connection, or NaN if that end is already closed. */

@@ -16,6 +16,7 @@ import type { Source } from "./origin";
 import { type CampaignResults, type DemoResults, isOutdated } from "./results";
 import { BENCHMARKS, type Benchmark } from "./suite";
 import { markdownTable } from "./table";
+import type { ThinResults } from "./thin";
 import { writeAtomically } from "./writeAtomically";
 
 /** The content of each committed file in bench/, by the file's name without `.json`. */
@@ -23,6 +24,7 @@ export interface Stored {
   readonly campaign: CampaignResults;
   readonly beside: BesideResults;
   readonly distance: BesideResults;
+  readonly thin: ThinResults;
   /** Measured with the newest Node LTS, so `bench:all` leaves it out. */
   readonly headless: BesideResults;
   readonly demo: DemoResults;

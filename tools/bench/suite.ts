@@ -4,7 +4,18 @@
  * In the order of their importance. Each name is also the name of a file in bench/, and of a table in
  * docs/internals/benchmarks.md.
  */
-export const BENCHMARKS = ["beside", "distance", "demo", "api", "evm", "sealed", "seats", "relay", "bridge"] as const;
+export const BENCHMARKS = [
+  "beside",
+  "distance",
+  "thin",
+  "demo",
+  "api",
+  "evm",
+  "sealed",
+  "seats",
+  "relay",
+  "bridge",
+] as const;
 
 export type Benchmark = (typeof BENCHMARKS)[number];
 
@@ -30,6 +41,11 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     minutes: 3,
     commands: ["bench:beside --ways far --rates 800 --seconds 15 --times 3"],
     smoke: "bench:beside --ways far --rates 50 --seconds 1 --times 1",
+  },
+  thin: {
+    minutes: 8,
+    commands: ["bench:beside --ways thin --seconds 6 --times 3"],
+    smoke: "bench:beside --ways thin --loads 8x32000 --seconds 1 --times 1",
   },
   demo: {
     minutes: 2,

@@ -5,21 +5,27 @@ import { type ApiFigures, createLedger, type Ledger } from "./ledger";
 import { finish, type Rate, sendAtRate, untilFinal } from "./loads";
 import { type RunningTable, withTable } from "./table";
 
-/** The payload size of every benchmark except the one for large transactions. */
+/** The payload size of every benchmark except those for large transactions. */
 export const TX_BYTES = 250;
 
 export type Path = "gateway" | "webServer" | "sdk";
 
-export const measurePath = (packageFolder: string, path: Path, rate: Rate, sites?: Sites): Promise<ApiFigures> =>
-  withTable(packageFolder, (table) => measure(table, path, rate), sites);
+interface Load extends Rate {
+  readonly bytes?: number;
+  afterWarmUp?(): void;
+}
 
-async function measure(table: RunningTable, path: Path, rate: Rate): Promise<ApiFigures> {
-  const ledger = createLedger(TX_BYTES);
+export const measurePath = (packageFolder: string, path: Path, load: Load, sites?: Sites): Promise<ApiFigures> =>
+  withTable(packageFolder, (table) => measure(table, path, load), sites);
+
+async function measure(table: RunningTable, path: Path, load: Load): Promise<ApiFigures> {
+  const ledger = createLedger(load.bytes ?? TX_BYTES);
   const [submit, close] = await connect(table, path, ledger);
-  await sendAtRate(submit, { ...rate, seconds: rate.warmUpSeconds ?? 0 });
+  await sendAtRate(submit, { ...load, seconds: load.warmUpSeconds ?? 0 });
   await untilFinal(ledger);
   ledger.endWarmUp();
-  await sendAtRate(submit, rate);
+  load.afterWarmUp?.();
+  await sendAtRate(submit, load);
   return finish(ledger).finally(close);
 }
 
