@@ -88,6 +88,16 @@ describe("P23: a missing transaction", () => {
     expect(asked(fetcher, atMs)).toBe(request);
   });
 
+  test("is expected from no stream after a stream has delivered nothing", () => {
+    const fetcher = createFetcher<TxId>();
+    const askedAt = (nowMs: number, id: TxId): string => {
+      noteStream(fetcher, peer("g"), true, nowMs);
+      need(fetcher, id, peers("x"), nowMs);
+      return asked(fetcher, nowMs);
+    };
+    expect([askedAt(0, A), asked(fetcher, FETCH_RETRY_MS), askedAt(FETCH_RETRY_MS + 1, B)]).toEqual(["", "x1", "x1"]);
+  });
+
   test("is requested from a second peer once the first peer's announcements are discarded", () => {
     const fetcher = createFetcher<TxId>();
     for (const id of [A, B]) want(fetcher, id, peers("x"), false);

@@ -13,8 +13,12 @@ export interface Fetcher<Id extends string> {
   readonly deliveredAtMs: Map<PeerId, number>;
   /** Per peer, the time of the request that it has answered last. A peer answers in order, so older requests are lost. */
   readonly answeredMs: Map<PeerId, number>;
+  /** Per peer, how long its recent deliveries have taken. */
+  readonly gapMs: Map<PeerId, number>;
   /** The last delivery of an observer that sends to all validators, and whether more is expected from that observer. */
   stream?: { readonly peer: PeerId; readonly atMs: number; isAwaited: boolean } | undefined;
+  /** When a block last waited for a stream in vain. */
+  streamFailedAtMs?: number;
 }
 
 interface Want {
@@ -51,10 +55,12 @@ const RETRY_MAX_MS = 30_000;
 export const DELIVERING_MAX_MS = 5_000;
 /** The same for a block whose known holders have all been asked. The next known holder is asked after one retry interval. */
 export const BLOCK_DELIVERING_MAX_MS = 2_000;
-/** A holder counts as delivering for this long: the time of two full messages at 500 kbit/s. */
-const QUIET_MS = 2_000;
+/** A holder counts as delivering for a multiple of its recent gaps, at most the time of two full messages at 500 kbit/s. */
+const QUIET = { gaps: 4, maxMs: 2_000 } as const;
 /** A stream has ended after a pause of this length. */
 const STREAM_GAP_MS = 200;
+/** Any peer can feign a stream, also under a new name. So after a wait in vain, no block waits for a stream for this long. */
+const STREAM_DOUBT_MS = 30_000;
 /** Ids that no block needs are dropped after this many requests. */
 const ATTEMPTS_MAX = 5;
 /**
@@ -70,6 +76,7 @@ export const createFetcher = <Id extends string>(): Fetcher<Id> => ({
   announced: new Map(),
   deliveredAtMs: new Map(),
   answeredMs: new Map(),
+  gapMs: new Map(),
 });
 
 /** Records that `id` is wanted and that `holders` may have it. If it is `needed`, no limit applies. */
@@ -108,8 +115,9 @@ export function want<Id extends string>(
  * transactions to all validators, an unknown one is expected from that observer, as if it had been requested there.
  */
 export function need<Id extends string>(fetcher: Fetcher<Id>, id: Id, holders: readonly PeerId[], nowMs: number): void {
-  const { stream, wants } = fetcher;
-  if (stream !== undefined && nowMs - stream.atMs < STREAM_GAP_MS && !wants.has(id)) {
+  const { stream, wants, streamFailedAtMs = Number.NEGATIVE_INFINITY } = fetcher;
+  const isTrusted = nowMs - streamFailedAtMs >= STREAM_DOUBT_MS;
+  if (isTrusted && stream !== undefined && nowMs - stream.atMs < STREAM_GAP_MS && !wants.has(id)) {
     wants.set(id, {
       holders: [stream.peer],
       askedAtMs: nowMs,
@@ -150,6 +158,8 @@ function stopExpecting(wanted: Want): void {
 /** The peer has delivered a wanted id. Call it before {@link got}. */
 export function noteDelivery<Id extends string>(fetcher: Fetcher<Id>, peer: PeerId, id: Id, nowMs: number): void {
   const wanted = fetcher.wants.get(id);
+  const gapMs = nowMs - Math.max(fetcher.deliveredAtMs.get(peer) ?? 0, wanted?.askedAtMs ?? nowMs);
+  if (gapMs > 0) fetcher.gapMs.set(peer, Math.max(gapMs, (fetcher.gapMs.get(peer) ?? 0) / 2));
   fetcher.deliveredAtMs.set(peer, nowMs);
   if (wanted?.holders[0] === peer && wanted.attempts === 1 && !wanted.isExpected)
     fetcher.answeredMs.set(peer, wanted.askedAtMs ?? 0);
@@ -194,6 +204,7 @@ export function forgetHolder<Id extends string>(fetcher: Fetcher<Id>, peer: Peer
   fetcher.announced.delete(peer);
   fetcher.deliveredAtMs.delete(peer);
   fetcher.answeredMs.delete(peer);
+  fetcher.gapMs.delete(peer);
   if (fetcher.stream?.peer === peer) fetcher.stream = undefined;
 }
 
@@ -219,7 +230,11 @@ export function due<Id extends string>(
     const many = wanted.needed ? needed : (fetcher.announced.get(wanted.announcer as PeerId) ?? 0);
     if (wanted.askedAtMs !== null && nowMs - wanted.askedAtMs < retryMs(wanted.attempts, many)) continue;
     if (isOnItsWay(fetcher, wanted, nowMs)) continue;
-    if (wanted.isExpected) stopExpecting(wanted);
+    if (wanted.isExpected) {
+      const deliveredAtMs = fetcher.deliveredAtMs.get(wanted.holders[0] as PeerId) ?? Number.NEGATIVE_INFINITY;
+      if (nowMs - deliveredAtMs >= FETCH_RETRY_MS) fetcher.streamFailedAtMs = nowMs;
+      stopExpecting(wanted);
+    }
     if (wanted.askedAtMs !== null) rotate(wanted.holders);
     // The known holders may be gone or lying, so in the end every peer is asked.
     if (wanted.needed && wanted.attempts >= wanted.holders.length) addOneOf(anyone, wanted.holders);
@@ -246,7 +261,8 @@ function isOnItsWay<Id extends string>(
   const [holder] = holders;
   if (askedAtMs === null || holder === undefined) return false;
   const quietMs = nowMs - (fetcher.deliveredAtMs.get(holder) ?? Number.NEGATIVE_INFINITY);
-  if (quietMs >= QUIET_MS || (fetcher.answeredMs.get(holder) ?? askedAtMs) > askedAtMs) return false;
+  const usualMs = Math.max(FETCH_RETRY_MS, Math.min(QUIET.maxMs, QUIET.gaps * (fetcher.gapMs.get(holder) ?? 0)));
+  if (quietMs >= usualMs || (fetcher.answeredMs.get(holder) ?? askedAtMs) > askedAtMs) return false;
   if (neededAtMs === undefined) return holders.length === 1 || nowMs - askedAtMs < DELIVERING_MAX_MS;
   return (
     nowMs - Math.max(askedAtMs, neededAtMs) < (attempts < holders.length ? FETCH_RETRY_MS : BLOCK_DELIVERING_MAX_MS)

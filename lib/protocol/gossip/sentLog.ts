@@ -16,6 +16,7 @@ interface Copy {
   /** The predecessor that it named: null for none, and undefined for `unknown`. */
   readonly after: TxId | null | undefined;
   untilMs: number;
+  readonly isRepeated: boolean;
 }
 
 /** 200 kbit/s: one of five links that share an uplink of 1 Mbit/s. */
@@ -35,24 +36,25 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   if (nowMs >= log.drainedAtMs && log.copies.size > 0) log.copies.clear();
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
-  if (queuedMs >= QUEUED_MIN_MS) remember(log.copies, id, { after, untilMs: log.drainedAtMs }, COPIES_MAX);
+  if (queuedMs < QUEUED_MIN_MS) return;
+  remember(log.copies, id, { after, untilMs: log.drainedAtMs, isRepeated: log.copies.has(id) }, COPIES_MAX);
 }
-
-export const mayBeOnItsWay = ({ copies }: SentLog, id: TxId, nowMs: number): boolean =>
-  nowMs < (copies.get(id)?.untilMs ?? nowMs);
 
 /**
  * Whether a request gets the transaction.
  * @param isNews whether the peer may need a copy that names another predecessor than this one
+ * @param isUrgent whether a round depends on it, which is worth one more copy
  */
 export function takeRequest(
   log: SentLog,
   id: TxId | BlockId,
   nowMs: number,
   isNews: (after: Copy["after"]) => boolean,
+  isUrgent = false,
 ): boolean {
   const copy = log.copies.get(id);
   if (copy === undefined || nowMs >= copy.untilMs || isNews(copy.after)) return true;
+  if (isUrgent && !copy.isRepeated) return true;
   copy.untilMs = Math.min(copy.untilMs, nowMs + LOST_AFTER_MS);
   return false;
 }

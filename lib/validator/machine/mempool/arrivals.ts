@@ -315,13 +315,13 @@ function mayLookUp({ peers }: NodeState, from: PeerId, load: number, max = LOOK_
 }
 
 /**
- * Returns the weight of a store lookup: 1, plus 1 for every 128 KiB of IDs and transactions held in memory until the
+ * Returns the weight of a store lookup: 1, plus 1 for every 32 KiB of IDs and transactions held in memory until the
  * lookup finishes. `LOOK_UPS_PER_PEER_MAX` limits the total weight of a peer's pending lookups.
  */
 export const loadOf = (ids: readonly TxId[], txs: readonly Transaction[] = []): number =>
   1 + Math.floor(txs.reduce((sum, tx) => sum + encodedTxBytes(tx), 64 * ids.length) / LOOK_UP_BYTES);
 
-const LOOK_UP_BYTES = 128 * 1024;
+const LOOK_UP_BYTES = 32 * 1024;
 
 export function onAnnouncedLookedUp(
   { node }: Context,

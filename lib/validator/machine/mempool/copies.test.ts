@@ -1,7 +1,8 @@
 /** P19, S38: what a link has accepted is not sent on it again, unless the peer has lost it. */
 import { describe, expect, test } from "vitest";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
-import { LOST_AFTER_MS, QUEUED_MAX_MS } from "@/lib/protocol/gossip/sentLog";
+import { createSentLog, LOST_AFTER_MS, noteSent, QUEUED_MAX_MS, takeRequest } from "@/lib/protocol/gossip/sentLog";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode, sentTo } from "@/lib/validator/machine/testing/testNode";
@@ -31,6 +32,15 @@ describe("P19: a transaction that may be on its way", () => {
     expect(origin(200, 250).request(2)).toBe(0);
   });
 
+  test("is repeated once if a round depends on it", () => {
+    const [log, id] = [createSentLog(), "id" as TxId];
+    const isServedAfterCopy = () => {
+      noteSent(log, id, null, 60_000, 0);
+      return takeRequest(log, id, 1, () => false, true);
+    };
+    expect([isServedAfterCopy(), isServedAfterCopy()]).toEqual([true, false]);
+  });
+
   test("is sent again to a peer that has restarted", () => {
     const { node, request } = origin(1, 60_000);
     request(2);
@@ -48,13 +58,13 @@ describe("P19: a transaction that may be on its way", () => {
     expect([after(5_000), after(LOST_AFTER_MS - 1), after(1)]).toEqual([0, 0, 1]);
   });
 
-  test("is announced again only when even a slow link would have delivered it", () => {
+  test("is announced again in case the peer has lost it", () => {
     const { node, last } = origin(40, 10_000);
     const isRemindedAfter = (ms: number) => {
       node.wait(ms);
       const sent = sentTo(node.dispatch({ type: "timer", timer: { type: "remind" }, lateMs: 0 }), 2);
       return sent.some((it) => it.type === "announce" && it.ids.includes(last));
     };
-    expect([isRemindedAfter(5_000), isRemindedAfter(QUEUED_MAX_MS)]).toEqual([false, true]);
+    expect([isRemindedAfter(5_000), isRemindedAfter(QUEUED_MAX_MS)]).toEqual([true, true]);
   });
 });

@@ -9,7 +9,7 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { isLarge } from "@/lib/protocol/consensus/spread";
-import { createSentLog, mayBeOnItsWay, noteSent } from "@/lib/protocol/gossip/sentLog";
+import { createSentLog, noteSent } from "@/lib/protocol/gossip/sentLog";
 import { forgetOrder } from "@/lib/protocol/mempool/early";
 import {
   guestIds,
@@ -157,14 +157,8 @@ export function onRemind(context: Context): void {
   const to = towardsSeats(context);
   // A peer that has missed the proof ignores the announcement.
   if (late.length > 0) for (const peer of to) proveSubmitter(context, peer);
-  for (const peer of to) {
-    const sent = node.peers.get(peer)?.sent;
-    announce(
-      context,
-      [peer],
-      late.filter((id) => sent === undefined || !mayBeOnItsWay(sent, id, context.now.monotonicMs)),
-    );
-  }
+  // An announcement queues behind the transactions, so only a peer that has lost one requests it.
+  announce(context, to, late);
 }
 
 function announce(context: Context, to: readonly PeerId[], ids: readonly TxId[]): void {

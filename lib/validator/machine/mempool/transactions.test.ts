@@ -176,7 +176,7 @@ describe("P23: store lookups caused by a peer", () => {
     const node = linked();
     const large = (i: number) => [..."abc"].map((name) => txOf(`${name}${i}`, 60_000));
     const asked = Array.from({ length: 99 }, (_, i) => node.hear(2, { type: "transactions", txs: large(i) })).flat();
-    expect(effectsOf(asked, "lookUp")).toHaveLength(LOOK_UPS_PER_PEER_MAX / 2);
+    expect(effectsOf(asked, "lookUp")).toHaveLength(Math.ceil(LOOK_UPS_PER_PEER_MAX / 6));
     node.settle(asked);
     expect(node.node.peers.get(peerOf(2))?.lookUps).toBe(0);
   });

@@ -156,7 +156,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
   for (const id of new Set(ids)) {
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
-    if (tx === undefined || (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews))) continue;
+    if (tx === undefined) continue;
+    const isUrgent = node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
+    if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > RESPONSE_BYTES_MAX) break;
     bodies.set(id, tx);

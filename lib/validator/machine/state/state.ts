@@ -220,7 +220,7 @@ export const AHEAD_PER_PEER_MAX = 64;
  * peer to check whether it is already finalized. At the limit, further transactions from that peer are not added to the
  * mempool. They are not lost, because pending transactions are announced again periodically.
  */
-export const LOOK_UPS_PER_PEER_MAX = 64;
+export const LOOK_UPS_PER_PEER_MAX = 256;
 /** How many IDs of finalized blocks are kept in memory. */
 export const RECENT_IDS_MAX = 256;
 
