@@ -43,7 +43,7 @@ test("a tile shows its pause and its catching up, plays an edge case, and opens 
   await expect(paused).toBeInViewport();
   await expectBlocks(ben, 3);
   await expectAccessible(page, "a paused tile");
-  const height = Number(/#(\d+)/.exec(await paused.innerText())?.[1]);
+  const height = Number(/#(\d+)/.exec((await paused.textContent()) ?? "")?.[1]);
   await press(page, "Resume");
   await expect(page.getByText(`Caught up: fetched and verified blocks ${height + 1} to`)).toBeInViewport();
   await press(page, "Edge cases");

@@ -51,11 +51,11 @@ describe("P19: a transaction that may be on its way", () => {
   test("is sent again to a peer that keeps asking", () => {
     const { node, ids, request } = origin(10, 60_000);
     request(2, ids);
-    const after = (ms: number) => {
+    const servedAfter = (ms: number) => {
       node.wait(ms);
       return request(2);
     };
-    expect([after(5_000), after(LOST_AFTER_MS - 1), after(1)]).toEqual([0, 0, 1]);
+    expect([servedAfter(5_000), servedAfter(LOST_AFTER_MS - 1), servedAfter(1)]).toEqual([0, 0, 1]);
   });
 
   test("is announced again in case the peer has lost it", () => {
