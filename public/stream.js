@@ -203,6 +203,8 @@ function connect() {
 
 /** Replaces a connection that may be dead. The tabs stay online unless the new one fails. @param {boolean} isCertain */
 function renew(isCertain) {
+  // A mere suspicion does not shorten the backoff.
+  if (source === null && !isCertain) return;
   const nowMs = Date.now();
   if (isCertain ? nowMs - renewedMs < SAME_CHANGE_MS : nowMs - serverHeardMs < HEARD_LATELY_MS) return;
   renewedMs = nowMs;

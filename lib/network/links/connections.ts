@@ -29,7 +29,7 @@ import type { ConnectionId } from "./ports";
 import { type Member, supersedes } from "./roster";
 import { encryptedBody, withFeatures } from "./sdp";
 import { offers } from "./topology";
-import { encryptedLinks, isRelayed, loseWay, onRelayed } from "./ways";
+import { encryptedLinks, isRelayed, loseWay, onRelayed, usesNeighbour } from "./ways";
 
 /**
  * When a direct link is tried again in place of a relayed one. The first retry leaves a new table time to start, and the pause
@@ -48,10 +48,10 @@ export function connect(
   member: Member,
   purpose: Purpose,
   offer?: { readonly id: ConnectionId; readonly generation: number; readonly isEncrypted: boolean },
+  isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member),
 ): Connection | undefined {
   const { deps, connections } = set;
   const { self, openData, keys, world, path } = deps;
-  const isEncrypted = offer?.isEncrypted ?? needsEncrypted(set, member);
   // A fallback is part of the WebRTC attempt beside which it is made.
   const slow = isEncrypted ? withoutFallback(set, member) : undefined;
   if (slow === undefined && !takeBudget(set, member, isEncrypted)) return undefined;
@@ -98,6 +98,7 @@ export function connect(
     liveSinceMs: null,
     neededAtMs: world.nowMs(),
     retryMs: RETRY_MS.first,
+    hasRetriedServer: false,
     hasFallback: false,
     beside: slow,
     isToldNear: false,
@@ -133,7 +134,7 @@ export function fallBack(set: PeerSet): void {
   }
 }
 
-/** Dials one peer directly whose relayed link is due for that. */
+/** Dials one peer directly whose relayed link is due for that. Beside a link through a neighbour, every other retry asks the server. */
 export function retryDirectly(set: PeerSet): void {
   const nowMs = set.deps.world.nowMs();
   if (nowMs - set.retriedAtMs < RETRY_MS.apart) return;
@@ -141,11 +142,13 @@ export function retryDirectly(set: PeerSet): void {
     const { member, liveSinceMs, retryMs } = each;
     const isDue = liveSinceMs !== null && nowMs - liveSinceMs >= retryMs && isRelayed(set, each);
     if (!isDue || !offers(set.deps.self.session, member.session)) continue;
-    if (connectionsTo(set, member.session).length > 1 || (set.deps.links === null && !isDialable(set, member)))
-      continue;
+    const hasDirectWay = set.deps.links !== null || isDialable(set, member);
+    const asksServer = usesNeighbour(set, each) && !(hasDirectWay && each.hasRetriedServer);
+    if (connectionsTo(set, member.session).length > 1 || !(hasDirectWay || asksServer)) continue;
+    each.hasRetriedServer = asksServer;
     each.retryMs = nowMs - liveSinceMs + Math.min(nowMs - liveSinceMs, RETRY_MS.max);
     set.retriedAtMs = nowMs;
-    return void connect(set, member, each.purpose);
+    return void connect(set, member, each.purpose, undefined, asksServer || needsEncrypted(set, member));
   }
 }
 

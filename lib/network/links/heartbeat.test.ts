@@ -7,6 +7,7 @@ import {
   heard,
   MEASURED_EVERY,
   PING_MS,
+  probe,
   SILENT_MS,
   SUSPECT_MS,
   slownessOf,
@@ -90,4 +91,15 @@ test("ping intervals and timeouts grow with the table's size, to four times as l
   expect([beat(heart, 4 * PING_MS - 1), beat(heart, 4 * PING_MS)]).toEqual([undefined, 2]);
   expect([SUSPECT_MS, SILENT_MS].map((ms) => health(heart, 4 * ms - 1))).toEqual(["well", "suspect"]);
   expect([SUSPECT_MS, SILENT_MS].map((ms) => health(heart, 4 * ms))).toEqual(["suspect", "silent"]);
+});
+
+test("a probe fails only on a link that delivers nothing, and allows for its round trip and for a stall of this side", () => {
+  const hearts = [createHeartbeat(0), createHeartbeat(0), createHeartbeat(0), createHeartbeat(0)] as const;
+  const [, busy, far, stalled] = hearts;
+  for (const heart of hearts) probe(heart, 0);
+  heard(busy, 1_400);
+  far.rttMs = 400;
+  beat(stalled, 2_000);
+  expect(hearts.map((heart) => health(heart, 2_000))).toEqual(["suspect", "well", "well", "well"]);
+  expect(hearts.map((heart) => health(heart, 3_500))).toEqual(["suspect", "well", "suspect", "suspect"]);
 });

@@ -4,6 +4,7 @@
  * as signs of life. Pongs do not: a page answers pings even when its worker is dead. Who has just sent a message can leave
  * its ping out; at a large busy table pings and pongs would be a quarter of all messages.
  */
+import { PULSE_MS } from "@/lib/port/mesh";
 
 export const PING_MS = 2_000;
 /** One ping in so many is never left out, since it measures the round trip. */
@@ -12,7 +13,7 @@ export const MEASURED_EVERY = 8;
 const DOUBTFUL_MS = 100;
 /** Three pings missed: a replacement is dialled, and the link stays until that is live. */
 export const SUSPECT_MS = 6_000;
-/** A link that does not answer a probe in this time is suspect, at a table of any size. */
+/** A link that does not answer a probe in this time plus two round trips is suspect, at a table of any size. */
 const PROBE_MS = 1_500;
 /** The link is closed. */
 export const SILENT_MS = 15_000;
@@ -71,7 +72,7 @@ export const createHeartbeat = (nowMs: number): Heartbeat => ({
 export function heard(heart: Heartbeat, nowMs: number): void {
   heart.heardAtMs = nowMs;
   // An earlier message may have arrived before the probe, because the worker reports traffic late.
-  if (failsProbe(heart, nowMs)) heart.probedAtMs = null;
+  if (heart.probedAtMs !== null && nowMs - heart.probedAtMs >= 2 * PULSE_MS) heart.probedAtMs = null;
 }
 
 /** A message went out that the other side takes for a sign of life. */
@@ -85,6 +86,10 @@ export function beat(heart: Heartbeat, nowMs: number, slowness = heart.slowness)
   // This side was suspended, and frames received meanwhile may still be unread: restart where a link becomes suspect.
   if (nowMs - heart.tickedAtMs >= SUSPECT_MS)
     heart.heardAtMs = Math.max(heart.heardAtMs, nowMs - SUSPECT_MS * heart.slowness);
+  // A stall of this side does not count against a probe, whose pong may be unread too.
+  const stalledMs = nowMs - heart.tickedAtMs - PULSE_MS;
+  if (heart.probedAtMs !== null && stalledMs >= PULSE_MS)
+    heart.probedAtMs = Math.min(nowMs, heart.probedAtMs + stalledMs);
   heart.tickedAtMs = nowMs;
   const everyMs = PING_MS * heart.slowness;
   const mayLeaveOut = nowMs - heart.spokeAtMs < everyMs && (heart.rttMs ?? 0) <= DOUBTFUL_MS;
@@ -98,8 +103,8 @@ export function probe(heart: Heartbeat, nowMs: number): number {
   return nextPing(heart, nowMs);
 }
 
-const failsProbe = ({ probedAtMs }: Heartbeat, nowMs: number): boolean =>
-  probedAtMs !== null && nowMs - probedAtMs >= PROBE_MS;
+const failsProbe = ({ probedAtMs, rttMs }: Heartbeat, nowMs: number): boolean =>
+  probedAtMs !== null && nowMs - probedAtMs >= PROBE_MS + 2 * (rttMs ?? 0);
 
 function nextPing(heart: Heartbeat, nowMs: number): number {
   heart.pingId = (heart.pingId + 1) >>> 0;

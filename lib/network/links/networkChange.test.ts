@@ -66,3 +66,29 @@ test("direct links that survive a change of network are kept, and the stream is 
   expect(tabs.map(story)).toEqual([["up"], ["up"]]);
   expect(tabs.map(({ events }) => events.filter(({ type }) => type === "streamSuspect").length)).toEqual([1, 1]);
 });
+
+test("repeated reports of a change replace a relayed link only once", async () => {
+  const table = createMemoryTable(5);
+  table.network.sever("ada", "ben");
+  const [ada, ben] = [table.open("ada", "ada"), table.open("ben", "ben")];
+  await elapse(table, 25_000);
+  for (let report = 0; report < 5; report++) {
+    ada.mesh.onNetworkChange();
+    await elapse(table, 5_000);
+  }
+  expect([isFullMesh([ada, ben]), story(ada).length]).toEqual([true, 3]);
+});
+
+test("relay sockets that never open are not retried for a lost link alone", async () => {
+  const table = createMemoryTable(5);
+  table.network.sever("ada", "ben");
+  const [ada] = [table.open("ada", "ada"), table.open("ben", "ben")];
+  await elapse(table, 25_000);
+  table.relay.openingMs = 1e9;
+  table.network.heal();
+  ada.mesh.onNetworkChange();
+  await elapse(table, 80_000);
+  const { opened } = table.relay;
+  await elapse(table, 60_000);
+  expect(table.relay.opened).toBe(opened);
+});

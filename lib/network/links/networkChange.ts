@@ -16,13 +16,20 @@ const UNNOTICED_MS = 15_000;
 export function onNetworkChange(set: PeerSet): void {
   if (set.isClosed) return;
   set.deps.emit({ type: "streamSuspect", isCertain: true });
+  const nowMs = set.deps.world.nowMs();
+  // Repeated reports would end working relayed links, and use up the dial budget.
+  if (nowMs - set.changeReportedAtMs >= UNNOTICED_MS) leaveOldNetwork(set);
+  set.changeReportedAtMs = nowMs;
+  set.asked.clear();
+  for (const member of set.roster.members.values()) forgive(set.dials, keyOf(member));
+  probeLinks(set);
+}
+
+function leaveOldNetwork(set: PeerSet): void {
   set.server.renew();
   // These offers name addresses of the old network.
   for (const each of [...set.connections.values()])
     if (!each.peerLink.isLive && offers(set.deps.self.session, each.member.session)) drop(set, each, REPLACED);
-  set.asked.clear();
-  for (const member of set.roster.members.values()) forgive(set.dials, keyOf(member));
-  probeLinks(set);
 }
 
 /** Looks for the signs of a change that the platform has not reported. Called every PULSE_MS. */
@@ -35,8 +42,7 @@ export function watchSilence(set: PeerSet): void {
   }
   set.suspects = suspects;
   // The heartbeats of a large table would wait much longer. The server's way watches its own socket.
-  const direct = [...set.direct.values()];
-  if (direct.length > 0 && !hasJustMoved(set) && direct.every(({ peerLink }) => peerLink.isUnheardFor(CUT_OFF_MS)))
+  if (set.direct.size > 0 && !hasJustMoved(set) && live.every(({ peerLink }) => peerLink.isUnheardFor(CUT_OFF_MS)))
     probeLinks(set);
 }
 

@@ -107,6 +107,8 @@ export interface PeerSet {
   retriedAtMs: number;
   /** When this machine last seemed to have changed its network. */
   movedAtMs: number;
+  /** When the platform last reported such a change. */
+  changeReportedAtMs: number;
   /** The live links that were not healthy at the last pulse. */
   suspects: readonly Connection[];
   reportedAtMs: number;
@@ -127,6 +129,8 @@ export interface Connection {
   neededAtMs: number;
   /** Of a relayed link: its age at which a direct link is tried again. */
   retryMs: number;
+  /** Of a link through a neighbour: the last retry asked the server. */
+  hasRetriedServer: boolean;
   /** Of a WebRTC attempt: an encrypted link has been offered beside it. */
   hasFallback: boolean;
   /** Of such a fallback: that WebRTC attempt. */
@@ -203,6 +207,7 @@ export const createPeerSet = (deps: PeersDeps, wires: Wires | null): PeerSet => 
   countedAtMs: Number.NEGATIVE_INFINITY,
   retriedAtMs: Number.NEGATIVE_INFINITY,
   movedAtMs: Number.NEGATIVE_INFINITY,
+  changeReportedAtMs: Number.NEGATIVE_INFINITY,
   suspects: [],
   reportedAtMs: deps.world.nowMs(),
   isClosed: false,

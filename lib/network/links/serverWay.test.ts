@@ -231,13 +231,16 @@ describe.each([
     expect(relayedOf(tabs)).toEqual([0, 0, 0, 0]);
   });
 
-  test("move to the fourth when the server stops", async () => {
+  test("move to the fourth when the server stops, and back when it returns", async () => {
     const { table, tabs } = await star();
     await elapse(table, 20_000);
     table.server.isUp = false;
     table.relay.cut();
     await elapse(table, 5_000);
     expect([isFullMesh(tabs), ...relayedOf(tabs)]).toEqual([true, 0, 0, 0, 0]);
+    table.server.isUp = true;
+    await elapse(table, 45_000);
+    expect([isFullMesh(tabs), ...relayedOf(tabs)]).toEqual([true, 2, 2, 2, 0]);
   });
 });
 
@@ -298,6 +301,8 @@ test.each([
 ])("two %s are linked although their only neighbour corrupts relayed packets", async (_, hasWires) => {
   const table = createMemoryTable(17);
   isolate(table, ["ada", "ben"]);
+  table.relay.refusal = "The relay is off.";
+  let corrupted = 0;
   const { host } = table.network;
   table.network.host = (name) => (initiator, events) => {
     const data = (frame: Bytes): void => {
@@ -305,12 +310,17 @@ test.each([
       // Only the packets that find a way are short enough to pass unchanged.
       const isSpoilt =
         name === "cai" && decoded.ok && decoded.value.type === "start" && decoded.value.lane === "relayed";
-      if (isSpoilt && frame.length > 100) frame.fill(0, -16);
+      if (isSpoilt && frame.length > 100) {
+        frame.fill(0, -16);
+        corrupted++;
+      }
       events.data(frame);
     };
     return host(name)(initiator, { ...events, data });
   };
   const tabs = SEAT_NAMES.slice(0, 3).map((name) => table.open(name, name, true, hasWires && name !== "cai"));
+  expect(await table.whenReady(() => corrupted > 0, 10_000)).toBe(true);
+  table.relay.refusal = null;
   expect(await table.whenReady(() => isFullMesh(tabs), 25_000)).toBe(true);
   expect(relayedOf(tabs)).toEqual([1, 1, 0]);
 });

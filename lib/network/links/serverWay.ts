@@ -192,6 +192,7 @@ function tick(state: State): void {
   if (state.isOpen && silentTicks === PROBE_TICKS) state.socket.send(headerOf(nameOf(state.self, NO_CONNECTION)));
   if (!state.isOpen && silentTicks >= SILENT_TICKS) state.fault = NO_SOCKET;
   if (isDead && state.isOpen) state.onSilent();
+  if (isDead && !state.isOpen) state.lostLinks.length = 0;
   if (isDead || state.idleTicks >= IDLE_TICKS) hangUp(state);
 }
 

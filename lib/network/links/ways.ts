@@ -9,7 +9,7 @@ import { ROUTE } from "@/lib/network/signaling/relayPacket";
 import { PULSE_MS } from "@/lib/port/mesh";
 import { createEncryptedLink, type EncryptedLink, type Ways } from "./encryptedLink";
 import { introductionOf } from "./introductions";
-import { type Connection, connectionsTo, isLinked, isSeat, liveConnections, type PeerSet } from "./peerSet";
+import { type Connection, connectionsTo, isLinked, isSeat, isSound, liveConnections, type PeerSet } from "./peerSet";
 import type { ConnectionId, LinkFactory } from "./ports";
 import type { Member } from "./roster";
 import { SERVER } from "./serverWay";
@@ -34,8 +34,10 @@ export const encryptedLinks =
         const introduction = introductionOf(set, to);
         if (introduction !== undefined) return [introduction.way];
         const wired = wires?.dial(addresses.get(to) ?? "", id) ?? [];
-        if (!mayRelay(set, member, id)) return wired;
+        const leavesNeighbour = connectionsTo(set, to).some((each) => isSound(each) && usesNeighbour(set, each));
+        if (!leavesNeighbour && !mayRelay(set, member, id)) return wired;
         server.prepare();
+        if (leavesNeighbour) return [...wired, SERVER];
         const waitsForServer = relayFinds++ < SERVER_FINDS && server.isUsable;
         return [...wired, SERVER, ...(waitsForServer ? [] : neighboursFor(set, member))];
       },
@@ -59,7 +61,7 @@ export const encryptedLinks =
     return link;
   };
 
-/** A process first gives TCP some time. A link that would only replace another relayed one is not worth making. */
+/** A process first gives TCP some time. A peer with a healthy link needs no further relay. */
 const mayRelay = (set: PeerSet, member: Member, id: ConnectionId): boolean =>
   !isLinked(set, member.session) &&
   (set.wires === null || set.pathless.has(member) || set.connections.get(id)?.peerLink.isOverdue === true);
@@ -95,6 +97,9 @@ export function onRelayed(set: PeerSet, { member }: Connection, message: Bytes):
 
 /** Whether a link goes through a neighbour or the server. */
 export const isRelayed = (set: PeerSet, connection: Connection): boolean => isRelay(set, wayOf(set, connection) ?? "");
+
+export const usesNeighbour = (set: PeerSet, connection: Connection): boolean =>
+  isRelayed(set, connection) && wayOf(set, connection) !== SERVER;
 
 const isRelay = ({ direct }: PeerSet, way: string): boolean => way === SERVER || direct.has(way as SessionId);
 

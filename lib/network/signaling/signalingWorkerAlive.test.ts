@@ -61,6 +61,8 @@ test("if a keep-alive request fails, the worker reopens its connection", async (
   await realm.pass(15_000);
   expect(realm.sources[0]?.closed).toBe(true);
   expect(ada.heard.at(-1)).toEqual({ type: "offline" });
+  ada.say({ type: "renew", isCertain: false });
+  expect(realm.sources, "a suspicion does not shorten the backoff").toHaveLength(1);
   await realm.pass(500);
   expect(realm.sources).toHaveLength(2);
 });

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { HELD_BACK_MS } from "@/lib/network/signaling/polls";
 import type { FromStream } from "@/lib/network/signaling/signalingPort";
 import type { StreamPort } from "@/lib/network/signaling/signalingStream";
@@ -170,7 +170,14 @@ test("a renewed stream resumes after its last event, and the session stays onlin
   answer = (_request, response) => streamed(response, `id: b:${requests.length}\ndata: 1\n\n`);
   open();
   await expect.poll(() => told).toHaveLength(2);
+  const abort = vi.spyOn(AbortController.prototype, "abort");
   port.post({ type: "renew", isCertain: false });
+  expect(abort, "a stream that was just heard is kept").not.toHaveBeenCalled();
+  abort.mockRestore();
+  const laterMs = performance.now() + 3_000;
+  const clock = vi.spyOn(performance, "now").mockReturnValue(laterMs);
+  port.post({ type: "renew", isCertain: false });
+  clock.mockRestore();
   await expect.poll(() => told.map(({ type }) => type)).toEqual(["stream", "event", "event"]);
   expect(requests.map(({ headers }) => headers["last-event-id"])).toEqual([undefined, "b:1"]);
 });

@@ -25,6 +25,8 @@ export interface StreamDeps {
 const KEEP_ALIVE_MS = 15_000;
 /** The server sends something every 15 s; after three times that, the connection counts as dead. */
 const SILENT_MS = 45_000;
+/** A stream that was heard or requested within this time is not renewed. */
+const HEARD_LATELY_MS = 3_000;
 
 export const createFetchStream =
   (deps: StreamDeps): OpenStream =>
@@ -85,7 +87,7 @@ interface Cursor {
   readonly stream: StreamId;
   /** The ID of the last event; empty before the first. */
   lastId: string;
-  /** Replaces the current request, unless it still waits for its `hello`. */
+  /** Replaces the current request, unless it still waits for its `hello` or has just been heard. */
   renew?: () => void;
 }
 
@@ -135,13 +137,16 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
     outcome = "held";
     abort();
   };
+  let heardAtMs = performance.now();
   cursor.renew = () => {
+    if (performance.now() - heardAtMs < HEARD_LATELY_MS) return;
     if (outcome === "empty" && poll !== "next") return;
     outcome = "renewed";
     abort();
   };
   let stopWaiting = poll === null ? deps.after(HELD_BACK_MS, giveUp) : deps.after(SILENT_MS, abort);
   const onBlock = (): void => {
+    heardAtMs = performance.now();
     if (outcome === "empty") outcome = "quiet";
     stopWaiting();
     stopWaiting = deps.after(SILENT_MS, abort);

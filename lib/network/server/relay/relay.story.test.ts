@@ -237,9 +237,17 @@ const NO_RATES = { room: UNLIMITED, server: UNLIMITED };
 const IMPATIENT = { ...NO_RATES, patience: { burst: 0, perSecond: 1 } };
 /** 16 MiB, which is more than the operating system buffers on loopback. */
 const FLOOD = 1_024;
-
 function flood(from: { send(to: Joined, body: Buffer): void }, to: Joined, packets = FLOOD): void {
   for (let sent = 0; sent < packets; sent++) from.send(to, FULL);
+}
+
+/** The queued bytes include the sender's inbox, so forwarding must have stopped too. */
+async function untilBlocked(counts: { packets: number; queuedBytes: number }): Promise<void> {
+  const seen: number[] = [];
+  await until(() => {
+    seen.push(counts.queuedBytes > RELAY_LIMITS.queueBytesMax / 2 ? counts.packets : -1);
+    expect(seen.at(-4)).toBe(counts.packets);
+  });
 }
 
 test("a sender waits for a slow receiver and loses nothing, while other senders' packets overtake its queue", async () => {
@@ -248,7 +256,7 @@ test("a sender waits for a slow receiver and loses nothing, while other senders'
   const [ada, ben, eve] = [await relay.member(code), await relay.member(code), await relay.member(code)];
   ben.socket.pause();
   flood(eve, ben);
-  await until(() => expect(relay.counts.queuedBytes).toBeGreaterThan(RELAY_LIMITS.queueBytesMax / 2));
+  await untilBlocked(relay.counts);
   ada.send(ben, "vote");
   await until(() => expect(relay.counts.bytes % (16 * 1024)).toBe(17));
   const { packets } = relay.counts;
@@ -265,7 +273,7 @@ test("a receiver that never reads blocks its sender only briefly, and only their
   eve.socket.pause();
   flood(ada, eve);
   ada.send(ben, "vote");
-  await until(() => expect(relay.counts.queuedBytes).toBeGreaterThan(RELAY_LIMITS.queueBytesMax / 2));
+  await untilBlocked(relay.counts);
   await vi.waitFor(
     () => {
       relay.api.pass(RELAY_LIMITS.patience.burst / 4);
