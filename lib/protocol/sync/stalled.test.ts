@@ -36,6 +36,17 @@ function catchUp(liars: readonly string[], part: (count: number) => number): num
   return nowMs;
 }
 
+/** Each peer has sent one block in 500 ms, most of which was latency. */
+function measured(names: string) {
+  const sync = createSync();
+  for (const name of names) {
+    noteHead(sync, peer(name), 100);
+    sync.paces.set(peer(name), 500);
+    sync.transfers.set(peer(name), { blocks: 1, bytes: 30_000, tookMs: 500 });
+  }
+  return sync;
+}
+
 describe("P22: a peer that responds just before the timeout", () => {
   test.each<readonly [string, readonly string[], (count: number) => number]>([
     ["with one block", ["liar"], () => 1],
@@ -90,7 +101,32 @@ describe("P22: the block range right after the tip", () => {
       noteHead(sync, peer(name), 100);
       sync.transfers.set(peer(name), { blocks: 100, bytes: 1_000_000, tookMs });
     }
-    expect([0, 2_999, 3_000].map((nowMs) => due(sync, 0, nowMs))).toEqual([["liar 1+100"], [], ["honest 1+100"]]);
+    expect([0, 2_499, 3_000].map((nowMs) => due(sync, 0, nowMs))).toEqual([["liar 1+100"], [], ["honest 1+100"]]);
+  });
+
+  test("is requested in small parts after 1 s if no measured peer could have sent it yet", () => {
+    const sync = measured("ab");
+    expect([0, 999, 1_000].map((nowMs) => due(sync, 0, nowMs))).toEqual([["a 1+100"], [], ["b 1+4"]]);
+    due(sync, 100, 1_500);
+    expect(sync.transfers.size).toBe(0);
+  });
+
+  test("is requested again from the only peer after 20 s, although its last response was small", () => {
+    const sync = measured("a");
+    const asked = [0, 10_000, 20_000].map((nowMs) => {
+      noteHead(sync, peer("a"), 100);
+      return due(sync, 0, nowMs);
+    });
+    expect(asked).toEqual([["a 1+100"], [], ["a 1+100"]]);
+  });
+
+  test("does not count as lacking while the peers are only late", () => {
+    const sync = createSync({ landmark: 0, wholeUntil: 0 });
+    for (const nowMs of [0, 5_000, 6_000]) {
+      noteHead(sync, peer("a"), 100);
+      due(sync, 0, nowMs);
+    }
+    expect(sync.lacked).toBe(0);
   });
 
   test("is requested first from peers that responded in full, then new peers, then peers that failed", () => {

@@ -73,8 +73,10 @@ const TIMEOUT_MIN_MS = 5_000;
 const TIMEOUT_MAX_MS = 80_000;
 /** The minimum wait before a second peer is asked for the blocks right after the tip. */
 const SECOND_ASKED_MIN_MS = 1_000;
-/** A second peer of unknown bandwidth is asked for late blocks in parts, because they may be copies. The parts double. */
+/** A second peer that may be no quicker is asked for late blocks in parts, because they may be copies. The parts double. */
 const SAMPLE_BLOCKS = { first: 4, most: 64 };
+/** A large response that took longer shows a thin link, which copies would slow down further. */
+const LATENCY_MAX_MS = 2_000;
 /**
  * Links are reliable, so a response is lost only by a restart or a full buffer. A request is repeated to the same peer
  * after this time at the earliest, in which a full range crosses a link of 0.7 Mbit/s.
@@ -239,6 +241,8 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
   giveUpLate(sync, nowMs);
   releaseSenders(sync, tipHeight, nowMs);
   for (const [peer, head] of sync.heads) if (head <= tipHeight) sync.heads.delete(peer);
+  // The measurements would be out of date by the next sync.
+  if (sync.heads.size === 0 && tipHeight >= sync.goal) sync.transfers.clear();
   for (const [peer, atMs] of sync.empty) if (nowMs - atMs >= TIMEOUT_MIN_MS) sync.empty.delete(peer);
   const requests: Due[] = [];
   const last = Math.max(tipHeight, appliedTo);
@@ -260,7 +264,7 @@ export function requestsDue(sync: Sync, tipHeight: Height, nowMs: number, applie
 function noteLack(sync: Sync, next: Height): void {
   const { heads, requests, ranges, empty, lacked, wholeUntil } = sync;
   if (lacked === next || wholeUntil === IN_ORDER || requests.size > 0 || ranges.size > 0 || heads.size === 0) return;
-  if (![...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer))) return;
+  if (empty.size === 0 || ![...heads.keys()].every((peer) => empty.has(peer) || sync.sending.has(peer))) return;
   sync.lacked = next;
   sync.wholeUntil = 0;
   empty.clear();
@@ -303,10 +307,12 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
   const usualMs = Math.max(SECOND_ASKED_MIN_MS, Math.min(timeoutMs / 2, 2 * Math.min(...paces.values())));
   const waitedMs = nowMs - latest.askedAtMs;
   if (waitedMs < doubled(usualMs, Number.POSITIVE_INFINITY, Math.max(0, asked.length - 2))) return null;
-  const to = freePeers(sync, next).find((peer) => {
+  const free = freePeers(sync, next);
+  const quicker = free.find((peer) => {
     const transfer = transfers.get(peer);
     return asked.every((request) => !transfer || nowMs - request.askedAtMs >= allowedMs(transfer, request));
   });
+  const to = quicker ?? free.find((peer) => (transfers.get(peer)?.tookMs ?? 0) <= LATENCY_MAX_MS);
   if (to === undefined) return null;
   const count = first.from + first.count - next;
   const sample = Math.min(count, SAMPLE_BLOCKS.most, Math.max(SAMPLE_BLOCKS.first, next - first.from));
@@ -315,7 +321,8 @@ function askSecond(sync: Sync, next: Height, nowMs: number): Due | null {
     ([peer, request]) => request === first && (transfers.has(peer) || (paces.get(peer) ?? 0) < TIMEOUT_MAX_MS),
   );
   // An outline is useless once the tip has moved, so it is not requested in parts.
-  const isSample = mayBeSending && !transfers.has(to) && first.count <= RANGE_BLOCKS_MAX;
+  const isSample = mayBeSending && (to !== quicker || !transfers.has(to)) && first.count <= RANGE_BLOCKS_MAX;
+  if (to !== quicker && first.count > RANGE_BLOCKS_MAX) return null;
   return askPeer(sync, to, { from: next, count: isSample ? sample : count }, nowMs);
 }
 

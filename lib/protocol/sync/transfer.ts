@@ -17,10 +17,12 @@ export interface Transfer {
 /** A smaller response shows the latency of a link, and not its bandwidth. */
 const MEASURED_BYTES_MIN = 24 * 1024;
 const ID_BYTES = 32;
+/** The duration of a response includes latency, which does not grow with its size. */
+const FACTOR_MAX = 8;
 
 /** The time that the same peer would need for a request of `count` similar blocks. */
 export const expectedMs = ({ blocks, bytes, tookMs }: Transfer, count: number): number =>
-  tookMs * Math.min(count / blocks, Math.max(1, RANGE_BYTES / bytes));
+  tookMs * Math.min(FACTOR_MAX, count / blocks, Math.max(1, RANGE_BYTES / bytes));
 
 /** Returns null if the response is too small for an estimate. */
 export function transferOf(response: Range | Outline, tookMs: number): Transfer | null {
