@@ -10,6 +10,8 @@ import { take } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { FAR_BEHIND } from "@/lib/protocol/sync/gaps";
+import { SEAT_REQUESTS } from "@/lib/validator/machine/requests/feature";
+import { obstacleOf } from "@/lib/validator/machine/requests/motions";
 
 const SUCCESSOR = signerOf(1).publicKey;
 const NO_USERS = { clickEveryMs: 0, departEveryMs: 0, absenceEveryMs: 0, absenceMs: 0, silent: 0 };
@@ -21,12 +23,17 @@ test("P32: a seat is handed over only when the successor has the old blocks", ()
   expect(newcomer.disk.missing).toBeNull();
 });
 
-test("P32: an additional seat does not wait for the old blocks, but the removal of their holder does", () => {
+test("P32: an additional seat does not wait for the old blocks, nor does a motion, but their holder's own departure does", () => {
   const { world, founder, newcomer, until } = joinedTable();
   dispatch(world, founder, { type: "vouch", key: SUCCESSOR, seat: 1 });
   until(() => newcomer.node?.core.seat === 1);
   expect(newcomer.disk.missing).not.toBeNull();
   dispatch(world, founder, { type: "leave", successor: null });
+  const node = present(newcomer.node, "the newcomer's node");
+  until(() => SEAT_REQUESTS.obstacleTo?.(node, 0) !== undefined);
+  expect(
+    obstacleOf({ node, features: [SEAT_REQUESTS] }, { type: "remove", key: signerOf(0).publicKey }) ?? "",
+  ).not.toContain("old blocks");
   until(() => founder.node?.core.seat === null);
   expect(newcomer.disk.missing).toBeNull();
 });

@@ -1,19 +1,25 @@
 /**
  * P32: a validator that leaves may have the only copy of the blocks that other nodes have skipped (P22). A node that is
  * still backfilling therefore delays the change. It does not wait for a validator that is gone, or that has failed to
- * serve the blocks.
+ * serve the blocks. Only a request that the leaver has approved waits, so a faulty validator cannot delay a motion to remove it.
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { Obstacle } from "@/lib/validator/machine/state/context";
+import type { SeatRequest } from "@/lib/validator/machine/state/seatingState";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 
-export function historyObstacle({ history, peers }: NodeState, leaver: Seat | null): Obstacle | undefined {
+export function awaitsHistory({ history, peers }: NodeState, { change, approvals }: SeatRequest): boolean {
   const { missing, isStale, lackedBy } = history.backfill;
-  if (leaver === null || (missing === null && !isStale)) return undefined;
-  if (![...peers.values()].some(({ seat, key }) => seat === leaver && key !== null && !lackedBy.includes(key)))
+  if (change.type === "add" || !approvals.has(change.seat) || (missing === null && !isStale)) return false;
+  return [...peers.values()].some(({ seat, key }) => seat === change.seat && key !== null && !lackedBy.includes(key));
+}
+
+/** Explains the wait to the operator. */
+export function historyObstacle(node: NodeState, leaver: Seat | null): Obstacle | undefined {
+  if (![...node.bySeat.asks.values()].some((ask) => ask.change.seat === leaver && awaitsHistory(node, ask)))
     return undefined;
   return {
     reason: "this node is still downloading old blocks, and the validator that leaves may have the only copy",
-    stopsApproval: true,
+    stopsApproval: false,
   };
 }

@@ -49,6 +49,7 @@ import { isAway, LOOK_MS, renewAbsence, silentSince, updateAbsenceWatch, votingS
 import { repeatApproval, signApproval } from "./approvals";
 import { isAskedBy, keepAsk, keysOf } from "./asks";
 import { endReplaced } from "./ending";
+import { awaitsHistory } from "./historyHold";
 import { askForRemoval, consentedAsk, renewOwnAsk, submitOwn } from "./standIn";
 
 /**
@@ -119,7 +120,7 @@ export function reviewAsks(context: Context): void {
   updateAbsenceWatch(node, context.now.monotonicMs);
   for (const ask of node.bySeat.asks.values()) {
     const kind = approvalKindFor(context, ask);
-    if (kind === null || node.core.seat === null) continue;
+    if (kind === null || node.core.seat === null || awaitsHistory(node, ask)) continue;
     const unsigned = { seat: node.core.seat, vouched: kind === "vouched" };
     if (isNewApproval(ask, unsigned) && !awaitsOwn(node, ask)) signApproval(context, ask, unsigned);
   }

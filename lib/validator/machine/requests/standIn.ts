@@ -25,7 +25,7 @@ import { hasKey } from "@/lib/validator/machine/state/sets";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { silentSince } from "./absence";
 import { submitIfApproved } from "./approvals";
-import { historyObstacle } from "./historyHold";
+import { awaitsHistory } from "./historyHold";
 
 type AskMessage = Extract<SeatMessage, { type: "ask" }>;
 
@@ -160,7 +160,7 @@ export function askForRemoval(node: NodeState, seat: Seat): AskMessage | null {
 export function submitOwn(context: Context, ask: SeatRequest): void {
   const { own } = context.node.seating;
   if (own?.id !== ask.id || isChangePending(context.node, own.txId)) return;
-  if (ask.change.type === "replace" && historyObstacle(context.node, ask.change.seat) !== undefined) return;
+  if (ask.change.type === "replace" && awaitsHistory(context.node, ask)) return;
   own.txId = submitIfApproved(context, ask) ?? own.txId;
 }
 
