@@ -16,7 +16,7 @@ import { codeIn, commandsIn, headingsIn, linksIn } from "./markdown";
 const sources = readSources();
 const environment = environmentIn(sources);
 /** Names that other programs and the examples read, which the pages may mention. */
-const FOREIGN = /^(NODE_|npm_|DEBIAN_|FOUNDRY_|OPTIONS$|RPC_URL$|TABLE_URL$|PRIVATE_KEY$)/;
+const FOREIGN = /^(NODE_|npm_|DEBIAN_|FOUNDRY_|LC_ALL$|OPTIONS$|RPC_URL$|TABLE_URL$|PRIVATE_KEY$)/;
 /** Commands of the package (lib/cli/commands/roundtable.ts). */
 const PACKAGED = Object.keys(SUMMARIES);
 
