@@ -5,6 +5,7 @@
  */
 import type { Bytes } from "@/lib/base/bytes";
 import { throughWire, wireFor } from "@/lib/lab/simulator/network/wire";
+import { noteForgedGossip } from "@/lib/lab/simulator/oracle/forgedGossip";
 import { observe } from "@/lib/lab/simulator/oracle/oracle";
 import type { Dials } from "@/lib/lab/simulator/world/dials";
 import { put } from "@/lib/lab/simulator/world/heap";
@@ -14,7 +15,6 @@ import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { count, type Host, isOlder, isTwin, type World } from "@/lib/lab/simulator/world/world";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { approvalBytes, changeIdOf, changeIn, changeTransaction, consentBytes } from "@/lib/protocol/chain/seatChange";
-import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import { type SignedMessage, signedBytes } from "@/lib/protocol/chain/votes";
 import { MESSAGE_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import type { WireMessage } from "@/lib/protocol/wire/message";
@@ -51,10 +51,11 @@ export function sendBoundaries(world: World, { index, node, liar, links }: Host,
   const [from, { epoch }] = pick(random, linked);
   const sender = world.hosts[from] as Host;
   for (let left = BURST; left > 0; left--) {
-    const real = chance(random, 0.4)
+    const isInvented = chance(random, 0.4);
+    const real = isInvented
       ? rareMessage(random, node, sender.seat ?? 0)
       : pick(random, pick(random, [...sender.overheard.values()]));
-    const altered = atBoundary(world, sender, node, real);
+    const altered = atBoundary(world, sender, node, real, isInvented);
     const message = altered && throughWire(world, sender, altered);
     if (message === null) continue;
     observe.effect(world, sender, { type: "send", to: [], message });
@@ -66,7 +67,13 @@ const isSender = (world: World, host: Host): boolean =>
   host.liar && host.role !== "forger" && host.overheard.size > 0 && !isTwin(world, host) && !isOlder(world, host.index);
 
 /** A copy of the message with up to three fields at boundaries of the node's state; null if the copy has no encoding. */
-export function atBoundary(world: World, sender: Host, node: NodeState, real: WireMessage): WireMessage | null {
+export function atBoundary(
+  world: World,
+  sender: Host,
+  node: NodeState,
+  real: WireMessage,
+  isInvented = false,
+): WireMessage | null {
   // Another genesis would only make the receiver ignore the link.
   if (real.type === "hello") return null;
   const random = streamOf(world, `boundaries ${sender.index}`);
@@ -84,8 +91,7 @@ export function atBoundary(world: World, sender: Host, node: NodeState, real: Wi
   if (bytes.length > MESSAGE_BYTES_MAX) return null;
   const decoded = wire.decode(bytes);
   if (!decoded.ok) return message;
-  if (decoded.value.type === "transactions")
-    for (const id of txIdsOf(world.table.networkId, decoded.value.txs)) world.oracle.log.resent.add(id);
+  noteForgedGossip(world, isInvented ? null : real, decoded.value);
   return decoded.value;
 }
 
@@ -112,6 +118,9 @@ function signAgain({ table: { networkId }, dials }: World, { key, seat }: Host, 
   if (message.type === "proposal" && message.bundle.proposal.seat === seat)
     Object.assign(message.bundle.proposal, { blockId: blockIdOf(message.bundle.header) });
   for (const [signed, name] of fieldsOf(message))
-    if (name === "signature" && signed.seat === seat && "round" in signed)
-      signed.signature = sign(key, signedBytes(networkId, signed as unknown as SignedMessage));
+    if (name === "signature" && isSigned(signed) && signed.seat === seat)
+      Object.assign(signed, { signature: sign(key, signedBytes(networkId, signed)) });
 }
+
+/** Of the parts of a message, only commitments, proposals and votes have all these fields. */
+const isSigned = (part: object): part is SignedMessage => "signature" in part && "seat" in part && "round" in part;

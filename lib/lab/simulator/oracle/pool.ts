@@ -144,7 +144,7 @@ function judgeOrder({ oracle }: World): void {
     let before = -1;
     for (const id of ids) {
       const place = id === null ? -1 : oracle.accepted.has(id) ? places.get(id) : undefined;
-      if (place === undefined || (id !== null && oracle.log.resent.has(id))) continue;
+      if (place === undefined || (id !== null && oracle.log.reordered.has(id))) continue;
       if (id !== null && place < before)
         fail("S16", `${id} has overtaken ${log[before]}, which client ${client} submitted first`);
       before = place;

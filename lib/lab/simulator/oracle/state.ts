@@ -98,8 +98,12 @@ export interface LogBook {
   readonly bodies: Map<TxId, Transaction>;
   /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
   readonly repeatable: Set<TxId>;
-  /** IDs that a liar has sent in a message of its own making. That is a submission at a second origin, at any later time. */
-  readonly resent: Set<TxId>;
+  /** The "ID/pendingAt" pairs that a liar has made up (forgedGossip.ts). */
+  readonly forgedClaims: Set<string>;
+  /** How many further entries each ID may get, because hosts have read such claims (S8). */
+  readonly forgedCopies: Map<TxId, number>;
+  /** IDs whose predecessor a liar changed before they were final (S16). */
+  readonly reordered: Set<TxId>;
   /** Submissions to a host whose newest final block the oracle has not seen yet, by the height of that block. */
   readonly submittedAhead: Map<Height, TxId[]>;
   /** Unanswered submissions of such IDs: "host/request" → the position of the ID's entry. */
@@ -302,7 +306,9 @@ export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
     newest: new Map(),
     bodies: new Map(),
     repeatable: new Set(),
-    resent: new Set(),
+    forgedClaims: new Set(),
+    forgedCopies: new Map(),
+    reordered: new Set(),
     submittedAhead: new Map(),
     resubmitted: new Map(),
     renewed: new Map(),

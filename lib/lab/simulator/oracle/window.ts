@@ -3,13 +3,15 @@
  *
  * S18: no final block repeats an ID of the window, and no correct validator refuses a block for an ID outside the window.
  * S8: an ID gets a further entry only if a client submitted it again after it had left the window, or if a liar proposed
- * the block. S21: if no seat is faulty, no transaction of an observer that may not submit becomes final.
+ * the block or forged gossip about the ID (forgedGossip.ts).
+ * S21: if no seat is faulty, no transaction of an observer that may not submit becomes final.
  */
 import { type Host, isCorrect, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import { txIdsOf } from "@/lib/protocol/chain/transaction";
 import type { NodeEffect, NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
+import { spendForgedCopy } from "./forgedGossip";
 import { keyAt } from "./setBooks";
 import { fail, heightBook } from "./state";
 
@@ -52,7 +54,7 @@ function judgeRepeat(world: World, { height, proposer }: Header, id: TxId, age: 
   if (age === windowOf(world) + 1) mark(world, "a final block repeated the first ID outside the window");
   if (oracle.log.renewed.delete(id)) oracle.waiting--;
   if (oracle.log.repeatable.delete(id)) return mark(world, "a resubmission after the window made a second entry");
-  if (oracle.log.resent.has(id)) return;
+  if (spendForgedCopy(world, id)) return;
   // A twin runs the correct code, so only the other liars are excused.
   const key = keyAt(world, height, proposer);
   const isTwin = world.dials.weak.some(({ seat, kind }) => seat === key && kind === "twin");

@@ -33,6 +33,7 @@ import { connect, connectAll, greetAll, onLinkDown, onLinkUp } from "@/lib/lab/s
 import { mend, peerOf } from "@/lib/lab/simulator/network/network";
 import { runUplinks } from "@/lib/lab/simulator/network/uplink";
 import { judgeAmplification } from "@/lib/lab/simulator/oracle/amplification";
+import { countForgedGossip } from "@/lib/lab/simulator/oracle/forgedGossip";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
 import { isLarge } from "@/lib/protocol/consensus/spread";
@@ -211,6 +212,7 @@ function read(world: World, host: Host, event: Delivery): void {
   if (event.message.type === "executor")
     return world.executors?.receive(host, hostAt(world, event.from), event.message.bytes);
   overhear(world, host, event.message);
+  countForgedGossip(world, hostAt(world, event.from), event.message);
   const input = received(world, host, peerOf(event.from, event.epoch), event.message);
   if (input !== null) judgeAmplification(world, host, event, dispatch(world, host, input));
 }
