@@ -13,6 +13,10 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
     name: "silent mark cleared by a validator that may not vote",
     edits: [edit("protocol/consensus/answerStatus", " && !isRecovering(status)) noteLag", ") noteLag")],
   },
+  {
+    name: "returning validator's grace never ends",
+    edits: [edit(SILENT, "?? -Infinity) <= LAG_TICKS_MAX", "?? -Infinity) < Infinity")],
+  },
   // Only L20 can find the next three. A flaw in the rule that clears a mark is also planted in the oracle's marks.
   {
     name: "silent validator's lag measured only in heights",
