@@ -67,7 +67,7 @@ describe("messages sent in chunks over a link's priority queues", () => {
         }
         for (const lane of LANE_NAMES) {
           const [came, went] = [got[lane].map(digest), sent[lane].map(digest)];
-          if (LANES[lane].startedMax === 1) expect(came).toEqual(went);
+          if (lane !== "votes" && lane !== "sync") expect(came).toEqual(went);
           else expect(came.sort()).toEqual(went.sort());
         }
         expect(outbox.waitingBytes).toBe(0);
@@ -144,12 +144,15 @@ describe("the scheduler of outgoing frames", () => {
     expect(ids.slice(0, 8).filter((id) => id === blocks)).toHaveLength(6);
   });
 
-  test("lets a small message overtake a large message of the same priority", () => {
+  test.each([
+    ["lets a vote overtake a large proposal", "votes", "start"],
+    ["keeps a small batch of transactions behind a large one", "blocks", "next"],
+  ] as const)("%s", (_, lane, type) => {
     const outbox = createOutbox();
-    push(outbox, "blocks", new Uint8Array(20 * NEXT_CHUNK_BYTES), NOW);
+    push(outbox, lane, new Uint8Array(20 * NEXT_CHUNK_BYTES), NOW);
     nextFrame(outbox, NOW);
-    push(outbox, "blocks", content(50, 1), NOW);
-    expect(nextFrame(outbox, NOW)).toMatchObject({ type: "start", total: 50 });
+    push(outbox, lane, content(50, 1), NOW);
+    expect(nextFrame(outbox, NOW)).toMatchObject({ type });
   });
 });
 

@@ -31,8 +31,7 @@ describe("two validators that WebRTC cannot connect", () => {
     for (const bytes of sent) say(ada, ben, bytes);
     say(ben, ada, new Uint8Array([9]));
     expect(await table.whenReady(() => heardBy(ben).length === sent.length, 60_000)).toBe(true);
-    // Small messages overtake what is left of a large one.
-    const outline = (messages: Bytes[]) => messages.map((bytes) => [bytes[0], bytes.at(-1), bytes.length]).sort();
+    const outline = (messages: Bytes[]) => messages.map((bytes) => [bytes[0], bytes.at(-1), bytes.length]);
     expect(outline(heardBy(ben))).toEqual(outline(sent));
     expect(heardBy(ada)).toEqual([new Uint8Array([9])]);
     expect(heardBy(cai), "who passes it on").toEqual([]);

@@ -91,6 +91,12 @@ export const LANES = {
 
 export const LANE_NAMES = Object.keys(LANES) as readonly Lane[];
 
+/**
+ * How many messages this sender interleaves. Transactions must arrive in order, because their receiver takes an overtaken one
+ * for lost (P19). Earlier releases interleave `blocks` too, so a receiver accepts that.
+ */
+export const interleavedMax = (lane: Lane): number => (lane === "blocks" ? 1 : LANES[lane].startedMax);
+
 export const windowBytes = ({ messageBytesMax, aheadBytes }: LaneLimits): number => messageBytesMax + aheadBytes;
 
 /** The least credit worth a frame. Withholding less than this never keeps a sender from starting a message. */

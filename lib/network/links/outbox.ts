@@ -1,12 +1,12 @@
 /**
  * The sending half of the mux as a pure state machine: messages go into lanes, frames come out, the most urgent first.
  * `mesh`, `control`, `votes` and `relayed` have strict priority; `blocks` and `sync` share the rest three to one; two messages of
- * one lane are interleaved chunk by chunk. A message is started only when the receiver's window has room for all of it,
+ * `votes` or `sync` are interleaved chunk by chunk. A message is started only when the receiver's window has room for all of it,
  * so every started message can be finished. mux.ts decides when a frame is sent.
  */
 import { assert, present } from "@/lib/base/assert";
 import { type Frame, NEXT_CHUNK_BYTES, START_CHUNK_BYTES } from "./frames";
-import { creditBytes, LANE_NAMES, LANES, type Lane, perLane, windowBytes } from "./lanes";
+import { creditBytes, interleavedMax, LANE_NAMES, LANES, type Lane, perLane, windowBytes } from "./lanes";
 
 export interface Outbox {
   readonly lanes: Readonly<Record<Lane, OutLane>>;
@@ -109,7 +109,7 @@ function chunkOf(outbox: Outbox, out: OutLane, nowMs: number): Frame | undefined
 }
 
 function startNext(outbox: Outbox, lane: Lane, out: OutLane): void {
-  if (out.queue.length === 0 || out.started.length >= LANES[lane].startedMax || isBlocked(lane, out)) return;
+  if (out.queue.length === 0 || out.started.length >= interleavedMax(lane) || isBlocked(lane, out)) return;
   const bytes = present(out.queue.shift(), "the oldest message");
   out.unackedBytes += bytes.length;
   // In front, so that a small message does not wait for another chunk of a large one.

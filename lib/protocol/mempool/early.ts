@@ -34,6 +34,8 @@ export interface Arrival {
   /** The predecessor; null if there is none. */
   readonly after: TxId | null;
   readonly isAfterFinal: boolean;
+  /** The sender says that it has sent the transaction to every validator. */
+  readonly toAll?: boolean | undefined;
 }
 
 /** P23: with its lane, a peer has as much room here as in its own lane. What is dropped is announced again. */
@@ -196,11 +198,11 @@ function remove(held: Held, id: TxId): void {
   held.gaps.delete(arrival.after);
 }
 
-/** Moves ready transactions into the mempool as far as the lanes have room. Returns their IDs, by peer. */
-export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, TxId[]> {
-  const released = new Map<PeerId, TxId[]>();
+/** Moves ready transactions into the mempool as far as the lanes have room. Returns them, by peer. */
+export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => LaneId): Map<PeerId, Arrival[]> {
+  const released = new Map<PeerId, Arrival[]>();
   for (const [peer, held] of early) {
-    const ids: TxId[] = [];
+    const entered: Arrival[] = [];
     // The loop also visits the successors that become ready meanwhile.
     for (const id of held.ready) {
       const arrival = present(held.arrivals.get(id), "a transaction that is ready");
@@ -212,9 +214,9 @@ export function release(pool: Pool, early: Early, laneOf: (peer: PeerId) => Lane
       }
       const added = enter(pool, early, peer, laneOf(peer), arrival);
       if (typeof added === "object") break;
-      if (added === "added") ids.push(id);
+      if (added === "added") entered.push(arrival);
     }
-    if (ids.length > 0) released.set(peer, ids);
+    if (entered.length > 0) released.set(peer, entered);
   }
   return released;
 }

@@ -97,6 +97,15 @@ test("a validator forwards a non-validator peer's transactions unless that peer 
   expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([other]);
 });
 
+test("a validator does not forward a transaction that was sent to all validators, also if it has overtaken its predecessor", () => {
+  const node = createTestNode();
+  for (const other of [ONE, 2]) node.link(other);
+  all(node, node.hear(ONE, { type: "transactions", txs: [txOf("pay ben")], after: [ID], toAll: true }));
+  all(node, node.hear(ONE, { type: "transactions", txs: [TX], after: ["none"], toAll: true }));
+  expect(node.node.pool.laneOf.size).toBe(2);
+  expect(bringsTo(node.dispatch(FLUSH), 2)).toEqual([]);
+});
+
 test("a validator records that a non-validator peer reaches all validators when the peer marks its gossip as sent to all (`toAll`)", () => {
   const node = createTestNode();
   node.link(ONE);

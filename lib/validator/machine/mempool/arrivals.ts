@@ -209,7 +209,7 @@ export function onDelivered(
     if (signer !== undefined && !isTooOld && takeAnswer(node, signer, id, tx, final.has(id))) added.push(id);
     const predecessor = after[i] ?? null;
     const isAfterFinal = predecessor !== null && final.has(predecessor);
-    const arrival = { id, tx, after: predecessor, isAfterFinal };
+    const arrival = { id, tx, after: predecessor, isAfterFinal, toAll };
     if (final.has(id) && signer === undefined && !isTooOld) offerFinal(node.pool, node.early, from, lane, arrival);
     if (final.has(id)) continue;
     // While the store was being queried, a proposal that contains this transaction may have arrived.
@@ -233,7 +233,7 @@ export function onDelivered(
   // If the peer has disconnected meanwhile, drop those of its transactions that could not enter the mempool yet.
   if (node.peers.has(from)) requestAgain(context, from, orphans);
   else node.early.delete(from);
-  onPooled(context, from, added, toAll);
+  onPooled(context, from, added, toAll ? [] : added);
   releaseEarly(context);
   poolChanged(context);
 }
@@ -244,7 +244,15 @@ export function onDelivered(
  */
 export function releaseEarly(context: Context): void {
   const { pool, early, peers } = context.node;
-  for (const [from, ids] of release(pool, early, (peer) => laneOf(peers.get(peer)))) onPooled(context, from, ids);
+  for (const [from, arrivals] of release(pool, early, (peer) => laneOf(peers.get(peer)))) {
+    const ids = arrivals.map(({ id }) => id);
+    onPooled(
+      context,
+      from,
+      ids,
+      ids.filter((_, at) => !arrivals[at]?.toAll),
+    );
+  }
   for (const from of early.keys()) requestGaps(context, from);
 }
 
@@ -271,13 +279,13 @@ function requestAgain(context: Context, from: PeerId, ids: readonly TxId[]): voi
   if (ids.length > 0) sendTo(context, [from], { type: "want", ids: ids.slice(0, IDS_PER_MESSAGE_MAX) });
 }
 
-/** @param toAll the sender says that it has sent the transactions to every validator */
-function onPooled(context: Context, from: PeerId, ids: readonly TxId[], toAll = false): void {
+/** @param unspread those of the transactions that the sender has not sent to every validator */
+function onPooled(context: Context, from: PeerId, ids: readonly TxId[], unspread: readonly TxId[]): void {
   const { node } = context;
   if (node.txWants.wants.size > 0) for (const id of ids) got(node.txWants, id);
   // Forward the transactions to the validators only if they came from an observer. A validator broadcasts the
   // transactions that clients submit to it, so the other validators already have those.
-  if (!toAll && (node.peers.get(from)?.seat ?? null) === null) for (const id of ids) node.outbox.push(id);
+  if ((node.peers.get(from)?.seat ?? null) === null) for (const id of unspread) node.outbox.push(id);
   scheduleForward(context);
   if (ids.length > 0) trace(context, { type: "pooled", ids, own: false });
 }
