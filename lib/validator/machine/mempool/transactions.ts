@@ -24,6 +24,7 @@ import {
   submitToPool,
   withdraw,
 } from "@/lib/protocol/mempool/pool";
+import { PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { type Context, feed, towardsSeats, trace } from "@/lib/validator/machine/state/context";
 import type { Storing } from "@/lib/validator/machine/state/effect";
 import { hasWindow } from "@/lib/validator/machine/state/joinState";
@@ -157,7 +158,9 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
-    const isUrgent = node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
+    // A needless copy of a large transaction would delay the next round, which would then need a copy too.
+    const isSmall = encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
+    const isUrgent = isSmall && node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > RESPONSE_BYTES_MAX) break;
