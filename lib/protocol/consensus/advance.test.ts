@@ -73,15 +73,23 @@ describe("P11: an attestation certificate", () => {
     expect(votesAsked(seat.check(made))).toEqual(["finality"]);
   });
 
-  test("of the current round starts the next round after the grace period, and is then broadcast", () => {
+  test("of the current round starts the next round after a nullify vote and the grace period, and is then broadcast", () => {
     const seat = createTestSeat({ seat: 1 });
     const certificate = attested(made.blockId, QUORUM, { round: 0 });
     expect(entered(seat.hear(2, certificate))).toEqual([]);
     expect(seat.pending("grace")?.delayMs).toBe(graceMs);
     seat.check(made);
+    expect(entered(seat.hear(3, nullifyVote(3, { round: 0 })))).toEqual([]);
     const effects = seat.fire("grace");
     expect(entered(effects)).toEqual(["1/1 grace"]);
     expect(forwarded(effects)).toEqual([certificate]);
+  });
+
+  test("of the current round leaves time for queued finality votes until somebody votes to nullify", () => {
+    const seat = createTestSeat({ seat: 1 });
+    seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
+    expect(entered(seat.fire("grace"))).toEqual([]);
+    expect(entered(seat.hear(3, nullifyVote(3, { round: 0 })))).toEqual(["1/1 grace"]);
   });
 
   test("of the current round starts the next round at the deadline, without a nullify vote", () => {

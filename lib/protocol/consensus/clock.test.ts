@@ -117,7 +117,12 @@ describe("P14: after a slow block", () => {
   test("the timeout doubles at most once per height, and shrinks when blocks are fast again", () => {
     const slow = 3.2 * roundMs;
     expect(factors([0.7 * roundMs], [0.8 * roundMs], [slow], [slow], [slow], [slow])).toEqual([1, 2, 4, 8, 8, 8]);
-    expect(factors([slow], [slow], [1.4 * roundMs], [0], [0], [0])).toEqual([2, 4, 2, 1, 1, 1]);
+    expect(factors([slow], [slow], [1.4 * roundMs], [0, true], [0], [0])).toEqual([2, 4, 2, 1, 1, 1]);
+  });
+
+  test("under load, the last doubling ends after eight fast blocks in a row", () => {
+    const fast = (count: number) => Array.from({ length: count }, () => [0] as const);
+    expect(factors([0.8 * roundMs], ...fast(3), [0.8 * roundMs], ...fast(8))).toEqual([...Array(12).fill(2), 1]);
   });
 
   test.each([
@@ -145,7 +150,7 @@ describe("P14: after a slow block", () => {
     const slow = block(table, 3, { round: 0 });
     seat.hear(2, attested(slow.blockId, QUORUM, { round: 0 }));
     seat.check(slow);
-    seat.fire("grace");
+    seat.fire("deadline");
     expect(seat.state.current.round).toBe(1);
     const certificate = finalized(slow.blockId, QUORUM, { round: 0 });
     seat.hear(2, certificate);

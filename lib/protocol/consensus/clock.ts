@@ -75,8 +75,11 @@ export const heightsUntilIdle = ({ params }: ChainConfig): number =>
  */
 const ENOUGH = 0.75;
 
-export type Pace = Pick<HeightState, "baseStep"> & Pick<BySeat, "slowLeaders">;
-export const FIRST_PACE: Pace = { baseStep: 0, slowLeaders: null };
+/** Votes queue behind bursts of transactions, so under load the last doubling ends only after this many quick heights. */
+const QUICK_HEIGHTS = 8;
+
+export type Pace = Pick<HeightState, "baseStep" | "quickHeights"> & Pick<BySeat, "slowLeaders">;
+export const FIRST_PACE: Pace = { baseStep: 0, quickHeights: 0, slowLeaders: null };
 
 /**
  * Returns the deadline exponent with which the next height starts, and the leaders that all recent slow rounds had in
@@ -88,13 +91,17 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
-  if (baseStep === 0) return FIRST_PACE;
-  if (baseStep <= exponent || table.f === 0) return { baseStep, slowLeaders: bySeat.slowLeaders };
+  if (baseStep === 0) {
+    const quickHeights = decided.quickHeights + 1;
+    const isKept = decided.baseStep === 1 && !isEmpty && quickHeights < QUICK_HEIGHTS;
+    return isKept ? { baseStep: 1, quickHeights, slowLeaders: bySeat.slowLeaders } : FIRST_PACE;
+  }
+  if (baseStep <= exponent || table.f === 0) return { baseStep, quickHeights: 0, slowLeaders: bySeat.slowLeaders };
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
   const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
-  if (bySeat.slowLeaders === null) return { baseStep, slowLeaders: leaders };
+  if (bySeat.slowLeaders === null) return { baseStep, quickHeights: 0, slowLeaders: leaders };
   const slowLeaders = bySeat.slowLeaders.filter((seat) => leaders.includes(seat));
-  return { baseStep: slowLeaders.length > 0 ? exponent : baseStep, slowLeaders };
+  return { baseStep: slowLeaders.length > 0 ? exponent : baseStep, quickHeights: 0, slowLeaders };
 }
 
 /**
@@ -115,7 +122,7 @@ function nextBaseStep(table: ChainConfig, decided: HeightState, of: Round, isEmp
 }
 
 /**
- * P11: the grace period. After a validator learns that a quorum has attested a block, it waits this long for the
+ * P11: the grace period. After a validator learns that a quorum has attested a block, it waits at least this long for the
  * decision before it enters the next round. The period grows with the deadline, because on a slow network a fixed
  * period would end every round just before the decision.
  */

@@ -105,7 +105,7 @@ export function enterHeight(
   next.tip = tip;
   next.tipCertificate = certificate;
   next.voteFloor = Math.max(next.voteFloor, tip.height + 1);
-  next.current = emptyHeight(tip.height + 1, current.entry, pace.baseStep);
+  next.current = emptyHeight(tip.height + 1, current.entry, pace);
   beginRound(context, 0, "decided");
   takeAhead(context);
   if (isByPeers) tellStragglers(context, current);
@@ -134,12 +134,13 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
   tellSilent(context);
 }
 
-export const emptyHeight = (height: Height, entry: number, baseStep = 0): HeightState => ({
+export const emptyHeight = (height: Height, entry: number, pace = FIRST_PACE): HeightState => ({
   height,
   round: 0,
   entry,
   enteredAtMs: 0,
-  baseStep,
+  baseStep: pace.baseStep,
+  quickHeights: pace.quickHeights,
   leaderless: 0,
   phase: freshPhase(false, false),
   rounds: new Map(),

@@ -28,6 +28,7 @@ import {
   roundOf,
   type StepContext,
 } from "./stepContext";
+import { votesOf } from "./tally";
 
 /** Each rule fires a few times per input at most; more than this is an endless loop, which is a bug. */
 const FIRINGS_MAX = 2 * ROUNDS_MAX;
@@ -109,7 +110,9 @@ function enterByCertificate(context: StepContext): boolean {
   const { phase } = current;
   const here = currentRound(context).attested;
   if (here === null) return false;
-  if (phase.graceOver || phase.deadlinePassed) return enter(context, current.round + 1, "grace", here);
+  // While nobody has voted to nullify, the finality votes are probably only queued behind transactions.
+  const isInDoubt = phase.graceOver && votesOf(currentRound(context), "nullify").length > 0;
+  if (isInDoubt || phase.deadlinePassed) return enter(context, current.round + 1, "grace", here);
   if (phase.graceScheduled) return false;
   draftPhase(context).graceScheduled = true;
   schedule(context, "grace", graceMs(context.table, current));
