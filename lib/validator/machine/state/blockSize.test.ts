@@ -2,11 +2,22 @@ import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
-import { chainOf } from "@/lib/validator/machine/testing/testChain";
+import { chainOf, txOf } from "@/lib/validator/machine/testing/testChain";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
-import { adaptSize, BLOCK_TXS_MIN, firstSize, sizeAfter, txsInBlock } from "./blockSize";
+import { adaptSize, BLOCK_TXS_MIN, bytesNow, firstSize, sizeAfter, txsInBlock } from "./blockSize";
 
 const table = sampleTable(4, { roundMs: 1_000, maxBlockTxs: 10_000 });
+
+test("P7: the smallest block has room for one large transaction from each sender", () => {
+  const node = createTestNode();
+  node.node.blockTxsMax = BLOCK_TXS_MIN;
+  const fitting = [0, 2, 3].map((seat) => {
+    node.link(seat);
+    node.settle(node.hear(seat, { type: "transactions", txs: [txOf(`of ${seat}`)], after: ["none"] }));
+    return Math.floor(bytesNow(node.node) / node.table.params.maxTxBytes);
+  });
+  expect(fitting).toEqual([1, 2, 3]);
+});
 
 describe("P7: the block size limit", () => {
   test("begins small, is at most what the genesis allows, and shrinks when a block has taken too long", () => {

@@ -14,6 +14,7 @@ import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { idleMs } from "@/lib/protocol/consensus/clock";
 import type { State } from "@/lib/protocol/consensus/state";
+import { isOfAnswers, type Pool } from "@/lib/protocol/mempool/pool";
 
 /** The limit on transactions per block never drops below this value, however slow the table is. */
 export const BLOCK_TXS_MIN = 256;
@@ -83,13 +84,18 @@ export const txsInBlock = ({ params }: ChainConfig, sizeMax: number, round: Roun
 export const txsNow = ({ table, blockTxsMax, core: { current } }: Sizing): number =>
   txsInBlock(table, blockTxsMax, current.round - current.leaderless);
 
-/** The limit on the bytes of a block in the current round. The largest transaction always fits. */
-export function bytesNow(node: Sizing): number {
-  const { maxBlockTxs, maxBlockBytes, maxTxBytes } = node.table.params;
+/**
+ * The limit on the bytes of a block in the current round. The largest transaction always fits. Each sender has its own uplink, so
+ * until a round fails there is room for one from each sender.
+ */
+export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
+  const { table, core, pool } = node;
+  const { maxBlockTxs, maxBlockBytes, maxTxBytes } = table.params;
   const txs = txsNow(node);
-  return txs >= maxBlockTxs
-    ? maxBlockBytes
-    : Math.min(maxBlockBytes, Math.max(txs * BYTES_PER_TX, maxTxBytes + BYTES_PER_TX));
+  if (txs >= maxBlockTxs) return maxBlockBytes;
+  const senders = [...pool.lanes].filter(([id, { bytes }]) => bytes > 0 && !isOfAnswers(id)).length;
+  const largest = core.current.round > core.current.leaderless ? 1 : Math.max(1, Math.min(table.n, senders));
+  return Math.min(maxBlockBytes, Math.max(txs * BYTES_PER_TX, largest * (maxTxBytes + BYTES_PER_TX)));
 }
 
 /** A block's size in transactions. A block without room for another one like its largest counts as full. */
