@@ -14,6 +14,7 @@ async function openAmendments(page: Page): Promise<void> {
 async function proposeRemoval(page: Page): Promise<void> {
   await press(page, "Remove a validator");
   await page.getByRole("dialog").getByRole("radio").first().check();
+  await expectAccessible(page, "the question before a removal");
   await press(page, "Propose the removal");
 }
 
@@ -65,10 +66,8 @@ test("a user amends a table of in-page validators to enable sealed transactions,
   await press(page, "Approve as 4 practice validators");
   await expect(page.getByRole("heading", { name: /^4 of 4 voting/ })).toBeVisible({ timeout: JOIN_MS });
   await expectFinal(ada, (await ada.submit("among four")).id);
-  await proposeRemoval(page);
-  await expect(dialog).toContainText("Warning: f falls from 1 to 0.");
-  await expect(dialog.getByRole("alert")).toContainText("want at least 4 on a table with sealedMax");
-  await expectAccessible(page, "a refused removal");
+  await expect(page.getByText("No validator can be removed, because sealed transactions need 4 seats.")).toBeVisible();
+  await expect(page.getByRole("button", { name: "Remove a validator" })).toBeHidden();
 });
 
 test("two operators restrict read access to an allowlist, then grant access to a tab that was refused", async ({

@@ -5,9 +5,9 @@ import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
 import { paramRows } from "@/lib/page/state/amending/amendForm";
-import { amendRefusal, motionCards, otherRequests } from "@/lib/page/state/amending/motions";
+import { amendRefusal, motionCards, otherRequests, removalRefusal } from "@/lib/page/state/amending/motions";
 import { useAsking, useIsOperator, useMayChange, withdraw } from "@/lib/page/state/amending/requests";
-import { useLiveView, useTab } from "@/lib/page/state/useTab";
+import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
 import { canChange } from "@/lib/validator/session/seatsApi";
 import { AmendDialog } from "./amendDialog";
@@ -20,21 +20,24 @@ export function AmendmentsPanel() {
   const cards = useLiveView(motionCards);
   const isOperator = useIsOperator();
   const mayChange = useMayChange();
+  const hasLeft = useTabState(({ left }) => left);
   const [dialog, open] = useState<"amend" | "remove" | null>(null);
   if (table === null) return null;
   const refusal = amendRefusal(table);
+  const noRemoval = removalRefusal(table);
   return (
     <div className="flex max-w-3xl flex-col gap-7 p-4 [&>section]:mt-0">
       <div className="flex flex-col gap-3">
         <p className="max-w-prose text-muted text-sm">
           {refusal ?? `A change takes effect with the approval of ${table.q} of ${countOf(table.n, "validator")}.`}
           {refusal === null && !isOperator && " Only a validator of a live table can propose or approve one."}
-          {refusal === null && !mayChange && " The table has no quorum now."}
+          {refusal === null && !mayChange && !hasLeft && " The table has no quorum now."}
+          {isOperator && canChange(table) && noRemoval !== null && ` ${noRemoval}`}
         </p>
         {isOperator && mayChange && canChange(table) && (
           <div className="flex flex-wrap gap-2">
             {refusal === null && <Button onClick={() => open("amend")}>Propose an amendment</Button>}
-            {table.n > 1 && <Button onClick={() => open("remove")}>Remove a validator</Button>}
+            {noRemoval === null && <Button onClick={() => open("remove")}>Remove a validator</Button>}
           </div>
         )}
       </div>

@@ -61,7 +61,12 @@ export function ReviveDialog({ onClose }: { readonly onClose: () => void }) {
         </div>
         {practice.length > 0 && <Notes notes={["The practice validators of this page ask for it too."]} />}
         <Refusal title="Refused" cause={refusal} />
-        <Confirm variant={warning === null ? "primary" : "danger"} onClick={() => void revive()} onCancel={onClose}>
+        <Confirm
+          variant={warning === null ? "primary" : "danger"}
+          disabled={without.length > table.n - table.q}
+          onClick={() => void revive()}
+          onCancel={onClose}
+        >
           {`Revive from block ${tip.height}`}
         </Confirm>
       </div>

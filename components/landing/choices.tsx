@@ -1,25 +1,22 @@
 /** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
 import type { ReactNode } from "react";
-import { PRESET_TEXTS, type PresetText } from "@/lib/page/state/joining/tableForm";
-
-type Preset = PresetText["preset"];
+import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
+import type { Pace } from "@/lib/port/paces";
 
 interface PresetFieldProps {
   /** Undefined if the timing is that of no preset. */
-  readonly preset: Preset | undefined;
-  readonly onChange: (preset: Preset) => void;
-  /** A further choice, above the presets. */
-  readonly children?: ReactNode;
+  readonly preset: Pace | undefined;
+  readonly onChange: (preset: Pace) => void;
 }
 
 /** The choice of a preset, which sets the duration of rounds. */
-export const PresetField = ({ preset, onChange, children }: PresetFieldProps) => (
+export const PresetField = ({ preset, onChange }: PresetFieldProps) => (
   <ChoiceGroup legend="Pace">
-    {children && <div className="col-span-2">{children}</div>}
     {PRESET_TEXTS.map(({ preset: value, title, text }) => (
       <Choice
         key={value}
         name="pace"
+        isWide={value === "steady"}
         title={title}
         text={text}
         checked={value === preset}
@@ -41,14 +38,16 @@ interface ChoiceProps {
   readonly name: string;
   readonly title: string;
   readonly text: string;
+  readonly isWide?: boolean;
   readonly checked: boolean;
   readonly onChoose: () => void;
 }
 
-export const Choice = ({ name, title, text, checked, onChoose }: ChoiceProps) => (
+export const Choice = ({ name, title, text, isWide = false, checked, onChoose }: ChoiceProps) => (
   <label
     data-selected={checked}
-    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)]"
+    data-wide={isWide}
+    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)] data-[wide=true]:col-span-2"
   >
     <input type="radio" name={name} checked={checked} onChange={onChoose} className="sr-only" />
     <span className="font-medium text-sm">{title}</span>

@@ -38,18 +38,7 @@ export function StartForm() {
         )}
       </Field>
       <SeatsField seats={form.seats} fault={faults.seats} onChange={(seats) => change({ seats })} />
-      <PresetField
-        preset={pace === "steady" ? undefined : pace}
-        onChange={(preset) => change({ preset, overrides: {} })}
-      >
-        <Choice
-          name="pace"
-          title="Steady"
-          text="A block about every 3 s: slow enough to follow each round."
-          checked={pace === "steady"}
-          onChoose={() => change({ preset: "steady", overrides: {} })}
-        />
-      </PresetField>
+      <PresetField preset={pace} onChange={(preset) => change({ preset, overrides: {} })} />
       <DelegationField delegation={form.delegation} onChange={(delegation) => change({ delegation })} />
       <Switch title="By invitation" checked={form.byInvitation} onChange={(byInvitation) => change({ byInvitation })}>
         You admit each joiner to a seat.

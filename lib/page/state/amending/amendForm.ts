@@ -2,8 +2,9 @@
 
 import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
+import { PACES, type Pace } from "@/lib/port/paces";
 import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
-import { type Params, PRESETS, type Preset } from "@/lib/protocol/chain/params";
+import { type Params, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import { changesOf, readAmendment } from "@/lib/validator/session/amendments";
@@ -34,6 +35,8 @@ export interface ParamRow {
 
 const TEXTS: Readonly<Partial<Record<string, string>>> = {
   ...Object.fromEntries(PARAM_TEXTS.map(({ name, text }) => [name, text])),
+  maxTxBytes: "Maximum encoded size of one transaction. It can only be raised.",
+  sealedMax: `Maximum number of sealed transactions in a block. Needs ${SEALED_SEATS_MIN} seats. Once sealing is on, it stays on.`,
   awayMs: "Silence after which a vouched newcomer takes a validator's seat. 0 means never.",
   readers: "Who may read, besides the validators and the listed submitters.",
   submitters: "Who may submit, besides the validators.",
@@ -81,11 +84,11 @@ export function draftOf(table: TableView, { values, added, revoked }: AmendForm)
 
 const PACE = ["roundMs", "clearingMs", "idleMs"] as const;
 
-export const withPace = (form: AmendForm, preset: Preset): AmendForm => ({
+export const withPace = (form: AmendForm, preset: Pace): AmendForm => ({
   ...form,
-  values: { ...form.values, ...Object.fromEntries(PACE.map((name) => [name, String(PRESETS[preset][name])])) },
+  values: { ...form.values, ...Object.fromEntries(PACE.map((name) => [name, String(PACES[preset][name])])) },
 });
 
 /** Whether the table would have the timing of this preset after the amendment. */
-export const hasPace = (params: Params, { values }: AmendForm, preset: Preset): boolean =>
-  PACE.every((name) => (values[name]?.trim() ?? String(params[name])) === String(PRESETS[preset][name]));
+export const hasPace = (params: Params, { values }: AmendForm, preset: Pace): boolean =>
+  PACE.every((name) => (values[name]?.trim() ?? String(params[name])) === String(PACES[preset][name]));

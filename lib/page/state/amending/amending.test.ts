@@ -3,6 +3,7 @@ import { present } from "@/lib/base/assert";
 import { amendedBy } from "@/lib/page/selectors/amendmentWords";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { seatNews } from "@/lib/page/selectors/seatNews";
+import { emptyForm, PRESET_TEXTS, paramsOf } from "@/lib/page/state/joining/tableForm";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { stuckNotice } from "@/lib/page/state/notices/tableNotices";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -16,8 +17,8 @@ import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { AgendaView, TraceEvent, TraceFact } from "@/lib/trace/trace";
 import { EMPTY_AGENDA, type View } from "@/lib/trace/view";
 import { initialState } from "@/lib/validator/session/state";
-import { draftOf, EMPTY_FORM } from "./amendForm";
-import { motionCards } from "./motions";
+import { draftOf, EMPTY_FORM, hasPace, paramRows, withPace } from "./amendForm";
+import { motionCards, removalRefusal } from "./motions";
 
 const PARAMS = unboundedParams(PRESETS.fast);
 const KEY = hexId(77) as PublicKey;
@@ -127,4 +128,22 @@ test.each([
   const peers = [1, 2, 3].map((seat) => ({ seat, heardAt }) as View["peers"][number]);
   const view = { ...known, peers, rounds: [{ enteredAt: 0, deadlineMs: 1_000 } as View["rounds"][number]] };
   expect(stuckNotice({ ...initialState("7QK4MZ2X", "Ada", null), view })?.action).toBe(action);
+});
+
+test("the default table finds its own pace, can choose every other, and is not advised to turn sealing off", () => {
+  const params = paramsOf(emptyForm);
+  for (const { preset } of PRESET_TEXTS)
+    expect(draftOf({ ...table, params }, withPace(EMPTY_FORM, preset))?.ok).toBe(
+      preset === "steady" ? undefined : true,
+    );
+  expect(PRESET_TEXTS.find(({ preset }) => hasPace(params, EMPTY_FORM, preset))?.title).toBe("Steady");
+  expect(paramRows(params).find(({ name }) => name === "sealedMax")?.text).toContain("it stays on");
+});
+
+test("a removal is offered only if the parameters allow the smaller table", () => {
+  const sealing = { ...table, params: paramsOf(emptyForm) };
+  expect(removalRefusal(table)).toBeNull();
+  expect(removalRefusal({ ...sealing, n: 5 })).toBeNull();
+  expect(removalRefusal(sealing)).toContain("sealed transactions need 4 seats");
+  expect(removalRefusal({ ...table, n: 2, params: { ...PARAMS, delegation: "whitepaper" } })).toContain("needs 2");
 });

@@ -3,6 +3,7 @@
 import { lineOf } from "@/lib/page/selectors/payload";
 import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import type { Seat } from "@/lib/protocol/chain/ids";
+import { SEALED_SEATS_MIN, seatCountFault } from "@/lib/protocol/chain/params";
 import type { Motion } from "@/lib/protocol/chain/standing";
 import type { ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
@@ -79,3 +80,11 @@ export const amendRefusal = ({ params }: TableView): string | null =>
   params.dedupWindow === undefined
     ? "The parameters of this table are fixed, because its genesis is older than version 3."
     : null;
+
+/** Why no validator can be removed from a table of this size, or null. */
+export function removalRefusal({ params, n }: TableView): string | null {
+  if (n === 1) return "The only validator cannot be removed.";
+  if (seatCountFault(params, n - 1) === undefined) return null;
+  const need = params.sealedMax ? `sealed transactions need ${SEALED_SEATS_MIN}` : "the whitepaper's draw needs 2";
+  return `No validator can be removed, because ${need} seats.`;
+}

@@ -12,7 +12,6 @@ import {
   type Delegation,
   PARAM_RANGES,
   type Params,
-  type Preset,
   paramsFault,
   SEALED_MAX_RANGE,
   SEALED_SEATS_MIN,
@@ -81,13 +80,14 @@ export const emptyForm: TableForm = {
   settles: false,
 };
 
-export interface PresetText {
-  readonly preset: Preset;
+interface PresetText {
+  readonly preset: Pace;
   readonly title: string;
   readonly text: string;
 }
 
 export const PRESET_TEXTS: readonly PresetText[] = [
+  { preset: "steady", title: "Steady", text: "A block about every 3 s: slow enough to follow each round." },
   { preset: "live", title: "Live", text: "Rounds of at most 2 s, about one block per second under load." },
   { preset: "fast", title: "Fast", text: "Rounds of at most 1 s, several blocks per second. Uses more CPU." },
   { preset: "lecture", title: "Lecture", text: "Rounds of 8 s: slow enough to explain every step." },
