@@ -39,7 +39,7 @@ const REPORTED: readonly (readonly [readonly TraceFact[], string, string, string
   [
     inMode({ type: "stopped", code: "storage", detail: "got no room for a vote" }),
     "Your validator has stopped",
-    "The other validators continue. Reason: got no room for a vote.",
+    "It stopped voting to stay safe. Reason: got no room for a vote.",
     "Reload",
   ],
   [

@@ -52,7 +52,9 @@ function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge
         {bridge.isPractice && <Stories />}
         {reading === null ? (
           <p role="status" className="rounded-lg border border-line border-dashed p-8 text-center text-muted text-sm">
-            Waiting for the portal. The seats first form a committee, and then a relayer deploys the portal.
+            {fault === null
+              ? "Waiting for the portal. The seats first form a committee, and then a relayer deploys the portal."
+              : "This tab could not read the portal."}
           </p>
         ) : (
           <div className="grid @3xl:grid-cols-[1fr_1.3fr_1fr] @xl:grid-cols-2 grid-cols-1 gap-3">

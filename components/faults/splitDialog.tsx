@@ -25,8 +25,8 @@ export function SplitDialog({ onClose }: SplitDialogProps) {
   const toggle = (seat: number) => setSide(side.includes(seat) ? side.filter((it) => it !== seat) : [...side, seat]);
 
   async function split(): Promise<void> {
-    await Promise.all(cuts.map(({ seat, seats }) => inject(seat, { type: "cut", seats })));
-    onClose();
+    const injected = await Promise.all(cuts.map(({ seat, seats }) => inject(seat, { type: "cut", seats })));
+    if (injected.every(Boolean)) onClose();
   }
 
   return (
@@ -49,8 +49,10 @@ export function SplitDialog({ onClose }: SplitDialogProps) {
         ))}
       </fieldset>
       <p role="status" className="mt-4 min-h-10 text-sm">
-        {isSplit ? sentence(side.length, n - side.length, q) : "Each side needs at least one seat."}
-        {leaks.length > 0 && <span className="text-warn">{` ${leakWords(leaks)}`}</span>}
+        {isSplit
+          ? leaks.length === 0 && sentence(side.length, n - side.length, q)
+          : "Each side needs at least one seat."}
+        {leaks.length > 0 && <span className="text-warn">{leakWords(leaks)}</span>}
       </p>
       {refused !== null && (
         <p role="alert" className="text-sm text-warn">
@@ -61,7 +63,7 @@ export function SplitDialog({ onClose }: SplitDialogProps) {
         <Button variant="ghost" onClick={onClose}>
           Cancel
         </Button>
-        <Button variant="danger" disabled={!isSplit} onClick={() => void split()}>
+        <Button variant="danger" disabled={cuts.length === 0} onClick={() => void split()}>
           Split
         </Button>
       </div>

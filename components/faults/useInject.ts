@@ -5,7 +5,8 @@ import { useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
 
 export interface Injecting {
-  readonly inject: (seat: number, fault: Fault) => Promise<void>;
+  /** Resolves to false if the fault was refused. */
+  readonly inject: (seat: number, fault: Fault) => Promise<boolean>;
   /** Why the last one was refused. */
   readonly refused: string | null;
 }
@@ -19,8 +20,10 @@ export function useInject(): Injecting {
       setRefused(null);
       try {
         await faults.inject(fault, seat);
+        return true;
       } catch (error) {
         setRefused(error instanceof Error ? error.message : String(error));
+        return false;
       }
     },
   };

@@ -5,8 +5,9 @@ import { Steps } from "@/components/live/tracker";
 import { useSelection } from "@/components/shell/address";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
+import { draftRefusal } from "@/lib/page/state/transactions/draft";
 import { ownTransactions } from "@/lib/page/state/transactions/ownTransactions";
-import { useDisplayed, useSubmissions } from "@/lib/page/state/useTab";
+import { useDisplayed, useSubmissions, useTabState } from "@/lib/page/state/useTab";
 
 /** Transactions that are listed; typed ones come before those of programs. */
 const LISTED_MAX = 12;
@@ -15,13 +16,15 @@ export function OwnList() {
   const view = useThrottledView();
   const [, select] = useSelection();
   const held = useDisplayed((displayed) => displayed.held);
+  const maySubmit = useTabState(draftRefusal) === null;
   const all = ownTransactions({ view, held }, useSubmissions());
   const listed = all.toSorted((a, b) => Number(b.text !== null) - Number(a.text !== null)).slice(0, LISTED_MAX);
   return (
     <Section title="Submitted in this tab">
       {listed.length === 0 && (
         <p className="text-muted text-sm">
-          Nothing yet. Submit a transaction and follow it: stored, sent to peers, proposed, attested, final.
+          Nothing yet.
+          {maySubmit && " Submit a transaction and follow it: stored, sent to peers, proposed, attested, final."}
         </p>
       )}
       <ul className="flex flex-col divide-y divide-line">

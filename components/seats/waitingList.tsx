@@ -2,6 +2,7 @@
 /** Who waits for a seat, with what a validator can do for them; and, for those without a seat, the way to wait for one. */
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
+import { errorToast } from "@/components/ui/toaster";
 import { nameParts } from "@/lib/page/selectors/names";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { seatChoices } from "@/lib/page/selectors/seatNews";
@@ -28,7 +29,9 @@ export function WaitingList() {
   const isHandingOver = useLiveView(
     ({ seat, seatedFrom }) => seat === null && settledFrom !== undefined && settledFrom < seatedFrom,
   );
-  if (!isChanging || isSandbox) return null;
+  // A recording, or a tab that has left, cannot act and does not know who waits now.
+  const hasLeft = useTabState(({ left }) => left);
+  if (!isChanging || isSandbox || hasLeft) return null;
   return (
     <div className="px-4">
       <Section title="Waiting for a seat">
@@ -59,6 +62,8 @@ export function WaitingList() {
     </div>
   );
 }
+
+const report = ({ message }: Error) => errorToast(message);
 
 function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
   const { session, faults } = useTab();
@@ -92,7 +97,7 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
         <Button
           size="sm"
           aria-label={`Vouch for a handover: ${name}`}
-          onClick={() => session.seats.vouch(signingKey, "handover")}
+          onClick={() => session.seats.vouch(signingKey, "handover").catch(report)}
         >
           Vouch for a handover
         </Button>
@@ -101,7 +106,7 @@ function StandIn({ standIn }: { readonly standIn: View["standIns"][number] }) {
         <Button
           size="sm"
           aria-label={`Vouch for any free seat: ${name}`}
-          onClick={() => session.seats.vouch(signingKey, "any")}
+          onClick={() => session.seats.vouch(signingKey, "any").catch(report)}
         >
           Vouch for any free seat
         </Button>

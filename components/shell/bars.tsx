@@ -169,7 +169,7 @@ export function HeldBar() {
   const { player } = useTab();
   const isPlaying = usePlayer(({ mode }) => mode === "playing");
   const behind = useDisplayed((state) => state.behind);
-  const goesOn = useTabState(({ view, left }) => !left && WORKING.has(view.mode.type));
+  const goesOn = useTabState(({ view, left }) => !left && view.seat !== null && WORKING.has(view.mode.type));
   return (
     <Bar
       tone="frozen"
@@ -223,6 +223,7 @@ export function ActionButton({ action, isSecond = false }: ActionButtonProps) {
   const acts: Readonly<Record<typeof action, readonly [string, () => void]>> = {
     resume: ["Resume", () => setOwnPaused(tab, false)],
     resumeAll: ["Resume all", () => resumeAll(tab)],
+    heal: ["Heal everything", () => void tab.faults.healAll()],
     reopen: ["Reopen", () => reopen(tab, tabsToReopen(session.store.getState()))],
     rejoin: ["Rejoin", () => void session.rejoin()],
     retry: ["Try again", () => window.location.reload()],

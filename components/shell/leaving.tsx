@@ -7,8 +7,9 @@ import { LogOut } from "lucide-react";
 import { useEffect, useRef, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
+import { errorToast } from "@/components/ui/toaster";
 import { useMayChange } from "@/lib/page/state/amending/requests";
-import { handOverChoices, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
+import { handOverChoices, isHandingOver, leaveWords, lossOf } from "@/lib/page/state/notices/leaving";
 import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { Bar } from "./bar";
 import { useShell } from "./shellState";
@@ -24,14 +25,14 @@ export function Leaving() {
   const choices = useLiveView((view) => (dialog === "leave" ? handOverChoices(view) : []));
   const mayChange = useMayChange();
   const seat = useLiveView((view) => view.seat);
-  const [isHandingOver, beginHandOver] = useState(false);
+  const isGivingUp = useTabState(isHandingOver);
   const isSure = useRef(false);
   useEffect(() => (isLossy ? guard(ask, isSure) : undefined), [isLossy]);
   return (
     <>
       <Question
         title="Leave this page?"
-        text={loss ?? "Your transactions are final now, so nothing is lost."}
+        text={loss ?? "Leaving now loses nothing."}
         isOpen={href !== null}
         onStay={() => ask(null)}
         onLeave={() => {
@@ -67,10 +68,11 @@ export function Leaving() {
                 onClick={() => {
                   open(null);
                   // P31: the user has read the successor's key, so the handover is also a vouch.
-                  void (successor === null || seat === null
-                    ? session.seats.handOver(successor)
-                    : session.seats.vouch(successor, seat));
-                  beginHandOver(true);
+                  const asked =
+                    successor === null || seat === null
+                      ? session.seats.handOver(successor)
+                      : session.seats.vouch(successor, seat);
+                  asked.catch(({ message }: Error) => errorToast(message));
                 }}
               >
                 Leave for good
@@ -79,7 +81,7 @@ export function Leaving() {
           ))
         }
       />
-      {isHandingOver && seat !== null && (
+      {isGivingUp && (
         <Bar
           tone="plain"
           icon={<LogOut />}

@@ -82,13 +82,14 @@ export function SelfMenu({ isLarge = false }: { readonly isLarge?: boolean }) {
 }
 
 export function SelfActions({ onDone }: { readonly onDone: () => void }) {
-  const { session, isSandbox } = useTab();
+  const { session, isSandbox, replay } = useTab();
   const { open } = useShell();
   const hasLeft = useTabState((state) => state.left);
   const then = (act: () => void) => () => {
     act();
     onDone();
   };
+  if (replay !== undefined) return null;
   return (
     <div className="flex flex-col gap-2">
       {hasLeft ? (

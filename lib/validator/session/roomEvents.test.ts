@@ -99,3 +99,15 @@ test.each<[string, ProblemCode, "acknowledge" | "presence", string | null]>([
   await onSignaling(active, { type: "problem", about, problem: problemOf(refuse(code, "got one more")) });
   expect(store.getState().trouble?.code ?? null).toBe(shown);
 });
+
+test.each<[string, SignalingEvent]>([
+  ["no-route", { type: "left", session: memberOf(1).session, reason: "expired", path: "local" }],
+  ["unreachable", { type: "online" }],
+])("a lobby's error %s ends with its cause, and other errors stay", async (code, event) => {
+  const { active, store } = tabOf(adas);
+  for (const stored of [code, "disk-full"]) {
+    store.setState({ trouble: userErrorOf(stored, "got x") });
+    await onSignaling(active, event);
+    expect(store.getState().trouble === null).toBe(stored === code);
+  }
+});

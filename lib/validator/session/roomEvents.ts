@@ -25,6 +25,8 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
     case "presence":
       return store.setState({ members: withMember(store.getState().members, event.presence) });
     case "left":
+      // A lobby may have failed to reach only this member. Otherwise the next failed attempt restores the error.
+      if (store.getState().view.table === null) endTrouble(store, "no-route");
       return store.setState({ members: store.getState().members.filter(({ session }) => session !== event.session) });
     case "seats":
       return store.setState({ lobbySeats: event.seats });
@@ -46,8 +48,10 @@ export async function onSignaling(active: RoomSide, event: SignalingEvent): Prom
     case "sealed":
       return consider(active, [event.network]);
     case "online":
+      endTrouble(store, "unreachable");
+      return store.setState({ online: true });
     case "offline":
-      return store.setState({ online: event.type === "online" });
+      return store.setState({ online: false });
     case "problem":
       return onProblem(active, event);
   }
@@ -68,6 +72,10 @@ export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent
   if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.fault) });
   const text = `${relayFaultWords(serverWay.fault)} This tab keeps retrying.`;
   store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.fault}` } });
+}
+
+function endTrouble(store: TabStore, code: string): void {
+  if (store.getState().trouble?.code === code) store.setState({ trouble: null });
 }
 
 const OF_LINKS: readonly string[] = ["no-route", "no-webrtc", "bad-signature"];
@@ -118,7 +126,7 @@ function consider({ store, node, networkId: known }: RoomSide, networks: readonl
     return store.setState({
       trouble: userErrorOf("wrong-network", `got network ${networks[0]?.networkId}, the link wants ${wanted}`),
     });
-  if (store.getState().trouble?.code === "wrong-network") store.setState({ trouble: null });
+  endTrouble(store, "wrong-network");
   node.post({ type: "genesis", record: network.record });
 }
 

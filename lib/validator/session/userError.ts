@@ -121,14 +121,10 @@ const WORDS: Readonly<Record<string, Words>> = {
     "Its key and its votes were deleted, so this seat cannot be resumed. You can watch.",
     "watch",
   ],
-  crash: [
-    "Your validator has stopped",
-    "It hit an unexpected error and stopped voting to stay safe. The other validators continue.",
-    "reload",
-  ],
+  crash: ["Your validator has stopped", "It hit an unexpected error and stopped voting to stay safe.", "reload"],
   "no-worker": [
     "Your validator did not load",
-    "This browser could not download or run the validator's script. The other validators continue, and if you had a seat, it is kept.",
+    "This browser could not download or run the validator's script. If you had a seat, it is kept.",
     "reload",
   ],
   "bad-genesis": [

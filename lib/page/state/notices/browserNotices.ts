@@ -59,13 +59,13 @@ const keyNotice = ({ self }: TabState): Notice | null =>
       }
     : null;
 
-const discardNotice = ({ wasDiscarded }: TabState): Notice | null =>
+const discardNotice = ({ wasDiscarded, view }: TabState): Notice | null =>
   wasDiscarded
     ? {
         kind: "discarded",
         tone: "plain",
         title: "Your browser discarded this tab",
-        text: "The tab was hidden, and its validator was offline until now. Your seat and your votes were kept. To prevent this, keep the tab open in its own window, or add this site to those that always stay active (in Chrome: Settings, Performance).",
+        text: `The tab was hidden, and ${view.seat === null ? "was offline until now" : "its validator was offline until now. Your seat and your votes were kept"}. To prevent this, keep the tab open in its own window, or add this site to those that always stay active (in Chrome: Settings, Performance).`,
         action: "dismiss",
       }
     : null;

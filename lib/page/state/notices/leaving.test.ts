@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
-import { leaveWords, lossOf } from "./leaving";
+import { isHandingOver, leaveWords, lossOf } from "./leaving";
 
 describe("the warning before a user leaves", () => {
   test("mentions the tab's pending transactions, unless the chain has reached its transaction limit", () => {
@@ -36,4 +36,18 @@ describe("the warning before a user leaves", () => {
   ])("says that a table of four %s", (_, seats, words) => {
     expect(leaveWords({ view: viewOf(seats.map(peerUp)), members: [], online: true })).toContain(words);
   });
+});
+
+test("a tab that leaves a lobby is promised neither a seat nor a quorum", () => {
+  const view = { ...viewOf([]), table: null, seat: null };
+  expect(leaveWords({ view, members: [], online: true })).toMatch(/^This tab leaves the lobby/);
+});
+
+test("a handover is shown only while the running validator holds the request", () => {
+  const idle = viewOf([]);
+  const requests = [{ id: "hand-over", request: { type: "leave", successor: null }, expiresAtMs: 1 }] as const;
+  const view = { ...idle, agenda: { ...idle.agenda, requests } };
+  expect(isHandingOver({ view, left: false })).toBe(true);
+  expect(isHandingOver({ view, left: true })).toBe(false);
+  expect(isHandingOver({ view: idle, left: false })).toBe(false);
 });

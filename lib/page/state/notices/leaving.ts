@@ -5,6 +5,7 @@
 
 import { countOf } from "@/lib/base/words";
 import { linkOf, onlineOf, takesPart } from "@/lib/page/selectors/seatSummary";
+import { removalRefusal } from "@/lib/page/state/amending/motions";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { View } from "@/lib/trace/view";
@@ -27,9 +28,10 @@ export function pendingLoss({ table, pool, final }: View): string | null {
 
 export function leaveWords(state: Pick<TabState, "view" | "members" | "online">): string {
   const { view } = state;
-  if (view.table !== null && view.seat === null)
+  if (view.table === null) return "This tab leaves the lobby and closes its links. The table can start without it.";
+  if (view.seat === null)
     return `This tab stops following the table and closes its links. ${pendingLoss(view) ?? ""}`.trim();
-  const { n = 0, q = 0 } = view.table ?? {};
+  const { n, q } = view.table;
   const links = Array.from({ length: n }, (_, seat) => linkOf(view, seat, state));
   const others = onlineOf(links, view) - (links.some((link) => link === "self" && takesPart(link, view)) ? 1 : 0);
   const then =
@@ -38,6 +40,14 @@ export function leaveWords(state: Pick<TabState, "view" | "members" | "online">)
       : `${countOf(others, "other is", "others are")} online and ${countOf(q, "is", "are")} needed, so the table stalls until a validator returns.`;
   return `This validator stops voting and closes its links. ${then} Your seat stays yours in this browser. ${pendingLoss(view) ?? ""}`.trim();
 }
+
+/** P31: true from the request to give up the seat until it takes effect, expires or is withdrawn. */
+export const isHandingOver = ({ view: { seat, agenda }, left }: Pick<TabState, "view" | "left">): boolean =>
+  !left &&
+  seat !== null &&
+  agenda.requests.some(
+    ({ request }) => request.type === "leave" || (request.type === "vouch" && request.scope === seat),
+  );
 
 /** One way to give up the seat permanently. */
 export interface HandOverChoice {
@@ -53,7 +63,7 @@ export function handOverChoices(view: View): readonly HandOverChoice[] {
   if (table?.params.awayMs === undefined || seat === null) return [];
   // A newcomer that renews its request moves to the end of the view's list, but a button must not move under the pointer.
   const successors = successorsOf(view).toSorted((a, b) => (a.signingKey < b.signingKey ? -1 : 1));
-  return [...successors, ...(canShrink(table) ? [null] : [])].map((successor) => ({
+  return [...successors, ...(canShrink(table) && removalRefusal(table) === null ? [null] : [])].map((successor) => ({
     successor: successor?.signingKey ?? null,
     label:
       successor === null

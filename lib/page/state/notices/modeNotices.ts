@@ -19,7 +19,7 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
           kind: "stopped",
           tone: "fail",
           title: "Your validator has stopped",
-          text: `It stopped voting to stay safe. ${view.table?.f === 0 ? "The table cannot go on without it" : "The other validators continue"}. Reason: ${mode.detail || mode.code}.`,
+          text: `It stopped voting to stay safe.${view.table?.f === 0 && view.seat !== null ? " The table cannot go on without it." : ""} Reason: ${mode.detail || mode.code}.`,
           action: "reload",
         },
       ];

@@ -8,6 +8,7 @@ export type NoticeAction =
   | UserError["action"]
   | "resume"
   | "resumeAll"
+  | "heal"
   | "reopen"
   | "rejoin"
   | "moveSeat"

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { seatName } from "@/lib/page/selectors/rounds";
-import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
+import type { BlockId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
 import { entered, heard, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { Mode } from "@/lib/trace/trace";
 import { initialState, type Self, type TabState } from "@/lib/validator/session/state";
@@ -217,7 +217,7 @@ describe("notices", () => {
     expect(kinds({ ...lobby, online: false })).toEqual(["lobby-lost"]);
     expect(kinds({ ...lobby, online: false, trouble: userErrorOf("no-route", "got x") })).toEqual(["lobby-lost"]);
     const trouble = userErrorOf("no-route", "got x");
-    expect(kinds({ ...lobby, trouble })).toEqual(["trouble"]);
+    expect(kinds({ ...lobby, trouble })).toEqual([]);
     expect(kinds({ ...lobby, trouble, linkage: { seats: [], unlinked: [[0, 1]], starting: false } })).toEqual([]);
     expect(kinds({ ...lobby, room: null, online: false, trouble: userErrorOf("unreachable", "got nothing") })).toEqual([
       "trouble",
@@ -239,5 +239,41 @@ describe("notices", () => {
     const [first] = noticesOf(stateOf({ view }));
     expect(first?.kind).toBe("halted");
     expect(first?.text).toContain("Ben and Dee");
+  });
+});
+
+describe("a notice claims only what holds now", () => {
+  const lobby = { view: initialState("7QK4MZ2X", "Ada", null).view, room: ROOM };
+
+  test("an injected partition is not blamed on the other validators, and the first button heals it", () => {
+    const cut = {
+      type: "fault",
+      id: 1,
+      seat: 0,
+      fault: { type: "cut", seats: [2, 3] },
+      sinceMs: 0,
+      untilMs: 1e6,
+    } as const;
+    const view = viewOf([...everybody, cut, { type: "pass", ms: 9_000 }, heard(1)]);
+    const [first] = noticesOf(stateOf({ view, members: [1, 2, 3].map(memberOf) }));
+    expect(first).toMatchObject({ action: "heal", text: "An injected fault drops messages between validators." });
+  });
+
+  test("too few seats are no longer reported when a second seat is taken", () => {
+    const refused = { ...lobby, trouble: userErrorOf("too-few-seats", "got 1") };
+    expect(kinds({ ...refused, lobbySeats: ["aa"] as PublicKey[] })).toEqual(["trouble"]);
+    expect(kinds({ ...refused, lobbySeats: ["aa", "bb"] as PublicKey[] })).toEqual([]);
+  });
+
+  test("a stopped validator claims no progress, of its own or of the table", () => {
+    const view = { ...inMode({ type: "stopped", code: "crash", detail: "" }).view, behindBy: 40 };
+    const notices = noticesOf(stateOf({ view, online: false, trouble: userErrorOf("crash", "") }));
+    expect(notices.map(({ kind }) => kind)).toEqual(["stopped", "trouble", "signaling-lost"]);
+    expect(JSON.stringify(notices)).not.toMatch(/continue|keeps running/);
+  });
+
+  test("a watcher is not told that it keeps a seat", () => {
+    const notices = noticesOf(stateOf({ ...lobby, self: SELF, online: false, wasDiscarded: true }));
+    expect(notices.map(({ text }) => /(its|your) seat/i.test(text))).toEqual([false, false]);
   });
 });

@@ -9,7 +9,7 @@ import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
 import type { SeatLink } from "@/lib/page/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
-import { BEHIND_MIN } from "@/lib/trace/phase";
+import { BEHIND_MIN, isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { isPassing } from "@/lib/validator/session/userError";
@@ -35,13 +35,21 @@ export const noticesOf = (state: TabState, inSandbox = false, paused: readonly n
     errorNotice(state),
     lobbyNotice(state),
     offlineNotice(state),
-    isCutOff(state) ? null : quorumNotice(state, inSandbox, paused),
+    isCutOff(state) ? null : withOwnFaults(state.view, quorumNotice(state, inSandbox, paused)),
     logNotice(state),
     ...(state.left ? [] : modes(state).filter(isIdle)),
     ...smallNotices(state),
   ].filter((notice) => notice !== null);
 
 const AT_WORK: readonly View["mode"]["type"][] = ["listening", "validating", "observing", "amnesiac"];
+
+/** Validators that an injected fault cuts off seem silent or gone. The remedy is to heal the fault, not to start over. */
+function withOwnFaults({ faults }: View, notice: Notice | null): Notice | null {
+  if (notice === null || !faults.some(({ fault }) => fault.type === "cut" || fault.type === "loss")) return notice;
+  const { kind, title, action } = notice;
+  if (action === "resumeAll" || action === "reopen") return { ...notice, also: "heal" };
+  return { kind, tone: "fault", title, text: "An injected fault drops messages between validators.", action: "heal" };
+}
 
 function modes(state: TabState): readonly Notice[] {
   const { view, self } = state;
@@ -69,25 +77,27 @@ const leftNotice = ({ left, view }: TabState): Notice | null =>
       }
     : null;
 
-/**
- * The tab's error, unless it is outdated or another notice covers it. "no-route" is outdated once a link is up, and the
- * lobby lists missing connections itself.
- */
+/** The tab's error, unless it is outdated or another notice covers it. */
 function errorNotice(state: TabState): Notice | null {
-  const { trouble, view, left, online, linkage } = state;
+  const { trouble, view, left, lobbySeats } = state;
   if (trouble === null || left || isPassing(state)) return null;
-  const isToldByName = view.table === null && (linkage?.unlinked.length ?? 0) > 0;
-  if (trouble.code === "no-route" && (view.peers.length > 0 || online === false || isToldByName)) return null;
-  if (trouble.code === "no-route" && tabsToReopen(state).length > 0) return null;
-  // The other tabs may not have noticed yet that the server is back.
-  if (trouble.code === "no-route" && state.isServerJustBack) return null;
-  // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
-  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.fault === null);
-  if (trouble.code === "no-route" && view.table !== null && (isInDoubt || !linksOf(state).some(isListed))) return null;
+  if (trouble.code === "no-route" && !lacksRoute(state)) return null;
+  if (trouble.code === "too-few-seats" && lobbySeats.length > 1) return null;
   // The "signaling-lost" notice covers this case, and also says whether the table keeps running.
   if (trouble.code === "unreachable" && view.peers.length > 0) return null;
   const { title, text, action } = trouble;
   return { kind: "trouble", tone: "fail", title, text, action };
+}
+
+/** Whether a failed attempt to connect still describes this tab. A lobby lists the connections that it lacks now. */
+function lacksRoute(state: TabState): boolean {
+  const { view, online } = state;
+  if (view.table === null || view.peers.length > 0 || online === false || tabsToReopen(state).length > 0) return false;
+  // The other tabs may not have noticed yet that the server is back.
+  if (state.isServerJustBack) return false;
+  // The validator that did not answer may have closed its tab. No other notice tells an observer why the relay refuses it.
+  const isInDoubt = state.hasFreshLoss && (view.seat !== null || state.serverWay.fault === null);
+  return !isInDoubt && linksOf(state).some(isListed);
 }
 
 const isListed = (link: SeatLink): boolean => link === "reported" || link === "present";
@@ -118,7 +128,7 @@ const lobbyNotice = ({ view, left, online, room, trouble }: TabState): Notice | 
         kind: "lobby-lost",
         tone: "warn",
         title: "The server cannot be reached",
-        text: "Until the server responds, no one can take a seat and the table cannot start. This tab keeps its seat and keeps retrying.",
+        text: "Until the server responds, no one can take a seat and the table cannot start. This tab keeps retrying.",
         action: "none",
       }
     : null;
@@ -142,12 +152,13 @@ const isCutOff = ({ view: { table, mode, peers }, left, online }: TabState): boo
 /** P22: a certificate proves that the blocks exist, even if no peer serves them. */
 function behindNotice(view: View): Notice | null {
   const { behindBy, unserved, tip } = view;
+  if (isStandingStill(view)) return null;
   if (unserved)
     return {
       kind: "behind",
       tone: "warn",
       title: `${countOf(behindBy, "block is", "blocks are")} missing here, and no peer is serving ${behindBy === 1 ? "it" : "them"}`,
-      text: "The connected peers have pruned these blocks or sent invalid ones. This tab keeps retrying.",
+      text: "The connected peers may have pruned these blocks. This tab keeps retrying.",
       action: "none",
     };
   if (behindBy < BEHIND_MIN) return null;
@@ -200,7 +211,7 @@ function smallNotices(state: TabState): readonly (Notice | null)[] {
 }
 
 const runsWithoutServer = (state: TabState): boolean =>
-  state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
+  !isStandingStill(state.view) && state.serverWay.sessions.length === 0 && quorumOf(state) !== "missing";
 
 /** The lobby has enough to say. */
 const serverWayNotice = ({ serverWay: { sessions }, view }: TabState): Notice | null =>

@@ -31,6 +31,8 @@ export interface Moment {
   /** All events from the first one on. */
   readonly events?: readonly TraceEvent[];
   readonly load?: Load;
+  /** True after leaving, and in a recording. */
+  readonly left?: boolean;
 }
 
 const CLOCK = { dateMs: () => 0, after: () => () => undefined };
@@ -41,8 +43,15 @@ const absent = (): never => {
 const gone = async (): Promise<never> => absent();
 
 /** The server renderer reads a store's initial state, so the stores start with their content. */
-export function tabAt({ view, now = view, submissions = [], events = [], load = idleLoad() }: Moment): Tab {
-  const session = sessionAt(now);
+export function tabAt({
+  view,
+  now = view,
+  submissions = [],
+  events = [],
+  load = idleLoad(),
+  left = false,
+}: Moment): Tab {
+  const session = sessionAt(now, left);
   const history = createHistory(null);
   history.restart(BEFORE_ALL);
   history.take(events);
@@ -86,8 +95,8 @@ export function tabAt({ view, now = view, submissions = [], events = [], load = 
 
 const idleLoad = (): Load => createLoad({ submit: gone, nowMs: CLOCK.dateMs, every: CLOCK.after });
 
-const sessionAt = (now: View): Session => ({
-  store: createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view: now, online: true }),
+const sessionAt = (now: View, left: boolean): Session => ({
+  store: createTabStore({ ...initialState("7QK4MZ2X", "Ada", null), view: now, online: true, left }),
   node: absent,
   onEvents: () => nothing,
   onEvent: () => nothing,
