@@ -12,7 +12,7 @@ import { useWide } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import type { Selection } from "@/lib/page/state/display/selection";
-import { usePlayer, useView } from "@/lib/page/state/useTab";
+import { usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { TraceEvent } from "@/lib/trace/trace";
 import { EventRow, ROW_PX, rowId } from "./eventRow";
 import { indexUpTo, useHeldInSight, useTail } from "./following";
@@ -26,7 +26,7 @@ export interface EventLogProps {
 
 export function EventLog({ events, isAll }: EventLogProps) {
   const frame = useRef<HTMLDivElement>(null);
-  const table = useView((view) => view.table);
+  const { history } = useTab();
   const held = usePlayer(({ seq }) => seq);
   const { hidden } = useColumnChoice("events");
   const rowPx = useRowPx(ROW_PX);
@@ -74,7 +74,7 @@ export function EventLog({ events, isAll }: EventLogProps) {
               <EventRow
                 key={event.seq}
                 event={event}
-                table={table}
+                table={history.tableAt(event.seq)}
                 topPx={start}
                 rowPx={rowPx}
                 isSelected={event.seq === selected}

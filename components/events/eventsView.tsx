@@ -117,11 +117,11 @@ function QueryField({ typed, seats, fault, onType }: QueryFieldProps) {
 /** The events of this tab's trace that match a query. */
 function useFound(terms: readonly Term[]): FoundEvents {
   const events = useTraceLog();
-  const table = useView((view) => view.table);
+  const { tableAt } = useTab().history;
   const before = useRef<FoundEvents | null>(null);
   let known = before.current;
-  if (known === null || known.events !== events || known.terms !== terms || known.table !== table)
-    known = findEvents(events, terms, table, known);
+  if (known === null || known.events !== events || known.terms !== terms || known.tableAt !== tableAt)
+    known = findEvents(events, terms, tableAt, known);
   before.current = known;
   return known;
 }

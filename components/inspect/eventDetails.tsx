@@ -8,7 +8,7 @@ import { Moment } from "@/components/ui/moment";
 import { toHex } from "@/lib/base/bytes";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { changesOf } from "@/lib/page/selectors/viewDiff";
-import { useTab, useView } from "@/lib/page/state/useTab";
+import { useTab } from "@/lib/page/state/useTab";
 import { MessageBytes } from "./messageBytes";
 import { Missing } from "./missing";
 import { Row, Rows, Section } from "./rows";
@@ -19,7 +19,6 @@ const CAUSED_MAX = 12;
 
 export function EventDetails({ seq }: { readonly seq: number }) {
   const { history, player } = useTab();
-  const table = useView((view) => view.table);
   const isLooking = useArchived(seq);
   const event = history.eventAt(seq);
   if (event === undefined && isLooking) return <Missing>Searching the events stored in this browser.</Missing>;
@@ -27,7 +26,7 @@ export function EventDetails({ seq }: { readonly seq: number }) {
   const { causeSeq, at, type, seq: _, ...fields } = event;
   return (
     <>
-      <p className="font-medium">{eventLine(event, table).text}</p>
+      <p className="font-medium">{eventLine(event, history.tableAt(seq)).text}</p>
       <Button size="sm" className="mt-3" onClick={() => void player.seek(seq)}>
         Show this moment
       </Button>
@@ -103,7 +102,6 @@ function Causes({ seq, causeSeq }: { readonly seq: number; readonly causeSeq: nu
 
 function EventLink({ seq }: { readonly seq: number }) {
   const { history } = useTab();
-  const table = useView((view) => view.table);
   const [, select] = useSelection();
   const event = history.eventAt(seq);
   return (
@@ -114,7 +112,7 @@ function EventLink({ seq }: { readonly seq: number }) {
     >
       <span className="shrink-0 font-mono text-faint text-xs leading-5">{seq}</span>
       <span className="underline decoration-dotted underline-offset-4">
-        {event === undefined ? "no longer stored" : eventLine(event, table).text}
+        {event === undefined ? "no longer stored" : eventLine(event, history.tableAt(seq)).text}
       </span>
     </button>
   );

@@ -6,7 +6,7 @@ import { useSelection } from "@/components/shell/address";
 import { Tabs } from "@/components/ui/tabs";
 import { clockWords } from "@/lib/page/selectors/clockWords";
 import { eventLine, isMainEvent } from "@/lib/page/selectors/eventWords";
-import { useTraceLog, useView } from "@/lib/page/state/useTab";
+import { useTab, useTraceLog } from "@/lib/page/state/useTab";
 import { PeerList } from "./peerList";
 import { RoundList } from "./roundList";
 import { TableFigures } from "./tableFigures";
@@ -43,13 +43,13 @@ const EVENTS_MAX = 80;
 /** The latest main events, newest first. The Events view has the whole trace. */
 function EventList() {
   const events = useTraceLog();
-  const table = useView((view) => view.table);
+  const { history } = useTab();
   const [, select] = useSelection();
   const latest = events.filter(isMainEvent).slice(-EVENTS_MAX).reverse();
   return (
     <ol className="py-2 text-sm">
       {latest.map((event) => {
-        const { sign, text, place } = eventLine(event, table);
+        const { sign, text, place } = eventLine(event, history.tableAt(event.seq));
         return (
           <li key={event.seq}>
             <button

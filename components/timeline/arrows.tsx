@@ -8,6 +8,7 @@ import type { Timeline } from "@/lib/page/selectors/timeline";
 import { columnAt } from "@/lib/page/selectors/timelinePlan";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import type { History } from "@/lib/trace/history";
+import { movedSeat } from "@/lib/trace/seating";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 /** The effects of a message follow within this many events. */
@@ -29,14 +30,17 @@ type Arrow = readonly [from: Point, to: Point];
 export function Arrows({ timeline, seats, at }: ArrowsProps) {
   const { history } = useTab();
   const self = useView((view) => view.seat);
+  const table = useView((view) => view.table);
   const [selection] = useSelection();
   if (selection?.type !== "message") return null;
+  const then = history.tableAt(selection.seq);
+  const laneOf = ({ seat }: Point): number => seats.indexOf(movedSeat(then, seat, table) ?? -1);
   const x = ({ ms }: Point): number => at(ms, Math.max(0, columnAt(timeline, ms))) * 100;
-  const y = ({ seat }: Point): number => ((seats.indexOf(seat) + 0.5) / seats.length) * 100;
+  const y = (point: Point): number => ((laneOf(point) + 0.5) / seats.length) * 100;
   return (
     <svg aria-hidden viewBox="0 0 100 100" preserveAspectRatio="none" className="absolute inset-0 size-full text-ink">
-      {arrowsOf(history, selection.seq, self)
-        .filter(([from, to]) => seats.includes(from.seat) && seats.includes(to.seat))
+      {arrowsOf(history, selection.seq, self === null ? null : movedSeat(table, self, then))
+        .filter(([from, to]) => laneOf(from) >= 0 && laneOf(to) >= 0)
         .map(([from, to], i) => (
           <line
             // biome-ignore lint/suspicious/noArrayIndexKey: Lines have nothing but their place.

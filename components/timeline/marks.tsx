@@ -6,7 +6,7 @@ import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import type { Mark } from "@/lib/page/selectors/timeline";
-import { useTab, useView } from "@/lib/page/state/useTab";
+import { useTab } from "@/lib/page/state/useTab";
 
 /** Part of a lane's height between the rows of its marks. */
 const ROW = 0.24;
@@ -34,7 +34,6 @@ export interface MarksProps {
 export function Marks({ marks, seats, placeOf }: MarksProps) {
   const group = useRef<HTMLDivElement>(null);
   const { history } = useTab();
-  const table = useView((view) => view.table);
   const [selection, select] = useSelection();
   const selected = selection?.type === "message" ? selection.seq : null;
   const stop = marks.find(({ seq }) => seq === selected)?.seq ?? marks.at(-1)?.seq;
@@ -69,7 +68,7 @@ export function Marks({ marks, seats, placeOf }: MarksProps) {
             data-target="mark"
             tabIndex={mark.seq === stop ? 0 : -1}
             aria-pressed={mark.seq === selected}
-            aria-label={event === undefined ? `Event ${mark.seq}` : eventLine(event, table).text}
+            aria-label={event === undefined ? `Event ${mark.seq}` : eventLine(event, history.tableAt(mark.seq)).text}
             onClick={() => select({ type: "message", seq: mark.seq })}
             className={cn(
               "absolute flex size-6 pointer-coarse:size-11 -translate-x-1/2 -translate-y-1/2 items-center justify-center rounded-full hover:bg-ink/10",

@@ -141,5 +141,6 @@ const IconButton = ({ label, onClick, children }: IconButtonProps) => (
 function useTimeline(events: readonly TraceEvent[]): Timeline {
   const table = useView((view) => view.table);
   const seat = useView((view) => view.seat);
-  return useMemo(() => timelineOf(events, table, seat), [events, table, seat]);
+  const first = useTab().history.tableAt(events[0]?.seq ?? 0) ?? table;
+  return useMemo(() => timelineOf(events, table, seat, first), [events, table, seat, first]);
 }

@@ -5,12 +5,16 @@ import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { type Why, whyFailed } from "@/lib/page/selectors/whyFailed";
-import { useView } from "@/lib/page/state/useTab";
+import { useTab, useView } from "@/lib/page/state/useTab";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 /** Null if these events do not show that the round was nullified. */
 export function useWhy(events: readonly TraceEvent[], height: number, round: number): Why | null {
-  const table = useView((view) => asOf(view, height).table);
+  const { history } = useTab();
+  const known = useView((view) => asOf(view, height).table);
+  // A held view does not know the validator sets that came after it.
+  const entered = events.find((event) => event.type === "entered" && event.height === height);
+  const table = (entered && history.tableAt(entered.seq)) ?? known;
   return useMemo(() => whyFailed(events, height, round, table), [events, height, round, table]);
 }
 

@@ -1,5 +1,6 @@
 import { BEFORE_ALL, reduceAll } from "./reduce";
 import { marksAt, pushMark, type RoundMark } from "./roundMarks";
+import { tableAfter } from "./seating";
 import { append, createTraceSegment, eventAt, lastSeq, stateAt, type TraceSegment } from "./segment";
 import type { TraceEvent } from "./trace";
 import type { View } from "./view";
@@ -35,6 +36,8 @@ export interface History {
   /** The view after that event; undefined if it is not in memory. */
   stateAt(seq: number): View | undefined;
   eventAt(seq: number): TraceEvent | undefined;
+  /** The table to which the seats in that event refer (P28). */
+  tableAt(seq: number): View["table"];
   /** As stateAt, but reads the archive too; null if it does not have the event either. */
   load(seq: number): Promise<View | null>;
   /**
@@ -58,6 +61,7 @@ export function createHistory(archive: Archive | null): History {
   let opened: TraceSegment | null = null;
   /** The latest view that is known: the base of the newest segment, or one within that. */
   let latest = BEFORE_ALL;
+  let tables: Tables = [];
 
   const newest = (): TraceSegment => segments.at(-1) as TraceSegment;
   const firstKept = (): number => (archived[0] ?? (segments[0] as TraceSegment).base.seq + 1) as number;
@@ -92,6 +96,7 @@ export function createHistory(archive: Archive | null): History {
         if (newest().events.length >= SEGMENT_EVENTS_MAX) startSegment();
         append(newest(), event);
         marks = pushMark(marks, event);
+        tables = pushTable(tables, event, firstKept());
         if (event.type === "began") opening ??= event.seq;
       }
     },
@@ -101,6 +106,7 @@ export function createHistory(archive: Archive | null): History {
     opening: () => Math.max(firstKept() - 1, opening ?? 0),
     stateAt: (seq) => read(segmentOf(seq), seq, stateAt),
     eventAt: (seq) => read(segmentOf(seq), seq, eventAt),
+    tableAt: (seq) => tables.findLast((it) => it.seq <= seq)?.table ?? null,
     async load(seq) {
       const segment = segmentOf(seq) ?? (await open(seq));
       return (segment === null ? undefined : stateAt(segment, seq)) ?? null;
@@ -114,10 +120,21 @@ export function createHistory(archive: Archive | null): History {
     restart(base) {
       archive?.clear();
       segments = [createTraceSegment(base)];
-      latest = base;
+      [latest, tables] = [base, [base]];
       [marks, archived, opened, opening] = [marksAt(base), [], null, base.table === null ? null : base.seq];
     },
   };
+}
+
+/** Each table with the event from which it applies, oldest first, as far back as events are kept. */
+type Tables = readonly Pick<View, "seq" | "table">[];
+
+function pushTable(tables: Tables, event: TraceEvent, firstKept: number): Tables {
+  const before = tables.at(-1)?.table ?? null;
+  const table = tableAfter(before, event);
+  if (table === before) return tables;
+  const oldest = tables.findLastIndex(({ seq }) => seq <= firstKept);
+  return [...tables.slice(Math.max(0, oldest)), { seq: event.seq, table }];
 }
 
 const holds = (segment: TraceSegment, seq: number): boolean => seq >= segment.base.seq && seq <= lastSeq(segment);

@@ -18,8 +18,9 @@ import {
   countProposal,
   countSilence,
   countVote,
+  forgetLastVotes,
 } from "./reduceSeats";
-import { changeSeats } from "./reduceSet";
+import { changeSeats, learnSets, withoutHealed } from "./reduceSet";
 import type { BlockSummary, TableView, TraceEvent } from "./trace";
 import {
   type DraftView,
@@ -131,7 +132,7 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
       return onFinal(view, event.block);
     case "sets":
       if (event.sealedFrom) view.sealedFrom = event.sealedFrom;
-      return set(view, { past: event.past, seatedFrom: event.from });
+      return set(view, learnSets(view, event));
     case "kept":
       return set(view, { firstKept: event.height });
     case "checkpoint":
@@ -161,7 +162,7 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
       return set(view, { faults: [...withoutFault(view, event), { id, seat, fault, sinceMs, untilMs }] });
     }
     case "healed":
-      return set(view, { faults: withoutFault(view, event) });
+      return set(view, { faults: withoutHealed(view, event) });
     case "halted": {
       const { height, blockIds, liars } = event;
       return set(view, { mode: { type: "halted" }, halt: { height, blockIds, liars } });
@@ -214,6 +215,7 @@ function onEntered(view: DraftView, event: Extract<TraceEvent, { type: "entered"
 }
 
 function onFinal(view: DraftView, block: BlockSummary): void {
+  forgetLastVotes(view, block);
   countClock(view, block);
   countBlock(view, block);
   set(view, closerBy(view, block));

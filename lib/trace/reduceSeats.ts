@@ -49,6 +49,12 @@ export function countVote(view: DraftView, seat: Seat, height: Height): void {
   view.seats = view.seats.with(seat, { ...known, votedAt: height });
 }
 
+/** Any seat may have voted at a height that this tab has passed over, so no earlier vote is known to be its last. */
+export function forgetLastVotes(view: DraftView, { height, signers }: BlockSummary): void {
+  if (signers !== null && height <= view.height) return;
+  view.seats = view.seats.map((it) => (it.votedAt !== null && it.votedAt < height ? { ...it, votedAt: null } : it));
+}
+
 /**
  * Estimates the offset of the proposer's clock: its time in a new block (P15), plus half a round trip, against the
  * arrival of the proposal here. Without a measured round trip there is no estimate.

@@ -175,7 +175,10 @@ export interface SeatView {
   readonly evidence: number;
   /** How it last provably broke the protocol. Kept here because its link was closed for it. */
   readonly blamed: { readonly code: string; readonly detail: string } | null;
-  /** The highest height at which this tab verified a vote of it, so it has the block before. Null: none. */
+  /**
+   * The highest height at which this tab verified a vote of it, so it has the block before. Null: none since this tab
+   * last caught up.
+   */
   readonly votedAt: Height | null;
   /** How far its clock is ahead of this tab's in milliseconds, estimated from its last block; null if unknown. */
   readonly clockOffMs: number | null;

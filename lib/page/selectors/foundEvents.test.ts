@@ -5,6 +5,8 @@ import { matches } from "./eventMatch";
 import { parseQuery } from "./eventQuery";
 import { type FoundEvents, findEvents } from "./foundEvents";
 
+const tableAt = () => TEST_TABLE;
+
 const parsed = parseQuery("type:behind");
 const terms = parsed.ok ? parsed.value : [];
 
@@ -32,12 +34,12 @@ describe("incremental event search", () => {
   ])("gives the same results as a full search when the event log %s", (_what, traces) => {
     let found: FoundEvents | null = null;
     for (const trace of traces) {
-      found = findEvents(trace, terms, TEST_TABLE, found);
+      found = findEvents(trace, terms, tableAt, found);
       expect(found.found).toEqual(trace.filter((it) => matches(terms, it, TEST_TABLE)));
     }
   });
 
   test("returns all events for an empty query", () => {
-    expect(findEvents(growing, [], TEST_TABLE, null).found).toBe(growing);
+    expect(findEvents(growing, [], tableAt, null).found).toBe(growing);
   });
 });

@@ -41,7 +41,9 @@ export function gapsAroundMissedTurns(view: View): readonly Gap[] {
     if (signingKey === undefined || height < view.seatedFrom || nullified.some((it) => it.seat === seat)) continue;
     if (gapAt(gaps, signingKey, height) || failureOf(view, round).seat !== seat) continue;
     const signs = heightsWithSigns(view, seat);
-    const from = Math.max(view.seatedFrom, ...signs.filter((it) => it <= height).map((it) => it + 1));
+    // Any validator may have voted for a block whose certificate this tab has not seen.
+    const unseen = view.blocks.findLast((it) => it.height < height && it.signers === null)?.height ?? 0;
+    const from = Math.max(view.seatedFrom, unseen + 1, ...signs.filter((it) => it <= height).map((it) => it + 1));
     const to = Math.min(view.height, ...signs.filter((it) => it > height).map((it) => it - 1));
     if (from <= height) gaps.push({ signingKey, from, to, mark: "stopped" });
   }

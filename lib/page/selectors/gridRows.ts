@@ -1,6 +1,6 @@
 /** The rows of the Rounds grid: each validator, and since when it has not voted. */
 import type { View } from "@/lib/trace/view";
-import { lastVoteOf, stoppedSince } from "./roundsGrid";
+import { lastVoteOf, missedSince, stoppedSince } from "./roundsGrid";
 import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, takesPart } from "./seatSummary";
 
 interface Control {
@@ -40,7 +40,8 @@ export function gridRows(
     const isSelf = link === "self";
     const isPaused = control?.isPaused === true || (isSelf && view.mode.type === "paused");
     const isStopped = isPaused || link === "suspect" || link === "away";
-    const unseen = isStopped ? stoppedSince(control?.isPaused ? live : view, signingKey) : null;
+    const sinceIn = isPaused ? stoppedSince : missedSince;
+    const unseen = isStopped ? sinceIn(control?.isPaused ? live : view, signingKey) : null;
     const ran = isPaused ? ranAt.get(signingKey) : undefined;
     const since = ran === undefined || ran > live.height ? unseen : Math.max(ran, unseen ?? 0);
     const usual = isPractice ? "practice" : "";

@@ -79,8 +79,21 @@ export function lastVoteOf(view: View, seat: number): number | null {
 /** The height at which a validator stopped. Certificates alone cannot tell, because they hold only the first quorum. */
 export function stoppedSince(view: View, signingKey: string): number | null {
   const seat = seatOf(view, signingKey);
-  if (view.seats[seat]?.votedAt == null) return null;
+  if (view.seats[seat]?.votedAt == null || view.behindBy > 0) return null;
   return Math.min((lastVoteOf(view, seat) ?? 0) + 1, view.height);
+}
+
+/**
+ * The same for a validator that this page has not paused. Votes after a quorum are not counted, so a slow validator may
+ * have voted long after its last known vote. Only a height that has waited for it shows that it had stopped.
+ */
+export function missedSince(view: View, signingKey: string): number | null {
+  const unseen = stoppedSince(view, signingKey);
+  if (unseen === null || unseen === view.height) return unseen;
+  const seat = seatOf(view, signingKey);
+  const failed = [...view.failed, ...failedRounds(view).map((it) => ({ ...it, height: view.height }))];
+  const missed = failed.find((it) => it.height >= unseen && failureOf(view, it).seat === seatAt(view, seat, it.height));
+  return missed?.skipped?.height ?? missed?.height ?? null;
 }
 
 /** Of the seats that are paused in `live`, those that have not voted from the height of `held` on, as seats of `held`. */

@@ -28,10 +28,17 @@ export function createSeatFaults(): SeatFaults {
     if (event.code !== "replaced" && ![...linked.values()].includes(seat)) lost.set(seat, event);
   }
 
+  /** P28: the seats may have other owners from now on. */
+  function onSeated({ peers }: Of<"seated">): void {
+    for (const known of [linked, lost, faults]) known.clear();
+    for (const { peer, seat } of peers) if (seat !== null) linked.set(peer, seat);
+  }
+
   return {
     take(event) {
       if (event.type === "fault") faults.set(`${event.seat}/${event.id}`, event);
       else if (event.type === "healed") faults.delete(`${event.seat}/${event.id}`);
+      else if (event.type === "seated") onSeated(event);
       // A new session of the validator reports its links again.
       else if (event.type === "began") linked.clear();
       else if (event.type === "peerDown" && event.seat !== null) onDown(event, event.seat);

@@ -6,10 +6,12 @@
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { BlockId } from "@/lib/protocol/chain/ids";
 import { currentRound } from "@/lib/trace/phase";
+import { movedSeat } from "@/lib/trace/seating";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { PeerView, View } from "@/lib/trace/view";
 import { hasLapsed, stalledVoters } from "./lapsed";
 import { isSeatNumber, nameParts } from "./names";
+import { asOf } from "./pastSeats";
 
 export interface SeatSummary {
   readonly seat: number;
@@ -106,8 +108,10 @@ export function seatSummaries(
   });
 }
 
-const hasVotedFor = ({ height, signers }: BlockSummary, { seats }: View, seat: number): boolean =>
-  signers?.includes(seat) === true || (seats[seat]?.votedAt ?? 0) >= height;
+function hasVotedFor({ height, signers }: BlockSummary, view: View, seat: number): boolean {
+  const then = movedSeat(view.table, seat, asOf(view, height).table);
+  return then !== null && (signers?.includes(then) === true || (view.seats[seat]?.votedAt ?? 0) >= height);
+}
 
 export function linkOf(view: View, seat: number, known: ServerPresence): SeatLink {
   const link = connectionOf(view, seat, known);

@@ -1,5 +1,6 @@
 /** The rounds that failed of late, and whose silence it was. */
 import { countOf } from "@/lib/base/words";
+import { movedSeat } from "@/lib/trace/seating";
 import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf } from "./failure";
 import { asOf } from "./pastSeats";
@@ -16,7 +17,7 @@ export interface Silences {
 }
 
 export interface Cause {
-  /** Null: no single seat failed to act. */
+  /** Null: no single seat failed to act, or its validator has left the table. */
   readonly seat: number | null;
   readonly words: string;
   readonly rounds: number;
@@ -44,7 +45,8 @@ export function silencesOf(view: View): Silences {
     const { seat } = failureOf(view, round);
     const then = round.height === undefined ? view : asOf(view, round.height);
     const words = seat === null ? "too few signatures" : seatName(then, seat);
-    counts.set(words, { seat, words, rounds: (counts.get(words)?.rounds ?? 0) + 1 });
+    const present = seat === null ? null : movedSeat(then.table, seat, view.table);
+    counts.set(words, { seat: present, words, rounds: (counts.get(words)?.rounds ?? 0) + 1 });
   }
   const causes = [...counts.values()];
   const ended = Math.max(before + here.length, seen.length);

@@ -2,6 +2,7 @@
  * The trace as a timeline: a column for each round, a lane for each validator, a mark for each action, and the
  * intervals in which a seat was offline or faulty. Positions on the screen are computed in timelinePlan.ts.
  */
+import { movedSeat, seatOfKey, tableAfter } from "@/lib/trace/seating";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EventSign } from "./eventWords";
@@ -58,10 +59,29 @@ interface Open {
   /** Index of the first event of each column. */
   readonly begins: number[];
   readonly silentSince: Map<number, string>;
-  readonly failed: { readonly column: number; readonly height: number; readonly round: number }[];
+  readonly failed: {
+    readonly column: number;
+    readonly height: number;
+    readonly round: number;
+    readonly table: View["table"];
+  }[];
+  /** The table to which the seats of the current event refer. */
+  table: View["table"];
+  readonly lanes: View["table"];
+  /** The lane of each injected fault, by the seat and id with which it began. */
+  readonly faultLanes: Map<string, number | null>;
 }
 
-export function timelineOf(events: readonly TraceEvent[], table: View["table"], self: number | null): Timeline {
+/**
+ * @param lanes the table to which `self` and the seats of marks and stretches refer. Former validators have no lane.
+ * @param first the table at the first event (P28)
+ */
+export function timelineOf(
+  events: readonly TraceEvent[],
+  lanes: View["table"],
+  self: number | null,
+  first = lanes,
+): Timeline {
   const seatFaults = createSeatFaults();
   const open: Open = {
     columns: [],
@@ -72,20 +92,25 @@ export function timelineOf(events: readonly TraceEvent[], table: View["table"], 
     begins: [],
     failed: [],
     silentSince: new Map(),
+    table: first,
+    lanes,
+    faultLanes: new Map(),
   };
   for (const [at, event] of events.entries()) {
-    column(open, event, at, table);
+    open.table = tableAfter(open.table, event);
+    column(open, event, at);
     mark(open, event, self);
     stretch(open, event, self);
   }
-  for (const { column: at, height, round } of open.failed)
+  for (const { column: at, height, round, table } of open.failed)
     explain(open, at, whyFailed(near(events, open, at), height, round, table)?.words);
   const fromMs = events[0]?.at ?? 0;
   const { columns, marks, stretches } = open;
   return { columns, marks, stretches, fromMs, untilMs: events.at(-1)?.at ?? fromMs };
 }
 
-function column(open: Open, event: TraceEvent, at: number, table: View["table"]): void {
+function column(open: Open, event: TraceEvent, at: number): void {
+  const { table } = open;
   const last = open.columns.length - 1;
   if (event.type === "entered") {
     const { height, round, cause } = event;
@@ -118,7 +143,7 @@ function leave(
   const isNext = before.height === height && before.round === round - 1;
   if (cause === "nullified" && isNext) {
     end(open, at, atMs, "failed", "✕ skipped");
-    open.failed.push({ column: at, height, round: before.round });
+    open.failed.push({ column: at, height, round: before.round, table: open.table });
   } else if (cause === "grace" && isNext) end(open, at, atMs, "carried", "attested, not yet final");
   else end(open, at, atMs, "left", LEFT[cause]);
 }
@@ -153,36 +178,40 @@ function near(events: readonly TraceEvent[], { begins }: Open, at: number): read
 /** Votes of a round may come before it is entered. */
 const EARLY_EVENTS = 60;
 
+const laneOf = ({ table, lanes }: Open, seat: number): number | null => movedSeat(table, seat, lanes);
+
 function mark(open: Open, event: TraceEvent, self: number | null): void {
-  const found = markOf(event, self);
+  const found = markOf(open, event, self);
   if (found === null) return;
   const { seat, sign, height, round } = found;
   const at = open.byRound.get(`${height}/${round}`) ?? open.columns.length - 1;
-  if (at >= 0) open.marks.push({ seq: event.seq, at: event.at, seat, sign, column: at });
+  if (at >= 0 && seat !== null) open.marks.push({ seq: event.seq, at: event.at, seat, sign, column: at });
 }
 
 interface Found {
-  readonly seat: number;
+  readonly seat: number | null;
   readonly sign: EventSign;
   readonly height: number;
   readonly round: number;
 }
 
-function markOf(event: TraceEvent, self: number | null): Found | null {
+function markOf(open: Open, event: TraceEvent, self: number | null): Found | null {
   switch (event.type) {
     case "drawn":
-      return { seat: event.committer, sign: "commit", height: event.height, round: event.round };
+      return { seat: laneOf(open, event.committer), sign: "commit", height: event.height, round: event.round };
     case "proposed":
       return {
-        seat: event.proposer,
+        seat: laneOf(open, event.proposer),
         sign: event.carriedFrom === null ? "propose" : "carried",
         height: event.height,
         round: event.round,
       };
     case "counted":
-      return { seat: event.seat, sign: SIGNS[event.kind], height: event.height, round: event.round };
-    case "accused":
-      return { seat: event.seat, sign: "fault", height: event.height, round: event.round };
+      return { seat: laneOf(open, event.seat), sign: SIGNS[event.kind], height: event.height, round: event.round };
+    case "accused": {
+      const seat = event.signingKey === undefined ? laneOf(open, event.seat) : seatOfKey(open.lanes, event.signingKey);
+      return { seat, sign: "fault", height: event.height, round: event.round };
+    }
     case "refused":
       return self === null ? null : { seat: self, sign: "failed", height: event.height, round: event.round };
     case "final":
@@ -196,7 +225,21 @@ function markOf(event: TraceEvent, self: number | null): Found | null {
 
 const SIGNS = { attest: "attest", finality: "finality", nullify: "failed" } as const;
 
-function stretch(open: Open, event: TraceEvent, self: number | null): void {
+/** An event about a link or a fault, with the lane in place of the seat; null if there is no such lane. */
+function inLane(open: Open, event: TraceEvent): TraceEvent | null {
+  if (event.type === "peerUp" || event.type === "peerDown")
+    return event.seat === null ? null : { ...event, seat: laneOf(open, event.seat) };
+  if (event.type !== "fault" && event.type !== "healed") return event;
+  const name = `${event.seat}/${event.id}`;
+  if (event.type === "fault") open.faultLanes.set(name, laneOf(open, event.seat));
+  const seat = open.faultLanes.get(name) ?? null;
+  return seat === null ? null : { ...event, seat };
+}
+
+function stretch(open: Open, recorded: TraceEvent, self: number | null): void {
+  const event = inLane(open, recorded);
+  // A lane keeps its validator when the seats change.
+  if (event === null || event.type === "seated") return;
   const { seatFaults } = open;
   seatFaults.take(event);
   if (event.type === "mode" && self !== null)

@@ -76,7 +76,7 @@ export function createFaults(host: Session, own: OwnSeats): Faults {
     },
     async healAll() {
       const healed = await Promise.all(
-        own.seated().map(({ session }) => session.node().ask({ type: "heal", fault: null })),
+        own.running().map((session) => session.node().ask({ type: "heal", fault: null })),
       );
       return healed.reduce((sum, response) => sum + response.healed, 0);
     },

@@ -1,5 +1,7 @@
 /** The validators that a page controls: its own, its practice validators, and for the page's buttons those of other tabs. */
 import type { Seat } from "@/lib/protocol/chain/ids";
+import { movedSeat } from "@/lib/trace/seating";
+import type { View } from "@/lib/trace/view";
 import { type NodeClient, NodeError } from "./node";
 import type { SeatCommands } from "./seatCommands";
 import type { Self, TabState } from "./state";
@@ -16,6 +18,8 @@ export interface Controlled {
 export interface OwnSeats {
   /** Those that have a seat: the page's own first. */
   seated(): readonly { readonly seat: Seat; readonly session: Controlled }[];
+  /** The same, and those that have not learned yet that they have lost their seat. */
+  running(): readonly Controlled[];
   /** Seats whose keys may sign twice. */
   practice(): readonly Seat[];
   /** @throws NodeError `not-yours` */
@@ -23,13 +27,17 @@ export interface OwnSeats {
 }
 
 export function createOwnSeats(host: Controlled, others: () => readonly Controlled[]): OwnSeats {
+  const running = () =>
+    [host, ...others()].filter(({ store }) => store.getState().view.seat !== null && !store.getState().left);
   const seated = () =>
-    [host, ...others()].flatMap((session) => {
-      const { view, left } = session.store.getState();
-      return view.seat === null || left ? [] : [{ seat: view.seat, session }];
+    running().flatMap((session) => {
+      const { view } = session.store.getState();
+      const seat = seatSeenBy(host.store.getState().view, view);
+      return seat === null ? [] : [{ seat, session }];
     });
   return {
     seated,
+    running,
     practice: () =>
       seated().flatMap(({ seat, session }) => (session.store.getState().self?.purpose === "practice" ? [seat] : [])),
     sessionOf(seat) {
@@ -40,3 +48,7 @@ export function createOwnSeats(host: Controlled, others: () => readonly Controll
     },
   };
 }
+
+/** P28: a paused validator misses changes of the set, so the seat in its `own` view may be another validator's by now. */
+export const seatSeenBy = (host: View, own: View): Seat | null =>
+  own.seat === null || own.seatedFrom === host.seatedFrom ? own.seat : movedSeat(own.table, own.seat, host.table);

@@ -9,7 +9,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
-import type { FaultInjector } from "@/lib/validator/faults/faultInjector";
+import type { FaultInjector, Target } from "@/lib/validator/faults/faultInjector";
 import { bootNode } from "@/lib/validator/machine/boot";
 import { KEEP_EVERYTHING, KEEP_WINDOW, type Retention } from "@/lib/validator/machine/state/joinState";
 import { hasRecoverableSeat } from "@/lib/validator/machine/state/sets";
@@ -106,12 +106,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
   const { node, effects } = bootNode({ ...about, checkpoint, inOrder, retention, restarted }, clock.now());
   assert(node.core.seat !== null || keys === null || isChanging(table), "who has a seat's keys has the seat");
   tracer.follow(node);
-  const interference = injector.of({
-    node,
-    networkId: table.networkId,
-    seat: node.core.seat,
-    keys: deps.practice ? keys : null,
-  });
+  const interference = injector.of(targetOf(node, deps.practice ? keys : null));
   const stopped = (stop: Stop): void => {
     stopWatching();
     onStop(stop);
@@ -175,3 +170,13 @@ export function retentionOf(keep: Keep | undefined): Retention {
   if (keep === "fit") return { ...KEEP_EVERYTHING, maySkip: true };
   return keep === "recent" ? KEEP_WINDOW : { ...keep, maySkip: true };
 }
+
+const targetOf = (node: NodeState, keys: Target["keys"]): Target => ({
+  node,
+  networkId: node.table.networkId,
+  // P28: the seat can change while the validator runs.
+  get seat() {
+    return node.core.seat;
+  },
+  keys,
+});

@@ -7,7 +7,7 @@ import { useEffect, useRef, useState } from "react";
 import { matches } from "@/lib/page/selectors/eventMatch";
 import type { Term } from "@/lib/page/selectors/eventQuery";
 import { OLDER_EVENTS_MAX, type Older, searchOlder } from "@/lib/page/selectors/olderEvents";
-import { useActiveSession, useTab, useTraceLog, useView } from "@/lib/page/state/useTab";
+import { useActiveSession, useTab, useTraceLog } from "@/lib/page/state/useTab";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 export interface OlderEvents {
@@ -38,7 +38,6 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
   const { history } = useTab();
   const events = useTraceLog();
   const session = useActiveSession();
-  const table = useView((view) => view.table);
   const [response, setResponse] = useState(NOTHING);
   const [looking, setLooking] = useState<readonly Term[] | null>(null);
   const { first } = history.range();
@@ -56,7 +55,7 @@ export function useOlder(terms: readonly Term[], listed: readonly TraceEvent[]):
 
   async function look(): Promise<void> {
     setLooking(terms);
-    const more = await searchOlder(history, from, (event) => matches(terms, event, table));
+    const more = await searchOlder(history, from, (event) => matches(terms, event, history.tableAt(event.seq)));
     setLooking((now) => (now === terms ? null : now));
     const found = [...more.found, ...known.found].slice(-OLDER_EVENTS_MAX);
     setResponse({ ...more, terms, session, found, until: known === NOTHING ? until : known.until });

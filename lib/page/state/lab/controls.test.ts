@@ -42,5 +42,5 @@ test("if the tab that runs a scenario reloads, its faults in other tabs are remo
   await vi.waitFor(() => expect(ben.asked).toContain("inject"));
   ada.page.dispatchEvent(new Event("pagehide"));
   await vi.waitFor(() => expect(ben.asked.at(-1)).toBe("heal"));
-  await vi.waitFor(() => expect(ada.browser.sessionOf(1).store.getState().view.table).toBeNull());
+  await vi.waitFor(() => expect(ada.browser.sessionOf(1).store.getState().view.seq).toBe(0));
 });

@@ -9,6 +9,7 @@ import { createLiveStage } from "./liveStage";
 
 const NOBODY = {
   seated: () => [],
+  running: () => [],
   practice: () => [],
   sessionOf(): never {
     throw new NodeError("not-yours", "");

@@ -50,7 +50,7 @@ export function createLiveStage(
         liars: practice,
         bridge: bridge()?.sight(),
         // Another tab sends its whole view only during a scenario.
-        views: new Map(views.filter(([, { table }]) => table !== null)),
+        views: new Map(views.filter(([, { table, seq }]) => table !== null && seq > 0)),
       };
     },
     async perform(act: Act) {

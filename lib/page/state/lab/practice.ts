@@ -33,10 +33,13 @@ export const NO_PRACTICE: Practice = {
 export const PRACTICE_MAX = 7;
 
 /** Faults of practice seats are reported in the page's own trace. */
-function witness(host: Session, event: TraceEvent): void {
+function witness(host: Session, of: Session, event: TraceEvent): void {
   if (event.type !== "fault" && event.type !== "healed") return;
   const { seq, at, causeSeq, ...fact } = event;
-  const { self, left } = host.store.getState();
+  const { self, left, view } = host.store.getState();
+  const key = of.store.getState().self?.signingKey;
+  // P28: a former validator's faults have left the view, and its seat is another's.
+  if (key && view.table?.validators.every(({ signingKey }) => signingKey !== key)) return;
   if (self !== null && !left) host.node().post({ type: "witness", fact });
 }
 
@@ -54,7 +57,7 @@ export function createPractice(
   async function run(name: string, kept: PublicKey | null): Promise<void> {
     const session = open(name, kept);
     running.set(session, kept);
-    for (const type of ["fault", "healed"] as const) session.onEvent(type, (event) => witness(host, event));
+    for (const type of ["fault", "healed"] as const) session.onEvent(type, (event) => witness(host, session, event));
     session.store.subscribe((state) => look(session, state, kept !== null));
     host.store.setState({ practice: running.size });
     await session.start();

@@ -13,7 +13,7 @@ export interface Announced {
   /** The session's ID in the room. */
   readonly session: string;
   readonly purpose: Self["purpose"];
-  /** The whole view only while a tab plays a scenario. Otherwise the seat, the mode and the faults. */
+  /** The whole view only while a tab plays a scenario. Otherwise the seat with its set, the mode and the faults. */
   readonly view: Pick<View, "seat" | "mode" | "faults"> & Partial<View>;
 }
 

@@ -6,7 +6,8 @@ import { createStore, type StoreApi } from "zustand/vanilla";
 import { isEqual } from "@/lib/page/state/display/sharing";
 import { faultChanges } from "@/lib/page/state/lab/faultChanges";
 import type { ActiveFault } from "@/lib/trace/fault";
-import { type Controlled, createOwnSeats, type OwnSeats } from "@/lib/validator/session/ownSeats";
+import { BEFORE_ALL } from "@/lib/trace/reduce";
+import { type Controlled, createOwnSeats, type OwnSeats, seatSeenBy } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
 import type { Announced, Announcement, Channel, Message } from "./messages";
 import { type PageSeat, watchPageSeats } from "./pageSeats";
@@ -64,9 +65,10 @@ export function openBrowserSeats(host: Session, practice: () => readonly Session
     const others = presentIn(pages, host, here.list());
     if (!isEqual(others, neighbours)) [neighbours, controlled] = [others, others.map(calls.control)];
     witness(others.flatMap(({ view }) => view.faults));
-    const seats = [...here.list(), ...others].flatMap(({ view: { seat, mode } }) =>
-      seat === null ? [] : [{ seat, isPaused: mode.type === "paused" }],
-    );
+    const seats = [...here.list(), ...others].flatMap((it) => {
+      const seat = seatOf(host, it);
+      return seat === null ? [] : [{ seat, isPaused: it.view.mode.type === "paused" }];
+    });
     if (!isEqual(seats, store.getState())) store.setState(seats, true);
   }
 
@@ -82,7 +84,7 @@ export function openBrowserSeats(host: Session, practice: () => readonly Session
   return {
     ...createOwnSeats(host, () => [...practice(), ...controlled]),
     store,
-    isNeighbour: (seat) => neighbours.some(({ view }) => view.seat === seat),
+    isNeighbour: (seat) => neighbours.some((it) => seatOf(host, it) === seat),
     survey(isOn) {
       wantsViews = isOn;
       announce();
@@ -97,13 +99,16 @@ export function openBrowserSeats(host: Session, practice: () => readonly Session
   };
 }
 
+const seatOf = (host: Session, { view }: PageSeat | Announced): number | null =>
+  seatSeenBy(host.store.getState().view, { ...BEFORE_ALL, ...view });
+
 const idOf = ({ session }: PageSeat): string => session.store.getState().self?.session ?? "";
 
 function announced(of: PageSeat, isWhole: boolean): Announced {
-  const { seat, mode } = of.view;
+  const { seat, mode, table, seatedFrom } = of.view;
   const faults = of.view.faults.filter((fault) => fault.seat === seat);
   const purpose = of.session.store.getState().self?.purpose ?? "seat";
-  return { session: idOf(of), purpose, view: { ...(isWhole && of.view), seat, mode, faults } };
+  return { session: idOf(of), purpose, view: { ...(isWhole && of.view), seat, mode, faults, table, seatedFrom } };
 }
 
 /** A tab that closes says nothing here, so a validator counts only while it is linked with this page. */
@@ -114,8 +119,9 @@ function presentIn(pages: ReadonlyMap<string, Announcement>, host: Session, here
   const bySeat = new Map<number | null, Announced>();
   for (const { seats } of pages.values())
     for (const seat of seats)
-      if (present.some(({ session }) => session === seat.session)) bySeat.set(seat.view.seat, seat);
-  for (const own of here) bySeat.delete(own.view.seat);
+      if (present.some(({ session }) => session === seat.session)) bySeat.set(seatOf(host, seat), seat);
+  for (const own of here) bySeat.delete(seatOf(host, own));
+  bySeat.delete(null);
   return [...bySeat.values()].toSorted((a, b) => (a.view.seat ?? 0) - (b.view.seat ?? 0));
 }
 
