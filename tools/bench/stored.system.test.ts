@@ -12,7 +12,7 @@ import { readFigures, sourcesOf, staleResults, staleText } from "./stored";
 import { BENCHMARKS, commandsOf, SUITE } from "./suite";
 
 test.each(BENCHMARKS)("every stored result of the benchmark '%s' records a commit and a release", (name) => {
-  if (name !== "thin") expect(sourcesOf(name).length).toBeGreaterThan(0);
+  expect(sourcesOf(name).length).toBeGreaterThan(0);
   for (const { commit, release } of sourcesOf(name))
     expect(`${commit} ${release}`).toMatch(/^[0-9a-f]{7}\S* \d+\.\d+\.\d+$/);
 });
