@@ -10,7 +10,11 @@ import { RuleLinks } from "./ruleLinks";
 
 const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [
   ["messages", "messages with valid signatures", "Each is verified before it is processed (P26)."],
-  ["votes", "votes from other validators counted", "Each signature is verified, and each seat counts once per round."],
+  [
+    "votes",
+    "votes from other validators counted",
+    "Each signature is verified, and each seat counts once per round and kind.",
+  ],
   ["draws", "random values verified", "Each VRF proof is checked against the committer’s key (P3)."],
   [
     "certificates",
@@ -21,7 +25,7 @@ const ROWS: readonly (readonly [keyof CheckedView, string, string])[] = [
   [
     "synced",
     "blocks fetched from peers",
-    "Parent links, bodies and log root checked; finalized by a later block (P22).",
+    "Parent links, bodies and log root checked; final by their own certificate or a later one (P22).",
   ],
 ];
 
@@ -33,7 +37,7 @@ export function Checked() {
       <p className="mt-1 text-muted text-sm">
         {mode.type === "validating"
           ? "Your tab votes only for what it has verified. Since this page was opened:"
-          : "Your tab is not voting, but still verifies everything. Since this page was opened:"}
+          : "Your tab is not voting, but verifies each vote and block that it accepts. Since this page was opened:"}
       </p>
       <dl className="mt-3 grid gap-x-6 gap-y-3 sm:grid-cols-2 lg:grid-cols-3">
         {ROWS.map(([key, what, how]) => (

@@ -2,10 +2,10 @@
 /** The five steps of a round, with the current one marked. */
 import { Glyph, type GlyphKind } from "@/components/glyphs/glyph";
 import { cn } from "@/components/ui/cn";
-import { failureOf } from "@/lib/page/selectors/failure";
-import { failedRounds, isFailure, seatName, type Tally, tallyOf } from "@/lib/page/selectors/rounds";
-import { usePhase, useWholeView } from "@/lib/page/state/useTab";
-import { currentRound, type Phase } from "@/lib/trace/phase";
+import { phaseCards } from "@/lib/page/selectors/phaseCards";
+import { useShown } from "@/lib/page/state/display/useShown";
+import { usePhase } from "@/lib/page/state/useTab";
+import type { Phase } from "@/lib/trace/phase";
 
 interface Step {
   readonly phase: Phase;
@@ -43,29 +43,13 @@ const STEPS: readonly Step[] = [
     phase: "finalize",
     sign: "finality",
     title: "Finalize",
-    text: "A quorum has attested. A quorum of finality votes makes the block final.",
+    text: "After a quorum has attested, a quorum of finality votes makes the block final.",
   },
 ];
 
-const countWords = ({ count, need, isReached }: Tally): string =>
-  isReached ? "quorum" : `${count} of the ${need} needed`;
-
 export function Phases() {
   const phase = usePhase();
-  // P14: an idle table waits for a proposal.
-  const step = phase === "rest" ? "propose" : phase;
-  const view = useWholeView();
-  const round = currentRound(view);
-  const failed = failedRounds(view).findLast(isFailure);
-  const who: Partial<Record<Phase, string>> =
-    round === undefined
-      ? {}
-      : {
-          commit: seatName(view, round.committer),
-          ...(round.drawn === null ? {} : { propose: seatName(view, round.drawn.proposer) }),
-          attest: countWords(tallyOf(view, round.attested)),
-          finalize: countWords(tallyOf(view, round.finality)),
-        };
+  const { step, notes, failed } = useShown((round, view) => phaseCards(round, view, phase));
   return (
     <>
       <ol aria-label="Phases of a round" className="grid gap-2 sm:grid-cols-5">
@@ -82,18 +66,18 @@ export function Phases() {
               <Glyph kind={sign} /> {title}
             </span>
             <span className="text-muted text-sm">{text}</span>
-            <span className="mt-auto min-h-6 truncate pt-1 font-medium text-xs">{who[own] ?? ""}</span>
+            <span className="mt-auto min-h-6 truncate pt-1 font-medium text-xs">{notes[own] ?? ""}</span>
           </li>
         ))}
       </ol>
       <p className="mt-3 flex items-center gap-2 text-sm">
         <Glyph kind="failed" />
         <span className="text-muted">
-          {phase === "overdue" && "The round timed out: the seats vote to skip it, and each gives a reason. "}
-          {phase === "givenUp" && "Enough seats have voted to skip this round, so the rest follow and the round ends. "}
-          {failed === undefined
-            ? "If a round times out, it is skipped and the next round draws a new proposer. No transaction is lost."
-            : `Round ${failed.round} failed: ${failureOf(view, failed).words}. This is now round ${round?.round ?? 0} of block ${view.height}.`}
+          {step === "overdue" && "The round timed out: the seats vote to skip it, and each gives a reason. "}
+          {step === "givenUp" && "Enough seats have voted to skip this round, so the others follow. "}
+          {failed === null
+            ? "If a round times out, a quorum can skip it, and the next round has a new draw. Transactions stay in the mempool."
+            : `Round ${failed.round} of block ${failed.height} failed: ${failed.words}.`}
         </span>
       </p>
     </>

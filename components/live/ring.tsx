@@ -96,6 +96,7 @@ interface SeatsProps {
 /** The seats have one tab stop; arrow keys move between them. */
 function Seats({ selected, onSelect, onMenu }: SeatsProps) {
   const seats = useShownSeats();
+  const liars = useLab(({ play }) => play?.chains?.liars);
   const focus = useLab(({ play }) => (play?.state === "running" ? play.focus : null));
   const paused = usePausedSeats();
   const group = useRef<HTMLDivElement>(null);
@@ -128,6 +129,7 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
           summary={summary}
           n={seats.length}
           isSelected={summary.seat === selected}
+          isLiar={liars?.includes(summary.seat) === true}
           isFocus={summary.seat === focus}
           isPaused={paused.includes(summary.seat)}
           tabIndex={summary.seat === stop ? 0 : -1}

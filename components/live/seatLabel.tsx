@@ -13,6 +13,7 @@ type SeatLabelProps = Pick<
   /** Its name is displayed at a crowded table too. */
   readonly isChosen: boolean;
   readonly isPaused: boolean;
+  readonly isLiar: boolean;
   readonly n: number;
 };
 
@@ -56,6 +57,7 @@ export const SeatLabel = memo(function SeatLabel(props: SeatLabelProps) {
         >
           {name}
         </span>
+        {props.isLiar && <span className="font-medium text-fault">liar</span>}
       </span>
       {/* Below the lowest seat there is room for one more line only. */}
       <span className={2 * seat === n && n <= 8 ? "flex w-max gap-1.5" : "contents"}>

@@ -21,6 +21,8 @@ export interface SeatNodeProps {
   readonly tabIndex: 0 | -1;
   /** The running scenario describes it. */
   readonly isFocus: boolean;
+  /** The scenario has made it sign for both halves of a split table. */
+  readonly isLiar?: boolean;
   /** This browser runs the validator, and it is paused. */
   readonly isPaused?: boolean;
   readonly onSelect: (seat: number) => void;
@@ -39,7 +41,7 @@ const LINKS: Readonly<Record<SeatLink, string>> = {
 };
 
 export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
-  const { summary, n, isSelected, tabIndex, isFocus, isPaused = false, onSelect, onMenu } = props;
+  const { summary, n, isSelected, tabIndex, isFocus, isLiar = false, isPaused = false, onSelect, onMenu } = props;
   const { seat, link, isCommitter, isProposer, nullified } = summary;
   const menu = useContextMenu((anchor) => onMenu(seat, anchor));
   const isHere = link === "self" || link === "linked" || link === "present" || link === "linking";
@@ -60,7 +62,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
           type="button"
           data-seat={seat}
           tabIndex={tabIndex}
-          aria-label={`${seatWords(summary)}${isFocus ? ", the scenario is about it" : ""}`}
+          aria-label={`${seatWords(summary)}${isLiar ? ", liar" : ""}${isFocus ? ", the scenario is about it" : ""}`}
           aria-haspopup="menu"
           aria-pressed={isSelected}
           onClick={() => onSelect(seat)}
@@ -69,7 +71,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
             "relative flex size-(--seat) items-center justify-center rounded-full border-2",
             isProposer ? "border-propose" : isCommitter ? "border-commit border-dashed" : LINKS[link],
             link === "self" && "shadow-[0_0_0_3px_var(--page),0_0_0_5px_var(--ink)]",
-            isFocus && "outline-3 outline-fault outline-offset-6",
+            (isFocus || isLiar) && "outline-3 outline-fault outline-offset-6",
             isSelected ? "bg-[color-mix(in_srgb,var(--ink)_18%,var(--page))]" : "bg-page",
           )}
         >
@@ -96,6 +98,7 @@ export const SeatNode = memo(function SeatNode(props: SeatNodeProps) {
         isThroughServer={summary.isThroughServer}
         isPractice={summary.isPractice}
         isPaused={isPaused}
+        isLiar={isLiar}
         isSkipped={summary.isSkipped}
         isCommitter={isCommitter}
         isProposer={isProposer}

@@ -19,6 +19,7 @@ test("if two of four validators lie, the honest validators finalize different bl
   expect(play.chains?.halves.map(({ blocks }) => blocks[0]?.id)).toEqual(
     [near, far].map((it) => it?.[shared]?.blockId),
   );
+  expect(play.chains?.liars).toEqual([0, 1]);
   for (const seat of [2, 3])
     expect(sandbox.views[seat]).toMatchObject({ mode: { type: "halted" }, halt: { liars: [0, 1] } });
 });

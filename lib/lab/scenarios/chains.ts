@@ -31,6 +31,7 @@ export function chainsOf(scene: Scene, drawn: Chains | null): Chains | null {
   const honest = [...near.seats.keys()].filter((seat) => seat !== split.apart && !split.liars.includes(seat));
   return {
     shared,
+    liars: split.liars,
     quorum: near.table.q,
     halves: [
       halfOf(near, [own, ...honest, ...split.liars], drawn?.halves[0]),

@@ -1,5 +1,5 @@
 /**
- * The failure beyond the threshold: one liar of four cannot fork the chain, two can, and they are then named (P24). Only a
+ * The failure beyond the threshold: one liar of four cannot fork the chain, two can, and the table halts (P24). Only a
  * sandbox plays it, because it ends the table.
  */
 import { chainsOf, halvesOf, shortName } from "./chains";
@@ -30,15 +30,39 @@ const AFTER_READING = {
 /** The blocks that each half has and the other lacks. */
 const grownBy = (scene: Scene): readonly number[] => chainsOf(scene, null)?.halves.map(({ count }) => count) ?? [];
 
-function isNamed(scene: Scene): boolean {
-  const { near, liar, accomplice, far } = rolesOf(scene);
-  return [near, far].every((seat) => scene.views.get(seat)?.halt?.liars.join() === [liar, accomplice].join());
+/** After this long the halves meet, whatever their certificates will prove. */
+const MEET_MS = 30_000;
+
+/**
+ * The halves will compare the newest height that both have. Its certificates name the liars only if they are of one round
+ * (P24).
+ */
+function wouldName(scene: Scene): boolean {
+  const { near, far } = rolesOf(scene);
+  const views = [near, far].map((seat) => scene.views.get(seat));
+  const height = Math.min(...views.map((view) => view?.tip.height ?? 0));
+  const [one, other] = views.map((view) => view?.blocks.find((it) => it.height === height)?.finalRound);
+  return one === other;
+}
+
+function haveHalted(scene: Scene): boolean {
+  const { near, far } = rolesOf(scene);
+  return [near, far].every((seat) => scene.views.get(seat)?.halt?.liars.every((it) => it !== near && it !== far));
+}
+
+function haltWords(scene: Scene): string {
+  const { near, liar, accomplice, far } = namesOf(scene);
+  const halt = scene.views.get(rolesOf(scene).near)?.halt;
+  const proof = halt?.liars.length
+    ? `${liar} and ${accomplice} signed both in one round, which proves that they lied.`
+    : "They are of different rounds, so they prove the fork, but not who lied.";
+  return `${near} and ${far} have halted. The chains differ at every height since the split, and ${near} compared the two final blocks at #${halt?.height}. ${proof} A table of 4 survives one liar, but not two.`;
 }
 
 export const fork: Scenario = {
   id: "fork",
   title: "Two liars fork the chain",
-  sees: "Liars sign for both halves of a split table. One liar of four achieves nothing. Two make two chains final, and are named when the halves meet.",
+  sees: "Liars sign for both halves of a split table. One liar of four achieves nothing. Two make two chains final, and the table halts when the halves meet.",
   needs: { seats: [4, 4], cast: 4, sandbox: true },
   // The picture of the first attempt stays while its failure is explained.
   chains: (scene: Scene, drawn: Chains | null) =>
@@ -106,17 +130,15 @@ export const fork: Scenario = {
     },
     {
       ...AFTER_READING,
-      say: () => "The halves meet, and compare their certificates.",
+      when: (scene) => scene.nowMs - scene.before.at >= (wouldName(scene) ? READ_MS : MEET_MS),
+      plusMs: MEET_MS,
+      say: () => "The halves meet, and compare their newest certificates.",
       act: () => [{ type: "heal" }],
-      expect: { text: "The honest validators halt, and name both liars", holds: isNamed },
+      expect: { text: "The honest validators halt, and accuse no honest validator", holds: haveHalted },
     },
     {
       when: always,
-      say(scene) {
-        const { near, liar, accomplice, far } = namesOf(scene);
-        const height = scene.views.get(rolesOf(scene).near)?.halt?.height;
-        return `${near} and ${far} have halted, because they saw two final blocks at height ${height}. ${liar} and ${accomplice} signed both, which proves that they lied. A table of 4 survives one liar, but not two.`;
-      },
+      say: haltWords,
       within: 1,
     },
   ],

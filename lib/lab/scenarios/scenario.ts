@@ -91,6 +91,8 @@ export interface Exhibit {
 
 /** The two chains of a split table. */
 export interface Chains {
+  /** The seats that sign in both halves. */
+  readonly liars: readonly number[];
   /** The last block that both halves have. */
   readonly shared: ChainBlock;
   readonly quorum: number;

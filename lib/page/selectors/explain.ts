@@ -10,6 +10,7 @@ import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf, refusalOf, skipWords } from "./failure";
 import { atStart } from "./names";
+import { asOf } from "./pastSeats";
 import { isFailure, seatName, skippedAt, tallyOf } from "./rounds";
 import { isSilent } from "./seatSummary";
 import type { ShownRound } from "./shownRound";
@@ -65,14 +66,15 @@ export function explain(view: View, nowMs: number): readonly Part[] {
 export function headline(round: ShownRound | undefined, view: View): readonly Part[] {
   if (round === undefined || presentUnknown(view) !== null || NOT_RECEIVING[view.mode.type] !== undefined) return [];
   const { height, committer, drawn } = round;
-  const head = [`Block ${height}: `, named(view, committer)];
+  const then = asOf(view, height);
+  const head = [`Block ${height}: `, named(then, committer)];
   const isOver = round.outcome !== null || hasTimedOut(view, round);
   if (drawn === null && round.outcome === "final") return [`Block ${height}: this tab did not see the draw.`];
   if (drawn === null) return [...head, ` ${isOver ? "was" : "is"} due to draw the proposer.`];
   return [
     ...head,
     " drew ",
-    drawn.proposer === committer ? "itself" : named(view, drawn.proposer),
+    drawn.proposer === committer ? "itself" : named(then, drawn.proposer),
     " as the proposer.",
   ];
 }

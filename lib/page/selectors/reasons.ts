@@ -86,7 +86,7 @@ function liarWords({ n, f, shared }: Numbers): string {
     f === 0
       ? `A table of ${n} needs every signature, so one liar can stop it`
       : `${f === 1 ? "One liar" : `Up to ${f} liars`} among ${n} can spoil ${f === 1 ? "its own rounds" : "their own rounds"}`;
-  return `${one}, but cannot fork the chain. ${proof} ${shared} liars can fork it by signing two blocks in one round, and are then named.`;
+  return `${one}, but cannot fork the chain. ${proof} ${shared} liars can fork it. Two certificates of the same round then name them.`;
 }
 
 /** One vote fewer than a quorum would be safe at some sizes, so the argument is about halves and bare majorities. */

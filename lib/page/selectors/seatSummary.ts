@@ -103,7 +103,7 @@ export function seatSummaries(
       nullified: round?.nullified.find((vote) => vote.seat === seat)?.reason ?? null,
       head: view.blocks.findLast((block) => hasVotedFor(block, view, seat))?.id ?? null,
       evidence: view.seats[seat]?.evidence ?? 0,
-      isSkipped: view.seats[seat]?.silence !== undefined,
+      isSkipped: view.halt === null && view.seats[seat]?.silence !== undefined,
     };
   });
 }

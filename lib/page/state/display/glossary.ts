@@ -11,7 +11,7 @@ export const GLOSSARY: readonly Term[] = [
   {
     word: "Seat",
     plain: "A validator's numbered place at the table. Each seat has one vote, usually cast by a browser tab.",
-    technical: "Validator index in genesis order, from 0. A signing key and a VRF key each (P1).",
+    technical: "Index in the validator set of a height, from 0. A signing key and a VRF key each (P1).",
   },
   {
     word: "Quorum",
@@ -54,7 +54,8 @@ export const GLOSSARY: readonly Term[] = [
   },
   {
     word: "Finality vote",
-    plain: "A vote that says: I have seen a quorum attest this block. A quorum of these votes makes the block final.",
+    plain:
+      "A vote that says: I have seen a quorum attest this block. A quorum of these votes in one round makes the block final.",
     technical: "Second phase: precommit, finalize. Excludes a nullify vote in the same round (P9, P12, P16).",
   },
   {
@@ -71,7 +72,8 @@ export const GLOSSARY: readonly Term[] = [
   },
   {
     word: "Carried block",
-    plain: "A block that was attested but not finalized in time is proposed again; no other block may replace it.",
+    plain:
+      "A block that was attested but not finalized in time is proposed again. Another block may replace it only if a quorum voted to skip its round.",
     technical: "Re-proposal of the block of the highest known attestation certificate, same bytes (P7).",
   },
   {
@@ -114,7 +116,8 @@ export const GLOSSARY: readonly Term[] = [
   {
     word: "Evidence",
     plain: "If a seat signs two conflicting messages, the two signatures together prove it.",
-    technical: "Two signed values in one slot. No slashing: the seat is named. Honest seats never produce any (P18).",
+    technical:
+      "Two signed values in one slot. No slashing: the seat is named. Honest seats produce none (P18), except after a revival with too few survivors (P43).",
   },
 ];
 
