@@ -4,6 +4,7 @@ import { hexId } from "@/lib/protocol/chain/testing/samples";
 import { manyEvents } from "@/lib/trace/testing/testFacts";
 import { BEFORE_ALL, reduce } from "./reduce";
 import { RULES_FIRST, RULES_VERSION } from "./rules";
+import type { TraceEvent } from "./trace";
 import { baseLine, endLine, eventLine, headLine, readTraceFile, type TraceHeader } from "./traceFile";
 
 const EVENTS = manyEvents(400);
@@ -180,5 +181,26 @@ describe("a trace file (a node's exported events)", () => {
     ] as const;
     for (const [is, wrong, line] of refused)
       expect(await readTraceFile(text.replace(is, wrong)), wrong).toMatchObject({ ok: false, error: { line } });
+  });
+});
+
+test.each([
+  [34, []],
+  [RULES_VERSION, [1, 3]],
+])("P24: a halt that was recorded under rules %i names the seats %j", async (rules, liars) => {
+  const blockIds = [hexId(1), hexId(2)] as never;
+  const halted = (seq: number): TraceEvent => ({
+    type: "halted",
+    seq,
+    at: 5,
+    causeSeq: null,
+    height: 7,
+    blockIds,
+    liars: [1, 3],
+  });
+  const base = reduce(later, halted(101));
+  const lines = [headLine({ ...HEADER, rules }), baseLine(base), eventLine(halted(102)), endLine(1, 0)];
+  expect(await readTraceFile(textOf(lines))).toMatchObject({
+    value: { perspectives: [{ base: { halt: { liars } }, events: [{ liars }] }] },
   });
 });

@@ -185,7 +185,8 @@ async function readTab(
     );
   if (lines.length > line) return at(line + 1, "got a line after the end");
   const name = head.value.seat === null ? "an observer" : `seat ${head.value.seat}`;
-  return ok({ of: { type: "tab", ...head.value }, perspectives: [{ name, base, events }], recording, recordingFrom });
+  const perspectives = [withProvenLiars({ name, base, events }, head.value.rules)];
+  return ok({ of: { type: "tab", ...head.value }, perspectives, recording, recordingFrom });
 }
 
 function readEventLine(line: string, seq: number): Result<TraceEvent, string> {
@@ -225,7 +226,9 @@ async function readRun(
     events.push(event.value);
     hosts.set(host.value, events);
   }
-  const perspectives = [...hosts].map(([host, events]) => ({ name: `host ${host}`, base: BEFORE_ALL, events }));
+  const perspectives = [...hosts].map(([host, events]) =>
+    withProvenLiars({ name: `host ${host}`, base: BEFORE_ALL, events }, run.value.rules),
+  );
   if (perspectives.length === 0) return err({ line: 2, detail: "got no events, want those of at least one host" });
   return ok({
     of: { type: "run", ...run.value, violation },
@@ -233,4 +236,17 @@ async function readRun(
     recording: [],
     recordingFrom: 0,
   });
+}
+
+/** P24: under earlier rules a halt named the common signers of any two rounds, who may be honest, and omitted the rounds. */
+const RULES_PROVEN_LIARS = 35;
+
+function withProvenLiars(perspective: Perspective, rules: number = RULES_FIRST): Perspective {
+  if (rules >= RULES_PROVEN_LIARS) return perspective;
+  const { name, base, events } = perspective;
+  return {
+    name,
+    base: base.halt === null ? base : { ...base, halt: { ...base.halt, liars: [] } },
+    events: events.map((event) => (event.type === "halted" ? { ...event, liars: [] } : event)),
+  };
 }

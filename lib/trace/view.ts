@@ -74,6 +74,7 @@ export interface View {
   readonly halt: {
     readonly height: Height;
     readonly blockIds: readonly [BlockId, BlockId];
+    /** The seats that signed both blocks in one round. Empty if the certificates prove no single seat faulty (P24). */
     readonly liars: readonly Seat[];
   } | null;
 }

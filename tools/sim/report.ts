@@ -130,7 +130,7 @@ export function textOf(plan: SimPlan, tally: Tally, seconds: number): string {
   if (opened + voided > 0) lines.push(`${countOf(opened, "envelope")} opened, ${voided} void`);
   if (forks.planned > 0)
     lines.push(
-      `${countOf(forks.planned, "fork")} planned, ${forks.forked} happened, ${forks.seen} seen by the oracle; ${forks.halted} of ${countOf(forks.honest, "honest validator")} halted and named the liars`,
+      `${countOf(forks.planned, "fork")} planned, ${forks.forked} happened, ${forks.seen} seen by the oracle; ${forks.halted} of ${countOf(forks.honest, "honest validator")} halted with certificates that the liars had signed`,
     );
   lines.push(tally.failures.length === 0 ? "No violation." : `${countOf(tally.failures.length, "violation")}.`);
   return lines.join("\n");

@@ -58,8 +58,13 @@ test("the log line for a rejected proposal names the proposer, and the reason if
   const refused = { type: "refused", height: 1, round: 0, ...cause } as const;
   expect([linesOf(entered(), proposed(2), refused, failed), linesOf(entered(), proposed(2), failed)].flat()).toEqual([
     "round 0 of height 1 failed: invalid-proposal (seats 1); the proposal of Cleo (seat 2) was rejected: a clock is wrong",
-    "round 0 of height 1 failed: invalid-proposal (seats 1); other validators rejected the proposal of Cleo (seat 2), and their logs say why",
+    // A single voter may be lying.
+    "round 0 of height 1 failed: invalid-proposal (seats 1)",
   ]);
+  const byTwo: TraceFact = { ...failed, certificate: { ...certificate, signers: [1, 3], reasons: [3, 3] } };
+  expect(linesOf(entered(), proposed(2), byTwo)[0]).toContain(
+    "other validators rejected the proposal of Cleo (seat 2)",
+  );
 });
 
 test("a round's proposer is not logged as rejected when another validator proposes the same block out of turn", () => {

@@ -34,7 +34,7 @@ export interface EventLine {
 export const REASON_WORDS: Readonly<Record<number, string>> = {
   [REASON.noCommitment]: "no commitment",
   [REASON.noProposal]: "no proposal",
-  [REASON.invalidProposal]: "invalid proposal",
+  [REASON.invalidProposal]: "proposal refused",
   [REASON.bodyMissing]: "transactions missing",
   [REASON.noQuorum]: "no quorum",
   [REASON.followed]: "followed the others",

@@ -10,10 +10,12 @@ import type { Topic } from "./reasons";
 import { letterOf, type Side, seatName, sidesOf, someNames, tallyOf } from "./rounds";
 
 export interface Failure {
-  /** P10's reason that most validators signed, so this tab may have seen more of the round, or less. */
+  /** P10's reason, from the votes to skip. This tab may have seen more of the round than the voters, or less. */
   readonly reason: number;
   /** The seat that failed to act or lied; null if it was no single one. */
   readonly seat: number | null;
+  /** True if the words call `seat` a liar or the author of something invalid. Only this tab's own checks justify that. */
+  readonly isAccused?: boolean;
   /** "no commitment from Ada". */
   readonly words: string;
   /** The same in whole sentences. */
@@ -53,10 +55,30 @@ const REASONS = Object.values(REASON).filter((reason) => reason !== REASON.follo
 
 type AnyRound = RoundView & { readonly height?: number };
 
+/**
+ * The reason that most validators signed. Up to f of them may lie, so a reason with no more votes than that gives way to this
+ * validator's own reason, and to what this tab has seen.
+ */
+function signedReason({ table, seat }: View, round: RoundView): number {
+  const votes = (reason: number): number => votersFor(round, reason).length;
+  const given = REASONS.filter((reason) => votes(reason) > 0).toSorted((a, b) => votes(b) - votes(a));
+  const isDoubtful = (reason: number): boolean =>
+    (reason === REASON.noCommitment && round.drawn !== null) ||
+    (reason === REASON.noProposal && round.proposal !== null) ||
+    (reason < REASON.noQuorum && round.attested.some((vote) => vote.seat === seat));
+  return (
+    given.find((reason) => votes(reason) > (table?.f ?? 0)) ??
+    given.find((reason) => votersFor(round, reason).some((voter) => voter === seat)) ??
+    given.find((reason) => !isDoubtful(reason)) ??
+    REASON.followed
+  );
+}
+
+const votersFor = ({ nullified }: RoundView, reason: number): readonly number[] =>
+  nullified.filter((vote) => vote.reason === reason).map(({ seat }) => seat);
+
 function nullified(view: View, round: AnyRound): Failure {
-  const counts = REASONS.map((reason) => round.nullified.filter((vote) => vote.reason === reason).length);
-  const most = Math.max(...counts);
-  const signed = (most > 0 && REASONS[counts.indexOf(most)]) || REASON.followed;
+  const signed = signedReason(view, round);
   // A validator that has restarted keeps its attestation, but not the commitment and the proposal that led to it.
   const hasForgotten = round.proposal === null && round.attested.some(({ seat }) => seat === view.seat);
   const reason = hasForgotten && signed <= REASON.noProposal ? REASON.noQuorum : signed;
@@ -74,10 +96,10 @@ type Told = Omit<Failure, "reason" | "seat">;
 
 /**
  * P5: an honest committer's early commitment fails verification if it has voted for another block than the final one.
- * That takes more than one round. Empty if this tab knows of no such reason.
+ * That takes more than one round. Empty if this tab can rule that out.
  */
 export const earlyWords = ({ blocks }: View, height: number, round: number | null): string =>
-  round === 0 && blocks.some((it) => it.height === height - 1 && it.finalRound !== 0)
+  round === 0 && height > 1 && !blocks.some((it) => it.height === height - 1 && it.finalRound === 0)
     ? " That need not be a lie: it may have been made early, for a block that did not become final."
     : "";
 
@@ -90,10 +112,12 @@ function badCommitment(view: View, { height = view.height, round, committer, dra
       words: `${excuse === "" ? "an invalid" : "a refused"} commitment from ${name}`,
       cause: `${but} failed verification and was refused, so no proposer was drawn.${excuse}`,
       topic: "draw",
+      isAccused: excuse === "",
     };
   // The signed reason does not tell a missing commitment from a refused one.
   const rest = drawn === null ? ", so no proposer was drawn" : " at the others in time, or they refused it";
-  return { words: `no commitment from ${name}`, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
+  const words = `no commitment from ${name}${drawn === null ? "" : " in time"}`;
+  return { words, cause: `${but} did not arrive${rest}.`, topic: "deadline" };
 }
 
 /** Why this tab has refused the proposal of the round's proposer; null if it has not. */
@@ -110,10 +134,11 @@ function badBlock(view: View, round: RoundView, reason: number): Told {
   const { committer, drawn, proposal, refused } = round;
   const name = drawn === null ? "the drawn seat" : seatName(view, drawn.proposer);
   const but = `The VRF commitment of ${seatName(view, committer)} drew ${drawn === null ? "a proposer" : `${name} to propose`}, but`;
-  const invalid = (how: string): Told => ({
-    words: `${OBJECTIONS.includes(refused?.code) ? "a refused" : "an invalid"} proposal from ${name}`,
+  const refusedAs = (isAccused: boolean, how: string): Told => ({
+    words: `${isAccused ? "an invalid" : "a refused"} proposal from ${name}`,
     cause: `${but} ${how}.`,
     topic: "propose",
+    isAccused,
   });
   if (reason === REASON.bodyMissing)
     return {
@@ -122,10 +147,14 @@ function badBlock(view: View, round: RoundView, reason: number): Told {
       topic: "propose",
     };
   const refusal = refusalOf(round);
-  if (refusal !== null) return invalid(`its block was refused: ${refusal}`);
-  if (reason === REASON.invalidProposal) return invalid("the others refused its block as invalid");
+  if (refusal !== null) return refusedAs(!OBJECTIONS.includes(refused?.code), `its block was refused: ${refusal}`);
+  // Honest voters sign this reason for an objection too, so no number of votes proves the block invalid.
+  if (reason === REASON.invalidProposal) {
+    const voters = someNames(view, votersFor(round, reason));
+    return refusedAs(false, `${voters} reported refusing its block. This tab has found no fault in the block`);
+  }
   const cause = `${but} no block arrived${proposal === null ? "" : " at the others in time"}.`;
-  return { words: `no proposal from ${name}`, cause, topic: "deadline" };
+  return { words: `no proposal from ${name}${proposal === null ? "" : " in time"}`, cause, topic: "deadline" };
 }
 
 /** A liar may attest a block that nobody has proposed. A block that an honest validator has attested was proposed. */
@@ -144,6 +173,7 @@ function split(view: View, { drawn, proposal, signedTwice = [] }: RoundView, sid
     words: seat === null ? "votes for different blocks" : `two blocks from ${seatName(view, seat)}`,
     cause: `${lie}: ${shares}. No block got the ${countOf(q, "signature")} that it needed in time.`,
     topic: "liar",
+    isAccused: seat !== null,
   };
 }
 

@@ -128,3 +128,25 @@ test("a rejected block is blamed only on the validator that proposed it", () => 
 test("a tab that has attested before a reload does not say that the commitment was missing", () => {
   expect(causeAfter(counted("attest", 0), ...skipped(1))).toMatch(/^A validator proposed a block, but it got only 1 /);
 });
+
+const skips = (reason: 1 | 2 | 3 | 4 | 5, ...seats: number[]) => seats.map((it) => counted("nullify", it, { reason }));
+
+function failureOfValidBlock(...votes: TraceFact[]) {
+  const view = viewOf([entered(), drawn(1), proposed(1), counted("attest", 0), ...votes]);
+  return failureOf(view, present(view.rounds[0], "the round"));
+}
+
+test.each([1, 2, 3, 4] as const)("one voter's reason %i blames no leader whose block this tab has attested", (lie) => {
+  expect(failureOfValidBlock(...skips(lie, 3)).seat).toBeNull();
+  expect(failureOfValidBlock(...skips(lie, 3), ...skips(5, 0))).toMatchObject({ seat: null, reason: 5 });
+});
+
+test.each([
+  [1, "no commitment from Ada in time"],
+  [2, "no proposal from Ben in time"],
+  [3, "a refused proposal from Ben"],
+] as const)("reason %i of several voters does not deny what this tab has verified", (reason, words) => {
+  const failure = failureOfValidBlock(...skips(reason, 2, 3));
+  expect(failure.words).toBe(words);
+  expect(failure.isAccused).not.toBe(true);
+});

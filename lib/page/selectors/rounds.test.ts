@@ -25,7 +25,7 @@ describe("round descriptions", () => {
   test.each<[string, Parameters<typeof viewOf>[0]]>([
     ["no commitment from Ada", [counted("nullify", 1, { reason: 1 }), counted("nullify", 2, { reason: 1 })]],
     ["no proposal from Cai", [drawn(2), counted("nullify", 1, { reason: 2 }), counted("nullify", 3, { reason: 6 })]],
-    ["an invalid proposal from Cai", [drawn(2), proposed(2), counted("nullify", 1, { reason: 3 })]],
+    ["a refused proposal from Cai", [drawn(2), proposed(2), counted("nullify", 1, { reason: 3 })]],
     ["the block's transactions were missing", [drawn(2), proposed(2), counted("nullify", 1, { reason: 4 })]],
     [
       "only 2 of 3 signatures",

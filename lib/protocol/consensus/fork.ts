@@ -1,5 +1,5 @@
 /**
- * P24: two finality certificates of one height for different blocks prove that at least 2q − n seats signed both. The
+ * P24: two finality certificates of one height for different blocks prove that at least 2q − n seats are faulty. The
  * second one can come as a message, in the Status of a peer, or from votes that were tallied here.
  */
 import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";

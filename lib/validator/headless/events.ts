@@ -288,10 +288,11 @@ function eventOf(event: TraceEvent, known: Known): HeadlessEvent | null {
     case "halted": {
       // The signers of an older height had other seats than the current validators.
       const signers = event.liars.map((seat) => (event.height >= known.from ? whose(seat) : seatWords(seat)));
+      const proof = signers.length === 0 ? "finalized in different rounds" : `both signed by ${signers.join(", ")}`;
       return {
         event: "failed",
         code: "halted",
-        detail: `two final blocks at height ${event.height}, both signed by ${signers.join(", ")}`,
+        detail: `two final blocks at height ${event.height}, ${proof}`,
       };
     }
     default:

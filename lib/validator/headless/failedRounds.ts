@@ -1,5 +1,6 @@
 /** Follows a headless validator's rounds, to say whose fault a failed round is (events.ts). */
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
+import { faultsMax } from "@/lib/protocol/chain/quorum";
 import { NULLIFY_REASONS } from "@/lib/protocol/chain/votes";
 import type { TraceEvent, ValidatorView } from "@/lib/trace/trace";
 
@@ -13,7 +14,7 @@ export interface RoundFailed {
   /** The validator whose commitment or proposal did not arrive. */
   readonly waitedFor?: Member;
   /**
-   * The proposer whose block was rejected, with the cause if this node has rejected the block too. With the code
+   * The proposer whose block more than f voters have rejected, or this node, which then adds the cause. With the code
    * `wrong-proposer`, only the detail names the seat.
    */
   readonly rejected?: Partial<Member> & { readonly code?: string; readonly detail?: string };
@@ -90,7 +91,9 @@ export function failedRound(
   const waitedFor = membersOf(known.validators).find(({ seat }) =>
     skipped ? seat === known.skipped?.seat : seat === leader?.seat && leader.reason in reasons,
   );
-  const rejected = rejectedIn(known, certificate, "invalid-proposal" in reasons);
+  // Up to f voters may give a false reason.
+  const isRejected = (reasons["invalid-proposal"]?.length ?? 0) > faultsMax(Math.max(1, known.validators.length));
+  const rejected = rejectedIn(known, certificate, isRejected);
   return {
     event: "round-failed",
     height,
@@ -102,13 +105,13 @@ export function failedRound(
   };
 }
 
-function rejectedIn(known: Known, slot: { readonly height: Height; readonly round: Round }, isInvalid: boolean) {
+function rejectedIn(known: Known, slot: { readonly height: Height; readonly round: Round }, isRejected: boolean) {
   const { validators, proposed, refused } = known;
   const cause = refused && { code: refused.code, detail: refused.detail };
   if (proposed === null || !isAt(proposed, slot))
     return refused?.height === slot.height && refused.round === slot.round && cause;
   const member = membersOf(validators).find(({ seat }) => seat === proposed.proposer);
-  return refused?.blockId === proposed.blockId ? { ...member, ...cause } : isInvalid && member;
+  return refused?.blockId === proposed.blockId ? { ...member, ...cause } : isRejected && member;
 }
 
 export const membersOf = (validators: readonly ValidatorView[]): readonly Member[] =>

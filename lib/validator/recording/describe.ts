@@ -114,9 +114,12 @@ const newestOf = ({ headers, certificate }: Extract<NodeNote, { type: "newest" }
 export const idsOf = (node: NodeState, blockId: BlockId): readonly TxId[] =>
   node.assembly.blocks.get(blockId)?.txIds ?? [];
 
-/** P24: describes a fork by the two conflicting blocks and the seats that signed both. */
+/**
+ * P24: describes a fork by the two conflicting blocks and the seats that signed both in one round. Across rounds an honest
+ * validator may sign both, because liars can complete a certificate that skips the first round.
+ */
 export function haltedFact([a, b]: readonly [FinalityCertificate, FinalityCertificate]): TraceFact {
-  const liars = a.signers.filter((seat) => b.signers.includes(seat));
+  const liars = a.round === b.round ? a.signers.filter((seat) => b.signers.includes(seat)) : [];
   return { type: "halted", height: a.height, blockIds: [a.blockId, b.blockId], liars };
 }
 

@@ -55,11 +55,15 @@ export function modeNotices(view: View): readonly (Notice | null)[] {
 function haltedNotice(view: View): Notice {
   const { height = 0, liars: seats = [] } = view.halt ?? {};
   const liars = seats.map((seat) => seatName(asOf(view, height), seat));
+  const proof =
+    liars.length === 0
+      ? "More than a third of the validators are faulty, but this tab cannot prove which."
+      : `These seats signed both blocks: ${listWords(liars)}.`;
   return {
     kind: "halted",
     tone: "fail",
     title: `Two final blocks at height ${view.halt?.height ?? "?"}: halted`,
-    text: `These seats signed both blocks: ${listWords(liars)}. Both certificates are kept as evidence, and this validator no longer votes.${view.seatedFrom > 1 ? FRESH_LINK : ""}`,
+    text: `${proof} Both certificates are kept as evidence, and this validator no longer votes.${view.seatedFrom > 1 ? FRESH_LINK : ""}`,
     action: "export",
   };
 }
