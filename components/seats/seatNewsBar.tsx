@@ -8,9 +8,10 @@ import { Bar } from "@/components/shell/bar";
 import { Button } from "@/components/ui/button";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { type SeatNews, seatNews } from "@/lib/page/selectors/seatNews";
+import { useVoting } from "@/lib/page/state/display/useVoting";
 import { usePausable } from "@/lib/page/state/neighbours/pauses";
 import { reopen } from "@/lib/page/state/neighbours/reopen";
-import { useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
+import { useDisplayed, useLiveView, useTab, useTabState } from "@/lib/page/state/useTab";
 import { ChoiceButton } from "./choiceButton";
 
 /** The most urgent news that the user has not dismissed. */
@@ -27,8 +28,11 @@ export function useSeatNews(): SeatNewsProps | null {
     !(hasPaused && it.id.startsWith("spare")) &&
     !dismissed.includes(it.id) &&
     !(viewId === "validators" && it.tab === tab);
+  const voting = useVoting();
+  // A held view is labelled as past, and a bar that came and went with each step would move the controls.
+  const shown = useDisplayed(({ held }) => held) ? undefined : voting;
   const news = useLiveView((view) =>
-    seatNews(view, presence, view.at, isSandbox ? [] : faults.practiceSeats()).find(isNew),
+    seatNews(view, presence, view.at, isSandbox ? [] : faults.practiceSeats(), shown).find(isNew),
   );
   if (news === undefined || hasLeft) return null;
   return { news, dismiss: () => setDismissed([...dismissed, news.id]) };

@@ -33,7 +33,7 @@ describe("the page", () => {
         null,
       );
       expect(!wordsOf(<PeersChip />, { view }).includes("no quorum")).toBe(isQuorum);
-      expect(!wordsOf(<HealthLine health={health} hasServer />, { view }).includes("rounds will fail")).toBe(isQuorum);
+      expect(!wordsOf(<HealthLine health={health} hasServer />, { view }).includes("the table waits")).toBe(isQuorum);
     },
   );
 

@@ -2,8 +2,10 @@
  * The view as a function of the trace: one event in, the next view out. The worker, the live page, a replay and the
  * sandbox all use this function, so they draw the same view of the same moment.
  */
+
 import { dropOldest } from "@/lib/base/recent";
 import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
+import { mayBeCollected } from "@/lib/protocol/chain/traffic";
 import type { ActiveFault } from "./fault";
 import { closerBy, NO_BLOCKS, reduceBehind } from "./reduceBehind";
 import { countCheck } from "./reduceChecks";
@@ -117,6 +119,7 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
       if (event.verified === false) noteUnverified(view, event);
       return hearPeer(view, event);
     case "entered":
+      if (event.cause === "decided") excuseCollected(view, event.at);
       return onEntered(view, event);
     case "counted":
     case "drawn":
@@ -242,6 +245,18 @@ function hearPeer(view: DraftView, { peer, direction, verified, at }: Extract<Tr
   const isLater = (it: PeerView) => it.peer === peer && at - it.heardAt >= HEARD_GRAIN_MS;
   if (direction === "out" || verified === false || !view.peers.some(isLater)) return;
   view.peers = view.peers.map((it) => (isLater(it) ? { ...it, heardAt: at } : it));
+}
+
+/**
+ * P35: if votes go through the proposer, a running validator may send this node nothing for many blocks. Its silence
+ * then counts only within a height, or once it has missed a turn (P44).
+ */
+function excuseCollected(view: DraftView, at: number): void {
+  const { table, seats, peers } = view;
+  if (table === null || !mayBeCollected(table.n, table.params.roundMs)) return;
+  const isExcused = ({ seat, heardAt }: PeerView) =>
+    seat !== null && seats[seat]?.silence === undefined && at - heardAt >= HEARD_GRAIN_MS;
+  if (peers.some(isExcused)) view.peers = peers.map((it) => (isExcused(it) ? { ...it, heardAt: at } : it));
 }
 
 /** While this validator was paused it received nothing, which is not the peers' silence. */

@@ -221,7 +221,7 @@ export interface PeerView {
   readonly session: string;
   /** By the link's heartbeat: a paused validator keeps its links and answers. */
   readonly state: "connected" | "suspect";
-  /** When the last protocol message arrived, rounded to a second; when the link came up if none did. */
+  /** The start of this peer's silence, to a second: its last protocol message, or the last moment at which none was expected. */
   readonly heardAt: number;
   readonly rttMs: number | null;
   readonly bytesIn: number;

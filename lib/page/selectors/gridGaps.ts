@@ -1,6 +1,6 @@
 /**
  * Explains the cells of the Rounds grid in which a vote is missing. A quorum needs only some of the votes, so a missing
- * vote is either not needed, or part of a gap in which its validator had stopped.
+ * vote may be not needed, or part of a gap in which its validator had stopped. If this tab cannot tell, the cell stays empty.
  */
 import type { View } from "@/lib/trace/view";
 import { failureOf } from "./failure";
@@ -62,6 +62,7 @@ const gapAt = (gaps: readonly Gap[], signingKey: string, height: number): Gap | 
   gaps.find((it) => it.signingKey === signingKey && it.from <= height && height <= it.to);
 
 export function withAbsences(column: Column, rows: readonly GridRow[], gaps: readonly Gap[]): Column {
+  const quorums = quorumsIn(column);
   const cells = column.cells.map((marks, seat) => {
     const row = rows[seat];
     if (marks === null || row === undefined) return marks;
@@ -69,7 +70,7 @@ export function withAbsences(column: Column, rows: readonly GridRow[], gaps: rea
     if (gap !== undefined) return marks.some(isVote) ? marks : [...marks, gap.mark];
     // A validator that has stopped followed the chain until its gap began.
     const follows = row.isFollowing || row.since !== null || marks.some(isVote);
-    return follows && column.isRecorded ? withSpare(column, marks) : marks;
+    return follows && column.isRecorded ? withSpare(column, marks, quorums) : marks;
   });
   return { ...column, cells };
 }
@@ -78,10 +79,18 @@ const isAttestation = (mark: Mark): boolean => mark.startsWith("attest");
 
 export const isVote = (mark: Mark): boolean => isAttestation(mark) || mark === "finality" || mark === "skip";
 
-function withSpare({ outcome, seen }: Column, marks: readonly Mark[]): readonly Mark[] {
-  if (outcome !== "final") return seen?.certificates.nullify && marks.length === 0 ? ["spareSkip"] : marks;
+/** The votes of which the column shows a quorum. Without that, a missing vote may be one that this tab did not receive. */
+function quorumsIn({ cells, need }: Column): readonly Mark[] {
+  const votes = cells.flatMap((marks) => marks?.filter(isVote) ?? []);
+  return [...new Set(votes)].filter((kind) => votes.filter((it) => it === kind).length >= need);
+}
+
+function withSpare({ outcome }: Column, marks: readonly Mark[], quorums: readonly Mark[]): readonly Mark[] {
+  if (outcome !== "final") return quorums.includes("skip") && marks.length === 0 ? ["spareSkip"] : marks;
   if (marks.includes("skip")) return marks;
-  const before = marks.filter((mark) => mark !== "finality");
-  const attestation = marks.some(isAttestation) ? [] : (["spareAttest"] as const);
-  return [...before, ...attestation, marks.includes("finality") ? "finality" : "spareFinality"];
+  const all: Mark[] = marks.filter((mark) => mark !== "finality");
+  if (!marks.some(isAttestation) && quorums.some(isAttestation)) all.push("spareAttest");
+  if (marks.includes("finality")) all.push("finality");
+  else if (quorums.includes("finality")) all.push("spareFinality");
+  return all;
 }

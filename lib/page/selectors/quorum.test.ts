@@ -35,3 +35,10 @@ test("a paused tab shows the quorum as unknown, unless it knows the state of the
   expect(said(view, pausing(1))).toEqual(["3 of 4 voting, 3 needed", "present"]);
   expect(said(view, pausing(2))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
 });
+
+test("P35: validators that vote through the proposer count as voting while blocks are decided, but not on a stalled table", () => {
+  const blocks = [2, 3, 4].flatMap((height) => [{ type: "pass", ms: 4_000 } as const, entered(0, "decided", height)]);
+  const steps = [...LINKED, ...[4, 5, 6].map(peerUp), ...blocks];
+  expect(said(viewOf(steps, { n: 7 }))).toEqual(["7 of 7 voting, 5 needed", "present"]);
+  expect(said(viewOf([...steps, { type: "pass", ms: 9_000 }], { n: 7 }))[0]).toBe("1 of 7 voting, 5 needed");
+});

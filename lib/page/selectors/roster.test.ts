@@ -67,10 +67,10 @@ describe("the remaining fault tolerance", () => {
     [
       [1],
       [1],
-      "1 more is needed: rounds will fail",
+      "1 more is needed: the table waits",
       "2 of 4 seats are in this browser: the table stops if this browser closes",
     ],
-    [[], null, "2 more are needed: rounds will fail", null],
+    [[], null, "2 more are needed: the table waits", null],
   ] as const)(
     "is shown as $2 if this validator, one of four, is connected to the validators %j (of which in this browser: %j)",
     (seats, local, spare, browser) => {

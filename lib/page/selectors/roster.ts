@@ -119,10 +119,10 @@ export function healthOf(
   };
 }
 
-/** "can lose 1 more", "1 more is needed: rounds will fail". */
+/** "can lose 1 more", "1 more is needed: the table waits". */
 export function spareWords({ spare, bound }: Health): string {
   if (bound === "at least" || (bound === "at most" && spare >= 0)) return "other validators' status unknown";
-  if (spare < 0) return `${countOf(-spare, "more is", "more are")} needed: rounds will fail`;
+  if (spare < 0) return `${countOf(-spare, "more is", "more are")} needed: the table waits`;
   return spare === 0 ? "can lose none" : `can lose ${spare} more`;
 }
 

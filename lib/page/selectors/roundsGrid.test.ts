@@ -118,9 +118,16 @@ const cellsOfDee = (view: View, paused: number, gaps = gapsAroundMissedTurns(vie
 const NOBODY = -1;
 
 test("a vote that is missing from a finalized round is shown as “not needed” only if its validator is known to be online", () => {
-  const facts = [entered(), drawn(2), proposed(2), ...decided(1)];
+  const facts = [...HEALTHY.slice(0, -1), ...decided(1)];
   expect(cellsOfDee(viewOf([...LINKED, ...facts]), NOBODY)).toEqual(["spareAttest spareFinality"]);
   expect(cellsOfDee(viewOf(facts), NOBODY)).toEqual([""]);
+});
+
+test("a vote is shown as “not needed” only beside a quorum of its kind", () => {
+  const twoAttest = [...LINKED, ...HEALTHY.slice(0, -2)];
+  expect(cellsOfDee(viewOf([...twoAttest, ...decided(1)]), NOBODY)).toEqual(["spareFinality"]);
+  const unsigned = [final(1, { signers: null }), entered(0, "decided", 2)];
+  expect(cellsOfDee(viewOf([...twoAttest, ...unsigned]), NOBODY)).toEqual([""]);
 });
 
 test("a pause is marked from the height at which the page saw it start, and stays marked after Resume", () => {
@@ -131,7 +138,7 @@ test("a pause is marked from the height at which the page saw it start, and stay
   const ranAt = new Map([[keyOf(3), 3]]);
   const rows = gridRows(paused, paused, { members: [], online: null }, [{ seat: 3, isPaused: true }], ranAt);
   const gaps = withStopped(withStopped([], rows, paused.height), rowsOf(resumed, NOBODY), resumed.height);
-  const spare = "spareAttest spareFinality";
+  const spare = "spareFinality";
   expect(cellsOfDee(resumed, NOBODY, gaps)).toEqual(["attest spareFinality", spare, "paused", "paused", spare]);
 });
 

@@ -28,6 +28,8 @@ export interface Column extends Place {
   readonly why: string | null;
   /** False if this tab has only the block, as after a reload. Such a round cannot be held. */
   readonly isRecorded: boolean;
+  /** The quorum at this height. */
+  readonly need: number;
   readonly seen: RoundView | undefined;
   /** By present seat. Null where that validator had no seat at this height. */
   readonly cells: readonly (readonly Mark[] | null)[];
@@ -158,7 +160,17 @@ function columnOf(view: View, source: Source): Column {
     const seat = seatAt(view, present, height);
     return seat < 0 ? null : marksOf(source, seat, sides, failure?.seat === seat ? failure.reason : null);
   });
-  return { height, round, outcome, why: failure?.words ?? null, isRecorded: (seen?.enteredAt ?? 0) > 0, seen, cells };
+  const need = asOf(view, height).table?.q ?? 0;
+  return {
+    height,
+    round,
+    outcome,
+    need,
+    why: failure?.words ?? null,
+    isRecorded: (seen?.enteredAt ?? 0) > 0,
+    seen,
+    cells,
+  };
 }
 
 /** @param blamedFor P10's reason, if the votes to skip name this seat */

@@ -5,6 +5,7 @@ import { entered, peerUp, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { asOf } from "./pastSeats";
+import { votingOf } from "./quorum";
 import { seatName } from "./rounds";
 import { seatNews } from "./seatNews";
 
@@ -117,4 +118,14 @@ test("P28: at heights before a validator set change, a seat has its former valid
   const seated: TraceFact = { type: "seated", from: 101, seat: 0, validators: after, peers: [] };
   const view = viewOf([...everybody, seated]);
   expect([100, 101].map((height) => seatName(asOf(view, height), 1))).toEqual(["Ben", "Eve"]);
+});
+
+test("the warning about the last spare validator appears only if the top bar shows the same number of voters", () => {
+  const presence = { members: [], online: true };
+  const short = viewOf([{ type: "pass", ms: 20_000 }, ...everybody.slice(1)]);
+  const table = short.table && { ...short.table, params: { ...short.table.params, awayMs: MINUTE_MS } };
+  const beside = (view: View) =>
+    seatNews({ ...short, table }, presence, short.at, [], votingOf({ ...presence, view })).map(({ title }) => title);
+  expect(beside(short)).toEqual(["3 of 4 voting, 3 needed"]);
+  expect(beside(viewOf(everybody))).toEqual([]);
 });

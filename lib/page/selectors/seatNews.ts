@@ -8,7 +8,7 @@ import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import type { View } from "@/lib/trace/view";
 import { nameParts } from "./names";
-import { linksOf, quorumOf, votingOf, votingWords } from "./quorum";
+import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "./quorum";
 import { accessSeekers, isListedReader } from "./readers";
 import { listWords, seatName } from "./rounds";
 import { onlineOf, type ServerPresence } from "./seatSummary";
@@ -37,12 +37,16 @@ type StandIn = View["standIns"][number];
 /** For how many blocks a change of the validators is told. */
 const TOLD_BLOCKS = 60;
 
-/** @param practice the seats of this browser's practice validators */
+/**
+ * @param practice the seats of this browser's practice validators
+ * @param shown the voters that the top bar shows, which may be those of an earlier moment
+ */
 export function seatNews(
   view: View,
   presence: ServerPresence,
   nowMs: number,
   practice: readonly Seat[] = [],
+  shown?: Voting,
 ): readonly SeatNews[] {
   if (view.table?.params.awayMs === undefined) return [];
   // No seat and no parameter can change without a quorum, and the news of an earlier change would never expire.
@@ -53,7 +57,7 @@ export function seatNews(
     ...newcomerNews(view, presence, practice),
     ...accessNews(view, presence),
     ...changeNews(view),
-    ...spareNews(view, presence),
+    ...spareNews(view, presence, shown),
   ];
 }
 
@@ -224,13 +228,14 @@ function changeNews({ table, past, seatedFrom, tip }: View): readonly SeatNews[]
 }
 
 /** Somebody is missing, and nobody else may leave. */
-function spareNews(view: View, presence: ServerPresence): readonly SeatNews[] {
+function spareNews(view: View, presence: ServerPresence, shown: Voting | undefined): readonly SeatNews[] {
   const voting = votingOf({ ...presence, view });
   const { seats, n, need, bound } = voting;
   // The notice of its mode speaks for this tab's own seat.
   if (view.seat !== null && !seats.includes(view.seat)) return [];
   if (seats.length !== need || n === need || view.away.length > 0 || bound !== null) return [];
   const title = votingWords(voting);
+  if (shown !== undefined && votingWords(shown) !== title) return [];
   return [
     {
       id: `spare ${view.seatedFrom}`,

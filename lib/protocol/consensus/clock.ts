@@ -5,9 +5,9 @@
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Round } from "@/lib/protocol/chain/ids";
+import { isLarge } from "@/lib/protocol/chain/traffic";
 import type { Timer, TimerKind } from "./effect";
 import { awaitedLeader, isSkipping } from "./silent";
-import { isLarge } from "./spread";
 import type { BySeat, HeightState, State } from "./state";
 
 /** Idle mode, which slows down the production of empty blocks, begins after about this long with only empty blocks. */

@@ -10,9 +10,9 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Certificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Seat } from "@/lib/protocol/chain/ids";
+import { mayBeCollected } from "@/lib/protocol/chain/traffic";
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { collectMs, timerFor } from "./clock";
-import { isLarge } from "./spread";
 import type { RoundState, State } from "./state";
 import { changePeer, currentRound, draftPhase, draftState, emit, roundOf, type StepContext } from "./stepContext";
 
@@ -29,18 +29,6 @@ const UNCOLLECTED_MAX = 3;
  * Without the retry, a table would stay slow after an overload.
  */
 const RETRY_MS = 60_000;
-
-/** The smallest table that uses collection. With three validators, collection would save no messages. */
-const SEATS_MIN = 4;
-/**
- * A small table uses collection only if `roundMs` is at most this value. Longer rounds leave enough time to broadcast
- * every vote, which lets each validator see the individual votes arrive.
- */
-const QUICK_ROUND_MS = 1_000;
-
-/** True if a table with this many validators and this round length uses vote collection on low-latency links. */
-export const mayBeCollected = (seats: number, roundMs: number): boolean =>
-  isLarge(seats) || (seats >= SEATS_MIN && roundMs <= QUICK_ROUND_MS);
 
 /** Sends this validator's vote, either to the proposer or to all peers. The vote must already be stored durably. */
 export function sendVote(context: StepContext, vote: Vote): void {

@@ -2,6 +2,7 @@
 import { present } from "@/lib/base/assert";
 import { type FinalityCertificate, votesIn } from "@/lib/protocol/chain/certificate";
 import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
+import { sharesAttestations } from "@/lib/protocol/chain/traffic";
 import type { Tip } from "@/lib/protocol/chain/validity";
 import { takeAhead } from "./ahead";
 import {
@@ -129,6 +130,9 @@ function tellStragglers(context: StepContext, { decision, rounds, height }: Heig
   const isOwnTurn = height % context.table.n === context.state.seat;
   for (const [peer, { seat, linkedAt }] of context.state.peers) {
     const isTold = seat === null ? linkedAt !== height || isOwnTurn : isLate(seat) && isToTell(context, seat, height);
+    // Before Status, because the observer ignores votes of a height that it has decided.
+    if (seat === null && linkedAt !== height && at.attested !== null && sharesAttestations(context.table))
+      emit(context, { type: "send", to: peer, message: { type: "certificate", certificate: at.attested } });
     if (isTold) sendStatus(context, peer);
   }
   tellSilent(context);

@@ -6,17 +6,9 @@
 
 import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import type { ConsensusMessage } from "@/lib/protocol/chain/messages";
+import { isLarge, TELLERS } from "@/lib/protocol/chain/traffic";
 import { followsBySync } from "./silent";
 import { emit, type StepContext } from "./stepContext";
-
-/**
- * The number of validators that send the same kind of update to any one validator. If a validator has at most this many
- * other validators at its table, all of them send the update.
- */
-const TELLERS = 4;
-
-/** True if the table is so large that each validator sends its updates to only some of the other validators. */
-export const isLarge = (seats: number): boolean => seats > TELLERS + 1;
 
 /**
  * The points in a round at which a validator sends an update: on entering the round, halfway to the deadline, and at

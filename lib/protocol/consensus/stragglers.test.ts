@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { sampleTable } from "@/lib/protocol/chain/testing/samples";
-import { attestation, block, finalized, peerOf, tipAfter } from "./testing/testMessages";
+import { attestation, attested, block, finalized, peerOf, tipAfter } from "./testing/testMessages";
 import { broadcasts, createTestSeat, sentTo } from "./testing/testSeat";
 
 const table = sampleTable(4, { clearingMs: 0 });
@@ -64,6 +64,24 @@ describe("P13: the Status that announces a final block", () => {
       return [first, sentTo(teller.dispatch({ type: "decided", tip, certificate: next }), 9).length];
     });
     expect(told).toEqual([0, 1, 0, 0].map((first) => [first, 1]));
+  });
+
+  test.each([
+    ["follows the attestations at a small table", 7, 2_000, false, ["certificate", "status"]],
+    ["comes alone at the Fast pace", 7, 1_000, false, ["status"]],
+    ["comes alone at a large table", 17, 2_000, false, ["status"]],
+    ["comes alone if the observer has links to all validators", 7, 2_000, true, ["status"]],
+  ])("to an observer %s", (_, n, roundMs, isLinked, types) => {
+    const seat = createTestSeat({ seat: 1, n, params: { roundMs } });
+    seat.dispatch({ type: "peerUp", peer: peerOf(99), seat: null });
+    if (isLinked) seat.dispatch({ type: "linked", peer: peerOf(99) });
+    const signers = Array.from({ length: quorum(n) }, (_, at) => at + 2);
+    const first = block(seat.table, 3, { round: 0 });
+    const final = finalized(first.blockId, signers, { round: 0 });
+    seat.hear(2, attested(first.blockId, signers, { round: 0 }));
+    seat.hear(2, final);
+    const effects = seat.dispatch({ type: "decided", tip: tipAfter(first), certificate: final });
+    expect(sentTo(effects, 99).map(({ type }) => type)).toEqual(types);
   });
 
   test("is broadcast if the validator set changes", () => {

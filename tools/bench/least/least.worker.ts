@@ -7,7 +7,7 @@ import { assert, present } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
-import { mayBeCollected } from "@/lib/protocol/consensus/collect";
+import { mayBeCollected } from "@/lib/protocol/chain/traffic";
 import { vrfKey, vrfKeygen, vrfProofToHash, vrfProve, vrfVerify } from "@/lib/protocol/crypto/ecvrf";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";

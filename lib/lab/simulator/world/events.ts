@@ -36,7 +36,7 @@ import { judgeAmplification } from "@/lib/lab/simulator/oracle/amplification";
 import { countForgedGossip } from "@/lib/lab/simulator/oracle/forgedGossip";
 import { recordLink } from "@/lib/lab/simulator/traces/recording";
 import { seatOf } from "@/lib/protocol/chain/genesis";
-import { isLarge } from "@/lib/protocol/consensus/spread";
+import { isLarge } from "@/lib/protocol/chain/traffic";
 import { isIntroduction } from "@/lib/protocol/wire/message";
 import { isDeafTo } from "@/lib/validator/faults/tamper";
 import type { NodeInput } from "@/lib/validator/machine/state/effect";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { UPDATE_INTERVAL_MS, untilUpdateMs } from "@/lib/page/selectors/renderInterval";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { blockAt } from "@/lib/trace/testing/fixtures";
-import { entered, viewOf } from "@/lib/trace/testing/samples";
+import { entered, peerUp, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
@@ -210,4 +210,15 @@ test("at a high block rate the page renders once a second, but shows a pause imm
   expect(shown().blocks).toEqual(blocks);
   tab.setState({ view: { ...shown(), mode: { type: "paused" } as View["mode"] } });
   expect(shown().mode.type).toBe("paused");
+});
+
+test("a view in which only time has passed is displayed if it has other voters", () => {
+  const { displayed, tab, pass } = stage();
+  const first = viewOf([...[1, 2, 3].map(peerUp), entered(), { type: "pass", ms: 6_000 }]);
+  const shownMs = [0, 500, 2_000].map((ms) => {
+    tab.setState({ view: { ...first, at: first.at + ms } });
+    pass(1_000);
+    return displayed.store.getState().view.at - first.at;
+  });
+  expect(shownMs).toEqual([0, 0, 2_000]);
 });

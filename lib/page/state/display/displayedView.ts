@@ -4,6 +4,7 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { racingIntervalMs } from "@/lib/page/selectors/hurry";
+import { type Attendance, votingOf } from "@/lib/page/selectors/quorum";
 import { RENDER_INTERVAL_MS, UPDATE_INTERVAL_MS, untilRenderMs } from "@/lib/page/selectors/renderInterval";
 import { lingerMs } from "@/lib/page/selectors/shownRound";
 import { ALWAYS_VISIBLE, type Visibility } from "@/lib/page/state/browser/visibility";
@@ -95,7 +96,7 @@ export function createDisplayedView(
     const { view: newest } = tab.getState();
     const { view, held } = store.getState();
     if (held) return store.setState({ behind: Math.max(0, newest.seq - view.seq) });
-    const next = withUpdates(view, newest);
+    const next = withUpdates(view, tab.getState());
     const lingers = linger(next);
     if (next !== view || lingers !== store.getState().lingers) store.setState({ view: next, lingers });
   }
@@ -189,9 +190,11 @@ const TIME_SHOWN_MS = 4_000;
 
 /**
  * Returns the newest view. If it differs only in the last event's number and slightly in its time, returns the
- * displayed view instead, which avoids a render.
+ * displayed view instead, which avoids a render. The voters must be the same, because notices count them in the newest view.
  */
-function withUpdates(displayed: View, newest: View): View {
+function withUpdates(displayed: View, known: Attendance): View {
+  const { view: newest } = known;
   const { seq, at } = displayed;
-  return newest.at - at < TIME_SHOWN_MS && isEqual(displayed, { ...newest, seq, at }) ? displayed : newest;
+  if (newest.at - at >= TIME_SHOWN_MS || !isEqual(displayed, { ...newest, seq, at })) return newest;
+  return isEqual(votingOf({ ...known, view: displayed }), votingOf(known)) ? displayed : newest;
 }

@@ -169,7 +169,7 @@ describe("notices", () => {
       return noticesOf(stateOf({ view: { ...view, table }, members: [memberOf(1)] }))[0];
     };
     expect(called("Ada", "Ben", "Cai (practice)", "Dee (practice)")).toMatchObject({
-      title: "2 of 4 voting, 3 needed: rounds will fail",
+      title: "2 of 4 voting, 3 needed: the table waits",
       text: expect.stringMatching(/Cai and Dee have left.*with the practice validators of its page/),
       action: "startOver",
     });
@@ -179,7 +179,7 @@ describe("notices", () => {
     const view = viewOf([peerUp(1), entered()]);
     const [absent] = noticesOf(stateOf({ view, members: [memberOf(1)] }));
     expect(absent).toMatchObject({
-      title: "2 of 4 voting, 3 needed: rounds will fail",
+      title: "2 of 4 voting, 3 needed: the table waits",
       action: "startOver",
       also: "share",
     });
@@ -227,7 +227,7 @@ describe("notices", () => {
   test("connected but silent validators are named, and do not count towards the quorum", () => {
     const steps = [peerUp(1), peerUp(2), peerUp(3), entered(), { type: "pass", ms: 9_000 }, heard(2)] as const;
     const [silent] = noticesOf(stateOf({ view: viewOf(steps), members: [memberOf(1), memberOf(2), memberOf(3)] }));
-    expect(silent?.title).toBe("2 of 4 voting, 3 needed: rounds will fail");
+    expect(silent?.title).toBe("2 of 4 voting, 3 needed: the table waits");
     expect(silent?.text).toContain("Ben and Dee are connected but not voting");
   });
 

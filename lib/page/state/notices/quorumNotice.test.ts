@@ -126,6 +126,6 @@ test("if this browser pauses too many validators, the no-quorum notice appears i
   const state = stateOf(viewOf(linked));
   expect(noticesOf(state, false, [1])).toEqual([]);
   expect(noticesOf(state, false, [1, 2])).toMatchObject([
-    { title: "2 of 4 voting, 3 needed: rounds will fail", action: "resumeAll" },
+    { title: "2 of 4 voting, 3 needed: the table waits", action: "resumeAll" },
   ]);
 });

@@ -21,7 +21,7 @@ export function quorumNotice(state: TabState, inSandbox: boolean, paused: readon
   if (reopening !== null && paused.length === 0) return reopening;
   // If only this tab's own vote is missing, the notice of its mode says why.
   if (quorumOf(known) !== "missing" || !isShort(links, table.q)) return null;
-  const title = `${votingWords(votingOf(known))}: rounds will fail`;
+  const title = `${votingWords(votingOf(known))}: the table waits`;
   const resumed = links.map((link, seat) => (paused.includes(seat) ? "linked" : link));
   if (paused.length > 0 && !isShort(resumed, table.q)) {
     const names = `${listWords(paused.map((seat) => seatName(view, seat)))} ${paused.length === 1 ? "is" : "are"}`;

@@ -7,8 +7,8 @@ import type { PeerId } from "@/lib/base/peer";
 import { spend } from "@/lib/base/tokenBucket";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { CHANGES_NAMESPACE } from "@/lib/protocol/chain/seatChange";
+import { isLarge } from "@/lib/protocol/chain/traffic";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { isLarge } from "@/lib/protocol/consensus/spread";
 import { createSentLog, noteSent } from "@/lib/protocol/gossip/sentLog";
 import { forgetOrder } from "@/lib/protocol/mempool/early";
 import {

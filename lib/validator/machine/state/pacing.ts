@@ -4,8 +4,8 @@
  * proposer waits for these batches. Slower rounds thus produce fewer and larger messages.
  */
 import { spend, type TokenRate } from "@/lib/base/tokenBucket";
+import { isLarge } from "@/lib/protocol/chain/traffic";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
-import { isLarge } from "@/lib/protocol/consensus/spread";
 import { ownBytes, pooledTx } from "@/lib/protocol/mempool/pool";
 import { OWN_PUSHED_TX_BYTES_MAX, PUSHED_TX_BYTES_MAX } from "@/lib/protocol/wire/limits";
 import { gatherMs } from "./gatherTime";
