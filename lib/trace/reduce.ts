@@ -249,13 +249,18 @@ function hearPeer(view: DraftView, { peer, direction, verified, at }: Extract<Tr
 
 /**
  * P35: if votes go through the proposer, a running validator may send this node nothing for many blocks. Its silence
- * then counts only within a height, or once it has missed a turn (P44).
+ * then counts only within a height, or once it has missed a turn.
  */
 function excuseCollected(view: DraftView, at: number): void {
   const { table, seats, peers } = view;
   if (table === null || !mayBeCollected(table.n, table.params.roundMs)) return;
+  const rounds = [...view.failed.filter(({ height }) => height >= view.seatedFrom), ...view.rounds];
+  const missed = rounds.filter(({ proposal, certificates }) => proposal === null && certificates.nullify);
+  const hasMissedTurn = (seat: number, sinceMs: number) =>
+    seats[seat]?.silence !== undefined ||
+    missed.some((it) => (it.drawn?.proposer ?? it.committer) === seat && it.enteredAt >= sinceMs);
   const isExcused = ({ seat, heardAt }: PeerView) =>
-    seat !== null && seats[seat]?.silence === undefined && at - heardAt >= HEARD_GRAIN_MS;
+    seat !== null && at - heardAt >= HEARD_GRAIN_MS && !hasMissedTurn(seat, heardAt);
   if (peers.some(isExcused)) view.peers = peers.map((it) => (isExcused(it) ? { ...it, heardAt: at } : it));
 }
 
