@@ -18,7 +18,7 @@ export interface LaneLimits {
   readonly messageBytesMax: number;
   /** The window is the largest message plus this; credit is returned in quarters of this. */
   readonly aheadBytes: number;
-  /** Messages that may be interleaved: a small one does not wait for the end of a large one. */
+  /** Interleaved messages that a receiver accepts, so that a small one need not wait for the end of a large one. */
   readonly startedMax: number;
   readonly queueBytesMax: number;
   readonly queueMessagesMax: number;

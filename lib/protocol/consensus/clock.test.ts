@@ -125,17 +125,21 @@ describe("P14: after a slow block", () => {
     expect(factors([0.8 * roundMs], ...fast(3), [0.8 * roundMs], ...fast(8))).toEqual([...Array(12).fill(2), 1]);
   });
 
+  /** The seat whose blocks take no time. */
+  const QUICK = 1;
+
   test.each([
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
     ["only once if the same validator was the proposer or the VRF committer of every slow round", [2, 2, 0], [2, 2, 2]],
     ["repeatedly if different validators lead the slow rounds", [2, 3, 0, 2], [2, 4, 8, 16]],
+    ["for only one height once the slow rounds point to one proposer", [3, 3, QUICK, 3, QUICK], [2, 2, 1, 2, 1]],
   ])("the round timeout doubles %s", (_when, proposers, want) => {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });
     const got = proposers.map((proposer) => {
       const at = { round: 0, height: seat.state.current.height };
       const next = block(table, proposer, at, { parent: seat.state.tip, txIds: [hashOf<TxId>(`of ${at.height}`)] });
       const certificate = finalized(next.blockId, QUORUM, at);
-      seat.wait(0.9 * deadlineMs(table, seat.state.current, 0));
+      seat.wait(proposer === QUICK ? 0 : 0.9 * deadlineMs(table, seat.state.current, 0));
       seat.hear(proposer, proposal(table, proposer, next, at));
       seat.hear(2, certificate);
       seat.check(next);

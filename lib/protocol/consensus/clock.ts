@@ -75,7 +75,10 @@ export const heightsUntilIdle = ({ params }: ChainConfig): number =>
  */
 const ENOUGH = 0.75;
 
-/** Votes queue behind bursts of transactions, so under load the last doubling ends only after this many quick heights. */
+/**
+ * Votes queue behind bursts of transactions, whoever leads. So under load the last doubling ends only after this many
+ * quick heights, unless the slow rounds point to one leader.
+ */
 const QUICK_HEIGHTS = 8;
 
 export type Pace = Pick<HeightState, "baseStep" | "quickHeights"> & Pick<BySeat, "slowLeaders">;
@@ -92,16 +95,15 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
   if (baseStep === 0) {
-    const quickHeights = decided.quickHeights + 1;
-    const isKept = decided.baseStep === 1 && !isEmpty && quickHeights < QUICK_HEIGHTS;
-    return isKept ? { baseStep: 1, quickHeights, slowLeaders: bySeat.slowLeaders } : FIRST_PACE;
+    const [quickHeights, slowLeaders] = [decided.quickHeights + 1, bySeat.slowLeaders];
+    if (slowLeaders === null || isEmpty || quickHeights >= QUICK_HEIGHTS) return FIRST_PACE;
+    return { baseStep: slowLeaders.length === 1 ? 0 : decided.baseStep, quickHeights, slowLeaders };
   }
-  if (baseStep <= exponent || table.f === 0) return { baseStep, quickHeights: 0, slowLeaders: bySeat.slowLeaders };
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
-  const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
-  if (bySeat.slowLeaders === null) return { baseStep, quickHeights: 0, slowLeaders: leaders };
-  const slowLeaders = bySeat.slowLeaders.filter((seat) => leaders.includes(seat));
-  return { baseStep: slowLeaders.length > 0 ? exponent : baseStep, quickHeights: 0, slowLeaders };
+  const leaders = proposer === undefined || table.f === 0 ? [] : [proposer, committerOf(table, decided.height, of)];
+  const slowLeaders = (bySeat.slowLeaders ?? leaders).filter((seat) => leaders.includes(seat));
+  const mayRise = bySeat.slowLeaders === null || slowLeaders.length === 0 || exponent === 0;
+  return { baseStep: mayRise ? baseStep : Math.min(baseStep, exponent), quickHeights: 0, slowLeaders };
 }
 
 /**

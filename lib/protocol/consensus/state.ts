@@ -89,7 +89,7 @@ export interface HeightState {
   readonly enteredAtMs: number;
   /** P14: the exponent with which the deadlines of this height start. */
   readonly baseStep: number;
-  /** P14: how many heights in a row have not needed their doubled deadline. */
+  /** P14: how many heights in a row have been quick since a slow one. */
   readonly quickHeights: number;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;

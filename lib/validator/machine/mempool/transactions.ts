@@ -153,14 +153,15 @@ export function onWant(context: Context, from: PeerId, ids: readonly TxId[]): vo
   const final = new Map(node.lastFinal?.txIds.map((id, i) => [id, node.lastFinal?.body[i]]));
   const bodies = new Map<TxId, Transaction>();
   const sent = node.peers.get(from)?.sent;
+  const hasRoundFailed = node.core.current.round > node.core.current.leaderless;
   let bytes = 0;
   for (const id of new Set(ids)) {
     const tx = pooledTx(node.pool, id) ?? bodyIn(node.assembly, id) ?? final.get(id);
     const isNews = (named: TxId | null | undefined) => ![named, undefined].includes(predecessorToSend(node.pool, id));
     if (tx === undefined) continue;
     // A needless copy of a large transaction would delay the next round, which would then need a copy too.
-    const isSmall = encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
-    const isUrgent = isSmall && node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
+    const isWorthIt = hasRoundFailed || encodedTxBytes(tx) <= PUSHED_TX_BYTES_MAX;
+    const isUrgent = isWorthIt && node.core.seat !== null && bodyIn(node.assembly, id) !== undefined;
     if (sent !== undefined && !takeRequest(sent, id, context.now.monotonicMs, isNews, isUrgent)) continue;
     bytes += encodedTxBytes(tx);
     if (bytes > RESPONSE_BYTES_MAX) break;

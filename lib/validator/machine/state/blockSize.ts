@@ -14,7 +14,7 @@ import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { idleMs } from "@/lib/protocol/consensus/clock";
 import type { State } from "@/lib/protocol/consensus/state";
-import { isOfAnswers, type Pool } from "@/lib/protocol/mempool/pool";
+import type { Pool } from "@/lib/protocol/mempool/pool";
 
 /** The limit on transactions per block never drops below this value, however slow the table is. */
 export const BLOCK_TXS_MIN = 256;
@@ -93,9 +93,10 @@ export function bytesNow(node: Sizing & { readonly pool: Pool }): number {
   const { maxBlockTxs, maxBlockBytes, maxTxBytes } = table.params;
   const txs = txsNow(node);
   if (txs >= maxBlockTxs) return maxBlockBytes;
-  const senders = [...pool.lanes].filter(([id, { bytes }]) => bytes > 0 && !isOfAnswers(id)).length;
-  const largest = core.current.round > core.current.leaderless ? 1 : Math.max(1, Math.min(table.n, senders));
-  return Math.min(maxBlockBytes, Math.max(txs * BYTES_PER_TX, largest * (maxTxBytes + BYTES_PER_TX)));
+  const largest = maxTxBytes + BYTES_PER_TX;
+  const shares = [...pool.lanes.values()].reduce((sum, { bytes }) => sum + Math.min(bytes, largest), 0);
+  const room = core.current.round > core.current.leaderless ? 0 : Math.min(shares, table.n * largest);
+  return Math.min(maxBlockBytes, Math.max(txs * BYTES_PER_TX, largest, room));
 }
 
 /** A block's size in transactions. A block without room for another one like its largest counts as full. */
