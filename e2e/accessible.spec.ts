@@ -96,7 +96,7 @@ test.describe("on a table with one validator", () => {
     await expect(share).toHaveAccessibleDescription("");
 
     await page.getByRole("button", { name: "Freeze the view" }).hover();
-    await expect(tip).toHaveText(/^Freeze the view; the validator keeps running/);
+    await expect(tip).toHaveText(/^Freeze the view; only the display stops/);
     // Keys go before the pointer that rests.
     await share.focus();
     await page.keyboard.press("Shift+Tab");

@@ -124,14 +124,14 @@ const MARKS = {
   unknown: ["?", "text-faint"],
 } as const;
 
-/** A seat's part in the last blocks: its vote is in the certificate, was not needed, or was not checked here. */
+/** A seat's part in the last blocks: its vote is in the certificate, is not in it, or was not checked here. */
 function RecentVotes({ recent }: { readonly recent: SeatView["recent"] }) {
   if (recent.length === 0) return <p className="text-muted text-sm">No block yet.</p>;
   const of = (wanted: keyof typeof MARKS) => recent.filter((mark) => mark === wanted).length;
   return (
     <div
       role="img"
-      aria-label={`${of("signed")} signed, ${of("missed")} not needed, ${of("unknown")} not checked here`}
+      aria-label={`${of("signed")} signed, ${of("missed")} not in the certificate, ${of("unknown")} not checked here`}
     >
       <span className="flex flex-wrap gap-x-[3px] font-mono text-xs leading-4">
         {recent.map((mark, at) => (

@@ -159,7 +159,7 @@ function TableBody() {
 function goesOn({ replay, isSandbox }: Tab): string {
   if (replay !== undefined) return "Only the display failed. The recording is unaffected.";
   if (isSandbox) return "Only the display failed. The simulation runs in its own thread and is unaffected.";
-  return "Only the display failed. Your validator keeps running in its own thread, and no final data is lost.";
+  return "Only the display failed. This tab's node has its own thread, and no final data is lost.";
 }
 
 function Dialogs() {

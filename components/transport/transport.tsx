@@ -40,7 +40,7 @@ export function Transport({ className }: { readonly className?: string }) {
 export function FreezeButton({ hasText = false }: { readonly hasText?: boolean }) {
   const { player } = useTab();
   const mode = usePlayer((state) => state.mode);
-  const label = { live: "Freeze the view; the validator keeps running", held: "Play from here", playing: "Hold" }[mode];
+  const label = { live: "Freeze the view; only the display stops", held: "Play from here", playing: "Hold" }[mode];
   return (
     <Tooltip label={`${label} (Space)`}>
       <Button

@@ -42,7 +42,7 @@ const httpNotice = ({ self }: TabState): Notice | null =>
         kind: "plain-http",
         tone: "warn",
         title: "This page was loaded over plain http",
-        text: "An attacker on the network could have modified the page and could act for your seat. Everything works, but signatures are a little slower.",
+        text: "An attacker on the network could have modified the page and could act in your name. Everything works, but signatures are a little slower.",
         action: "dismiss",
       }
     : null;
