@@ -25,6 +25,7 @@ export interface SimPlan {
   readonly effect: number | null;
   /** The number of seats in seed and fork runs; null if the seed decides it. */
   readonly seats: number | null;
+  readonly pages: boolean;
   readonly json: boolean;
   /** The number of swaps against a front-running validator; null if the plan is a campaign. */
   readonly swaps: number | null;
@@ -103,6 +104,7 @@ export const USAGE = helpText(
     ["--swaps <n>", "instead of a campaign: swaps against a front-running validator, unsealed and sealed"],
     ["--situations <n>", "instead of a campaign: replay each required situation's seed, and try n others if it misses"],
     ["--nodes <n>", `seats of each table (1 to ${SEATS_MAX}; default drawn from the seed)`],
+    ["--pages", "also check what the pages of honest nodes say; a false claim counts as a safety violation"],
     ["--json", "print the figures as JSON"],
     ["--replay <file>", "repeat the run of a trace file and compare"],
   ],
@@ -134,6 +136,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
         swaps: number,
         situations: number,
         nodes: number,
+        pages: { type: "boolean" },
         json: { type: "boolean" },
         replay: { type: "string" },
       },
@@ -144,6 +147,8 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       (!hasNoKind || (values.nodes ?? values.swaps ?? values.replay) !== undefined)
     )
       return err("got --situations with other runs, want only --from and --json with it");
+    if (values.pages && (values.situations ?? values.swaps ?? values.replay) !== undefined)
+      return err("got --pages without a campaign, want none of --situations, --swaps and --replay with it");
     const bare = hasNoKind && values.situations === undefined;
     if (values.swaps !== undefined && (!bare || values.nodes !== undefined))
       return err("got --swaps with options of a campaign, want only --from and --json with it");
@@ -171,6 +176,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       seats: optional("nodes", values.nodes, count("envelopes", 0) > 0 ? SEALED_SEATS_MIN : 1, SEATS_MAX),
       swaps: optional("swaps", values.swaps, 1, SWAPS_MAX),
       situations: optional("situations", values.situations, 0, RUNS_MAX),
+      pages: values.pages ?? false,
       json: values.json ?? false,
       replay: values.replay ?? null,
     });

@@ -37,6 +37,7 @@ export function partsOf({
   everyEffect,
   effect,
   seats,
+  pages,
 }: SimPlan): Part[] {
   return [
     ...cut("swarm", from, seeds, seats),
@@ -53,7 +54,7 @@ export function partsOf({
     ...cut("founding", from, sealings, null),
     ...effectParts(everyEffect),
     ...(effect === null ? [] : cut("effect", effect, 1, null)),
-  ];
+  ].map((part) => (pages ? { ...part, pages } : part));
 }
 
 function cut(kind: Part["kind"], from: number, count: number, seats: number | null): Part[] {

@@ -28,7 +28,7 @@ export function exitCodeOf(failures: readonly Pick<Failure, "invariant">[], unre
 function codeOf(invariant: string): number {
   if (invariant === "assertion") return EXIT.assertion;
   if (invariant === "S12") return EXIT.nondeterminism;
-  return invariant.startsWith("S") ? EXIT.safety : EXIT.liveness;
+  return invariant.startsWith("S") || invariant === "page" ? EXIT.safety : EXIT.liveness;
 }
 
 export const unreachedOf = ({ marks }: Tally): readonly Mark[] => MARKS.filter((mark) => (marks[mark] ?? 0) === 0);
@@ -76,7 +76,10 @@ export function jsonOf(plan: SimPlan, tally: Tally, seconds: number) {
 const zeros = (names: readonly string[]): Record<string, number> => Object.fromEntries(names.map((name) => [name, 0]));
 
 /** The command that repeats this run. */
-export function commandOf({ kind, seed, seats }: Failure): string {
+export const commandOf = (failure: Failure): string =>
+  `${runCommandOf(failure)}${failure.invariant === "page" ? " --pages" : ""}`;
+
+function runCommandOf({ kind, seed, seats }: Failure): string {
   const nodes = seats === null ? "" : ` --nodes ${seats}`;
   switch (kind) {
     case "swarm":
@@ -128,6 +131,7 @@ export function textOf(plan: SimPlan, tally: Tally, seconds: number): string {
     );
   const { "envelopes opened": opened = 0, "envelopes void": voided = 0 } = tally.counts;
   if (opened + voided > 0) lines.push(`${countOf(opened, "envelope")} opened, ${voided} void`);
+  if (plan.pages) lines.push(`The pages were checked at ${countOf(tally.counts["pages checked"] ?? 0, "moment")}`);
   if (forks.planned > 0)
     lines.push(
       `${countOf(forks.planned, "fork")} planned, ${forks.forked} happened, ${forks.seen} seen by the oracle; ${forks.halted} of ${countOf(forks.honest, "honest validator")} halted with certificates that the liars had signed`,

@@ -19,7 +19,7 @@ export interface WrittenTrace {
 
 /** Returns null for a kind of run whose dials cannot be minimised. */
 export function writeTrace({ kind, seed, seats, invariant }: Failure): WrittenTrace | null {
-  if (!MINIMISED.has(kind) || invariant === "S12") return null;
+  if (!MINIMISED.has(kind) || invariant === "S12" || invariant === "page") return null;
   const { text, needed } = traceOfFailure(seed, dialsFor(kind, seed, seats), invariant);
   const path = resolve(FOLDER, `${kind}-${seed}-${invariant}.ndjson`);
   mkdirSync(FOLDER, { recursive: true });

@@ -200,6 +200,7 @@ export function advance(world: World, untilMs: number, done: () => boolean): boo
     world.nowMs = next.atMs;
     if (++world.events > EVENTS_MAX) fail("S10", `${EVENTS_MAX} events without an end`);
     happen(world, next.event);
+    world.afterEvent?.();
     if (world.events % 16 === 0 && done()) return true;
   }
   if (untilMs > world.nowMs) world.nowMs = untilMs;

@@ -37,7 +37,11 @@ export interface Part {
   readonly count: number;
   /** The number of seats of every table; null if the seed decides it. */
   readonly seats: number | null;
+  /** The worker also checks what the pages say (tools/sim/pages). */
+  readonly pages?: true;
 }
+
+type Runner = (seed: number, dials: Dials) => RunResult;
 
 export interface Tally {
   runs: number;
@@ -80,12 +84,12 @@ export const emptyTally = (): Tally => ({
   forks: { planned: 0, forked: 0, seen: 0, honest: 0, halted: 0 },
 });
 
-export async function runPart(part: Part): Promise<Tally> {
+export async function runPart(part: Part, runner: Runner = run): Promise<Tally> {
   const tally = emptyTally();
   for (let seed = part.from; seed < part.from + part.count; seed++) {
     if (part.kind === "fork") addFork(tally, part, seed);
     else if (part.kind === "founding") await addFounding(tally, seed);
-    else await addRun(tally, part, seed);
+    else await addRun(tally, part, seed, runner);
   }
   return tally;
 }
@@ -97,12 +101,12 @@ async function addFounding(tally: Tally, seed: number): Promise<void> {
 }
 
 /** The run of one seed, by the kind of its part. */
-async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number): Promise<RunResult> {
+async function runOf({ kind, seats }: Pick<Part, "kind" | "seats">, seed: number, runner: Runner): Promise<RunResult> {
   // Only these runs load the engine.
   if (kind === "state") return (await import("@/lib/lab/simulator/states/run")).runStates(seed, seats ?? undefined);
   if (kind === "bridge")
     return (await import("@/lib/lab/simulator/states/bridge/run")).runBridge(seed, seats ?? undefined);
-  return kind === "effect" ? runCrashingAt(seed) : run(seed, dialsFor(kind, seed, seats));
+  return kind === "effect" ? runCrashingAt(seed) : runner(seed, dialsFor(kind, seed, seats));
 }
 
 /** One seed in this many has boundary values. The number is prime, so that they meet every mix that a remainder selects. */
@@ -124,8 +128,8 @@ function drawnDials(kind: Part["kind"], seed: number, seats: number | null): Dia
   return draw(seed, seats ?? undefined);
 }
 
-async function addRun(tally: Tally, part: Part, seed: number): Promise<void> {
-  const result = await runOf(part, seed);
+async function addRun(tally: Tally, part: Part, seed: number, runner: Runner): Promise<void> {
+  const result = await runOf(part, seed, runner);
   const { violation } = result;
   tally.runs++;
   tally.virtualMs += result.virtualMs;
@@ -138,7 +142,7 @@ async function addRun(tally: Tally, part: Part, seed: number): Promise<void> {
   if (violation !== null) tally.failures.push({ kind: part.kind, seed, seats: part.seats, ...violation });
   if (seed % REPEAT_EVERY !== 0) return;
   tally.repeated++;
-  const again = await runOf(part, seed);
+  const again = await runOf(part, seed, runner);
   if (again.digest === result.digest) return;
   tally.unequal++;
   const detail = `S12: the same seed gave ${result.digest} and ${again.digest}`;

@@ -12,7 +12,7 @@ import { ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import { SUMMARY_TX_IDS_MAX, type TraceEvent, type TraceFact } from "@/lib/trace/trace";
 import { TRACKED_TXS_MAX } from "@/lib/trace/view";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
-import { factOf, messageFact, type Passage, tableViewOf } from "@/lib/validator/recording/describe";
+import { factOf, messageFact, type Passage, setsFact, tableViewOf } from "@/lib/validator/recording/describe";
 import { progress } from "@/lib/validator/recording/tracer";
 
 export function record({ recording, nowMs }: World, what: { readonly type: "fault"; readonly id: string }): void {
@@ -41,6 +41,7 @@ export function recordBoot(world: World, host: Host): void {
     logSize: tip.logSize,
     blocks: [],
   });
+  if (host.node.table.from > 1) recordFact(world, host, setsFact(host.node.table, host.node.sets));
   if (host.seat !== null) recordFact(world, host, { type: "mode", mode: { type: "validating" } });
 }
 
@@ -77,6 +78,8 @@ export function recordNote(world: World, host: Host, note: NodeNote): void {
     const ids = note.ids.slice(0, SUMMARY_TX_IDS_MAX);
     recordFact(world, host, { type: "pooled", count: note.ids.length, ids, own, sizes: ids.map(() => 0) });
   } else recordFact(world, host, factOf(host.node, note, instantOf(world, host).wallMs));
+  // An anchor can skip several validator sets, and `seated` names only the newest.
+  if (note.type === "checkpoint") recordFact(world, host, setsFact(host.node.table, host.node.sets));
   if (note.type === "pooled" || note.type === "final") recordPool(world, host);
   recordProgress(world, host, note);
 }

@@ -69,6 +69,8 @@ export interface World {
   /** Hash of all events so far, two words of 32 bits (S12). */
   readonly digest: [number, number];
   readonly recording: Recording | null;
+  /** Present while the pages of the hosts are checked (tools/sim/pages). Such a world cannot be copied. */
+  afterEvent?: () => void;
   /** A validator that halts keeps its links, so that the certificates it has just sent arrive (lib/lab/sandbox/split). */
   keepsLinksAtHalt?: true;
   /** What a front-running host makes of its block on a table with an Ethereum chain (lib/lab/sandbox/ethereum). */

@@ -1,0 +1,39 @@
+/** What really happened in a run, by the records of the simulator's oracle. A key is named by its index. */
+import { drawOf } from "@/lib/lab/simulator/oracle/ownCodec";
+import { keyAt, seatAt } from "@/lib/lab/simulator/oracle/setBooks";
+import { keyIndexOf } from "@/lib/lab/simulator/world/keys";
+import type { World } from "@/lib/lab/simulator/world/world";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import type { View } from "@/lib/trace/view";
+
+export const keyOf = (signingKey: string): number => keyIndexOf(signingKey as PublicKey);
+
+/** The key that a page names when it shows this seat; −1 if it has no such seat. */
+export function shownKey({ table }: View, seat: number): number {
+  const validator = table?.validators[seat];
+  return validator === undefined ? -1 : keyOf(validator.signingKey);
+}
+
+export const isFaulty = ({ oracle, hosts }: World, key: number): boolean =>
+  ((oracle.faulty >> key) & 1) === 1 || hosts.some((host) => host.key === key && (host.liar || host.damaged));
+
+export function leadersOf(world: World, height: number, round: number) {
+  const { committer = -1, proposer = -1 } = drawOf(world, height, round) ?? {};
+  return { committer: keyAt(world, height, committer), proposer: keyAt(world, height, proposer) };
+}
+
+export type VoteKind = "attest" | "finality" | "nullify";
+
+/** A faulty key may have signed anything while it had a seat. */
+export function hasCast(world: World, key: number, kind: VoteKind, height: number, round: number): boolean {
+  const seat = seatAt(world, height, { key });
+  if (seat < 0) return false;
+  const slot = `${seat}/${round}/${kind === "attest" ? "attest" : "resolve"}`;
+  return world.oracle.heights.get(height)?.slots.get(slot)?.startsWith(kind) === true || isFaulty(world, key);
+}
+
+export function hasVotedAt(world: World, key: number, height: number): boolean {
+  const seat = seatAt(world, height, { key });
+  const masks = world.oracle.heights.get(height)?.votes.values() ?? [];
+  return seat >= 0 && [...masks].some((mask) => (mask >> seat) & 1);
+}

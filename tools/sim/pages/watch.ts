@@ -1,0 +1,143 @@
+/** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
+import { follows } from "@/lib/lab/simulator/oracle/access";
+import { advance, type Broken } from "@/lib/lab/simulator/run";
+import { signerOf } from "@/lib/lab/simulator/world/keys";
+import { count, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
+import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { isHere, seatSummaries } from "@/lib/page/selectors/seatSummary";
+import { noticesOf } from "@/lib/page/state/notices/notices";
+import { BEFORE_ALL, reduce, reduceAll } from "@/lib/trace/reduce";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
+import { failedRound, type Known, learn, nothingKnown } from "@/lib/validator/headless/failedRounds";
+import { initialState, type TabState } from "@/lib/validator/session/state";
+import { type Excerpt, type FalseClaim, falseClaims, falseLogs } from "./claims";
+import { isFaulty, shownKey } from "./truth";
+
+interface Page {
+  readonly host: Host;
+  view: View;
+  /** The events that `view` lacks, and the newest ones that it has, without messages. */
+  readonly unread: TraceEvent[];
+  recent: readonly Excerpt[];
+  readonly log: Known;
+  /** By paused host, the seat at which this page saw the pause begin. */
+  readonly pauses: Map<number, number>;
+}
+
+export interface Watch {
+  readonly pages: readonly Page[];
+  /** The first false claim of each kind. */
+  readonly found: Map<string, FalseClaim>;
+}
+
+/** A page is checked after this many events for each seat, which is about two rounds, and after the rare events. */
+const EVENTS_PER_SEAT = 23;
+const RARE: ReadonlySet<TraceEvent["type"]> = new Set(["seated", "halted", "accused"]);
+
+/** The world must be recorded. Watching changes no event of the run. */
+export function watchPages(world: World): Watch {
+  const pages = world.hosts.map((host): Page => ({ host, view: BEFORE_ALL, unread: [], recent: [], log: nothingKnown(), pauses: new Map() }));
+  const watch = { pages, found: new Map() };
+  const lines = world.recording?.lines ?? [];
+  const due = new Set<Page>();
+  let read = 0;
+  world.afterEvent = () => {
+    for (const line of lines.slice(read)) {
+      const page = line.type === "host" && pages[line.host];
+      if (!page || !isCorrect(page.host)) continue;
+      checkLog(world, watch, page, line.event);
+      if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || RARE.has(line.event.type)) due.add(page);
+    }
+    // S39 needs the whole trace.
+    if (!world.dials.boundaries) lines.length = 0;
+    read = lines.length;
+    for (const page of due) check(world, watch, page);
+    due.clear();
+  };
+  return watch;
+}
+
+function check(world: World, watch: Watch, page: Page): void {
+  // A crash may have cut off the events of one input.
+  if (page.host.node === null && world.oracle.judging) return;
+  count(world, "pages checked");
+  const state = stateOf(world, page);
+  for (const claim of falseClaims(world, state, page.recent)) note(world, watch, page, claim);
+}
+
+function checkLog(world: World, watch: Watch, page: Page, event: TraceEvent): void {
+  const failed = event.type === "certified" && world.oracle.judging && failedRound(event.certificate, page.log);
+  if (failed) for (const claim of falseLogs(world, failed)) note(world, watch, page, claim);
+  learn(page.log, event);
+}
+
+function note({ nowMs }: World, { found }: Watch, { host }: Page, [rule, what, detail]: FalseClaim): void {
+  if (!found.has(what)) found.set(what, [rule, what, `${detail}; host ${host.index} at ${nowMs} ms`]);
+}
+
+const TAB = { ...initialState("7QK4MZ2X", "Ada", null), online: true };
+const MEMBER = { ...memberOf(0), issuedAtMs: 0 };
+
+/** Brings the page up to date. Its server lists the nodes that run. */
+function stateOf(world: World, page: Page): TabState {
+  const events = page.unread.splice(0);
+  const drawn = events.filter(({ type }) => type !== "message");
+  page.recent = [...page.recent.slice(-1), { table: page.view.table, events: drawn }];
+  page.view = reduceAll(page.view, events);
+  showPauses(world, page);
+  const members = world.hosts.flatMap(({ node, key }) =>
+    node === null || key === null ? [] : { ...MEMBER, seatKey: signerOf(key).publicKey },
+  );
+  // The worker records this mode, and the simulator has no worker.
+  const mode = page.host.node?.core.seat === null ? ({ type: "observing", why: "asked" } as const) : page.view.mode;
+  return { ...TAB, members, view: { ...page.view, mode } };
+}
+
+/** Tells the page of each pause, as if its user had injected it. */
+function showPauses({ hosts }: World, page: Page): void {
+  for (const { index: id, key, paused } of hosts) {
+    const { view, pauses } = page;
+    if ((paused !== null) === pauses.has(id)) continue;
+    const seat = pauses.get(id) ?? view.seats.findIndex((_, it) => shownKey(view, it) === key);
+    if (seat < 0) continue;
+    const about = { id, seat, seq: view.seq, at: view.at, causeSeq: null };
+    if (pauses.delete(id)) page.view = reduce(view, { ...about, type: "healed", why: "asked" });
+    else {
+      pauses.set(id, seat);
+      page.view = reduce(view, { ...about, type: "fault", fault: { type: "pause" }, sinceMs: view.at, untilMs: Infinity });
+    }
+  }
+}
+
+/** Two blocks of a table in idle mode (P14), and some slack. */
+const WARNING_MS_MAX = 150_000;
+
+/** Rule 6: continues a healed run until each warning has ended. Liars go on, so a warning may come back. */
+export function awaitCalm(world: World, watch: Watch): void {
+  const untilMs = world.nowMs + WARNING_MS_MAX;
+  let lasting = watch.pages.flatMap((page) => warningsOf(world, page).map((warning) => ({ page, warning })));
+  while (lasting.length > 0 && world.nowMs < untilMs) {
+    advance(world, world.nowMs + world.dials.params.roundMs / 4, () => false);
+    lasting = lasting.filter(({ page, warning }) => warningsOf(world, page).includes(warning));
+  }
+  for (const { page, warning } of lasting) note(world, watch, page, [6, "a warning does not end", warning]);
+}
+
+function warningsOf(world: World, page: Page): readonly string[] {
+  if (!isCorrect(page.host) || page.host.node === null || !follows(world, page.host)) return [];
+  const state = stateOf(world, page);
+  const votes = (key: number) =>
+    !isFaulty(world, key) && world.hosts.some((it) => it.key === key && it.node?.core.seat != null);
+  const absent = seatSummaries(state.view, state).filter(
+    ({ seat, link, isSkipped }) => (isSkipped || !isHere(link)) && votes(shownKey(state.view, seat)),
+  );
+  // Healing ends neither a liar's lateness nor the offset of a clock.
+  const notices = noticesOf(state).filter(({ kind }) => kind !== "late-proposer" && kind !== "clock-off");
+  return [...notices.map(({ kind }) => kind), ...absent.map(({ name }) => `${name} is absent`)];
+}
+
+export function verdictOf({ found }: Watch): Broken | null {
+  const claims = [...found.values()].map(([rule, what, detail]) => `page rule ${rule}: ${what} (${detail})`);
+  return claims.length === 0 ? null : { invariant: "page", detail: claims.join("\n"), stack: null };
+}
