@@ -43,7 +43,8 @@ export const skipWords = (view: View, { seat, height, round }: Silence): string 
   `Skipped: ${seatName(view, seat)} has not voted since round ${height}/${round}`;
 
 const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failure => ({
-  reason: drawn === null ? REASON.noCommitment : REASON.noProposal,
+  // The commitment of a skipped committer may still arrive.
+  reason: drawn?.proposer === silence.seat ? REASON.noProposal : REASON.noCommitment,
   seat: silence.seat,
   words: skipWords(view, silence),
   cause: `Nobody waited for ${seatName(view, silence.seat)}, which had not voted since #${silence.height}.`,

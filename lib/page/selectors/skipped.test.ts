@@ -6,6 +6,7 @@ import { counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { announcement, explain } from "./explain";
 import { ghostBefore } from "./ghosts";
+import { gridColumns } from "./roundsGrid";
 import { failedWords, silencesOf } from "./silences";
 
 const SKIPPED = "Skipped: Cai has not voted since round 1/0";
@@ -29,6 +30,11 @@ test("a round skipped for an unresponsive leader shows since when the leader is 
   expect(explain(viewOf(skipping), 0)).toEqual([`${SKIPPED}.`]);
   expect(ghostBefore(viewOf(skipped), 1, null)).toMatchObject({ round: 1, words: SKIPPED, isSkipped: true });
   expect(announcement(viewOf(skipping), viewOf(skipped))).toBeNull();
+});
+
+test("a skipped committer whose commitment arrives late is not blamed for another validator's proposal", () => {
+  const late: TraceFact[] = [{ type: "skipped", height: 1, round: 0, seat: 0 }, entered(1, "nullified"), drawn(2)];
+  expect(gridColumns(viewOf([entered(0), ...late]), 2)[0]?.cells).toEqual([["commit"], [], [], []]);
 });
 
 test("failed and skipped rounds are counted separately", () => {
