@@ -76,7 +76,11 @@ function* accusations(world: World, view: View): Claims {
 }
 
 const VOTES: Readonly<Record<string, VoteKind>> = { attest: "attest", finality: "finality", skip: "nullify" };
-const SPARED: Readonly<Record<string, string>> = { spareAttest: "attest", spareFinality: "finality", spareSkip: "skip" };
+const SPARED: Readonly<Record<string, string>> = {
+  spareAttest: "attest",
+  spareFinality: "finality",
+  spareSkip: "skip",
+};
 
 const countIn = ({ cells }: Column, mark: string): number =>
   cells.filter((marks) => marks?.some((it) => it.startsWith(mark))).length;
@@ -102,11 +106,11 @@ function* cells(world: World, view: View, column: Column): Claims {
 
 function* cause(world: World, view: View, { height, outcome, seen }: Column): Claims {
   if (seen === undefined || outcome === "final" || outcome === "open") return;
-  const { seat, words } = failureOf(view, { ...seen, height });
+  const { seat, words, isAccused } = failureOf(view, { ...seen, height });
   if (seat === null) return;
   const key = shownKey(asOf(view, height), seat);
   const where = `${words}, in ${height}/${seen.round}`;
-  if (/invalid|two blocks/.test(words) && !isFaulty(world, key)) yield [1, "an honest leader is called a liar", where];
+  if (isAccused && !isFaulty(world, key)) yield [1, "an honest leader is called a liar", where];
   if (!Object.values(leadersOf(world, height, seen.round)).includes(key))
     yield [2, "a round's failure is given to a validator that did not lead it", where];
 }

@@ -4,11 +4,13 @@ import { type Part, runPart, type Tally } from "@/lib/lab/simulator/campaigns/ca
 import { forkOf } from "@/lib/lab/simulator/campaigns/twins";
 import { finalIn } from "@/lib/lab/simulator/hosts/finals";
 import { type Broken, play, type RunResult, run } from "@/lib/lab/simulator/run";
+import { recordFact } from "@/lib/lab/simulator/traces/recording";
 import { createWorld } from "@/lib/lab/simulator/world/build";
 import type { Dials } from "@/lib/lab/simulator/world/dials";
 import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, take } from "@/lib/lab/simulator/world/heap";
 import type { Delivery } from "@/lib/lab/simulator/world/world";
+import { haltedFact } from "@/lib/validator/recording/describe";
 import { awaitCalm, verdictOf, watchPages } from "./watch";
 
 export async function runPartWithPages(part: Part): Promise<Tally> {
@@ -32,35 +34,39 @@ export function runWithPages(seed: number, dials: Dials): RunResult {
   return { ...result, violation: result.violation ?? verdict };
 }
 
-const FORK_MS_MAX = 2_000;
+const FORK_MS_MAX = 10_000;
 
 /**
  * A fork of four seats, in which an honest validator can sign both certificates. It votes for finality in one half, does
- * not learn the result, and goes on in the other half. The second honest validator then gets both certificates.
+ * not learn the result, and goes on in the other half. The pages then show the halt for the two certificates.
  */
-export function forkWithPages(seed: number): { readonly violation: Broken | null; readonly halted: number } {
+export function forkWithPages(seed: number): { readonly violation: Broken | null; readonly signedBoth: boolean } {
   const dials = forkOf(4, seed);
   const halves = [...(dials.script?.groups[0] ?? [])];
   const world = createWorld(seed, { ...dials, script: null }, { judging: false, recorded: true });
   const watch = watchPages(world);
   const mover = world.hosts.findIndex(({ liar, index }) => !liar && halves[index] === 0);
-  const other = present(world.hosts.find(({ liar, index }) => !liar && index !== mover), "a second honest host");
-  const decider = () => world.hosts.find(({ index, disk }) => halves[index] === 0 && disk.blocks.length > 0);
-  const isLost = (it: Delivery) => halves[it.from] !== halves[it.to] || (it.to === mover && !decider() && decides(it));
-  while (peekMs(world.heap) < FORK_MS_MAX && !(decider() && other.node?.core.tip.height)) {
+  const proofOf = (half: number) =>
+    world.hosts.flatMap((host) => (halves[host.index] === half && finalIn(host, 1)?.certificate) || [])[0];
+  function isLost(it: Delivery): boolean {
+    const { from, to, message } = it;
+    if (halves[from] !== halves[to]) return true;
+    if (halves[to] === 0) return to === mover && decides(it);
+    // The second half must decide in a later round, and with the mover's vote.
+    if (message.type === "proposal") return message.bundle.proposal.round <= (proofOf(0)?.round ?? Infinity);
+    return decides(it) && [from, to].some((host) => host !== mover && !world.hosts[host]?.liar);
+  }
+  while (peekMs(world.heap) < FORK_MS_MAX && !proofOf(1)) {
     const { atMs, event } = present(take(world.heap), "an event");
     world.nowMs = atMs;
-    if (decider()) halves[mover] = 1;
+    if (proofOf(0)) halves[mover] = 1;
     if (event.type !== "deliver" || !isLost(event)) happen(world, event);
   }
-  const sender = decider();
-  const certificate = sender && finalIn(sender, 1)?.certificate;
-  if (sender && certificate) {
-    const link = { from: sender.index, to: other.index, epoch: other.links.get(sender.index)?.epoch ?? 0 };
-    happen(world, { type: "deliver", ...link, message: { type: "certificate", certificate } });
-  }
+  const [a, b] = [proofOf(0), proofOf(1)];
+  if (!a || !b || a.blockId === b.blockId) return { violation: null, signedBoth: false };
+  for (const host of world.hosts) recordFact(world, host, haltedFact([a, b]));
   world.afterEvent?.();
-  return { violation: verdictOf(watch), halted: world.oracle.halts.length };
+  return { violation: verdictOf(watch), signedBoth: [a, b].every(({ signers }) => signers.includes(mover)) };
 }
 
 const decides = ({ message }: Delivery): boolean =>

@@ -1,11 +1,13 @@
 /** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
 import { follows } from "@/lib/lab/simulator/oracle/access";
+import { faultyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { advance, type Broken } from "@/lib/lab/simulator/run";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { count, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { isHere, seatSummaries } from "@/lib/page/selectors/seatSummary";
 import { noticesOf } from "@/lib/page/state/notices/notices";
+import { REASON } from "@/lib/protocol/chain/votes";
 import { BEFORE_ALL, reduce, reduceAll } from "@/lib/trace/reduce";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -37,7 +39,9 @@ const RARE: ReadonlySet<TraceEvent["type"]> = new Set(["seated", "halted", "accu
 
 /** The world must be recorded. Watching changes no event of the run. */
 export function watchPages(world: World): Watch {
-  const pages = world.hosts.map((host): Page => ({ host, view: BEFORE_ALL, unread: [], recent: [], log: nothingKnown(), pauses: new Map() }));
+  const pages = world.hosts.map(
+    (host): Page => ({ host, view: BEFORE_ALL, unread: [], recent: [], log: nothingKnown(), pauses: new Map() }),
+  );
   const watch = { pages, found: new Map() };
   const lines = world.recording?.lines ?? [];
   const due = new Set<Page>();
@@ -47,7 +51,8 @@ export function watchPages(world: World): Watch {
       const page = line.type === "host" && pages[line.host];
       if (!page || !isCorrect(page.host)) continue;
       checkLog(world, watch, page, line.event);
-      if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || RARE.has(line.event.type)) due.add(page);
+      if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || RARE.has(line.event.type))
+        due.add(page);
     }
     // S39 needs the whole trace.
     if (!world.dials.boundaries) lines.length = 0;
@@ -81,7 +86,7 @@ const MEMBER = { ...memberOf(0), issuedAtMs: 0 };
 
 /** Brings the page up to date. Its server lists the nodes that run. */
 function stateOf(world: World, page: Page): TabState {
-  const events = page.unread.splice(0);
+  const events = page.unread.splice(0).map((event) => withSlander(world, event));
   const drawn = events.filter(({ type }) => type !== "message");
   page.recent = [...page.recent.slice(-1), { table: page.view.table, events: drawn }];
   page.view = reduceAll(page.view, events);
@@ -92,6 +97,12 @@ function stateOf(world: World, page: Page): TabState {
   // The worker records this mode, and the simulator has no worker.
   const mode = page.host.node?.core.seat === null ? ({ type: "observing", why: "asked" } as const) : page.view.mode;
   return { ...TAB, members, view: { ...page.view, mode } };
+}
+
+/** A faulty validator can sign any reason for skipping a round. In every second round, the page gets the most harmful one. */
+function withSlander(world: World, event: TraceEvent): TraceEvent {
+  if (event.type !== "counted" || event.kind !== "nullify" || (event.height + event.round) % 2 === 0) return event;
+  return (faultyAt(world, event.height) >> event.seat) & 1 ? { ...event, reason: REASON.invalidProposal } : event;
 }
 
 /** Tells the page of each pause, as if its user had injected it. */
@@ -105,7 +116,13 @@ function showPauses({ hosts }: World, page: Page): void {
     if (pauses.delete(id)) page.view = reduce(view, { ...about, type: "healed", why: "asked" });
     else {
       pauses.set(id, seat);
-      page.view = reduce(view, { ...about, type: "fault", fault: { type: "pause" }, sinceMs: view.at, untilMs: Infinity });
+      page.view = reduce(view, {
+        ...about,
+        type: "fault",
+        fault: { type: "pause" },
+        sinceMs: view.at,
+        untilMs: Infinity,
+      });
     }
   }
 }
