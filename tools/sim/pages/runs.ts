@@ -10,6 +10,7 @@ import type { Dials } from "@/lib/lab/simulator/world/dials";
 import { happen } from "@/lib/lab/simulator/world/events";
 import { peekMs, take } from "@/lib/lab/simulator/world/heap";
 import type { Delivery } from "@/lib/lab/simulator/world/world";
+import { isIntroduction } from "@/lib/protocol/wire/message";
 import { haltedFact } from "@/lib/validator/recording/describe";
 import { awaitCalm, verdictOf, watchPages } from "./watch";
 
@@ -34,7 +35,7 @@ export function runWithPages(seed: number, dials: Dials): RunResult {
   return { ...result, violation: result.violation ?? verdict };
 }
 
-const FORK_MS_MAX = 10_000;
+const FORK_MS_MAX = 2_000;
 
 /**
  * A fork of four seats, in which an honest validator can sign both certificates. It votes for finality in one half, does
@@ -50,8 +51,11 @@ export function forkWithPages(seed: number): { readonly violation: Broken | null
     world.hosts.flatMap((host) => (halves[host.index] === half && finalIn(host, 1)?.certificate) || [])[0];
   function isLost(it: Delivery): boolean {
     const { from, to, message } = it;
+    if (isIntroduction(message)) return false;
     if (halves[from] !== halves[to]) return true;
     if (halves[to] === 0) return to === mover && decides(it);
+    // The second half would carry the first block on if it learned of its attestations.
+    if (from === mover) return message.type !== "vote";
     // The second half must decide in a later round, and with the mover's vote.
     if (message.type === "proposal") return message.bundle.proposal.round <= (proofOf(0)?.round ?? Infinity);
     return decides(it) && [from, to].some((host) => host !== mover && !world.hosts[host]?.liar);

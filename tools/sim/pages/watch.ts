@@ -131,8 +131,8 @@ function showPauses({ hosts }: World, page: Page): void {
 const WARNING_MS_MAX = 150_000;
 
 /** Rule 6: continues a healed run until each warning has ended. Liars go on, so a warning may come back. */
-export function awaitCalm(world: World, watch: Watch): void {
-  const untilMs = world.nowMs + WARNING_MS_MAX;
+export function awaitCalm(world: World, watch: Watch, withinMs = WARNING_MS_MAX): void {
+  const untilMs = world.nowMs + withinMs;
   let lasting = watch.pages.flatMap((page) => warningsOf(world, page).map((warning) => ({ page, warning })));
   while (lasting.length > 0 && world.nowMs < untilMs) {
     advance(world, world.nowMs + world.dials.params.roundMs / 4, () => false);

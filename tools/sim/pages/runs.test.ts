@@ -1,0 +1,39 @@
+/** The pages of honest nodes say nothing false in a few runs, and the page oracle notices if they do. */
+import { expect, test } from "vitest";
+import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
+import { advance, play } from "@/lib/lab/simulator/run";
+import { recordFact } from "@/lib/lab/simulator/traces/recording";
+import { createWorld } from "@/lib/lab/simulator/world/build";
+import { calmDials } from "@/lib/lab/simulator/world/dials";
+import { PRESETS } from "@/lib/protocol/chain/params";
+import { REASON } from "@/lib/protocol/chain/votes";
+import { forkWithPages, runWithPages } from "./runs";
+import { awaitCalm, verdictOf, watchPages } from "./watch";
+
+test.each([
+  ["a change of the set", "changes", 1],
+  ["a liar's false reason", "twins", 24],
+  ["a node that catches up", "history", 2],
+] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
+  const { violation, counts } = runWithPages(seed, dialsFor(kind, seed, null));
+  expect(violation).toBeNull();
+  expect(counts["pages checked"]).toBeGreaterThan(0);
+});
+
+test("an honest validator that has signed both blocks of a fork across rounds is not called a liar", () => {
+  expect(forkWithPages(3)).toEqual({ violation: null, signedBoth: true });
+});
+
+test("the oracle reports a vote that was not cast, and a warning that does not end", () => {
+  const world = createWorld(1, { ...calmDials(4, PRESETS.fast), chaosMs: 500 }, { recorded: true });
+  const watch = watchPages(world);
+  advance(world, 1, () => false);
+  const vote = { kind: "nullify", height: 1, round: 0, seat: 1, blockId: null, reason: REASON.noQuorum } as const;
+  for (const host of world.hosts) {
+    recordFact(world, host, { type: "counted", ...vote });
+    recordFact(world, host, { type: "storage", full: true });
+  }
+  play(world);
+  awaitCalm(world, watch, 500);
+  expect(verdictOf(watch)?.detail).toMatch(/rule 3: the grid invents a vote.*rule 6: .*storage-full/s);
+});
