@@ -11,8 +11,8 @@ export function useAim() {
   return {
     isAimedAt: isPointed || isFocused,
     handlers: {
-      // A finger leaves no pointer behind.
-      onPointerOver: ({ target, pointerType }: PointerEvent) => setPointed(pointerType !== "touch" && isRound(target)),
+      // A finger leaves no pointer behind. A mouse that rests where the grid appears does not point at it.
+      onPointerMove: ({ target, pointerType }: PointerEvent) => setPointed(pointerType !== "touch" && isRound(target)),
       onPointerLeave: () => setPointed(false),
       // A press leaves the focus on a round too, but the person has moved on.
       onFocusCapture: ({ target }: FocusEvent) => setFocused(isRound(target) && !target.matches(":hover")),
