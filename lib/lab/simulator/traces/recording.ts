@@ -51,6 +51,12 @@ const shownParams = (params: Params): Params =>
     ? params
     : { ...params, dedupWindow: Math.max(DEDUP_WINDOW_RANGE[0], params.dedupWindow) };
 
+function withShownParams(fact: TraceFact): TraceFact {
+  if (fact.type !== "seated" || fact.params === undefined) return fact;
+  const { params, paramsBefore } = fact;
+  return { ...fact, params: shownParams(params), ...(paramsBefore && { paramsBefore: shownParams(paramsBefore) }) };
+}
+
 /** The host's mode, after it was paused or resumed. */
 export function recordMode(world: World, host: Host): void {
   if (host.node === null) return;
@@ -77,7 +83,7 @@ export function recordNote(world: World, host: Host, note: NodeNote): void {
     const { own } = note;
     const ids = note.ids.slice(0, SUMMARY_TX_IDS_MAX);
     recordFact(world, host, { type: "pooled", count: note.ids.length, ids, own, sizes: ids.map(() => 0) });
-  } else recordFact(world, host, factOf(host.node, note, instantOf(world, host).wallMs));
+  } else recordFact(world, host, withShownParams(factOf(host.node, note, instantOf(world, host).wallMs)));
   // An anchor can skip several validator sets, and `seated` names only the newest.
   if (note.type === "checkpoint") recordFact(world, host, setsFact(host.node.table, host.node.sets));
   if (note.type === "pooled" || note.type === "final") recordPool(world, host);
