@@ -85,6 +85,8 @@ export const amendRefusal = ({ params }: TableView): string | null =>
 export function removalRefusal({ params, n }: TableView): string | null {
   if (n === 1) return "The only validator cannot be removed.";
   if (seatCountFault(params, n - 1) === undefined) return null;
-  const need = params.sealedMax ? `sealed transactions need ${SEALED_SEATS_MIN}` : "the whitepaper's draw needs 2";
-  return `No validator can be removed, because ${need} seats.`;
+  const need = params.sealedMax
+    ? `sealed transactions need ${SEALED_SEATS_MIN} seats`
+    : "the whitepaper's draw needs 2 seats";
+  return `No validator can be removed, because ${need}.`;
 }
