@@ -4,6 +4,7 @@
  */
 import type { Seat } from "@/lib/protocol/chain/ids";
 import { type ActiveFault, FAULT_MS_MAX, type Fault } from "@/lib/trace/fault";
+import type { View } from "@/lib/trace/view";
 import { checkActiveFault, checkFault, parseSeat } from "./arguments";
 import type { OwnSeats } from "./ownSeats";
 import type { Session } from "./session";
@@ -71,8 +72,8 @@ export function createFaults(host: Session, own: OwnSeats): Faults {
       return (await session.node().ask({ type: "inject", fault, forMs })).active;
     },
     async heal(fault) {
-      const { id, seat } = checkActiveFault(fault);
-      await own.sessionOf(seat).node().ask({ type: "heal", fault: id });
+      const seat = presentSeat(host.store.getState().view, checkActiveFault(fault));
+      if (seat !== null) await own.sessionOf(seat).node().ask({ type: "heal", fault: fault.id });
     },
     async healAll() {
       const healed = await Promise.all(
@@ -81,4 +82,18 @@ export function createFaults(host: Session, own: OwnSeats): Faults {
       return healed.reduce((sum, response) => sum + response.healed, 0);
     },
   };
+}
+
+/**
+ * P28: the validator of a fault may have moved since the caller got the fault. Each validator counts its own IDs, so
+ * the start time tells faults apart. Null if the ID and seat now name another fault.
+ */
+export function presentSeat(
+  { faults, past }: View,
+  { id, seat, sinceMs }: Pick<ActiveFault, "id" | "seat"> & Partial<ActiveFault>,
+): Seat | null {
+  if (past.length === 0 || sinceMs === undefined) return seat;
+  const there = faults.find((it) => it.id === id && it.seat === seat);
+  if (there?.sinceMs === sinceMs) return seat;
+  return faults.find((it) => it.id === id && it.sinceMs === sinceMs)?.seat ?? (there === undefined ? seat : null);
 }

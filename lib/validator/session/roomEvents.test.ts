@@ -4,7 +4,7 @@ import type { RoomView, SignalingEvent } from "@/lib/network/signaling/signaling
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { onSignaling, type RoomSide } from "./roomEvents";
+import { onSignaling, type RoomSide, showStartRefusal } from "./roomEvents";
 import { initialState } from "./state";
 import { createTabStore } from "./store";
 import { userErrorOf } from "./userError";
@@ -110,4 +110,13 @@ test.each<[string, SignalingEvent]>([
     await onSignaling(active, event);
     expect(store.getState().trouble === null).toBe(stored === code);
   }
+});
+
+test("a refused start is shown until the lobby changes", async () => {
+  const { active, store } = tabOf(adas);
+  showStartRefusal(store, userErrorOf("rate-limited", "got x"));
+  store.setState({ name: "Eve" });
+  expect(store.getState().trouble?.code).toBe("rate-limited");
+  await onSignaling(active, freed([cais]));
+  expect(store.getState().trouble).toBeNull();
 });

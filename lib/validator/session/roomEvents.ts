@@ -5,6 +5,7 @@ import type { ProvenRecord } from "@/lib/network/signaling/checks";
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { Joined, RoomView, SignalingEvent } from "@/lib/network/signaling/signalingEvents";
 import type { ActiveSession } from "./activeSession";
+import type { UserError } from "./state";
 import { storageWarningIn } from "./storageWarning";
 import type { TabStore } from "./store";
 import { relayFaultWords, userErrorOf, userErrorOfProblem } from "./userError";
@@ -72,6 +73,18 @@ export function onMesh({ store }: Pick<ActiveSession, "store">, event: MeshEvent
   if (needsRelay && online) return store.setState({ trouble: userErrorOf("no-webrtc", serverWay.fault) });
   const text = `${relayFaultWords(serverWay.fault)} This tab keeps retrying.`;
   store.setState({ trouble: { ...error, text, detail: `${error.detail}. ${serverWay.fault}` } });
+}
+
+/** Shows why the table did not start, until the lobby changes. */
+export function showStartRefusal(store: TabStore, trouble: UserError): void {
+  const { lobbySeats, members, acknowledged } = store.getState();
+  store.setState({ trouble });
+  const stop = store.subscribe(() => {
+    const now = store.getState();
+    if (now.lobbySeats === lobbySeats && now.members === members && now.acknowledged === acknowledged) return;
+    stop();
+    if (now.trouble === trouble) store.setState({ trouble: null });
+  });
 }
 
 function endTrouble(store: TabStore, code: string): void {

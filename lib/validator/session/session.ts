@@ -20,7 +20,7 @@ import type { TabLinks } from "./links";
 import { type NodeClient, NodeError } from "./node";
 import type { TabPlatform } from "./platform";
 import { onReport } from "./reports";
-import { onMesh, onSignaling } from "./roomEvents";
+import { onMesh, onSignaling, showStartRefusal } from "./roomEvents";
 import { createSeatCommands, type SeatCommands } from "./seatCommands";
 import { rememberedSeat, rememberSeat } from "./seatMemory";
 import { initialState, type UserError } from "./state";
@@ -150,7 +150,7 @@ export function createSession(options: SessionOptions): Session {
 
 async function begin(active: ActiveSession | null, starter: string | null): Promise<void> {
   const begun = await active?.signaling.start(starter);
-  if (begun !== undefined && !begun.ok) active?.store.setState({ trouble: userErrorOfProblem(begun.error) });
+  if (active !== null && begun?.ok === false) showStartRefusal(active.store, userErrorOfProblem(begun.error));
 }
 
 /** Without effect before the tab has joined and after it has left. */
