@@ -71,7 +71,12 @@ export function AmendDialog({ table, onClose }: { readonly table: TableView; rea
           )}
           <Refusal title="Not valid" cause={draft?.ok === false ? draft.error : null} />
           <Refusal title="Refused" cause={draft?.ok ? refusal : null} />
-          <Confirm type="submit" variant="primary" disabled={!draft?.ok} onCancel={onClose}>
+          <Confirm
+            type="submit"
+            variant="primary"
+            disabled={!draft?.ok || (older !== "" && !ignoresOlder)}
+            onCancel={onClose}
+          >
             Propose
           </Confirm>
         </div>

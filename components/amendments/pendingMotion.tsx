@@ -50,7 +50,12 @@ export function PendingMotion({ card }: { readonly card: MotionCard }) {
         </p>
         {isOperator && (mayChange || hasApproved) && (
           <div className="flex flex-wrap gap-2">
-            <Button size="sm" variant={hasApproved ? "secondary" : "primary"} onClick={() => void ask(toggle)}>
+            <Button
+              size="sm"
+              variant={hasApproved ? "secondary" : "primary"}
+              disabled={!hasApproved && !card.mayApprove}
+              onClick={() => void ask(toggle)}
+            >
               {hasApproved ? "Withdraw" : "Approve"}
             </Button>
             {older !== "" && obstacle !== null && (

@@ -147,3 +147,9 @@ test("a removal is offered only if the parameters allow the smaller table", () =
   expect(removalRefusal(sealing)).toContain("sealed transactions need 4 seats");
   expect(removalRefusal({ ...table, n: 2, params: { ...PARAMS, delegation: "whitepaper" } })).toContain("needs 2");
 });
+
+test("Approve is offered beside an obstacle only if the validator would accept the approval", () => {
+  const motions = [{ id: hexId(1), motion: amend("roundMs", 2_000), seats: [1], obstacle: "got x" }];
+  const views = [viewWith({ motions }), viewWith({ motions, releases: [null, "older"] }), pending(amend("roundMs", 1))];
+  expect(views.flatMap(motionCards).map(({ mayApprove }) => mayApprove)).toEqual([true, false, false]);
+});

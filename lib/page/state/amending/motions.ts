@@ -26,6 +26,8 @@ export interface MotionCard {
   readonly tally: string;
   /** Why this validator cannot approve or sign it now. */
   readonly obstacle: string | null;
+  /** False if the validator would refuse a plain approval. Other obstacles only delay its signature. */
+  readonly mayApprove: boolean;
   /** When this operator's approval ends; null if it has not approved. */
   readonly expiresAtMs: number | null;
 }
@@ -43,6 +45,7 @@ export function motionCards(view: View): readonly MotionCard[] {
       const fault = changes?.ok === false ? changes.error : obstacle;
       const listed = changes?.ok ? changes.value : [];
       const leaver = table.validators.findIndex((it) => motion.type === "remove" && it.signingKey === motion.key);
+      const older = changes?.ok ? olderValidators(view) : "";
       const approvers = listWords(seats.map((seat) => seatName(view, seat)));
       return {
         id,
@@ -50,7 +53,8 @@ export function motionCards(view: View): readonly MotionCard[] {
         title: motion.type === "amend" ? "Amendment" : `Removal of ${leaver < 0 ? "a key" : seatName(view, leaver)}`,
         changes: listed,
         notes: [...(leaver < 0 ? [] : [removalEffect(table, leaver)]), ...amendmentNotes(view, motion, listed)],
-        older: motion.type === "amend" && changes?.ok ? olderValidators(view) : "",
+        older,
+        mayApprove: changes?.ok !== false && (older === "" || fault === null),
         seats,
         tally: `Approved by ${approvers}: ${seats.length} of the ${table.q} needed`,
         obstacle: fault === null ? null : lineOf(fault, OBSTACLE_CHARS_MAX),
