@@ -19,7 +19,7 @@ export const MomentDialog = ({ onClose }: { readonly onClose: () => void }) => (
     open
     onOpenChange={(isOpen) => !isOpen && onClose()}
     title="Share this moment"
-    description="Shares the last 20 seconds and your current view. Anyone with the link can replay them, step through them and inspect every event."
+    description="Shares your current view and the events before it, usually of 20 seconds. Anyone with the link can replay the moment, step through it and inspect every event."
     className="sm:max-w-md"
   >
     <Sharing />

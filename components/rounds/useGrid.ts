@@ -32,6 +32,7 @@ export function useGrid(widthRem: number, isAimedAt: boolean) {
   return useDisplayed(({ view: displayed, held: isPast }) => {
     const [live, before, pauses] = [tab.session.store.getState().view, drawn.current, pausesOf(tab)];
     const view = held === null ? displayed : steadyView(held, before?.view ?? displayed, live, displayed);
+    forgetUnwatched(pauses, view.height);
     const rows = gridRows(view, live, presence, pausable, pauses.ranAt);
     if (!isPast) note(pauses, rows, view.height);
     const hasButtons = hasClosed || rows.some(({ control }) => control !== null);
@@ -66,6 +67,8 @@ function showsEnd(columns: readonly Column[], held: Place, count: number): boole
 interface Pauses {
   readonly session: number;
   readonly ranAt: Map<string, number>;
+  /** The signing keys that were not paused when the grid was last drawn. */
+  running: readonly string[];
   gaps: readonly Gap[];
 }
 
@@ -74,12 +77,18 @@ const remembered = new WeakMap<Tab, Pauses>();
 
 function pausesOf(tab: Tab): Pauses {
   const [known, session] = [remembered.get(tab), tab.log.session()];
-  const pauses = known?.session === session ? known : { session, ranAt: new Map(), gaps: [] };
+  const pauses = known?.session === session ? known : { session, ranAt: new Map(), running: [], gaps: [] };
   remembered.set(tab, pauses);
   return pauses;
 }
 
 function note(pauses: Pauses, rows: readonly GridRow[], height: number): void {
   pauses.gaps = withStopped(pauses.gaps, rows, height);
-  for (const { signingKey, isPaused } of rows) if (!isPaused) pauses.ranAt.set(signingKey, height);
+  pauses.running = rows.filter(({ isPaused }) => !isPaused).map(({ signingKey }) => signingKey);
+  for (const signingKey of pauses.running) pauses.ranAt.set(signingKey, height);
+}
+
+/** A pause may have begun at any height that passed while the grid was closed or hidden. */
+function forgetUnwatched({ running, ranAt }: Pauses, height: number): void {
+  for (const key of running) if ((ranAt.get(key) ?? 0) < height - 1) ranAt.delete(key);
 }

@@ -76,3 +76,12 @@ describe("the page", () => {
     expect(wordsOf(<PhasePill />, { view })).toContain("round 0");
   });
 });
+
+test("a halted validator claims no quorum, even if its page runs the other validators", () => {
+  const view = viewOf([entered(), ...[1, 2, 3].map(peerUp), { type: "mode", mode: { type: "halted" } }]);
+  const controlled = [1, 2, 3].map((seat) => ({ seat, isPaused: false }));
+  expect(votingOf({ view, members: [], online: true, controlled })).toMatchObject({
+    bound: "at most",
+    quorum: "unknown",
+  });
+});

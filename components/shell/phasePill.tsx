@@ -5,7 +5,7 @@ import { cn } from "@/components/ui/cn";
 import { PHASE_WORDS } from "@/lib/page/selectors/rounds";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { usePhase, useView } from "@/lib/page/state/useTab";
-import { type Phase, presentUnknown } from "@/lib/trace/phase";
+import { mayMissDraw, type Phase, presentUnknown } from "@/lib/trace/phase";
 
 export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
   lobby: "wait",
@@ -23,9 +23,11 @@ export const PHASE_SIGNS: Readonly<Record<Phase, GlyphKind>> = {
 export function usePhaseSign(): { readonly sign: GlyphKind; readonly words: string } {
   const phase = usePhase();
   const unknown = useView(presentUnknown);
+  const isDrawUnknown = useView(mayMissDraw);
   const mode = useView((view) => view.mode.type);
   // The validator no longer follows the round.
   if (mode === "paused" || mode === "halted" || mode === "stopped") return { sign: "wait", words: mode };
+  if (phase === "commit" && isDrawUnknown) return { sign: "wait", words: unknown ?? "waiting" };
   return unknown !== null ? { sign: "wait", words: unknown } : { sign: PHASE_SIGNS[phase], words: PHASE_WORDS[phase] };
 }
 

@@ -59,7 +59,7 @@ export function DataTable<Row extends object>(props: DataTableProps<Row>) {
   const sorted = useHeldOrder(table.getRowModel().rows, isPointed, table.state.sorting);
   const about = new Map(columns.map((column) => [column.id, column]));
   return (
-    <div ref={box} onPointerEnter={() => point(true)} onPointerLeave={() => point(false)}>
+    <div ref={box} onPointerMove={() => point(true)} onPointerLeave={() => point(false)}>
       <div className="flex justify-end">
         <ColumnsMenu table={name} columns={columns} />
       </div>

@@ -39,6 +39,16 @@ export function presentUnknown({
   return behindBy < BEHIND_MIN ? null : "catching up";
 }
 
+/** An observer has links to only a few validators, so it may miss the commitments and proposals of the others. */
+export const mayMiss = ({ seat, peers }: View, leader: number): boolean =>
+  seat === null && !peers.some((it) => it.seat === leader);
+
+/** True if the phase `commit` may be long over at the table. */
+export function mayMissDraw(view: View): boolean {
+  const round = currentRound(view);
+  return round !== undefined && mayMiss(view, round.committer);
+}
+
 /** @param nowMs wall clock of the tab that recorded the view */
 export function phaseOf(view: View, nowMs: number): Phase {
   const round = currentRound(view);

@@ -5,7 +5,7 @@
 
 import { countOf } from "@/lib/base/words";
 import { REASON } from "@/lib/protocol/chain/votes";
-import { currentRound, hasTimedOut, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
+import { currentRound, hasTimedOut, mayMiss, phaseOf, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { Mode } from "@/lib/trace/trace";
 import type { RoundView, View } from "@/lib/trace/view";
 import { failureOf, refusalOf, skipWords } from "./failure";
@@ -41,6 +41,7 @@ export function explain(view: View, nowMs: number): readonly Part[] {
     case "clearing":
       return clearing(round);
     case "commit":
+      if (mayMiss(view, round.committer)) return unlinked(view, round.committer, "the draw");
       return [
         begun(view, round.committer),
         " is the committer. Without its commitment the round is skipped in ",
@@ -70,6 +71,7 @@ export function headline(round: ShownRound | undefined, view: View): readonly Pa
   const head = [`Block ${height}: `, named(then, committer)];
   const isOver = round.outcome !== null || hasTimedOut(view, round);
   if (drawn === null && round.outcome === "final") return [`Block ${height}: this tab did not see the draw.`];
+  if (drawn === null && mayMiss(view, committer)) return [...head, ` ${isOver ? "was" : "is"} the committer.`];
   if (drawn === null) return [...head, ` ${isOver ? "was" : "is"} due to draw the proposer.`];
   return [
     ...head,
@@ -97,6 +99,12 @@ const NOT_RECEIVING: Readonly<Partial<Record<Mode["type"], string>>> = {
 };
 
 const deadlineOf = ({ enteredAt, deadlineMs }: RoundView): Part => ({ untilMs: enteredAt + deadlineMs });
+
+const unlinked = (view: View, leader: number, what: string): readonly Part[] => [
+  "This tab watches without a link to ",
+  named(view, leader),
+  `, so it may not see ${what}.`,
+];
 
 /** A countdown of less than a second is not displayed. */
 const clearing = ({ enteredAt, clearingMs }: RoundView): readonly Part[] =>
@@ -131,6 +139,7 @@ function proposing(view: View, round: RoundView, nowMs: number): readonly Part[]
   const emptyAt = enteredAt + idleMs;
   if (view.pool.waiting === 0 && nowMs < emptyAt)
     return [...head, "waits for a transaction. Without one, an empty block is due in ", { untilMs: emptyAt }, "."];
+  if (mayMiss(view, drawn.proposer)) return unlinked(view, drawn.proposer, "the proposal");
   return [...head, "must propose a block. Without one the round is skipped in ", deadlineOf(round), "."];
 }
 

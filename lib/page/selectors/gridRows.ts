@@ -40,9 +40,9 @@ export function gridRows(
     const isSelf = link === "self";
     const isPaused = control?.isPaused === true || (isSelf && view.mode.type === "paused");
     const isStopped = isPaused || link === "suspect" || link === "away";
-    const sinceIn = isPaused ? stoppedSince : missedSince;
-    const unseen = isStopped ? sinceIn(control?.isPaused ? live : view, signingKey) : null;
     const ran = isPaused ? ranAt.get(signingKey) : undefined;
+    const sinceIn = isSelf || ran !== undefined ? stoppedSince : missedSince;
+    const unseen = isStopped ? sinceIn(control?.isPaused ? live : view, signingKey) : null;
     const since = ran === undefined || ran > live.height ? unseen : Math.max(ran, unseen ?? 0);
     const usual = isPractice ? "practice" : "";
     const state = isPaused ? "paused" : link === "linked" || link === "present" ? usual : LINK_WORDS[link];

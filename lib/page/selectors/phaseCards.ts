@@ -1,5 +1,5 @@
 /** What the five cards of the Learn view say. They describe the same round as the sentences above them. */
-import { type Phase, presentUnknown, skippedNow } from "@/lib/trace/phase";
+import { mayMissDraw, type Phase, presentUnknown, skippedNow } from "@/lib/trace/phase";
 import type { View, VoteView } from "@/lib/trace/view";
 import { failureOf } from "./failure";
 import { asOf } from "./pastSeats";
@@ -40,6 +40,7 @@ export function phaseCards(round: ShownRound | undefined, now: View, phase: Phas
 function stepOf({ outcome }: ShownRound, view: View, phase: Phase): Phase | null {
   if (outcome === "final") return "finalize";
   if (outcome === "failed" || skippedNow(view) !== undefined) return null;
+  if (phase === "commit" && mayMissDraw(view)) return null;
   // P14: an idle table waits for a proposal.
   return phase === "rest" ? "propose" : phase;
 }

@@ -27,7 +27,9 @@ export function votingOf(known: Attendance): Voting {
   const links = linksOf(known);
   const seats = links.flatMap((link, seat) => (takesPart(link, view) ? [seat] : []));
   const mayBeMore = links.some((link) => link === "linking" || (link === "unknown" && view.seat === null));
-  const mayBeFewer = isStandingStill(view) && seats.some((seat) => !controlled.some((it) => it.seat === seat));
+  // The page knows which of its validators are paused, but not which have halted.
+  const isKnown = (seat: number) => view.mode.type !== "halted" && controlled.some((it) => it.seat === seat);
+  const mayBeFewer = isStandingStill(view) && !seats.every(isKnown);
   const quorum = quorumOf(known);
   return {
     seats,

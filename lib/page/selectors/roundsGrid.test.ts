@@ -69,9 +69,9 @@ test("with blocks but no recorded votes, as after a reload, the grid shows only 
   expect(rowsOf(view, 1)[1]).toMatchObject({ note: "paused", lastVote: 2 });
 });
 
-test("a paused validator is shown as paused from the height after its last vote", () => {
+test("a validator's last vote does not date a pause that the page did not see begin", () => {
   const view = viewOf([...HEALTHY, ...[1, 2, 3].flatMap(decided)]);
-  expect(rowsOf(view, 3)[3]).toMatchObject({ note: "paused since #2", since: 2, lastVote: 1 });
+  expect(rowsOf(view, 3)[3]).toMatchObject({ note: "paused", since: null, lastVote: 1 });
 });
 
 test("a past round shows a paused validator as paused only after the validator's last vote", () => {
@@ -139,7 +139,7 @@ test("a pause is marked from the height at which the page saw it start, and stay
   const rows = gridRows(paused, paused, { members: [], online: null }, [{ seat: 3, isPaused: true }], ranAt);
   const gaps = withStopped(withStopped([], rows, paused.height), rowsOf(resumed, NOBODY), resumed.height);
   const spare = "spareFinality";
-  expect(cellsOfDee(resumed, NOBODY, gaps)).toEqual(["attest spareFinality", spare, "paused", "paused", spare]);
+  expect(cellsOfDee(resumed, NOBODY, gaps)).toEqual(["attest spareFinality", spare, "paused", "commit paused", spare]);
 });
 
 test("a validator that missed its turn is marked as stopped between its last and next votes", () => {
@@ -166,4 +166,8 @@ test("attestations of two different blocks are labelled A and B, and each cell's
   const said = (seat: number) => statementsOf(view, present(gridColumns(view, 9)[0], "a column"), seat);
   expect(said(1)).toMatchObject([{ text: "Ben attested block b0b0 at height 1, round 0." }]);
   expect(said(0)[0]?.details.at(-1)).toEqual(["Draw", "0x9f…c2 mod 4 = 2, the seat of Cai"]);
+});
+
+test("a final block shows its committer's mark, even if the commitment did not arrive here", () => {
+  expect(firstCells(viewOf([entered(), ...decided(1)], { seat: null }))?.[0]).toContain("commit");
 });

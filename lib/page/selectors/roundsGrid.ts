@@ -86,7 +86,7 @@ export function stoppedSince(view: View, signingKey: string): number | null {
 }
 
 /**
- * The same for a validator that this page has not paused. Votes after a quorum are not counted, so a slow validator may
+ * The same for a validator whose pause this page did not see begin. Votes after a quorum are not counted, so a slow validator may
  * have voted long after its last known vote. Only a height that has waited for it shows that it had stopped.
  */
 export function missedSince(view: View, signingKey: string): number | null {
@@ -184,9 +184,10 @@ function marksOf(
   // P11: a carried block names the proposer of an earlier round.
   const isCarried = round !== null && block?.proposedRound !== round;
   const proposer = seen?.proposal?.proposer ?? (isCarried ? undefined : block?.proposer);
+  const provesDraw = block?.proposedRound === round;
   const side = sides.findIndex(({ seats }) => seats.includes(seat));
   const marks: readonly (Mark | false)[] = [
-    seen?.committer === seat && commitMark(seen, blamedFor),
+    seen?.committer === seat && (provesDraw ? "commit" : commitMark(seen, blamedFor)),
     seen?.drawn?.proposer === seat && !seen.certificates.attest && block === undefined && refusalOf(seen) !== null
       ? "badProposal"
       : proposer === seat

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
-import { block, counted, drawn, entered, proposed, viewOf } from "@/lib/trace/testing/samples";
+import { block, counted, drawn, entered, peerUp, proposed, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
-import { headline, plain } from "./explain";
+import { explain, headline, plain } from "./explain";
+import { phaseCards } from "./phaseCards";
 import { lingerMs, shownRound } from "./shownRound";
 
 function shownAt(ms: number, steps: readonly TraceFact[]) {
@@ -50,4 +51,16 @@ test("the headline names the committer and the proposer, and stays until the nex
   expect(shownAt(0, [entered(), entered(1, "nullified")]).headline).toBe("Block 1: Ada was due to draw the proposer.");
   for (let count = 2; count <= NEXT.length; count++)
     expect(shownAt(900, NEXT.slice(0, count)).headline).toBe("Block 1: Ada drew Cai as the proposer.");
+});
+
+test.each<[number, TraceFact[], string]>([
+  [1, [], "Ada is the committer. This tab watches without a link to Ada, so it may not see the draw."],
+  [0, [], "Ada is due to draw the proposer. Ada is the committer. Without its commitment"],
+  [0, [drawn(2)], "without a link to Cai, so it may not see the proposal."],
+  [2, [drawn(2)], "Cai must propose a block."],
+])("an observer calls a message due only if it has a link to the sender (%#)", (linked, steps, words) => {
+  const view = viewOf([peerUp(linked), entered(), ...steps], { seat: null });
+  const [round, nowMs] = [shownRound(view, false), STARTED_MS + 4_500];
+  expect(plain([...headline(round, view), " ", ...explain(view, nowMs)], nowMs)).toContain(words);
+  expect(phaseCards(round, view, "commit").step).toBe(linked === 0 ? "commit" : null);
 });
