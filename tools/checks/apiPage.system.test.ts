@@ -1,4 +1,4 @@
-/** Runs every program and curl command of docs/reference/http-api.md against a web server and its gateway. */
+/** Runs every curl command of docs/reference/http-api.md against a web server and its gateway. */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -92,16 +92,6 @@ test.skipIf(spawnSync("curl", ["--version"]).status !== 0)(
   },
 );
 
-test("the rollup example in the HTTP API reference counts each payment once, even across a gateway outage", async () => {
-  const [rollup = "", ...others] = blocksIn(page, "js", "ts");
-  expect(others, "programs that this test does not run").toEqual([]);
-  const pay = (text: string) => gateway.tell("/transactions", { text, namespace: 7 });
-  const { seen } = start(process.execPath, ["--input-type=module", "-e", rollup, "rollup.mjs", tableUrl()]);
-  await pay("pay ben 5");
-  await expect.poll(() => seen.out, PATIENT).toContain("ben: 5");
-  const restore = served.takeGatewayDown();
-  await expect.poll(() => seen.err, PATIENT).toContain("gateway-down");
-  await pay("pay ben 6");
-  restore();
-  await expect.poll(() => seen.out.match(/ben: \d+/g)?.at(-1), PATIENT).toBe("ben: 11");
+test("the HTTP API reference has no program that these tests do not run", () => {
+  expect(blocksIn(page, "js", "ts")).toEqual([]);
 });
