@@ -113,7 +113,7 @@ function AskedBar({ own }: { readonly own: Tab }) {
         tone="plain"
         icon={<Eye />}
         title={`${name} asks to see the table as you do`}
-        text="This shares the last 20 seconds of what your validator received: votes, transactions and names. Your keys are not shared."
+        text="This shares what your tab has recently received, usually the last 20 seconds: votes, transactions and names. Your keys are not shared."
       >
         <Button size="sm" onClick={() => void show()}>
           Show it
