@@ -24,7 +24,7 @@ const config: KnipConfig = {
   ],
   playwright: { config: ["playwright.config.ts", "playwright.chaos.config.ts"] },
   // The tests that run these programs are skipped where the program is missing.
-  ignoreBinaries: ["systemd-analyze", "go", "promtool", "openssl", "docker-compose", "Xvfb"],
+  ignoreBinaries: ["systemd-analyze", "go", "python3", "promtool", "openssl", "docker-compose", "Xvfb"],
   // Loaded with `createRequire`, so that bundlers leave it alone. Only Solidity files import OpenZeppelin.
   ignoreDependencies: ["sodium-native", "@openzeppelin/contracts"],
   ignoreExportsUsedInFile: { interface: true, type: true },

@@ -91,7 +91,3 @@ test.skipIf(spawnSync("curl", ["--version"]).status !== 0)(
     }
   },
 );
-
-test("the HTTP API reference has no program that these tests do not run", () => {
-  expect(blocksIn(page, "js", "ts")).toEqual([]);
-});

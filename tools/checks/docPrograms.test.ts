@@ -5,7 +5,6 @@ import { blocksIn } from "./markdown";
 
 /** Each of these tests runs all `js` blocks of the pages whose paths it quotes, and fails on a block that it does not know. */
 const RUNNERS = [
-  "tools/checks/apiPage.system.test.ts",
   "tools/build/sdk.system.test.ts",
   "e2e/usingPrograms.spec.ts",
   "e2e/package/ownTests.ts",

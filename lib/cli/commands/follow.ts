@@ -1,17 +1,24 @@
-/** `npm run follow -- --room <code>`: prints each final transaction on a line, in the order of the log. */
+/** `npm run follow -- --room <code>`: prints each final transaction or block on a line, in the order of the log. */
 import { setTimeout } from "node:timers/promises";
-import type { Options } from "@/lib/cli/arguments";
-import { blockLines } from "@/lib/cli/client/blockLines";
-import { clientOf, KEY_VARIABLE, newestHeight, PATIENCE_MS } from "@/lib/cli/client/options";
+import { attemptParse, type Options } from "@/lib/cli/arguments";
+import { blockLines, wholeBlockLine } from "@/lib/cli/client/blockLines";
+import { CheckpointFileError, openCheckpointFile } from "@/lib/cli/client/checkpointFile";
+import { clientOptionsOf, KEY_VARIABLE, newestHeight, PATIENCE_MS } from "@/lib/cli/client/options";
 import { createPatience } from "@/lib/cli/client/patience";
 import { createProgress } from "@/lib/cli/client/progress";
 import { EXIT_UNREAD, EXIT_USAGE, exitSoon, interrupted, onUnread, print, runWith } from "@/lib/cli/command";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
-import type { Client } from "@/lib/sdk/api";
+import type { Client, ClientOptions } from "@/lib/sdk/api";
+import { tableOf } from "@/lib/sdk/arguments";
+import { createClient } from "@/lib/sdk/client";
 import { RoundtableError } from "@/lib/sdk/error";
 import type { Block } from "@/lib/sdk/values";
 
+/** sysexits.h EX_DATAERR and EX_NOINPUT. */
+const EXIT_FALSE_DATA = 65;
+const EXIT_CHECKPOINT = 66;
+const FALSE_DATA = ["not-proven", "diverged", "wrong-network"];
 const ALL = -1;
 /** How long `--once` waits for a lagging gateway that receives no new block, and how often it polls. */
 const BEHIND_MS = 45_000;
@@ -38,6 +45,8 @@ const OPTIONS = {
   },
   once: { type: "flag", what: "exit after the newest final block instead of waiting for more" },
   json: { type: "flag", what: "print each transaction as one line of JSON" },
+  blocks: { type: "flag", what: "print each block as one line of JSON, even if it is empty" },
+  checkpoint: { type: "text", what: "file that keeps the newest verified block across restarts", default: "" },
 } as const;
 
 type Wanted = Options<typeof OPTIONS>;
@@ -53,22 +62,43 @@ let isEnded = false;
 process.exitCode = await runWith("follow", OPTIONS, follow, KEY_VARIABLE);
 
 async function follow(wanted: Wanted): Promise<number> {
-  const client = clientOf(wanted, process.env.ROUNDTABLE_KEY, patience.wait);
-  if (!client.ok) {
-    console.error(client.error);
-    return EXIT_USAGE;
-  }
+  const options = clientOptionsOf(wanted, process.env.ROUNDTABLE_KEY, patience.wait);
+  if (!options.ok) return refuse(options.error);
+  const client = attemptParse(() => createClient(options.value));
+  if (!client.ok) return refuse(client.error);
   next = wanted.from;
-  const followed = wanted.once ? printFinal(client.value, wanted) : printAlways(client.value, wanted);
+  const followed = printAll(client.value, options.value, wanted);
   // Without --once, a signal or a closed pipe is the normal way to stop, so neither is a failure.
   const code = await Promise.race([
-    followed.catch((fault: unknown) => stopEarly(1, reasonOf(fault))),
+    followed.catch((fault: unknown) => stopEarly(exitCodeOf(fault, wanted), reasonOf(fault))),
     interrupted().then((signalled) => (wanted.once ? stopEarly(signalled, "interrupted") : 0)),
     new Promise<number>(onUnread).then((unread) => (unread === EXIT_UNREAD && !wanted.once ? 0 : unread)),
   ]);
   isEnded = true;
   progress.end();
   return exitSoon(code);
+}
+
+async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): Promise<number> {
+  let client = plain;
+  if (wanted.checkpoint !== "") {
+    // The SDK has one error for a file of another table and for a server with another table, so the file is checked first.
+    const networkId = tableOf(options).networkId ?? (await patience.during("the server", plain.getTable())).networkId;
+    client = createClient({ ...options, checkpoint: openCheckpointFile(wanted.checkpoint, networkId) });
+  }
+  return wanted.once ? printFinal(client, wanted) : printAlways(client, wanted);
+}
+
+function exitCodeOf(fault: unknown, { blocks, checkpoint }: Wanted): number {
+  if (fault instanceof CheckpointFileError) return EXIT_CHECKPOINT;
+  const isFalse = fault instanceof RoundtableError && FALSE_DATA.includes(fault.code);
+  // Scripts that use neither option rely on exit code 1 for every error.
+  return isFalse && (blocks || checkpoint !== "") ? EXIT_FALSE_DATA : 1;
+}
+
+function refuse(why: string): number {
+  console.error(why);
+  return EXIT_USAGE;
 }
 
 function reasonOf(fault: unknown): string {
@@ -167,8 +197,9 @@ async function printAlways(client: Client, wanted: Wanted): Promise<never> {
 }
 
 /** Waits for the output to be written, so that a slow reader causes backpressure instead of growing memory use. */
-async function printBlock(client: Client, block: Block, { json, namespace }: Wanted): Promise<void> {
-  const lines = blockLines(block, json, namespace === ALL && (await hasAnswers(client, block)));
+async function printBlock(client: Client, block: Block, { json, blocks, namespace }: Wanted): Promise<void> {
+  const hidesAnswers = namespace === ALL && (await hasAnswers(client, block));
+  const lines = blocks ? [wholeBlockLine(block, hidesAnswers)] : blockLines(block, json, hidesAnswers);
   const isPrinted = !isEnded && (lines.length === 0 || (await print(`${lines.join("\n")}\n`)));
   // The command is ending for another reason, and must neither go on nor report success.
   if (!isPrinted) await new Promise(() => {});

@@ -20,8 +20,6 @@ export interface Served {
   readonly ports: Readonly<Record<(typeof WAYS)[number], number>>;
   readonly memory: Memory;
   openStreams(): number;
-  /** Breaks all connections to the web server, which then finds no gateway until the result is called. */
-  takeGatewayDown(): () => void;
   close(): void;
 }
 
@@ -47,14 +45,6 @@ export async function serveOverSockets({ deps }: TestGateway, memoryLimits = MEM
     ports: { gateway: gateway.port, "web server": (web.address() as AddressInfo).port },
     memory: limits.memory,
     openStreams: () => limits.open,
-    takeGatewayDown() {
-      const door = hub.gateway;
-      hub.gateway = null;
-      web.closeAllConnections();
-      return () => {
-        hub.gateway = door;
-      };
-    },
     close() {
       web.closeAllConnections();
       web.close();

@@ -31,7 +31,7 @@ export interface Document {
 }
 
 /** An error does not repeat the path, and never quotes the file. @param kind what the file should be */
-function readJsonFile(path: string, kind: string): Result<Document, string> {
+export function readJsonFile(path: string, kind: string): Result<Document, string> {
   const read = readBounded(path);
   if (!read.ok) return read;
   const parsed = parseJson(textOfFile(read.value.bytes), kind);
