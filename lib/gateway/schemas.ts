@@ -24,7 +24,7 @@ const hash = hex(32);
 
 export const headerSchema = z
   .object({
-    version: z.literal(3).optional().describe("3 with genesis version 3. Absent with earlier versions."),
+    version: z.literal(3).optional().describe("3, or absent with genesis versions 1 and 2. See `seatsAfter`."),
     height: height.describe("The position of the block in the chain. The first block has height 1."),
     round: count.describe("The consensus round in which the block was first proposed."),
     parentId: hash.describe("The ID of the previous block."),
@@ -51,7 +51,7 @@ export const certificateSchema = z
     height: height.describe("The height of the certified block."),
     round: count.describe("The round in which the validators signed."),
     signers: z.array(count).describe("The seats that signed. Together they form a quorum."),
-    signatures: z.array(hex(64)).describe("The Ed25519 signatures, in the same order as `signers`."),
+    signatures: z.array(hex(64)).describe("The Ed25519 signatures (ZIP 215), in the same order as `signers`."),
     blockId: hash.describe("The ID of the certified block."),
   })
   .openapi("Certificate");
@@ -216,7 +216,7 @@ export const receiptSchema = z
           .object({
             header: headerSchema,
             certificate: certificateSchema,
-            seats: anyHex,
+            seats: anyHex.describe("The new set, encoded as a `ValidatorSet`: its first height, then its validators."),
             params: anyHex
               .optional()
               .describe(
@@ -300,7 +300,7 @@ export const submissionSchema = z
       .max(PARAM_RANGES.maxTxBytes[1])
       .optional()
       .describe("The content as a string, which is encoded as UTF-8."),
-    namespace: z.int().min(0).max(NAMESPACE_MAX).optional().describe("An integer from 0 to 2^32 - 1. Default: 0."),
+    namespace: z.int().min(0).max(NAMESPACE_MAX).optional().describe("An integer from 0 to 2^32 - 3. Default: 0."),
     salt: anyHex
       .max(32)
       .optional()

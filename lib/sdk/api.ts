@@ -63,7 +63,7 @@ export type Payload = string | Uint8Array;
 export interface Submission {
   /** The content, at least 1 byte. A string is encoded as UTF-8. */
   readonly payload: Payload;
-  /** An integer from 0 to 2^32 - 1. Default: 0. */
+  /** An integer from 0 to 2^32 - 3. Default: 0. */
   readonly namespace?: number;
   /** Up to 16 bytes. Use different salts to submit the same payload more than once. Default: empty. */
   readonly salt?: Uint8Array;
@@ -220,7 +220,7 @@ export interface Client {
    * const { id, duplicate } = await client.submit("pay ben 3", 7);
    * console.log(id, duplicate);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
-   * @param namespace An integer from 0 to 2^32 - 1. Default: 0.
+   * @param namespace An integer from 0 to 2^32 - 3. Default: 0.
    * @returns A `Submitted`: the transaction's `id`, and `duplicate`, which is true if the gateway already had the
    * transaction.
    * @throws `oversize` if the encoded transaction exceeds the table's `maxTxBytes`.

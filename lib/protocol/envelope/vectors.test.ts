@@ -28,10 +28,8 @@ test.each([
   ["the noble library", NOBLE_PRIMITIVES],
   ["WebAssembly", await loadPrimitives()],
 ])("sealing with %s reproduces the published test vectors", async (_, p) => {
-  const json = JSON.stringify({ about: ABOUT, tables: tablesOf(p) }, hexadecimal, 2);
-  // The formatter puts a list of one hash on one line.
-  const text = `${json.replace(/\[\s+("\w{64}")\s+\]/g, "[$1]")}\n`;
-  await expect(text).toMatchFileSnapshot("./testing/sealedVectors.json");
+  const text = `${JSON.stringify({ about: ABOUT, tables: tablesOf(p) }, hexadecimal)}\n`;
+  await expect(text).toMatchFileSnapshot("../../../docs/vectors/sealed.json");
 });
 
 const hexadecimal = (_: string, value: unknown) => (value instanceof Uint8Array ? toHex(value) : value);

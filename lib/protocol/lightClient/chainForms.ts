@@ -40,11 +40,15 @@ export const headerForm: Form<Header> = (value, at, unknownFields) => {
   return absent === 0 ? { version: 3, ...header } : refuseForm(at, value, "a namespaceRoot in version 3");
 };
 
+const anyPayload = bytesUpTo(PARAM_RANGES.maxTxBytes[1]);
+
+/** A transaction with an empty payload has no encoding, and so no ID. */
 export const transactionForm: Form<Transaction> = fields<Transaction>({
   version: integer(1, 1),
   namespace: integer(0, U32_MAX),
   salt: bytesUpTo(16),
-  payload: bytesUpTo(PARAM_RANGES.maxTxBytes[1]),
+  payload: (value, at, unknownFields) =>
+    value === "" ? refuseForm(at, value, "at least 1 byte") : anyPayload(value, at, unknownFields),
 });
 
 export const certificateForm: Form<FinalityCertificate> = fields<FinalityCertificate>({

@@ -45,6 +45,8 @@ function accept(gateway: TestGateway, request: TestResponse): TestResponse {
   if (request.transactions !== undefined)
     return { results: request.transactions.map((each: TestResponse) => accept(gateway, each)) };
   const { networkId, params } = gateway.chain.current();
+  if (request.payload === "")
+    return { code: "malformed", detail: "got an empty payload, want at least 1 byte", retryable: false };
   const tx = transactionForm({ version: 1, ...request }, "", "refused");
   const fault = transactionFault(tx, params);
   if (fault !== undefined) return { code: fault.code, detail: fault.detail, retryable: false };

@@ -46,7 +46,7 @@ export interface RoundtableApi {
    * @example
    * const { id, duplicate } = await roundtable.submit("pay Ada 5", 7);
    * @param payload A `Uint8Array` or a string, at least 1 byte. A string is encoded as UTF-8.
-   * @param namespace An integer from 0 to 2^32 - 1. Default: 0.
+   * @param namespace An integer from 0 to 2^32 - 3. Default: 0.
    * @returns The transaction's `id`, and `duplicate`, which is true if this tab already had the transaction.
    * @throws `oversize` if the encoded transaction exceeds the table's `maxTxBytes`.
    * @throws `pool-full` if the mempool has no room. Retry after the next block.

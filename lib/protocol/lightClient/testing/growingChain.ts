@@ -21,7 +21,7 @@ import { stamped } from "@/lib/protocol/chain/stamp";
 import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import type { ValidatorSet } from "@/lib/protocol/chain/validatorSet";
 import { genesisTip, tipOf } from "@/lib/protocol/chain/validity";
-import { vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
+import { type VrfKey, vrfKey, vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey, type SigningKey } from "@/lib/protocol/crypto/signer";
 import { leafHash } from "@/lib/protocol/merkle/hasher";
 import { append, rootOf } from "@/lib/protocol/merkle/range";
@@ -38,7 +38,7 @@ export interface GrowingChain extends RealTable {
   /** The changes of the set of validators so far. */
   readonly steps: readonly SeatStep[];
   /** Adds a block after which somebody else has this seat. */
-  replace(seat: number): Promise<MadeBlock>;
+  replace(seat: number, keys?: { readonly key: SigningKey; readonly draw: VrfKey }): Promise<MadeBlock>;
   /** Adds a block after which the table has these values (P40). */
   amend(values: Partial<Record<Amendable, number>>, keys?: Amendment["keys"]): Promise<MadeBlock>;
   /** The configuration of the next block. */
@@ -59,7 +59,7 @@ export async function lateChain(height: number, logSize: number): Promise<Growin
   return grow(four, [], { ...genesisTip(four.table), height, logSize });
 }
 
-function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(first.table)): GrowingChain {
+export function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(first.table)): GrowingChain {
   const blocks = [...begun];
   const steps: SeatStep[] = [];
   let four = first;
@@ -95,8 +95,8 @@ function grow(first: RealTable, begun: readonly MadeBlock[], start = genesisTip(
     blocks,
     steps,
     add: (body) => add(body),
-    async replace(seat) {
-      const [key, draw] = [await generateSigningKey(crypto.subtle), vrfKey(vrfKeygen())];
+    async replace(seat, keys) {
+      const { key, draw } = keys ?? { key: await generateSigningKey(crypto.subtle), draw: vrfKey(vrfKeygen()) };
       const newcomer = {
         signingKey: toHex(key.publicKey) as PublicKey,
         vrfKey: toHex(draw.publicKey) as PublicKey,
