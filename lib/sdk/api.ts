@@ -308,7 +308,9 @@ export interface Client {
   waitForReceipt(wanted: { readonly id: string; readonly timeoutMs?: number }): Promise<Receipt>;
   /**
    * Delivers every final block from a given height, first the existing blocks and then each new one. After a broken
-   * connection or a server restart, the watch resumes without skipping or repeating a block.
+   * connection or a server restart, the watch resumes without skipping or repeating a block. A watch that is far behind
+   * reads pages of up to 256 blocks, and saves one checkpoint for each page. The checkpoint can therefore be ahead of
+   * `onBlock`, so take `from` from your own state.
    *
    * @example
    * const stop = client.watchBlocks({

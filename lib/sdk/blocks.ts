@@ -1,5 +1,7 @@
 /** Blocks out of responses and streams, once they are proven. */
+import { present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import type { FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId } from "@/lib/protocol/chain/ids";
@@ -49,44 +51,59 @@ export async function readBlock({ transport, lineage, table }: BlocksDeps, heigh
   return { header, blockId: blockId as BlockId, txIds: proveBody(table, header, body, rangeBefore).txIds, body };
 }
 
-export async function readBlocks(deps: BlocksDeps, range: Range): Promise<readonly Block[]> {
-  const { transport, lineage } = deps;
-  const least = lineage.height() >= range.from ? 1 : 0;
-  const { blocks, descent, certificate } = read(blocksForm, await transport.get("blocks", { ...range, bodies: 1 }));
-  const headers = blocks.map(({ header }) => header);
-  const ids = await lineage.prove([...headers, ...descent], certificate);
-  checkRange(headers, range, least);
-  const open = createOpener(deps);
-  const opened: Block[] = [];
-  for (const [i, block] of blocks.entries()) opened.push(await open(block, ids[i] as BlockId));
-  return opened;
-}
+export const readBlocks = async (deps: BlocksDeps, range: Range): Promise<readonly Block[]> =>
+  (await readPage(deps, undefined, range)).map(({ block }) => block);
 
-export async function readNamespace(
-  { transport, lineage, table }: BlocksDeps,
-  namespace: number,
-  range: Range,
-): Promise<readonly Block[]> {
-  const least = lineage.height() >= range.from ? 1 : 0;
-  const response = await transport.get(`namespaces/${namespace}/blocks`, { ...range });
-  const { blocks, descent, certificate } = read(namespaceBlocksForm, response);
-  const headers = blocks.map(({ header }) => header);
-  const ids = await lineage.prove([...headers, ...descent], certificate);
-  checkRange(headers, range, least);
-  return blocks.map((block, i) => openNamespace(table, block, ids[i] as BlockId, namespace));
-}
+export const readNamespace = async (deps: BlocksDeps, namespace: number, range: Range): Promise<readonly Block[]> =>
+  (await readPage(deps, namespace, range)).map(({ block }) => block);
 
-/** A block of a stream, and the same as a head that can be compared with others. */
-export interface Streamed {
+export interface ProvenBlock {
   readonly block: Block;
-  readonly head: Checkpoint;
+  /** Builds the block's proof, which only the report of a fork needs. */
+  head(): Checkpoint;
+}
+
+/** Consecutive blocks under one certificate. @param namespace all transactions if undefined */
+export async function readPage(
+  deps: BlocksDeps,
+  namespace: number | undefined,
+  range: Range,
+): Promise<readonly ProvenBlock[]> {
+  const { transport, lineage, table } = deps;
+  const least = lineage.height() >= range.from ? 1 : 0;
+  async function prove<T extends { readonly header: Header }>(
+    { blocks, descent, certificate }: GivenPage<T>,
+    open: (given: T, blockId: BlockId) => Block | Promise<Block>,
+  ): Promise<readonly ProvenBlock[]> {
+    const headers = blocks.map(({ header }) => header);
+    const ids = await lineage.prove([...headers, ...descent], certificate);
+    checkRange(headers, range, least);
+    const proven: ProvenBlock[] = [];
+    for (const [i, given] of blocks.entries())
+      proven.push({
+        block: await open(given, ids[i] as BlockId),
+        head: () =>
+          pointOf(table, [given.header, ...headers.slice(i + 1), ...descent], present(certificate, "a certificate")),
+      });
+    return proven;
+  }
+  if (namespace === undefined)
+    return prove(read(blocksForm, await transport.get("blocks", { ...range, bodies: 1 })), createOpener(deps));
+  const page = read(namespaceBlocksForm, await transport.get(`namespaces/${namespace}/blocks`, { ...range }));
+  return prove(page, (given, blockId) => openNamespace(table, given, blockId, namespace));
+}
+
+interface GivenPage<T> {
+  readonly blocks: readonly T[];
+  readonly descent: readonly Header[];
+  readonly certificate: FinalityCertificate | null;
 }
 
 /** Makes blocks out of the events of one stream, which gives consecutive heights. */
 export function createEventReader(
   deps: BlocksDeps,
   namespace: number | undefined,
-): (event: unknown) => Promise<Streamed> {
+): (event: unknown) => Promise<ProvenBlock> {
   const { lineage, table } = deps;
   const open = createOpener(deps);
   const headOf = async ({ header, descent, certificate }: StreamedBlock): Promise<Checkpoint> => {
@@ -98,11 +115,11 @@ export function createEventReader(
     if (namespace === undefined) {
       const given = read(streamedBlockForm, event);
       const head = await headOf(given);
-      return { block: await open(given, head.blockId as BlockId), head };
+      return { block: await open(given, head.blockId as BlockId), head: () => head };
     }
     const given = read(streamedNamespaceBlockForm, event);
     const head = await headOf(given);
-    return { block: openNamespace(table, given, head.blockId as BlockId, namespace), head };
+    return { block: openNamespace(table, given, head.blockId as BlockId, namespace), head: () => head };
   };
 }
 

@@ -1,100 +1,57 @@
-/** Follows a stream of blocks: every height once and in order, over broken connections and restarts of the server. */
+/** Follows the final blocks: every height once and in order, over broken connections and restarts of the server. */
 
 import type { WatchOptions } from "./api";
-import { type BlocksDeps, createEventReader, readBlocks, readNamespace } from "./blocks";
+import { type BlocksDeps, createEventReader, type ProvenBlock, readPage } from "./blocks";
+import { createBacklogCheck, pageOrNone } from "./catchUp";
 import { RoundtableError } from "./error";
 import { diverged } from "./heads";
 import { probeStream } from "./heldBack";
 import { notProven } from "./refusals";
 import { LIST_MAX } from "./responses";
 import { pause, waitAfter } from "./retry";
-import type { Block, Checkpoint } from "./values";
 
 export interface Watch extends WatchOptions {
   readonly from: number;
   /** All transactions if undefined. */
   readonly namespace: number | undefined;
+  /** Called instead of `onBlock` for the blocks of pages. */
+  readonly onPagedBlock?: WatchOptions["onBlock"];
 }
 
 /** If a tunnel holds the stream back, the watch polls every second, and tries the stream again after five minutes. */
 const POLL_MS = 1_000;
 const POLLS_MAX = 300;
+/** After a shorter page, the watch is near the newest block or the blocks are large, and it returns to the stream. */
+const PAGE_MIN = 16;
 
 /** @param open resolves when the table is known @returns a function that ends it */
-export function watch(open: () => Promise<BlocksDeps>, { from, namespace, onBlock, onError }: Watch): () => void {
+export function watch(open: () => Promise<BlocksDeps>, options: Watch): () => void {
+  const { onError } = options;
   const stopped = new AbortController();
   const { signal } = stopped;
-  let next = from;
-  /** With its certificate in `head` if it came from a stream. */
-  let last: { readonly blockId: string; readonly head: Checkpoint | null } | null = null;
   let failed = 0;
-
-  async function deliver(block: Block, head: Checkpoint | null): Promise<void> {
-    if (signal.aborted) return;
-    const { height, parentId } = block.header;
-    if (height !== next) throw notProven(`expected block ${next} next, but got block ${height}`);
-    if (last !== null && parentId !== last.blockId) {
-      if (last.head !== null && head !== null) throw diverged(last.head, head);
-      throw new RoundtableError(
-        "diverged",
-        `block ${height} has parent ${parentId}, but the previous block was ${last.blockId}`,
-      );
-    }
-    await onBlock(block);
-    [last, next] = [{ blockId: block.blockId, head }, next + 1];
-  }
-
-  async function follow(deps: BlocksDeps): Promise<void> {
-    const readEvent = createEventReader(deps, namespace);
-    const probe = probeStream(deps, next, signal);
-    const query = { from: next, bodies: 1, namespace };
-    try {
-      for await (const event of deps.transport.events("stream/blocks", query, probe.signal, probe.stop)) {
-        const { block, head } = await readEvent(event);
-        await deliver(block, head);
-        if (signal.aborted) return;
-        failed = 0;
-      }
-    } catch (fault) {
-      if (!probe.isHeldBack()) throw fault;
-    } finally {
-      probe.close();
-    }
-    for (let polls = 0; probe.isHeldBack() && polls < POLLS_MAX && !signal.aborted; polls++) {
-      await poll(deps);
-      failed = 0;
-      await pause(POLL_MS, signal);
-    }
-  }
-
-  /** A proxy that buffers, cuts or refuses streams still passes ordinary responses. */
-  async function poll(opened: BlocksDeps): Promise<void> {
-    const deps = { ...opened, transport: opened.transport.once(signal) };
-    while (!signal.aborted) {
-      const range = { from: next, count: LIST_MAX };
-      const blocks = await (namespace === undefined ? readBlocks(deps, range) : readNamespace(deps, namespace, range));
-      if (blocks.length === 0) return;
-      for (const block of blocks) await deliver(block, null);
-    }
-  }
+  const reader = createReader(options, signal, () => {
+    failed = 0;
+  });
 
   async function run(): Promise<void> {
     let isStreamFailing = false;
     while (!signal.aborted) {
-      const before = next;
+      const before = reader.next();
       try {
         const deps = await open();
         // Polls and streams take turns, so that a fault of either one does not keep the other from being tried.
         if (isStreamFailing) {
           isStreamFailing = false;
-          await poll(deps);
+          await reader.poll(deps);
           continue;
         }
-        await follow(deps).finally(() => {
-          isStreamFailing = next === before;
+        const end = await reader.follow(deps).finally(() => {
+          isStreamFailing = reader.next() === before;
         });
+        if (end === "behind") await reader.catchUp(deps);
         // A server that closes its streams in order, as it does when it restarts, is there again in a moment.
-        await pause(waitAfter(ENDED, failed++) ?? 0, signal);
+        else await pause(waitAfter(ENDED, failed++) ?? 0, signal);
       } catch (fault) {
         if (signal.aborted) return;
         const waitMs = waitAfter(fault, failed++);
@@ -109,6 +66,69 @@ export function watch(open: () => Promise<BlocksDeps>, { from, namespace, onBloc
 
   void run();
   return () => stopped.abort();
+}
+
+/** The ways to read on from the last delivered block. Each reads more only when the consumer has taken what it has. */
+function createReader(options: Watch, signal: AbortSignal, onHealthy: () => void) {
+  const { namespace, onBlock, onPagedBlock = onBlock } = options;
+  const hasBacklog = createBacklogCheck(signal);
+  let next = options.from;
+  let last: { readonly blockId: string; readonly head: ProvenBlock["head"] } | null = null;
+
+  async function deliver({ block, head }: ProvenBlock, consume: Watch["onBlock"]): Promise<void> {
+    if (signal.aborted) return;
+    const { height, parentId } = block.header;
+    if (height !== next) throw notProven(`expected block ${next} next, but got block ${height}`);
+    if (last !== null && parentId !== last.blockId) throw diverged(last.head(), head());
+    await consume(block);
+    [last, next] = [{ blockId: block.blockId, head }, next + 1];
+  }
+
+  async function follow(deps: BlocksDeps): Promise<"behind" | "ended"> {
+    const readEvent = createEventReader(deps, namespace);
+    const probe = probeStream(deps, next, signal);
+    const query = { from: next, bodies: 1, namespace };
+    let readyAtMs = performance.now();
+    try {
+      for await (const event of deps.transport.events("stream/blocks", query, probe.signal, probe.stop)) {
+        const arrivedAtMs = performance.now();
+        const proven = await readEvent(event);
+        await deliver(proven, onBlock);
+        if (signal.aborted) return "ended";
+        onHealthy();
+        const timing = { waitedMs: arrivedAtMs - readyAtMs, handledMs: performance.now() - arrivedAtMs };
+        if (await hasBacklog(deps.transport, proven.block, timing)) return "behind";
+        readyAtMs = performance.now();
+      }
+    } catch (fault) {
+      if (!probe.isHeldBack()) throw fault;
+    } finally {
+      probe.close();
+    }
+    for (let polls = 0; probe.isHeldBack() && polls < POLLS_MAX && !signal.aborted; polls++) {
+      await poll(deps);
+      onHealthy();
+      await pause(POLL_MS, signal);
+    }
+    return "ended";
+  }
+
+  const nextPage = (deps: BlocksDeps) =>
+    readPage({ ...deps, transport: deps.transport.once(signal) }, namespace, { from: next, count: LIST_MAX });
+
+  async function deliverPages(read: () => Promise<readonly ProvenBlock[]>, lengthMin: number): Promise<void> {
+    while (!signal.aborted) {
+      const page = await read();
+      for (const proven of page) await deliver(proven, onPagedBlock);
+      if (page.length < lengthMin) return;
+    }
+  }
+
+  /** A proxy that buffers, cuts or refuses streams still passes ordinary responses. */
+  const poll = (deps: BlocksDeps) => deliverPages(() => nextPage(deps), 1);
+  const catchUp = (deps: BlocksDeps) => deliverPages(() => pageOrNone(nextPage(deps), signal), PAGE_MIN);
+
+  return { next: () => next, follow, poll, catchUp };
 }
 
 const ENDED = new RoundtableError("unreachable", "the stream ended", true);

@@ -64,7 +64,7 @@ export async function openBlock(deps: BlocksDeps, block: Block, answersAt: Answe
 }
 
 /** Answers usually follow within two blocks. */
-const PAGE = 16;
+export const ANSWERS_PAGE = 16;
 const LOOK_MS = [25, 1_000] as const;
 
 /** The gateway has no block at a height whose answers are needed. */
@@ -79,7 +79,7 @@ export function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new
   return async (height) => {
     for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
       if (!read.has(height))
-        for (const block of await readNamespace(deps, ANSWERS_NAMESPACE, { from: height, count: PAGE }))
+        for (const block of await readNamespace(deps, ANSWERS_NAMESPACE, { from: height, count: ANSWERS_PAGE }))
           read.set(block.header.height, block);
       const block = read.get(height);
       if (block !== undefined) return block;

@@ -1,33 +1,45 @@
 /**
  * A watch that opens envelopes. A block with an envelope is held back, and with it all later blocks, until a second
  * stream has brought the answers. That stream starts with the first envelope, and ends when envelopes stop coming.
+ * While the watch reads pages, it reads the answers in pages too.
  */
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
-import type { BlocksDeps } from "@/lib/sdk/blocks";
+import { type BlocksDeps, readNamespace } from "@/lib/sdk/blocks";
+import { pageOrNone } from "@/lib/sdk/catchUp";
 import { RoundtableError } from "@/lib/sdk/error";
 import type { Block } from "@/lib/sdk/values";
 import { type Watch, watch } from "@/lib/sdk/watch";
-import { type AnswersAt, openBlock } from "./opening";
+import { ANSWERS_PAGE, type AnswersAt, openBlock } from "./opening";
 
 type Open = () => Promise<BlocksDeps>;
 
 /** @returns a function that ends the watch */
 export function watchOpened(open: Open, options: Watch): () => void {
   const feed = createAnswerFeed(open, options.onError);
-  let isStopped = false;
-  const stop = watch(open, {
-    ...options,
-    async onBlock(block) {
-      const opened = await openBlock(await open(), block, (height) =>
-        isStopped ? Promise.reject(STOPPED) : feed.at(height),
-      );
-      if (isStopped) return;
-      await options.onBlock(opened);
-      feed.release(block.header.height);
-    },
-  });
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  /** Blocks of answers above the last delivered height. */
+  const paged = new Map<number, Block>();
+  const fromStream: AnswersAt = (height) => (signal.aborted ? Promise.reject(STOPPED) : feed.at(height));
+  const fromPages: AnswersAt = async (height) => {
+    if (!paged.has(height)) {
+      const deps = await open();
+      const range = { from: height, count: ANSWERS_PAGE };
+      const page = readNamespace({ ...deps, transport: deps.transport.once(signal) }, ANSWERS_NAMESPACE, range);
+      for (const block of await pageOrNone(page, signal)) paged.set(block.header.height, block);
+    }
+    return paged.get(height) ?? fromStream(height);
+  };
+  const deliverWith = (answersAt: AnswersAt) => async (block: Block) => {
+    const opened = await openBlock(await open(), block, answersAt);
+    if (signal.aborted) return;
+    await options.onBlock(opened);
+    paged.delete(block.header.height);
+    feed.release(block.header.height);
+  };
+  const stop = watch(open, { ...options, onBlock: deliverWith(fromStream), onPagedBlock: deliverWith(fromPages) });
   return () => {
-    isStopped = true;
+    stopped.abort();
     stop();
     feed.close();
   };
