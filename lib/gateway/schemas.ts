@@ -61,7 +61,7 @@ export const transactionSchema = z
     version: count.describe("The version of the transaction format."),
     namespace: count.describe("The number that an application uses to select its own transactions."),
     salt: anyHex.describe("Up to 16 bytes that distinguish transactions with the same payload."),
-    payload: anyHex.describe("The submitted bytes."),
+    payload: anyHex.describe("The submitted bytes. For a sealed transaction, these are the encrypted envelope."),
   })
   .openapi("Transaction");
 

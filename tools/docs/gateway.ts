@@ -24,6 +24,7 @@ export interface Operation {
   readonly path: string;
   readonly operationId: string;
   readonly summary: string;
+  readonly description?: string;
   readonly parameters?: readonly {
     name: string;
     in: string;
@@ -67,7 +68,7 @@ export async function readGateway(): Promise<GatewayFacts> {
 
 export function endpointEntry({ operations }: GatewayFacts, id: string): string {
   const found = operations.find(({ operationId }) => operationId === id);
-  const { method, path, summary, parameters = [] } = present(found, `the operation ${id}`);
+  const { method, path, summary, description: note = "", parameters = [] } = present(found, `the operation ${id}`);
   // The page explains `{table}` once, for all endpoints.
   const rows = parameters
     .filter(({ name, in: place }) => name !== "table" || place !== "path")
@@ -76,7 +77,7 @@ export function endpointEntry({ operations }: GatewayFacts, id: string): string 
       required && place !== "path" ? `${place}, required` : place,
       description,
     ]);
-  return paragraphs([`### ${method} ${path}`, summary, table(["Parameter", "In", "Description"], rows)]);
+  return paragraphs([`### ${method} ${path}`, summary, note, table(["Parameter", "In", "Description"], rows)]);
 }
 
 /** The fields of a schema that have a description. */

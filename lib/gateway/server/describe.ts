@@ -1,9 +1,11 @@
 /** Describes the endpoints in OpenAPI, with what a generator of clients needs: names, statuses, and the ways to send a key. */
 import { type OpenAPIHono, type RouteConfig, z } from "@hono/zod-openapi";
+import { toHex } from "@/lib/base/bytes";
 import { VERSION } from "@/lib/base/version";
 import { codesWith } from "@/lib/gateway/problems";
 import { problemSchema } from "@/lib/gateway/schemas";
 import { KEY_HEADER } from "@/lib/network/http/credential";
+import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 
 export interface Description<T extends z.ZodRawShape, A extends z.ZodType> {
   /** The operation ID, which generated clients use as the name of a function. */
@@ -13,6 +15,8 @@ export interface Description<T extends z.ZodRawShape, A extends z.ZodType> {
   readonly path: string;
   /** One sentence for people. */
   readonly what: string;
+  /** Whether the response can contain payloads, so that its description must warn of envelopes. */
+  readonly hasPayloads?: boolean;
   /** Parameters; those that the path does not name belong into the query. */
   readonly takes: T;
   /** Request headers that the endpoint reads itself. */
@@ -39,6 +43,7 @@ export function describeEndpoint<T extends z.ZodRawShape, A extends z.ZodType>(
     method,
     path,
     summary: what,
+    ...(endpoint.hasPayloads && { description: ENVELOPE_NOTE }),
     request: {
       params: pick(true),
       query: pick(false),
@@ -48,6 +53,12 @@ export function describeEndpoint<T extends z.ZodRawShape, A extends z.ZodType>(
     responses: { ...successesOf(app, endpoint), ...refusalsOf(endpoint) },
   });
 }
+
+/** P37, as `isEnvelope` decides it. */
+const ENVELOPE_NOTE =
+  "A `payload` can be an encrypted envelope, which this endpoint does not open. " +
+  `An envelope starts with \`${toHex(ENVELOPE_TAG)}\`, in a namespace below ${ANSWERS_NAMESPACE}, ` +
+  "at a height where the table's `sealedMax` is above 0. `roundtable follow` and the SDK open envelopes.";
 
 function successesOf(
   app: OpenAPIHono,

@@ -80,6 +80,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     id: "listBlocks",
     path: "/blocks",
     what: "Lists consecutive final blocks.",
+    hasPayloads: true,
     takes: { ...span, bodies: bodiesParam },
     response: blocksSchema,
     needsNewest: startsAboveTip,
@@ -89,6 +90,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     id: "getBlock",
     path: BLOCK_PATH,
     what: "Returns one final block with its transactions and the data needed to verify them.",
+    hasPayloads: true,
     takes: { height: heightParam.describe("The height of the block.") },
     response: blockSchema,
     statuses: {
@@ -102,6 +104,7 @@ export function addFinalRoutes(app: OpenAPIHono, tables: Tables, limits: Limits)
     id: "listNamespaceBlocks",
     path: "/namespaces/{namespace}/blocks",
     what: "Lists consecutive final blocks with one namespace's transactions and a proof that none is omitted.",
+    hasPayloads: true,
     takes: { ...span, namespace: namespaceParam.describe("The namespace, from 0 to 2^32 - 1.") },
     response: namespaceBlocksSchema,
     needsNewest: startsAboveTip,

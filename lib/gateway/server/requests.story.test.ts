@@ -201,3 +201,16 @@ test("the OpenAPI document lists the endpoints for transactions, the block strea
     expect.arrayContaining(["/tables/{table}/transactions", "/tables/{table}/stream/blocks", "/ready", "/limits"]),
   );
 });
+
+test("the OpenAPI document gives the envelope's tag at exactly the reads that return payloads", async () => {
+  const response = await gateway.ask("/openapi.json", undefined, { authorization: `Bearer ${KEY}` });
+  const { paths, components } = await response.json();
+  const hasPayload = (part: unknown): boolean =>
+    [...JSON.stringify(part).matchAll(/(?:schemas\/|JSON of the schema )(\w+)/g)].some(
+      ([, name = ""]) => name === "Transaction" || hasPayload(components.schemas[name]),
+    );
+  const reads = Object.values<{ get?: { description?: string } }>(paths).flatMap(({ get }) => get ?? []);
+  const warning = reads.filter(({ description }) => description?.includes("ff72742f7365616c65642d74782f7631"));
+  expect(warning).not.toEqual([]);
+  expect(warning).toEqual(reads.filter(hasPayload));
+});

@@ -36,6 +36,7 @@ export function addStreamRoutes(app: OpenAPIHono, tables: Tables, limits: Limits
     method: "get",
     path: "/tables/{table}/stream/blocks",
     what: "Streams final blocks as server-sent events. The ID of each event is the height of its block.",
+    hasPayloads: true,
     takes: {
       table: tableParam,
       from: heightParam.optional().describe("The first height. Default: the next block to become final."),

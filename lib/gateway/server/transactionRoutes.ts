@@ -18,6 +18,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     method: "get",
     path: "/tables/{table}/transactions/{id}",
     what: "Returns the state of a transaction, and its receipt once it is final.",
+    hasPayloads: true,
     takes: { table: tableParam, id: txIdParam },
     response: transactionStateSchema,
     async run(asked, context) {
@@ -41,6 +42,7 @@ export function addTransactionRoutes(app: OpenAPIHono, tables: Tables, limits: L
     method: "get",
     path: "/tables/{table}/transactions/{id}/receipt",
     what: "Returns the receipt of a final transaction, which proves its position in the log and can be verified offline.",
+    hasPayloads: true,
     takes: { table: tableParam, id: txIdParam },
     response: receiptSchema,
     async run({ table, id }, context) {
