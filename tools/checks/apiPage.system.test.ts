@@ -43,7 +43,6 @@ const here = (text: string): string =>
 
 /** The lines that set the shell variables of the examples. */
 const variables = (): string => here(blocksIn(page, "sh").find((block) => block.startsWith("api=")) ?? "");
-const tableUrl = (): string => spawnSync("sh", ["-c", `${variables()}printf %s "$table"`]).stdout.toString();
 
 /** Each curl command with the response that the page shows below it. */
 const EXAMPLES = Array.from(

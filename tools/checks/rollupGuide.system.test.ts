@@ -28,7 +28,7 @@ test.skipIf(!canRun)(
   "the Python node has the state of an SDK reader, although it is killed at random moments",
   async ({ onTestFailed }) => {
     onTestFailed(() => console.error(`SEED=${SEED}`));
-    const devnet = startEvmDevnet(["--seats", "1", "--preset", "fast", "--no-webrtc"]);
+    const devnet = startEvmDevnet(["--preset", "fast", "--no-webrtc"]);
     onTestFinished(async () => void (await devnet.stop()));
     const { link } = await devnet.ready;
     const client = createClient({ url: link, table: link });

@@ -7,7 +7,7 @@ import type { Certified } from "@/lib/evm/snapshot/store";
 import { evmGenesisOf } from "@/lib/gateway/evm/plan";
 import type { Genesis } from "@/lib/protocol/chain/genesis";
 import type { Params } from "@/lib/protocol/chain/params";
-import { SnapshotError } from "./file";
+import { SnapshotError } from "./error";
 import type { Snapshot, VerifiedHead } from "./verify";
 
 /** The old table's parameters, which a new table starts from. They have nothing that makes a first state. */

@@ -15,6 +15,7 @@ import { pack, unpack } from "@/lib/protocol/chain/packing";
 import type { SeatStep } from "@/lib/protocol/chain/proof";
 import { type SignedGenesis, signedGenesisPart } from "@/lib/protocol/chain/signedGenesis";
 import { ascii } from "@/lib/protocol/crypto/hash";
+import { SnapshotError } from "./error";
 
 const SNAPSHOT_VERSION = 1;
 const MAGIC = ascii("roundtable snapshot\n");
@@ -33,11 +34,6 @@ export interface SnapshotHead {
 export interface Piece {
   readonly key: Bytes;
   readonly value: Bytes;
-}
-
-/** The command prints the message without a stack trace, because the error has a code. */
-export class SnapshotError extends Error {
-  readonly code = "bad-snapshot";
 }
 
 const headPart = struct<SnapshotHead>({

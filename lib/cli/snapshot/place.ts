@@ -5,7 +5,7 @@ import { readKept } from "@/lib/cli/devnet/keptTable";
 import { serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
 import { tableFolder } from "@/lib/gateway/tableFolder";
 import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
-import { SnapshotError } from "./file";
+import { SnapshotError } from "./error";
 
 export interface Place {
   readonly folder: string;

@@ -20,7 +20,8 @@ import type { Certificate } from "@/lib/evm/certificates/format";
 import { openChainFile } from "@/lib/gateway/evm/chainFile";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { openFolder } from "@/lib/validator/headless/folder";
-import { encodeHead, readHead, SnapshotError, type SnapshotHead } from "./file";
+import { SnapshotError } from "./error";
+import { encodeHead, readHead, type SnapshotHead } from "./file";
 import { restoreSnapshot } from "./restore";
 import { verifySnapshot } from "./verify";
 

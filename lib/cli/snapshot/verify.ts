@@ -11,7 +11,8 @@ import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { openRecord } from "@/lib/protocol/lightClient/certificate";
 import { followSeats } from "@/lib/protocol/lightClient/seatSteps";
-import { readHead, readPieces, SnapshotError, type SnapshotHead } from "./file";
+import { SnapshotError } from "./error";
+import { readHead, readPieces, type SnapshotHead } from "./file";
 
 export interface VerifiedHead extends SnapshotHead {
   /** With the validator set that has signed the certificate. */

@@ -2,7 +2,7 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/validator/headless/syncFolder";
-import { SnapshotError } from "./file";
+import { SnapshotError } from "./error";
 
 /** @param fill creates the file that it is given, and makes its content durable */
 export async function createWhole<T>(path: string, fill: (partial: string) => Promise<T>): Promise<T> {
