@@ -47,14 +47,3 @@ export function transactionOf({
     payload: payload === undefined ? encoder.encode(text) : ownBytes(payload),
   });
 }
-
-const utf8 = new TextDecoder("utf-8", { fatal: true });
-
-/** The value of a JSON text in UTF-8. */
-export function jsonIn(bytes: Uint8Array): Result<unknown, ApiRefusal> {
-  try {
-    return ok(JSON.parse(utf8.decode(bytes)));
-  } catch {
-    return err(refuse("malformed", `got a body of ${bytes.length} bytes that is not JSON in UTF-8`));
-  }
-}

@@ -3,11 +3,13 @@
  * not a program's API call, or after a refusal, the gateway forwards all further requests of the connection to the web
  * server, and returns the connection as soon as it is idle.
  */
+
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type LoanEvent, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { afterExchange, isProgramCall, isTurnedAway } from "@/lib/network/http/lending";
+import { answerExpectation } from "@/lib/network/http/refusals";
 
 export interface Lender {
   /** The table behind `/rpc`, if the web server has one. */
@@ -78,7 +80,10 @@ export function createBorrower(server: Server): Borrower {
   }
 
   // Without a listener, Node would respond with 417 itself, also on a lent connection.
-  server.on("checkExpectation", (request, response) => passesBack(request, response) || response.writeHead(417).end());
+  server.on(
+    "checkExpectation",
+    (request, response) => passesBack(request, response) || answerExpectation(request, response),
+  );
   return { borrow, passesBack, passesHandshakeBack };
 }
 

@@ -38,6 +38,15 @@ describe.each(WAYS)("the %s", (way) => {
   const exchange = (bytes: string): Promise<string> => text(sendRaw(served.ports[way], bytes));
   const CLOSE = { connection: "close" };
 
+  test.each([
+    ["", "the Host header is missing"],
+    ["host: table.example\r\nexpect: more\r\n", "unsupported Expect header"],
+  ])("refuses the headers %j with a problem document", async (headers, detail) => {
+    const response = await exchange(`GET /api/v1/health HTTP/1.1\r\n${headers}connection: close\r\n\r\n`);
+    expect(statusesIn(response)).toEqual([400]);
+    expect(response).toContain(detail);
+  });
+
   test("refuses a body that is too large, and serves the next client", async () => {
     for (let turn = 0; turn < 5; turn++) {
       const large = await ask(`${at}/transactions`, { method: "POST", body: "x".repeat(BODY_BYTES_MAX + 1) });

@@ -9,8 +9,7 @@ import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import { type BucketSize, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
-import { addressKey } from "@/lib/network/http/door";
-import { forwardedClient } from "@/lib/network/http/gatewayDoor";
+import { addressKey, clientAddress } from "@/lib/network/http/door";
 import { connectionOf, createMemory, type Memory, type Reader } from "./memory";
 
 /** Requests a second and at once. */
@@ -77,10 +76,7 @@ export function createLimits(
   const streams = new Map<string, number>();
   let open = 0;
 
-  function addressOf({ headers, socket }: RequestHead): string {
-    const forwarded = forwardedClient(headers, frontPass) ?? (trustsProxy ? headers["x-forwarded-for"] : undefined);
-    return addressKey(String(forwarded ?? socket?.remoteAddress ?? ""));
-  }
+  const addressOf = (request: RequestHead): string => addressKey(clientAddress(request, trustsProxy, frontPass));
 
   return {
     get open() {

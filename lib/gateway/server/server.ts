@@ -7,7 +7,7 @@ import { deferContinue } from "@/lib/network/http/body";
 import { isL1Url, isRpcUrl, rpcTableIn } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { originOfAddress } from "@/lib/network/http/reach";
-import { answerClientError } from "@/lib/network/http/refusals";
+import { answerClientError, answerRefusal, hostFault } from "@/lib/network/http/refusals";
 import { FRONT_OPTIONS, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { watchClients } from "@/lib/network/http/timeouts";
 import { afterAccepting } from "./accepting";
@@ -41,6 +41,8 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
   });
   function respond(request: IncomingMessage, response: ServerResponse): void {
     if (passesBack(request, response)) return;
+    const noHost = hostFault(request);
+    if (noHost !== undefined) return answerRefusal(request, response, noHost);
     deps.failing?.outages.identify(request);
     const direct = withOutage(deps, request, response, directRouteOf(request));
     if (direct === null) return void route(request, response);
@@ -51,9 +53,8 @@ export async function listen(deps: AppDeps): Promise<GatewayServer> {
       });
     });
   }
-  const server = createServer(
-    { ...FRONT_OPTIONS, requestTimeout: REQUEST_MS, requireHostHeader: true },
-    (request, response) => afterEarlierResponses(request, response, () => respond(request, response)),
+  const server = createServer({ ...FRONT_OPTIONS, requestTimeout: REQUEST_MS }, (request, response) =>
+    afterEarlierResponses(request, response, () => respond(request, response)),
   );
   const { borrow, passesBack, passesHandshakeBack } = createBorrower(server);
   const sockets = createRpcSockets(deps);

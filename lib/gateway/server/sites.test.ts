@@ -16,3 +16,20 @@ test.each([
     expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
   },
 );
+
+test.each([
+  ["table.example:443", undefined],
+  ["Table.Example", undefined],
+  ["other.example, table.example", undefined],
+  ["table.example, other.example", "foreign-origin"],
+  ["table.example:8443", "foreign-origin"],
+  ["not a host", "foreign-origin"],
+])("the gateway reads X-Forwarded-Host: %s as the web server does", (host, code) => {
+  const headers = {
+    ...PROXIED,
+    origin: "https://table.example",
+    "x-forwarded-host": host,
+    "x-forwarded-proto": "https",
+  };
+  expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
+});

@@ -2,11 +2,12 @@
  * Which sites' pages may call the gateway, and the headers that every response has. Pages of the sites that the operator
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
-import type { IncomingHttpHeaders } from "node:http";
+
 import { isLoopback } from "@/lib/base/loopback";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import { KEY_HEADER } from "@/lib/network/http/credential";
+import { originFaultIn } from "@/lib/network/http/door";
 import { isRpcUrl } from "@/lib/network/http/gatewayDoor";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import type { RequestHead } from "./limits";
@@ -42,7 +43,7 @@ export const PREFLIGHT_HEADERS = {
 
 export function siteRefusal(origins: Origins, { headers, url }: RequestHead): ApiRefusal | undefined {
   const { origin } = headers;
-  if (origin === undefined || isAllowed(origins, origin, url) || isOwn(origin, headers)) return undefined;
+  if (origin === undefined || isAllowed(origins, origin, url) || originFaultIn(headers) === undefined) return undefined;
   return refuse("foreign-origin", `the origin ${origin.slice(0, 100)} is not listed in the gateway's API_ORIGINS`);
 }
 
@@ -63,11 +64,4 @@ function isUsersOwn(origin: string): boolean {
   if (!URL.canParse(origin)) return false;
   const { protocol, hostname } = new URL(origin);
   return EXTENSIONS.includes(protocol) || (/^https?:$/.test(protocol) && isLoopback(hostname));
-}
-
-/** Whether this server delivered the page, also behind a tunnel that rewrites headers (lib/network/http/door.ts). */
-function isOwn(origin: string, headers: IncomingHttpHeaders): boolean {
-  const site = headers["sec-fetch-site"];
-  if (site !== undefined) return site === "same-origin";
-  return URL.canParse(origin) && [headers["x-forwarded-host"], headers.host].includes(new URL(origin).host);
 }

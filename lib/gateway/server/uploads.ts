@@ -3,8 +3,8 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import { BATCH_MAX, batchSchema, submissionSchema } from "@/lib/gateway/schemas";
-import { type GivenTransaction, isSubmission, jsonIn, transactionOf } from "@/lib/gateway/submissions";
-import { allowBody, encodingFault, readBody, tooLarge } from "@/lib/network/http/body";
+import { type GivenTransaction, isSubmission, transactionOf } from "@/lib/gateway/submissions";
+import { allowBody, BROKEN_OFF, encodingFault, jsonIn, readBody, tooLarge } from "@/lib/network/http/body";
 import type { Lease } from "@/lib/network/http/budget";
 import { readerOn } from "./limits";
 import type { Memory } from "./memory";
@@ -60,7 +60,6 @@ export async function receiveBody(exchange: Exchange, bytesMax: number): Promise
 }
 
 const NO_MEMORY = noMemory("submissions");
-const BROKEN_OFF = refuse("malformed", "the request body ended prematurely");
 
 function bytesOf(entries: readonly Entry[]): number {
   let bytes = REQUEST_BYTES + ENTRY_BYTES * entries.length;

@@ -3,9 +3,11 @@
  * slow sender delays no other client. A body that is too long is refused while it arrives. Node enforces the timeout
  * (serverOptions.ts, timeouts.ts).
  */
+
 import { IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex, Readable } from "node:stream";
 import { err, ok, type Result } from "@/lib/base/result";
+import { countOf } from "@/lib/base/words";
 
 /** A refusal with a code that both the web server and the gateway use. */
 export interface BodyRefusal {
@@ -25,6 +27,22 @@ export const tooLarge = (limit: number): BodyRefusal => ({
   detail: `the request body exceeds the limit of ${limit} bytes`,
   limit,
 });
+
+export const BROKEN_OFF: BodyRefusal = { code: "malformed", detail: "the request body ended prematurely" };
+
+const decoder = new TextDecoder("utf-8", { fatal: true });
+
+/** The value of a JSON text in UTF-8. */
+export function jsonIn(bytes: Uint8Array): Result<unknown, BodyRefusal> {
+  try {
+    return ok(JSON.parse(decoder.decode(bytes)));
+  } catch {
+    return err({
+      code: "malformed",
+      detail: `got a body of ${countOf(bytes.length, "byte", "bytes")} that is not JSON in UTF-8`,
+    });
+  }
+}
 
 /** Refuses a compressed body, which would otherwise be parsed as if it were plain (RFC 9110 §8.4, RFC 9112 §6.1). */
 export function encodingFault(headers: IncomingMessage["headers"]): BodyRefusal | undefined {

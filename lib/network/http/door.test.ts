@@ -1,6 +1,7 @@
 /** Who may ask from a page: only our own, however it is reached. */
 import { expect, test } from "vitest";
-import { originFault } from "./door";
+import { clientAddress, originFault, originFaultIn } from "./door";
+import { CLIENT_HEADER } from "./gatewayDoor";
 
 const faultOf = (headers: Readonly<Record<string, string>>): string | undefined =>
   originFault(new Request("http://127.0.0.1:3000/api/rooms", { method: "POST", headers }))?.detail;
@@ -33,4 +34,18 @@ test("if a proxy hides Host, the origin check uses Sec-Fetch-Site, or else fails
 test("the error for a cross-site request has no advice about proxies", () => {
   const detail = faultOf({ ...HIDDEN, origin: "https://evil.example", "sec-fetch-site": "cross-site" });
   expect(detail).toBe("got a request from https://evil.example, want http://127.0.0.1:3000");
+});
+
+test("the origin check refuses a page's request with an invalid Host header", () => {
+  expect(originFaultIn({ origin: "https://table.example", host: "[" })?.code).toBe("foreign-origin");
+});
+
+test.each([
+  [{ "x-forwarded-for": "192.0.2.1, 192.0.2.2" }, true, "192.0.2.2"],
+  [{ "x-forwarded-for": "192.0.2.1" }, false, "127.0.0.1"],
+  [{ "x-forwarded-for": "" }, true, "127.0.0.1"],
+  [{ [CLIENT_HEADER]: "secret 192.0.2.3" }, false, "192.0.2.3"],
+  [{ [CLIENT_HEADER]: "wrong 192.0.2.3" }, true, "127.0.0.1"],
+])("with the headers %j (proxy trusted: %s), the client's address is %s", (headers, trustsProxy, address) => {
+  expect(clientAddress({ headers, socket: { remoteAddress: "127.0.0.1" } }, trustsProxy, "secret")).toBe(address);
 });

@@ -3,10 +3,13 @@
  * problem documents as in RFC 9457). No request can make these functions throw. The schemas in lib/network/signaling
  * validate the content.
  */
+
+import type { IncomingHttpHeaders } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
-import { countOf } from "@/lib/base/words";
 import { BODY_BYTES_MAX } from "@/lib/network/signaling/messages";
 import { problemOf, type Refusal, refuse } from "@/lib/network/signaling/problem";
+import { BROKEN_OFF, jsonIn, tooLarge } from "./body";
+import { forwardedClient } from "./gatewayDoor";
 
 /**
  * The parts of a Request that the routes use. front/api.ts builds only these, because constructing a full Request takes
@@ -24,21 +27,10 @@ export async function readJson(request: ApiRequest): Promise<Result<unknown, Ref
   return bytes.ok ? jsonIn(bytes.value) : bytes;
 }
 
-const decoder = new TextDecoder("utf-8", { fatal: true });
-
-export function jsonIn(bytes: Uint8Array): Result<unknown, Refusal> {
-  try {
-    return ok(JSON.parse(decoder.decode(bytes)));
-  } catch {
-    return err(refuse("malformed", `got ${countOf(bytes.length, "byte that is", "bytes that are")} not JSON in UTF-8`));
-  }
-}
-
 /** Reads the body, and refuses it as soon as it exceeds the limit. @param limit maximum size in bytes */
 export async function readBytes(request: ApiRequest, limit: number): Promise<Result<Uint8Array, Refusal>> {
-  const tooLarge = err(refuse("body-too-large", `the request body exceeds the limit of ${limit} bytes`, { limit }));
-  if (Number(request.headers.get("content-length") ?? 0) > limit) return tooLarge;
-  if (request.body instanceof Uint8Array) return request.body.length > limit ? tooLarge : ok(request.body);
+  if (Number(request.headers.get("content-length") ?? 0) > limit) return err(tooLarge(limit));
+  if (request.body instanceof Uint8Array) return request.body.length > limit ? err(tooLarge(limit)) : ok(request.body);
   const chunks: Uint8Array[] = [];
   let size = 0;
   const reader = request.body?.getReader();
@@ -47,12 +39,12 @@ export async function readBytes(request: ApiRequest, limit: number): Promise<Res
       size += next.value.length;
       if (size > limit) {
         await reader?.cancel();
-        return tooLarge;
+        return err(tooLarge(limit));
       }
       chunks.push(next.value);
     }
   } catch {
-    return err(refuse("malformed", "the request body ended prematurely"));
+    return err(BROKEN_OFF);
   }
   return ok(Buffer.concat(chunks, size));
 }
@@ -74,6 +66,10 @@ export function originFault(request: Pick<ApiRequest, "url" | "headers">): Refus
   const advice = site === "none" ? `. ${PROXY_WORDS}` : "";
   return refuse("foreign-origin", `got a request from ${who}, want ${originOf(request)}${advice}`);
 }
+
+/** {@link originFault} for the headers of Node's request. The URL only stands in for a missing or invalid Host header. */
+export const originFaultIn = (headers: IncomingHttpHeaders): Refusal | undefined =>
+  originFault({ url: "http://table.invalid/", headers: { get: (name) => headers[name]?.toString() ?? null } });
 
 /**
  * Whether the origin names the public host, or the Host header, to which a tunnel may have rewritten both. A page of another
@@ -133,6 +129,22 @@ export const UNKNOWN_CLIENT = "for=unknown";
 /** Whether the request's address is that of a proxy. A tunnel's visitors come from loopback, but are not local users. */
 export const isHiddenByProxy = ({ headers }: Pick<ApiRequest, "headers">): boolean =>
   headers.get("forwarded") === UNKNOWN_CLIENT;
+
+/**
+ * The client's address: as a trusted proxy names it, else as the server's other process names it, else that of the connection.
+ * @param pass the secret that the web server and its gateway share
+ */
+export function clientAddress(
+  {
+    headers,
+    socket,
+  }: { readonly headers: IncomingHttpHeaders; readonly socket?: { readonly remoteAddress?: string | undefined } },
+  trustsProxy: boolean,
+  pass: string | null | undefined,
+): string {
+  const proxied = trustsProxy ? nearestOf(String(headers["x-forwarded-for"] ?? "")) : undefined;
+  return proxied ?? forwardedClient(headers, pass) ?? socket?.remoteAddress ?? "";
+}
 
 /** The rate-limit key of the client's address. Without a proxy, the front sets this header itself. */
 export const addressOf = (request: ApiRequest): string => addressKey(request.headers.get("x-forwarded-for") ?? "");

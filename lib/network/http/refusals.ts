@@ -41,6 +41,14 @@ export function answerRefusal(request: IncomingMessage, response: ServerResponse
 export const answerTooBusy = (request: IncomingMessage, response: ServerResponse): void =>
   answerRefusal(request, response, refuse("server-full", "got too many requests at once", { retryAfterMs: BUSY_MS }));
 
+/** For the event `checkExpectation`. Node's own response gives no reason. */
+export const answerExpectation = (request: IncomingMessage, response: ServerResponse): void =>
+  answerRefusal(request, response, refuse("malformed", "got an unsupported Expect header, want none or 100-continue"));
+
+/** RFC 9112 §3.2. */
+export const hostFault = ({ headers, httpVersion }: IncomingMessage): Refusal | undefined =>
+  headers.host === undefined && httpVersion !== "1.0" ? refuse("malformed", "the Host header is missing") : undefined;
+
 /** Responds to data that never became a request: invalid HTTP, oversized headers, or a timeout. */
 export function answerClientError(fault: NodeJS.ErrnoException, socket: Duplex): void {
   if (fault.code === "ECONNRESET" || !socket.writable) return void socket.destroy();

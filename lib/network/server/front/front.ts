@@ -13,10 +13,23 @@ import { err } from "@/lib/base/result";
 import { deferContinue, encodingFault, hasBody, withBody } from "@/lib/network/http/body";
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import { credentialOf } from "@/lib/network/http/credential";
-import { addressKey, CHARGED_HEADER, nearestOf, receiptOf, UNKNOWN_CLIENT } from "@/lib/network/http/door";
-import { CLIENT_HEADER, forwardedClient, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
+import {
+  addressKey,
+  CHARGED_HEADER,
+  clientAddress,
+  nearestOf,
+  receiptOf,
+  UNKNOWN_CLIENT,
+} from "@/lib/network/http/door";
+import { CLIENT_HEADER, isForGateway, withoutRpcAlias } from "@/lib/network/http/gatewayDoor";
 import { FORWARDED } from "@/lib/network/http/lending";
-import { answerClientError, answerRefusal, answerTooBusy } from "@/lib/network/http/refusals";
+import {
+  answerClientError,
+  answerExpectation,
+  answerRefusal,
+  answerTooBusy,
+  hostFault,
+} from "@/lib/network/http/refusals";
 import { originForm, STUCK_MS } from "@/lib/network/http/serverOptions";
 import { watchClients } from "@/lib/network/http/timeouts";
 import { ALIVE_PATH, FAULT_BUCKET, kindOf } from "@/lib/network/server/costs";
@@ -118,13 +131,7 @@ export function createFront(server: Server, deps: FrontDeps): (handle: Handle) =
     deps.stuckMs ?? STUCK_MS,
     deps.isPatient,
   );
-  server.on("checkExpectation", (request, response) =>
-    answerRefusal(
-      request,
-      response,
-      refuse("malformed", "got an unsupported Expect header, want none or 100-continue"),
-    ),
-  );
+  server.on("checkExpectation", answerExpectation);
   deferContinue(server);
   server.on("upgrade", front.onUpgrade);
   return (handle) => (request, response) => receive(front, handle, request, response);
@@ -185,10 +192,6 @@ async function toGateway({ gateway }: Hub, address: string, request: IncomingMes
   handOn(gateway, address, request, response);
 }
 
-/** RFC 9112 §3.2. */
-const hostFault = ({ headers, httpVersion }: IncomingMessage): Refusal | undefined =>
-  headers.host === undefined && httpVersion !== "1.0" ? refuse("malformed", "the Host header is missing") : undefined;
-
 /**
  * Strips untrusted values from the forwarding headers, so that Next does not see them either. The public host and scheme
  * need no trust, because a client that forges them changes only its own response, as it can with Host.
@@ -203,7 +206,7 @@ function identifyClient({ trustsProxy, hub }: Front, { headers, socket }: Incomi
     else headers[name] = value;
   }
   if (isProxied && headers["x-forwarded-for"] === undefined) headers.forwarded = UNKNOWN_CLIENT;
-  headers["x-forwarded-for"] ??= forwardedClient(headers, hub.gateway?.place?.pass) ?? socket.remoteAddress ?? "";
+  headers["x-forwarded-for"] = clientAddress({ headers, socket }, trustsProxy, hub.gateway?.place?.pass);
   delete headers[CLIENT_HEADER];
   return addressOf({ headers });
 }

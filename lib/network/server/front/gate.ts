@@ -2,7 +2,9 @@
  * Decides from the request line and headers whether a request may proceed. A refusal here takes microseconds, so a
  * flood does little harm. The routes validate the body.
  */
+
 import { err, ok, type Result } from "@/lib/base/result";
+import { tooLarge } from "@/lib/network/http/body";
 import { type Buckets, createBuckets } from "@/lib/network/http/buckets";
 import { bodyBytesMax, eventsCost, FAULT_BUCKET, FILE_BUCKET, kindOf, PAGE_BUCKET } from "@/lib/network/server/costs";
 import { charge, type Hub } from "@/lib/network/server/hub";
@@ -46,8 +48,7 @@ export function createGate(hub: Hub, faults: Buckets): Gate {
     const bytes = Number(asked.contentLength ?? 0);
     const limit = bodyBytesMax(path);
     // Written so that NaN is refused as well.
-    if (!(bytes <= limit))
-      return err(refuse("body-too-large", `the request body exceeds the limit of ${limit} bytes`, { limit }));
+    if (!(bytes <= limit)) return err(tooLarge(limit));
     return take(asked, path);
   };
 }

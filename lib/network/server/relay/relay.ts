@@ -8,7 +8,7 @@ import { type ServerOptions, WebSocketServer } from "ws";
 import { err, ok, type Result } from "@/lib/base/result";
 import { fullBucket, takeToken } from "@/lib/base/tokenBucket";
 import { createBuckets } from "@/lib/network/http/buckets";
-import { originFault } from "@/lib/network/http/door";
+import { originFaultIn } from "@/lib/network/http/door";
 import { type Handshake, refuseHandshake } from "@/lib/network/server/front/forwardSocket";
 import type { Hub } from "@/lib/network/server/hub";
 import { keyOf, owns, type StreamKey } from "@/lib/network/server/rooms/entry";
@@ -145,11 +145,7 @@ async function ticketOf(hub: Hub, { url = "" }: IncomingMessage): Promise<Result
 /** A tunnel may rewrite its own origin to the server's local one, and a handshake may lack the Sec-Fetch-Site that would show it. */
 function handshakeOriginFault({ headers, socket }: IncomingMessage): Refusal | undefined {
   const isRewritten = isProxied(headers) && headers.origin === `http://localhost:${socket.localPort}`;
-  const said: IncomingHttpHeaders = isRewritten ? { ...headers, origin: undefined } : headers;
-  return originFault({
-    url: `http://${headers.host ?? "table.invalid"}/`,
-    headers: { get: (name) => (said[name] as string | undefined) ?? null },
-  });
+  return originFaultIn(isRewritten ? { ...headers, origin: undefined } : headers);
 }
 
 const isProxied = (headers: IncomingHttpHeaders): boolean =>

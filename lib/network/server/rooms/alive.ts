@@ -4,7 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { err, ok, type Result } from "@/lib/base/result";
-import { jsonIn, originFault } from "@/lib/network/http/door";
+import { jsonIn } from "@/lib/network/http/body";
+import { originFaultIn } from "@/lib/network/http/door";
 import { DATA_POLICY, SECURITY_HEADERS } from "@/lib/network/http/policy";
 import { answerRefusal } from "@/lib/network/http/refusals";
 import { ENDPOINT_COST } from "@/lib/network/server/costs";
@@ -44,10 +45,7 @@ export async function answerAlive(
   { request, body }: { readonly request: IncomingMessage; readonly body: Uint8Array },
   response: ServerResponse,
 ): Promise<void> {
-  const foreign = originFault({
-    url: `http://${request.headers.host ?? "table.invalid"}/`,
-    headers: { get: (name) => (request.headers[name] as string | undefined) ?? null },
-  });
+  const foreign = originFaultIn(request.headers);
   const said = foreign === undefined ? jsonIn(body) : err(foreign);
   const reply = said.ok ? await hearAlive(hub, address, said.value).catch(unreached) : said;
   if (!reply.ok) return answerRefusal(request, response, reply.error);
