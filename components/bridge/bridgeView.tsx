@@ -5,8 +5,8 @@ import { AccountsCard } from "@/components/ethereum/accountsCard";
 import { Refusal } from "@/components/ethereum/card";
 import { ONCE, useRead } from "@/components/ethereum/explorer/useRead";
 import { Badge } from "@/components/ui/badge";
-import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
+import { LoadingOrUpdated } from "@/components/ui/updated";
 import { etherWords } from "@/lib/page/selectors/etherWords";
 import type { PageBridge } from "@/lib/page/state/bridge/pageBridge";
 import { useBridge } from "@/lib/page/state/bridge/useBridge";
@@ -22,7 +22,7 @@ import { Stories } from "./stories";
 
 export function BridgeView() {
   const node = useEthereum();
-  return node?.bridge ? <Loaded node={node} bridge={node.bridge} /> : <Loading what="the bridge" />;
+  return node?.bridge ? <Loaded node={node} bridge={node.bridge} /> : <LoadingOrUpdated what="the bridge" />;
 }
 
 function Loaded({ node, bridge }: { readonly node: EthereumNode; readonly bridge: PageBridge }) {

@@ -1,7 +1,7 @@
 "use client";
 /** The Ethereum view: this tab's node, its account, the visitor's contracts, and the explorer. */
-import { Loading } from "@/components/ui/loading";
 import { Scroller } from "@/components/ui/scroller";
+import { LoadingOrUpdated } from "@/components/ui/updated";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { useEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useNodeState, useWallet } from "@/lib/page/state/ethereum/wallet/useWallet";
@@ -17,7 +17,7 @@ import { WalletCard } from "./walletCard";
 
 export function EthereumView() {
   const node = useEthereum();
-  if (node === null) return <Loading what="the Ethereum node" />;
+  if (node === null) return <LoadingOrUpdated what="the Ethereum node" />;
   return (
     <Scroller label="Ethereum chain" className="@container relative min-h-0 flex-1 overflow-y-auto p-4">
       <div className="mx-auto flex max-w-5xl flex-col gap-4">

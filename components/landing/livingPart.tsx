@@ -43,7 +43,7 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
       ring={still}
       story={
         hasFailed && isWanted ? (
-          <p>The validators could not be loaded. Check that the server is reachable.</p>
+          <p>The validators could not be loaded. Check that the server is reachable, or reload the page.</p>
         ) : (
           meanwhile
         )

@@ -2,7 +2,9 @@
  * The worker that paints rings, one per page. It is started with the page, while the server can still provide its
  * script.
  */
+
 import type { Canvas } from "@/lib/page/ring/scene";
+import { watched } from "@/lib/page/state/browser/outdated";
 
 let thread: Worker | null = null;
 
@@ -17,10 +19,12 @@ export function prepareRingThread(): void {
 
 function ringThread(): Worker {
   if (thread !== null) return thread;
-  const worker = new Worker(new URL("../../lib/page/ring/worker.ts", import.meta.url), {
-    type: "module",
-    name: "ring",
-  });
+  const worker = watched(
+    new Worker(new URL("../../lib/page/ring/worker.ts", import.meta.url), {
+      type: "module",
+      name: "ring",
+    }),
+  );
   // Loading failed: the next call tries again.
   worker.onerror = () => {
     if (thread === worker) thread = null;

@@ -5,6 +5,7 @@ import { type ReactNode, useEffect } from "react";
 import { keepFocus } from "@/components/ui/keepFocus";
 import { Toaster } from "@/components/ui/toaster";
 import { TooltipProvider } from "@/components/ui/tooltip";
+import { useReloadOffer } from "@/components/ui/updated";
 import { loadPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
 import { AskedThemeContext, useAskedTheme } from "./askedTheme";
@@ -18,6 +19,7 @@ interface ProvidersProps {
 export function Providers({ nonce, children }: ProvidersProps) {
   const asked = useAskedTheme();
   useEffect(keepFocus, []);
+  useReloadOffer();
   return (
     <ThemeProvider
       attribute="data-theme"

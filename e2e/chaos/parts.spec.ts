@@ -57,6 +57,27 @@ test("a view whose script fails to load shows an error, and loads on Retry", asy
   await expect(page.getByPlaceholder("Search actions")).toBeVisible();
 });
 
+test("after an upgrade of the server, views and dialogs offer a reload, which keeps the seat", async ({
+  context,
+  baseURL,
+}) => {
+  const { ada, page, begin } = await first(createNetwork(context, baseURL ?? ""));
+  await page.route(SCRIPTS, (route) => route.fulfill({ status: 404 }));
+  await begin();
+  await view(page, "Chain").click();
+  const main = page.getByRole("main");
+  await expect(main.getByRole("heading", { name: "The server was updated" })).toBeVisible();
+  const offer = page.getByText("Parts of this page need a reload.");
+  await page.getByRole("button", { name: "Later", exact: true }).click();
+  await expect(offer).toHaveCount(0);
+  await page.keyboard.press("ControlOrMeta+k");
+  await expect(offer).toBeVisible();
+  await page.unrouteAll();
+  await main.getByRole("button", { name: "Reload" }).click();
+  await expect(main).toContainText("Check a proof", { timeout: PARTS_MS });
+  await expectRole(ada, "validating");
+});
+
 test("after preloading, all views, dialogs and menus open without fetching a script", async ({ network }) => {
   const { ada, page, begin } = await first(network);
   const atFirst = await scripts(page);

@@ -2,6 +2,7 @@
 
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
+import { watched } from "@/lib/page/state/browser/outdated";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { recentTables } from "@/lib/page/state/joining/recentTables";
@@ -86,4 +87,4 @@ export async function openPageNode(
 }
 
 const spawn = (): Worker =>
-  new Worker(new URL("../../ethereumWorker/worker.ts", import.meta.url), { type: "module", name: "ethereum" });
+  watched(new Worker(new URL("../../ethereumWorker/worker.ts", import.meta.url), { type: "module", name: "ethereum" }));

@@ -2,8 +2,10 @@
  * Verifies a trace by running its inputs again: a tab's trace with the validator's code, a simulated run with the
  * simulator.
  */
+
 import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
+import { watched } from "@/lib/page/state/browser/outdated";
 import type { Proof } from "@/lib/trace/proof";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { TraceFile } from "@/lib/trace/traceFile";
@@ -65,12 +67,16 @@ export const underRules = (proof: Proof, recorded = RULES_VERSION): Proof =>
     : proof;
 
 const spawnReplay = (): Worker =>
-  new Worker(new URL("../../../validator/worker/replay.ts", import.meta.url), { type: "module", name: "replay" });
+  watched(
+    new Worker(new URL("../../../validator/worker/replay.ts", import.meta.url), { type: "module", name: "replay" }),
+  );
 const spawnRun = (): Worker =>
-  new Worker(new URL("../../../lab/simulator/traces/replayWorker.ts", import.meta.url), {
-    type: "module",
-    name: "simulated run",
-  });
+  watched(
+    new Worker(new URL("../../../lab/simulator/traces/replayWorker.ts", import.meta.url), {
+      type: "module",
+      name: "simulated run",
+    }),
+  );
 
 function askOnce<Reply>(
   worker: Worker,

@@ -7,6 +7,7 @@ let isAllowed: boolean;
 
 beforeEach(() => {
   [workers, isAllowed] = [[], true];
+  vi.stubGlobal("document", { scripts: [] });
   vi.stubGlobal(
     "Worker",
     class extends EventTarget {

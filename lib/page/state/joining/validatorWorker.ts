@@ -2,6 +2,7 @@
  * The validator's worker. The first worker is started early, so that its code loads in parallel with the code of the
  * views and the tab joins sooner.
  */
+import { watched } from "@/lib/page/state/browser/outdated";
 
 let early: Worker | null = null;
 
@@ -27,4 +28,6 @@ export function takeWorker(): Worker {
 }
 
 const spawn = (): Worker =>
-  new Worker(new URL("../../../validator/worker/worker.ts", import.meta.url), { type: "module", name: "validator" });
+  watched(
+    new Worker(new URL("../../../validator/worker/worker.ts", import.meta.url), { type: "module", name: "validator" }),
+  );

@@ -2,6 +2,7 @@
 
 import { fork } from "@/lib/lab/scenarios/fork";
 import { lacksGpu } from "@/lib/page/state/browser/gpu";
+import { watched } from "@/lib/page/state/browser/outdated";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
@@ -103,7 +104,7 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
 }
 
 const spawnSandbox = (): Worker =>
-  new Worker(new URL("../../../lab/sandbox/worker.ts", import.meta.url), { type: "module", name: "sandbox" });
+  watched(new Worker(new URL("../../../lab/sandbox/worker.ts", import.meta.url), { type: "module", name: "sandbox" }));
 
 /** Without a GPU, other threads spend this much on a frame and on the frames of the ring that follow it. */
 const COMPOSING_MS = 32;
