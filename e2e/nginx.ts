@@ -30,8 +30,8 @@ export interface Nginx {
 
 const HOST = "127.0.0.1";
 
-/** @param upstreamPort of a server on loopback */
-export async function startNginx(upstreamPort: string): Promise<Nginx> {
+/** @param upstreamPorts of servers on loopback */
+export async function startNginx(...upstreamPorts: readonly string[]): Promise<Nginx> {
   if (NGINX === undefined) throw new Error("there is no nginx on this machine");
   const { folder, start, close } = openWorkspace("nginx");
   // Under root the workers run as another user, and buffer bodies here.
@@ -42,15 +42,16 @@ export async function startNginx(upstreamPort: string): Promise<Nginx> {
     stdio: "ignore",
   });
   const [secure, plain] = (await freePorts(2)).map((port) => `${HOST}:${port}`);
+  const upstreams = upstreamPorts.map((port) => `${HOST}:${port}`);
   const printed = blocksIn(readFileSync(join(ROOT, "docs/operating/deploy.md"), "utf8"), "nginx");
   const site = (printed.find((block) => block.includes("proxy_pass")) ?? "")
-    .replace("127.0.0.1:3000", `${HOST}:${upstreamPort}`)
+    .replace("127.0.0.1:3000", upstreams.join(";\nserver "))
     .replace("listen 443", `listen ${secure}`)
     .replace("listen 80", `listen ${plain}`)
     .replace("https://$host", `https://${secure}`)
     .replaceAll("/etc/letsencrypt/live/table.example.org", folder);
   // A changed manual must not make this test listen on other interfaces, or forward to another server.
-  expect(site.match(/(?<=^\s*(listen|server) )[^\s;{]+/gm)).toEqual([`${HOST}:${upstreamPort}`, secure, plain]);
+  expect(site.match(/(?<=^\s*(listen|server) )[^\s;{]+/gm)).toEqual([...upstreams, secure, plain]);
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) => `${kind}_temp_path ${kind};`);
   const main = "daemon off; pid nginx.pid; lock_file nginx.lock; error_log stderr; events {}";
   writeFileSync(join(folder, "nginx.conf"), `${main}\nhttp { access_log off; ${temporary.join(" ")}\n${site}}\n`);

@@ -1,6 +1,9 @@
 /** Tabs, the SDK and the commands through a real nginx with the configuration of the manual (nginx.ts). */
+
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect } from "@playwright/test";
 import { WebSocket } from "ws";
 import { programArgs, ROOT } from "@/lib/cli/tools";
@@ -89,5 +92,30 @@ test("JSON-RPC works through nginx: the largest request, and a WebSocket", { tag
     }
   } finally {
     await devnet.stop();
+  }
+});
+
+test("while servers run different releases, nginx finds each script at the server that has it", async ({ request }) => {
+  const scripts = ["old", "new", "newer"].map((name) => `/_next/static/${name}.js`);
+  const servers = scripts.map((own) =>
+    createServer(({ url, headers }, response) =>
+      response.writeHead(url === own ? 200 : 404).end(headers["x-forwarded-for"]),
+    )
+      .listen(0, "127.0.0.1")
+      .unref(),
+  );
+  await Promise.all(servers.map((server) => once(server, "listening")));
+  const nginx = await startNginx(...servers.map((server) => String((server.address() as AddressInfo).port)));
+  try {
+    for (let load = 0; load < 10; load++)
+      for (const script of scripts) {
+        const response = await request.get(nginx.origin + script, { headers: { "x-forwarded-for": "192.0.2.1" } });
+        expect([response.status(), await response.text()]).toEqual([200, "127.0.0.1"]);
+      }
+    // This status tells an open page that the server was updated.
+    expect((await request.head(`${nginx.origin}/_next/static/gone.js`)).status()).toBe(404);
+  } finally {
+    await nginx.stop();
+    for (const server of servers) server.close();
   }
 });
