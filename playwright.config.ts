@@ -10,6 +10,8 @@ bypassProxyForLoopback();
 // Every worker process reads this file again and must find the port that the first reading chose.
 process.env.ROUNDTABLE_E2E_PORT ??= String(await freePort());
 const port = process.env.ROUNDTABLE_E2E_PORT;
+// A developer's .env files must not configure the servers of tests.
+process.env.ROUNDTABLE_ENV_FILES = "0";
 const baseURL = `http://localhost:${port}`;
 
 /** `npm start` builds first when it must. */

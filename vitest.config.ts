@@ -9,6 +9,8 @@ import { sourcePaths, TIERS, type Tier, tierOf } from "./tools/testing/tiers.ts"
 import { WORKERS } from "./tools/testing/workers.ts";
 
 bypassProxyForLoopback();
+// A developer's .env files must not configure the servers of tests.
+process.env.ROUNDTABLE_ENV_FILES = "0";
 
 const ROOT = import.meta.dirname;
 /**

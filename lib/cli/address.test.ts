@@ -1,24 +1,7 @@
-/** Which ports and addresses are accepted, and what is printed. */
+/** Which addresses are printed. */
 import type { NetworkInterfaceInfo } from "node:os";
 import { expect, test } from "vitest";
-import { addressLines, parsePort } from "./address";
-
-test.each([
-  [undefined, 3000],
-  ["", 3000],
-  ["0", 0],
-  ["8080", 8080],
-  ["65535", 65_535],
-])("with PORT=%j the server uses port %i", (text, port) => {
-  expect(parsePort(text)).toEqual({ ok: true, value: port });
-});
-
-test.each(["65536", "-1", "80.5", "0x50", " 80", "http", "100000"])(
-  "PORT=%j is refused with an error that quotes the value",
-  (text) => {
-    expect(parsePort(text)).toEqual({ ok: false, error: expect.stringContaining(JSON.stringify(text)) });
-  },
-);
+import { addressLines } from "./address";
 
 const network = (address: string, internal: boolean): NetworkInterfaceInfo => ({
   address,

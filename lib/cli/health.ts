@@ -3,10 +3,9 @@ import { hostname } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
 import { readSettings } from "@/lib/gateway/settings";
 import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/http/reach";
-import { parsePort } from "./address";
+import { type Environment, readVariables } from "@/lib/settings/read";
+import { SERVER } from "@/lib/settings/variables";
 import { readMonitorAddress } from "./validator/monitorAddress";
-
-type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Shorter than the timeout of the container's health check. */
 const RESPONSE_MS = 4_000;
@@ -30,14 +29,14 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
 }
 
 function healthUrls(env: Environment): Result<readonly string[], string> {
-  const port = parsePort(env.PORT);
-  if (!port.ok) return port;
-  const gateway = readSettings(env, port.value + 1);
+  const web = readVariables({ PORT: SERVER.PORT, HOSTNAME: SERVER.HOSTNAME }, env);
+  if (!web.ok) return web;
+  const gateway = readSettings(env, web.value.PORT + 1);
   if (!gateway.ok) return gateway;
   const validator = readMonitorAddress(env);
   if (!validator.ok) return validator;
   return ok([
-    `${originOf({ host: listenAddress(env.HOSTNAME, hostname()), port: port.value })}/api/health`,
+    `${originOf({ host: listenAddress(web.value.HOSTNAME, hostname()), port: web.value.PORT })}/api/health`,
     `${originOf(gateway.value)}/api/v1/health`,
     ...(validator.value === null ? [] : [`${originOf(validator.value)}/health`]),
   ]);

@@ -7,29 +7,12 @@
  */
 import { format } from "node:util";
 import { pino } from "pino";
-import { err, ok, type Result } from "@/lib/base/result";
 import { VERSION } from "@/lib/base/version";
+import { readVariables, type Values } from "@/lib/settings/read";
+import { LOG } from "@/lib/settings/variables";
 
-const LEVELS = ["debug", "info", "warn", "error"] as const;
-export type LogLevel = (typeof LEVELS)[number];
-
-export const LOG_VARIABLES = [
-  ["LOG_LEVEL", `least severe level that is logged (${LEVELS.join(", ")}; default info)`],
-  ["LOG_FORMAT", "text (default), or json for one JSON object per line on standard output"],
-] as const;
-
-interface LogSettings {
-  readonly level: LogLevel;
-  readonly isJson: boolean;
-}
-
-export function readLogSettings(env: Readonly<Record<string, string | undefined>>): Result<LogSettings, string> {
-  const level = LEVELS.find((known) => known === (env.LOG_LEVEL?.trim().toLowerCase() || "info"));
-  if (level === undefined) return err(`got LOG_LEVEL ${env.LOG_LEVEL}, want one of ${LEVELS.join(", ")}`);
-  const form = env.LOG_FORMAT?.trim().toLowerCase() || "text";
-  if (form !== "text" && form !== "json") return err(`got LOG_FORMAT ${env.LOG_FORMAT}, want text or json`);
-  return ok({ level, isJson: form === "json" });
-}
+type LogSettings = Values<typeof LOG>;
+export type LogLevel = LogSettings["LOG_LEVEL"];
 
 export interface Log {
   /** Writes one line to the log. `fields` appear only in the JSON format. */
@@ -53,13 +36,14 @@ const CONSOLE_LEVELS = [
 export const withLog =
   <T>(name: string, run: (wanted: T, log: Log) => Promise<number>, outputOf?: (wanted: T) => NodeJS.WriteStream) =>
   async (wanted: T): Promise<number> => {
-    const settings = readLogSettings(process.env);
+    const settings = readVariables(LOG, process.env);
     if (settings.ok) return run(wanted, openLog(name, settings.value, outputOf?.(wanted) ?? process.stdout));
     console.error(settings.error);
     return 1;
   };
 
-function openLog(name: string, { level, isJson }: LogSettings, output: NodeJS.WriteStream): Log {
+export function openLog(name: string, settings: LogSettings, output: NodeJS.WriteStream): Log {
+  const [level, isJson] = [settings.LOG_LEVEL, settings.LOG_FORMAT === "json"];
   const formatters = { level: (label: string) => ({ level: label }) };
   const logger = pino({ name, level, formatters, timestamp: pino.stdTimeFunctions.isoTime }, output);
   let hasBegun = false;

@@ -1,5 +1,4 @@
-import { expect, test } from "vitest";
-import { readTcpOnly } from "./peerOptions";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readWanted } from "./validator/options";
 
 const read = (args: string) => readWanted(["--room", "7QK4MZ2X", ...args.split(" ")]);
@@ -20,10 +19,13 @@ test("--listen, --advertise and --peer are parsed, and --peer can be repeated or
 
 test("--no-webrtc and ROUNDTABLE_WEBRTC=0 turn WebRTC off, and another value is refused", () => {
   expect(read("--no-webrtc")).toMatchObject({ value: { addresses: { isTcpOnly: true } } });
-  const [off, on, other] = ["0", "1", "off"].map((value) =>
-    readTcpOnly({ NODE_ENV: "test", ROUNDTABLE_WEBRTC: value }),
-  );
-  expect([off, on, other]).toMatchObject([{ value: true }, { value: false }, { ok: false }]);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const isTcpOnly = ["0", "1", "udp"].map((value) => {
+    vi.stubEnv("ROUNDTABLE_WEBRTC", value);
+    const wanted = read("--json");
+    return wanted.ok ? wanted.value.addresses?.isTcpOnly : "refused";
+  });
+  expect(isTcpOnly).toEqual([true, undefined, "refused"]);
 });
 
 test.each([

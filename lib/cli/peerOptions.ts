@@ -1,5 +1,7 @@
 /** The options with which headless validators and gateways find each other without the web server, and without WebRTC. */
 import { err, ok, type Result } from "@/lib/base/result";
+import { readVariables } from "@/lib/settings/read";
+import { WEBRTC } from "@/lib/settings/variables";
 import {
   ADDRESSES_MAX,
   type Address,
@@ -19,17 +21,6 @@ export const PEER_OPTIONS = {
   "no-webrtc": { type: "flag", what: "open no UDP socket; links to browser tabs are then relayed" },
 } as const satisfies Record<string, OptionSpec>;
 
-export const WEBRTC_VARIABLE = [
-  "ROUNDTABLE_WEBRTC",
-  "environment variable: 0 has the effect of --no-webrtc; also read by the web server's gateway",
-] as const;
-
-/** Whether the environment turns WebRTC off. */
-export function readTcpOnly(env: NodeJS.ProcessEnv): Result<boolean, string> {
-  const value = env.ROUNDTABLE_WEBRTC?.trim() ?? "";
-  return ["", "0", "1"].includes(value) ? ok(value === "0") : err(`got ROUNDTABLE_WEBRTC ${value}, want 0 or 1`);
-}
-
 type Name = keyof typeof COUNT_MAX;
 
 const COUNT_MAX = { listen: 1, advertise: ADDRESSES_MAX, peer: 64 } as const;
@@ -43,10 +34,10 @@ export function readPeerAddresses(given: Options<typeof PEER_OPTIONS>): Result<P
   if (!peers.ok) return peers;
   if (advertise.value.length > 0 && !listen.value[0]?.port)
     return err("--advertise needs --listen with a fixed port, to which the advertised address leads");
-  const tcpOnly = readTcpOnly(process.env);
-  if (!tcpOnly.ok) return tcpOnly;
+  const values = readVariables(WEBRTC, process.env);
+  if (!values.ok) return values;
   const addresses = { listen: listen.value[0], advertise: advertise.value, peers: peers.value };
-  return ok(given["no-webrtc"] || tcpOnly.value ? { ...addresses, isTcpOnly: true } : addresses);
+  return ok(given["no-webrtc"] || !values.value.ROUNDTABLE_WEBRTC ? { ...addresses, isTcpOnly: true } : addresses);
 }
 
 function readAddresses(name: Name, texts: readonly string[]): Result<Address[], string> {

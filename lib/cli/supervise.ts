@@ -3,6 +3,8 @@
  * user started is the supervisor: it keeps its process ID, takes the signals, and exits with the child's exit code.
  */
 import { spawn } from "node:child_process";
+import { readVariables } from "@/lib/settings/read";
+import { SUPERVISE } from "@/lib/settings/variables";
 import { EXIT_USAGE } from "./command";
 import { CRASHES_MAX, joinParent, keepChild, type ParentLink } from "./keepChild";
 import { commandArgs, type RestartedCommand } from "./restarts";
@@ -14,12 +16,11 @@ export const EARLIER_RUNS: number | null =
 /**
  * False in the child, and if the command must run in one process, as under a debugger, profiler or other supervisor.
  */
-export const IS_SUPERVISOR = EARLIER_RUNS === null && process.env.ROUNDTABLE_SUPERVISE !== "0";
-
-export const SUPERVISE_VARIABLE = [
-  "ROUNDTABLE_SUPERVISE",
-  "environment variable: set to 0 to run in a single process, without restart after a crash",
-] as const;
+export function isSupervisor(): boolean {
+  if (EARLIER_RUNS !== null) return false;
+  const values = readVariables(SUPERVISE, process.env, (sentence) => console.warn(sentence));
+  return values.ok && values.value.ROUNDTABLE_SUPERVISE;
+}
 
 export interface SupervisorOptions<Up> {
   readonly command: RestartedCommand;

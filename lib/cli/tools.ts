@@ -23,6 +23,9 @@ export function typed(command: string, args = ""): string {
   return args === "" ? script : `${script} -- ${args}`;
 }
 
+/** Keeps Next.js from applying .env files in the middle of a start or a build. */
+export const NO_ENV_FILES = { __NEXT_PROCESSED_ENV: "true" };
+
 /** Switches Next's telemetry off. */
 export const QUIET_ENV = { ...process.env, NEXT_TELEMETRY_DISABLED: "1" };
 

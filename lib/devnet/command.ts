@@ -47,7 +47,7 @@ export function startCommand(
   const note = (line: string): void => void (lines.push(line) > LOG_LINES_MAX && lines.shift());
   const log = (): string => lines.join("\n");
   function start(moreArgs: readonly string[] = []): Run {
-    const env = { ...inherited, ...LOOPBACK, ...more, ...owned };
+    const env = { ...inherited, ...LOOPBACK, ...more, ...owned, ROUNDTABLE_ENV_FILES: "0" };
     const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, windowsHide: true });
     return runOf(child, isReady, note, () => `roundtable ${name} has ended before it was ready:\n${log()}`);
   }

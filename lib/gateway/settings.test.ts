@@ -1,4 +1,7 @@
 import { expect, test } from "vitest";
+import { STATE_SECONDS_DEFAULT } from "@/lib/evm/chain/states";
+import { GATEWAY } from "@/lib/settings/variables";
+import { BOUNDS } from "./evm/capacity";
 import { readSettings } from "./settings";
 
 const SECRET = "0123456789abcdef";
@@ -6,6 +9,12 @@ const SECRET = "0123456789abcdef";
 test("by default, a gateway listens on 127.0.0.1 at its default port, or at any free port if the default exceeds 65535", () => {
   expect(readSettings({}, 3001)).toMatchObject({ ok: true, value: { host: "127.0.0.1", port: 3001, origins: [] } });
   expect(readSettings({}, 65_536)).toMatchObject({ ok: true, value: { port: 0 } });
+});
+
+test("the help names the defaults that Ethereum chains have", () => {
+  expect(GATEWAY.GATEWAY_EVM_CHAINS.what).toContain(`default ${BOUNDS.chains};`);
+  expect(GATEWAY.GATEWAY_EVM_DISK_MIB.what).toContain(`default ${BOUNDS.diskMib};`);
+  expect(GATEWAY.GATEWAY_EVM_STATE_SECONDS.what).toContain(`default ${STATE_SECONDS_DEFAULT})`);
 });
 
 test.each([
@@ -19,7 +28,7 @@ test.each([
   [{ GATEWAY_EVM_CHAINS: "off" }, "got GATEWAY_EVM_CHAINS off"],
   [{ GATEWAY_EVM_DISK_MIB: "0" }, "want an integer of at least 1"],
   [{ API_ORIGINS: "app.example" }, "got app.example in API_ORIGINS"],
-  [{ API_ORIGINS: "https://app.example/" }, "got https://app.example/ in API_ORIGINS"],
+  [{ API_ORIGINS: "https://app.example/page" }, "got https://app.example/page in API_ORIGINS"],
   [{ API_ORIGINS: "*,https://app.example" }, "want either * or"],
 ])("the invalid setting %j is refused with an explanation that reveals no secret", (env, error) => {
   const read = readSettings(env, 3001);

@@ -1,11 +1,18 @@
 /** What the operator of a gateway decides by environment variables: where it listens, who may write, which sites. */
 import { err, ok, type Result } from "@/lib/base/result";
 import { readTarget } from "@/lib/network/postgres/target";
+import { PORT_MAX } from "@/lib/settings/kinds";
+import { type Environment, readVariables, type Values, type Warn } from "@/lib/settings/read";
+import { GATEWAY } from "@/lib/settings/variables";
 
 export interface Settings {
   readonly host: string;
   /** 0 lets the system choose. */
   readonly port: number;
+  /** Whether the operator has chosen the port, so that no other may replace it. */
+  readonly isPortChosen: boolean;
+  /** The key file of a submitter; empty for none. */
+  readonly keyFile: string;
   /** Secret → name. */
   readonly keys: ReadonlyMap<string, string>;
   /** Whether only holders of a key may submit. */
@@ -37,97 +44,41 @@ export function holderOf({ keys }: Pick<Settings, "keys">, authorization: string
   return (secret !== undefined && keys.get(secret)) || null;
 }
 
-type Environment = Readonly<Record<string, string | undefined>>;
-
 const DEVNET_LOGS = ["text", "json", "quiet"] as const;
-const KEY_CHARS_MIN = 16;
-const PORT_MAX = 65_535;
 
 /** The settings, or a sentence about what is wrong with them. @param portDefault one above the web server's */
-export function readSettings(env: Environment, portDefault: number): Result<Settings, string> {
-  const port = Number(env.GATEWAY_PORT || (portDefault > PORT_MAX ? 0 : portDefault));
-  if (!Number.isInteger(port) || port < 0 || port > PORT_MAX)
-    return err(`got GATEWAY_PORT ${env.GATEWAY_PORT}, want a number from 0 to ${PORT_MAX}`);
-  const keys = readKeys(env.API_KEYS ?? "");
-  if (!keys.ok) return keys;
-  const write = env.API_WRITE || "all";
-  if (write !== "all" && write !== "keys")
-    return err(`got API_WRITE ${write}, want "keys", or leave it unset to let all clients submit`);
-  if (write === "keys" && keys.value.size === 0) return err("API_WRITE=keys requires at least one key in API_KEYS");
-  const origins = readOrigins(env.API_ORIGINS ?? "");
-  if (!origins.ok) return origins;
-  const evmChains = readCount("GATEWAY_EVM_CHAINS", env.GATEWAY_EVM_CHAINS, 0);
-  if (!evmChains.ok) return evmChains;
-  const evmDiskMib = readCount("GATEWAY_EVM_DISK_MIB", env.GATEWAY_EVM_DISK_MIB, 1);
-  if (!evmDiskMib.ok) return evmDiskMib;
-  const evmStateSeconds = readStateSeconds(env.GATEWAY_EVM_STATE_SECONDS);
-  if (!evmStateSeconds.ok) return evmStateSeconds;
-  const l1Url = env.L1_URL?.trim() || undefined;
-  if (l1Url !== undefined && !(URL.canParse(l1Url) && /^https?:/.test(l1Url)))
-    return err("L1_URL must be a URL that begins with http:// or https://");
-  const databaseUrl = env.DATABASE_URL || undefined;
-  const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, env);
+export function readSettings(env: Environment, portDefault: number, warn?: Warn): Result<Settings, string> {
+  const values = readVariables(GATEWAY, env, warn);
+  return values.ok ? settingsOf(values.value, env, portDefault) : values;
+}
+
+/** Checks that the values fit together. @param env has the variables of Postgres, and those that a parent process sets */
+export function settingsOf(
+  values: Values<typeof GATEWAY>,
+  env: Environment,
+  portDefault: number,
+): Result<Settings, string> {
+  if (values.API_WRITE === "keys" && values.API_KEYS.size === 0)
+    return err("API_WRITE=keys requires at least one key in API_KEYS");
+  const target = values.DATABASE_URL === undefined ? undefined : readTarget(values.DATABASE_URL, env);
   if (target?.ok === false) return target;
   return ok({
-    host: env.GATEWAY_HOST || "127.0.0.1",
-    port,
-    keys: keys.value,
-    writesNeedKey: write === "keys",
-    origins: origins.value,
+    host: values.GATEWAY_HOST,
+    port: values.GATEWAY_PORT ?? (portDefault > PORT_MAX ? 0 : portDefault),
+    isPortChosen: values.GATEWAY_PORT !== undefined,
+    keyFile: values.GATEWAY_KEY_FILE,
+    keys: values.API_KEYS,
+    writesNeedKey: values.API_WRITE === "keys",
+    origins: values.API_ORIGINS,
     frontPass: env.ROUNDTABLE_FRONT_PASS || null,
     // A web server's gateway inherits the variable, but the proxy is in front of the web server.
-    trustsProxy: env.TRUST_PROXY === "1" && !env.ROUNDTABLE_FRONT_PASS,
+    trustsProxy: values.TRUST_PROXY && !env.ROUNDTABLE_FRONT_PASS,
     restarts: Number(env.ROUNDTABLE_GATEWAY_RESTARTS || 0),
-    evmChains: evmChains.value,
-    evmDiskMib: evmDiskMib.value,
-    evmStateSeconds: evmStateSeconds.value,
+    evmChains: values.GATEWAY_EVM_CHAINS,
+    evmDiskMib: values.GATEWAY_EVM_DISK_MIB,
+    evmStateSeconds: values.GATEWAY_EVM_STATE_SECONDS,
     devnet: DEVNET_LOGS.find((log) => log === env.ROUNDTABLE_DEVNET),
-    l1Url,
-    databaseUrl,
+    l1Url: values.L1_URL,
+    databaseUrl: values.DATABASE_URL,
   });
-}
-
-function readCount(name: string, given: string | undefined, min: number): Result<number | undefined, string> {
-  const text = given?.trim();
-  if (!text) return ok(undefined);
-  return /^\d+$/.test(text) && Number(text) >= min
-    ? ok(Number(text))
-    : err(`got ${name} ${text}, want an integer of at least ${min}`);
-}
-
-function readStateSeconds(given: string | undefined): Result<number | undefined, string> {
-  if (given?.trim().toLowerCase() === "forever") return ok(Number.POSITIVE_INFINITY);
-  const seconds = readCount("GATEWAY_EVM_STATE_SECONDS", given, 0);
-  return seconds.ok ? seconds : err(`${seconds.error}, or "forever"`);
-}
-
-const partsOf = (list: string): string[] =>
-  list
-    .split(",")
-    .map((part) => part.trim())
-    .filter((part) => part !== "");
-
-/** `name=secret,…`. A fault names no secret: it ends up in logs. */
-function readKeys(list: string): Result<ReadonlyMap<string, string>, string> {
-  const keys = new Map<string, string>();
-  for (const [at, part] of partsOf(list).entries()) {
-    const [, name, secret] = /^([\w.-]{1,40})=(\S+)$/.exec(part) ?? [];
-    if (name === undefined || secret === undefined)
-      return err(`entry ${at + 1} of API_KEYS does not have the form name=secret`);
-    if (secret.length < KEY_CHARS_MIN)
-      return err(`got a secret of ${secret.length} characters for ${name} in API_KEYS, want at least ${KEY_CHARS_MIN}`);
-    if (keys.has(secret))
-      return err(`${keys.get(secret)} and ${name} have the same secret in API_KEYS; each needs its own`);
-    keys.set(secret, name);
-  }
-  return ok(keys);
-}
-
-function readOrigins(list: string): Result<readonly string[] | "*", string> {
-  const origins = partsOf(list);
-  if (origins.includes("*"))
-    return origins.length === 1 ? ok("*") : err(`got API_ORIGINS ${list}, want either * or a list of origins`);
-  const wrong = origins.find((origin) => !URL.canParse(origin) || new URL(origin).origin !== origin);
-  if (wrong !== undefined) return err(`got ${wrong} in API_ORIGINS, want an origin such as https://app.example.org`);
-  return ok(origins);
 }

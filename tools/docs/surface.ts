@@ -11,7 +11,7 @@ import {
   type Symbol as TypeSymbol,
 } from "typescript/sync";
 import { readHelp, SCRIPTS } from "@/tools/testing/help";
-import { readSources } from "@/tools/testing/sources";
+import { DESCRIBED_VARIABLES, readSources } from "@/tools/testing/sources";
 import { type GatewayFacts, readGateway, type Schema } from "./gateway";
 import { isOurs, withCompiler } from "./types";
 
@@ -36,7 +36,8 @@ async function commandLines(): Promise<readonly string[]> {
 const variableLines = (): readonly string[] =>
   readSources()
     .filter(({ path }) => !path.startsWith("tools/checks/"))
-    .flatMap(({ text }) => Array.from(text.matchAll(/\benv\.([A-Z][A-Z\d_]+)/g), ([, name]) => `env ${name}`));
+    .flatMap(({ text }) => Array.from(text.matchAll(/\benv\.([A-Z][A-Z\d_]+)/g), ([, name]) => `env ${name}`))
+    .concat(DESCRIBED_VARIABLES.map((name) => `env ${name}`));
 
 function httpLines({ operations, schemas }: GatewayFacts): readonly string[] {
   const resolved = (schema: Schema): Schema => schemas[schema.$ref?.split("/").at(-1) ?? ""] ?? schema;

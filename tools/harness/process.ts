@@ -63,7 +63,12 @@ const LINES_SHOWN = 20;
 /** The program is ended when this process exits, at the latest. */
 export function startProcess(file: string, args: readonly string[], launch: Launch = {}): Started {
   const { cwd = ROOT, stdout = "keep", stderr = "inherit", group = false } = launch;
-  const env = { ...(launch.isolated ? {} : QUIET_ENV), NODE_ENV: process.env.NODE_ENV, ...launch.env };
+  const env = {
+    ...(launch.isolated ? {} : QUIET_ENV),
+    NODE_ENV: process.env.NODE_ENV,
+    ROUNDTABLE_ENV_FILES: "0",
+    ...launch.env,
+  };
   const stdio = ["pipe", stdioOf(stdout), stdioOf(stderr)] as const;
   const child = spawn(file, args, { cwd, env, detached: group, stdio: launch.ipc ? [...stdio, "ipc"] : [...stdio] });
   const [out, err] = [linesOf(child.stdout, stdout), linesOf(child.stderr, stderr)];

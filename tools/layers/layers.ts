@@ -76,6 +76,12 @@ export const LAYERS = {
     packages: ["kysely", "pg", "node:*"],
     tests: ["network/testing"],
   },
+  "lib/settings": {
+    what: "the description of the operator's environment variables",
+    program: "page",
+    folders: ["base", "network/signaling", "network/http"],
+    packages: ["zod"],
+  },
   "lib/network/testing": {
     what: "free ports, a shared server, a real Postgres and a relay that fails, for tests",
     program: "page",
@@ -229,6 +235,7 @@ export const LAYERS = {
       "network/signaling",
       "network/http",
       "network/postgres",
+      "settings",
       "validator/records",
       "validator/storage",
       "validator/machine",

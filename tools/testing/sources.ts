@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
+import * as described from "@/lib/settings/variables";
 import type { SourceFile } from "@/tools/checks/citations";
 
 const FOLDERS = ["app", "components", "lib", "tools", "e2e", "public"];
@@ -16,6 +17,8 @@ export function readSources(): readonly SourceFile[] {
     .map((path) => ({ path: relative(ROOT, path).split(sep).join("/"), text: readFileSync(path, "utf8") }));
 }
 
+export const DESCRIBED_VARIABLES = Object.values(described).flatMap((group) => Object.keys(group));
+
 /** The environment variables that the sources read or set for their own processes. */
 export const environmentIn = (sources: readonly SourceFile[]): ReadonlySet<string> =>
   new Set(
@@ -23,5 +26,6 @@ export const environmentIn = (sources: readonly SourceFile[]): ReadonlySet<strin
       .filter(({ path }) => !/\.test\.tsx?$/.test(path))
       .flatMap(({ text }) =>
         Array.from(text.matchAll(/\b(?:process\.env\.|env\.(?=[A-Z]))([A-Za-z_]\w*)/g), ([, name]) => name as string),
-      ),
+      )
+      .concat(DESCRIBED_VARIABLES),
   );

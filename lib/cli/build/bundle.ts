@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
-import { IS_PACKAGE, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
+import { IS_PACKAGE, NO_ENV_FILES, QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
 import { addEarlierParts, keepParts } from "./parts";
 
 const NEXT = resolve(ROOT, ".next");
@@ -36,7 +36,7 @@ export async function buildBundle(output: NodeJS.WriteStream = process.stdout): 
   rmSync(STAMP, { force: true });
   keepParts(NEXT);
   // Next needs this NODE_ENV for a build, and a developer's shell often sets another value.
-  const env = { ...QUIET_ENV, NODE_ENV: "production" } as const;
+  const env = { ...QUIET_ENV, ...NO_ENV_FILES, NODE_ENV: "production" } as const;
   const code = await run(process.execPath, [toolEntry("next"), "build"], {
     env,
     stdio: ["inherit", output, "inherit"],

@@ -8,7 +8,6 @@
 import { setTimeout } from "node:timers/promises";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
-import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { awaitingSpace } from "@/lib/cli/awaitSpace";
 import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
@@ -21,10 +20,10 @@ import { type Listening, superviseGateway } from "@/lib/cli/gateway/superviseGat
 import { helpText } from "@/lib/cli/help";
 import { joinParent, type ParentLink } from "@/lib/cli/keepChild";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
-import { LOG_VARIABLES, type Log, withLog } from "@/lib/cli/log";
-import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
+import { type Log, withLog } from "@/lib/cli/log";
+import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { withVariable } from "@/lib/cli/shellHints";
-import { EARLIER_RUNS, IS_SUPERVISOR, joinSupervisor, SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
+import { EARLIER_RUNS, isSupervisor, joinSupervisor } from "@/lib/cli/supervise";
 import {
   NO_NETWORK_ID,
   passwordIn,
@@ -37,13 +36,13 @@ import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { typed } from "@/lib/cli/tools";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
-import { STATE_SECONDS_DEFAULT } from "@/lib/evm/chain/states";
 import type { Directory } from "@/lib/gateway/directory";
-import { BOUNDS } from "@/lib/gateway/evm/capacity";
 import type { Gateway, GatewayOptions } from "@/lib/gateway/gateway";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { DatabaseFault } from "@/lib/network/postgres/health";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
+import { readVariables, variableRows } from "@/lib/settings/read";
+import { GATEWAY, LOG, SERVER, SUPERVISE, WEBRTC } from "@/lib/settings/variables";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { codeOf } from "@/lib/validator/headless/processes";
@@ -64,30 +63,10 @@ const OPTIONS = {
 const TRIES = 10;
 const RETRY_MS = 500;
 
-const ENVIRONMENT = [
-  ["GATEWAY_PORT", "TCP port to listen on (default PORT + 1, normally 3001)"],
-  ["GATEWAY_HOST", "address to listen on (default 127.0.0.1, reachable only from this machine)"],
-  ["GATEWAY_KEY_FILE", "the default of --key; also read by the web server's gateway"],
-  ["GATEWAY_EVM_CHAINS", `most Ethereum chains at once, 0 for none (default ${BOUNDS.chains}; standalone: no limit)`],
-  ["GATEWAY_EVM_DISK_MIB", `size at which an Ethereum chain stops (default ${BOUNDS.diskMib}; standalone: no limit)`],
-  [
-    "GATEWAY_EVM_STATE_SECONDS",
-    `how long old Ethereum states stay readable, or "forever" (default ${STATE_SECONDS_DEFAULT})`,
-  ],
-  ...PASSPHRASE_VARIABLES,
-  ["API_KEYS", "API keys as name=secret,…; a request with a key has ten times the rate limit"],
-  ["API_WRITE", 'set to "keys" to require an API key for submitting (default: no key is required)'],
-  ["API_ORIGINS", "origins allowed by CORS, comma-separated, such as https://app.example.org, or *"],
-  ["DATABASE_URL", "postgres://… URL; stores the archive in Postgres instead of SQLite"],
-  ...LOG_VARIABLES,
-  SUPERVISE_VARIABLE,
-  WEBRTC_VARIABLE,
-] as const;
-
 const USAGE = helpText(
   "gateway",
   "[options]",
-  [...optionRows(OPTIONS), ...ENVIRONMENT],
+  [...optionRows(OPTIONS), ...variableRows(GATEWAY, LOG, SUPERVISE, WEBRTC), ...PASSPHRASE_VARIABLES],
   `Upper-case names are environment variables. Example:${withVariable("GATEWAY_PORT", 8081, typed("gateway", "--room 7QK4MZ2X"))}`,
 );
 
@@ -130,7 +109,8 @@ interface Wanted {
   readonly folder: string;
   readonly settings: Settings;
   readonly addresses: PeerAddresses;
-  /** The value of `--key`; empty if the option is absent. */
+  readonly warnings: readonly string[];
+  /** Empty if the gateway has no key. */
   readonly keyFile: string;
 }
 
@@ -141,7 +121,7 @@ process.exit(
   await runCommand({
     usage: USAGE,
     read: readWanted,
-    run: withLog("gateway", IS_SUPERVISOR && !IS_OF_SERVER ? superviseGateway : serve),
+    run: withLog("gateway", start),
   }),
 );
 
@@ -157,19 +137,29 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (!addresses.ok) return addresses;
   if (table === null && (addresses.value.listen !== undefined || addresses.value.peers?.length))
     return err("--listen, --advertise and --peer apply to one table, so they need --room");
-  const port = parsePort(process.env.PORT);
-  const settings = readSettings(process.env, port.ok ? port.value + 1 : 0);
+  const warnings: string[] = [];
+  const web = readVariables({ PORT: SERVER.PORT }, process.env);
+  const settings = readSettings(process.env, web.ok ? web.value.PORT + 1 : 0, (sentence) => warnings.push(sentence));
   if (!settings.ok) return settings;
+  if (!web.ok && !settings.value.isPortChosen) warnings.push(`${web.error}. The gateway takes a free port.`);
   const { authorization } = table?.value ?? passwordIn(server);
   return ok({
     table: table?.value ?? null,
     origin: origin.value,
     authorization,
     folder,
-    keyFile: key,
+    keyFile: key || settings.value.keyFile,
+    warnings,
     addresses: addresses.value,
     settings: settings.value,
   });
+}
+
+function start(wanted: Wanted, log: Log): Promise<number> {
+  // A parent process has already warned of the same settings.
+  if (IS_OF_SERVER || EARLIER_RUNS !== null) return serve(wanted, log);
+  for (const warning of wanted.warnings) console.warn(warning);
+  return (isSupervisor() ? superviseGateway : serve)(wanted, log);
 }
 
 /** Resolves to the exit code. */
@@ -273,7 +263,7 @@ async function open(options: GatewayOptions, tries = TRIES): Promise<Result<Gate
     const { settings } = options;
     // The web server's previous gateway may still be exiting, so retry. Unless GATEWAY_PORT is set, fall back to any
     // free port, which is then reported to the web server.
-    const mayRetry = tries > 0 || !process.env.GATEWAY_PORT;
+    const mayRetry = tries > 0 || !settings.isPortChosen;
     if (IS_OF_SERVER && codeOf(fault) === "EADDRINUSE" && settings.port !== 0 && mayRetry) {
       await setTimeout(RETRY_MS);
       return open(tries > 0 ? options : { ...options, settings: { ...settings, port: 0 } }, tries - 1);

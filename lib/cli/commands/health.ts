@@ -4,6 +4,7 @@
  */
 import { runWith } from "@/lib/cli/command";
 import { checkHealth } from "@/lib/cli/health";
+import { readEnvFiles } from "@/lib/cli/server/envFiles";
 
 const ENVIRONMENT = [
   ["PORT", "port of a web server or a devnet, which is checked first (default 3000)"],
@@ -14,7 +15,8 @@ const ENVIRONMENT = [
 process.exitCode = await runWith("health", {}, health, ENVIRONMENT);
 
 async function health(): Promise<number> {
-  const checked = await checkHealth(process.env);
+  const files = readEnvFiles(process.env);
+  const checked = files.ok ? await checkHealth(files.value.env) : files;
   console.log(checked.ok ? checked.value : checked.error);
   return checked.ok ? 0 : 1;
 }

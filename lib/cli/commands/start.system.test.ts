@@ -21,7 +21,7 @@ test("if its port is in use, the server exits with 1 and suggests another port",
 test("if PORT is out of range, the server exits with 1 and quotes the value", async () => {
   const { code, complaint } = await start({ PORT: "70000" });
   expect(code).toBe(1);
-  expect(complaint).toContain('"70000"');
+  expect(complaint).toContain("got PORT 70000");
 });
 
 test("if ICE_SERVERS has a TURN server without credentials, the server exits with 1 and names that entry", async () => {

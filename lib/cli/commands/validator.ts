@@ -9,7 +9,7 @@ import { countOf } from "@/lib/base/words";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { type Line, linesOf } from "@/lib/cli/lines";
 import { type Log, withLog } from "@/lib/cli/log";
-import { EARLIER_RUNS, IS_SUPERVISOR } from "@/lib/cli/supervise";
+import { EARLIER_RUNS, isSupervisor } from "@/lib/cli/supervise";
 import { NO_NETWORK_ID } from "@/lib/cli/tableOptions";
 import { readIdentity } from "@/lib/cli/validator/known";
 import { levelOf } from "@/lib/cli/validator/levels";
@@ -58,7 +58,7 @@ async function validate(wanted: Wanted, log: Log): Promise<number> {
   }
   const identity = read.value;
   if (!wanted.json && identity !== undefined) await showGenesis(wanted, log);
-  const seat = IS_SUPERVISOR
+  const seat = isSupervisor()
     ? superviseSeat(write, identity)
     : (await loadSeat()).runSeat({ ...wanted, identity }, null, write);
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, seat.stop);

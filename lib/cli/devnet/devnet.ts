@@ -13,7 +13,7 @@ import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { onUnread, print } from "@/lib/cli/command";
 import { type GatewayKeeper, keepGateway, type Launch, NO_RESPONSE } from "@/lib/cli/gateway/keepGateway";
-import { type Log, readLogSettings } from "@/lib/cli/log";
+import type { Log } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, type Pages, serve } from "@/lib/cli/server/serve";
 import { shellEnded } from "@/lib/cli/server/shell";
@@ -52,8 +52,6 @@ export async function runDevnet(wanted: Wanted, log: Log, build = buildIfStale):
   if (!environment.ok) return giveUp(environment.error);
   const { hostname, port } = environment.value;
   if (wanted.evm && wanted.host === null && !isLoopback(hostname)) return giveUp(publicKeysOn(hostname));
-  // Pages read this variable to decide whether other devices can open a link (app/origins.ts).
-  process.env.HOSTNAME = hostname;
   const listening = await listen(hostname, port, "devnet", wanted.port !== null);
   if (!listening.ok) return giveUp(listening.error);
   const early = holdEarlyRequests(listening.value.server);
@@ -93,7 +91,7 @@ interface Devnet extends Environment {
 type PlannedTable = Omit<KeptTable, "networkId">;
 
 async function run(devnet: Devnet): Promise<number> {
-  const { wanted, listening, folder, stunPort, stopped } = devnet;
+  const { wanted, listening, folder, stunPort, stopped, values } = devnet;
   const { origin, hostname } = listening;
   if ((wanted.evm || folder.kept?.evm) && !isLoopback(hostname)) {
     if (wanted.host === null) return giveUp(publicKeysOn(hostname));
@@ -102,7 +100,8 @@ async function run(devnet: Devnet): Promise<number> {
   const l1 = await chooseL1(wanted, folder.kept);
   if (!l1.ok) return giveUp(l1.error);
   // No room files are needed: the validators restore their room from its signed genesis (P25).
-  const hub = theHub(null, { lobbies: null, moments: join(folder.path, "moments") });
+  const folders = { lobbies: null, moments: join(folder.path, "moments") };
+  const hub = theHub(null, folders, { port: listening.port, iceServers: ok(values.ICE_SERVERS ?? []) });
   const table = folder.kept === null ? await createTable(hub, wanted, l1.value, origin) : ok(folder.kept);
   if (!table.ok) return giveUp(table.error);
   const stun = stunPort === null || wanted.isTcpOnly ? null : await listenStun(stunPort, hostname, false);
@@ -138,9 +137,9 @@ async function run(devnet: Devnet): Promise<number> {
   const validators = keepValidators(plan, output, gateway.tellExecutor);
   const stop = serve(listening, {
     hub,
-    trustsProxy: process.env.TRUST_PROXY === "1",
+    trustsProxy: values.TRUST_PROXY,
     pages: pagesOnDemand(listening),
-    relaying: { isOn: devnet.isRelayOn },
+    relaying: { isOn: values.RELAY },
     rpcTable: code,
     isPatient: true,
     endpoints: new Map([[CONTROL_PATH, createControl(secret, faults)]]),
@@ -275,10 +274,13 @@ async function probe(url: string, signal: AbortSignal, call?: object): Promise<s
 }
 
 /** The announcement is the command's result and not part of its log, so LOG_LEVEL does not drop it. */
-function announce({ wanted, listening }: Devnet, table: KeptTable, more?: Pick<Announcement, "l1">): Promise<boolean> {
+function announce(
+  { wanted, listening, values }: Devnet,
+  table: KeptTable,
+  more?: Pick<Announcement, "l1">,
+): Promise<boolean> {
   const announcement = { ...announcementOf(listening.origin, table), ...more };
-  const settings = readLogSettings(process.env);
-  const isJson = wanted.json || (settings.ok && settings.value.isJson);
+  const isJson = wanted.json || values.LOG_FORMAT === "json";
   return print(`${isJson ? JSON.stringify(announcement) : announcementText(announcement, table, wanted.folder)}\n`);
 }
 

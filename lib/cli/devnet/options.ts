@@ -1,19 +1,15 @@
 /** The options and environment variables of `roundtable devnet`. */
 import { hostname as machineName } from "node:os";
 import { err, ok, type Result } from "@/lib/base/result";
-import { parsePort } from "@/lib/cli/address";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
-import { LOG_VARIABLES, readLogSettings } from "@/lib/cli/log";
-import { readTcpOnly } from "@/lib/cli/peerOptions";
 import { messageOf } from "@/lib/evm/rpc/errors";
 import { type Faults, parseFaults } from "@/lib/gateway/devnet/faults";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
-import { RELAY_VARIABLE, readRelay } from "@/lib/network/server/relay/limits";
-import { readStunPort } from "@/lib/network/server/stun/stunSocket";
-import { readIceServers } from "@/lib/network/signaling/ice";
 import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { readVariables, type Values, variableRows } from "@/lib/settings/read";
+import { LOG, SERVER, WEBRTC } from "@/lib/settings/variables";
 import { DEVNET_CHAIN_ID } from "./ethereum";
 
 /** All validators share one thread, and the number of their links grows with the square. */
@@ -82,12 +78,16 @@ const OPTIONS = {
   json: { type: "flag", what: "print one line of JSON when the table is ready, and log to standard error" },
 } as const satisfies Record<string, OptionSpec>;
 
-export const USAGE = usage("devnet", OPTIONS, [
-  ["PORT", "TCP port to listen on (0 to 65535; default 3000)"],
-  ["HOSTNAME", "address to listen on (default 127.0.0.1, reachable only from this machine)"],
-  RELAY_VARIABLE,
-  ...LOG_VARIABLES,
-]);
+const { PORT, HOSTNAME, RELAY, ICE_SERVERS, STUN_PORT, TRUST_PROXY } = SERVER;
+const LISTED = {
+  PORT,
+  HOSTNAME: { ...HOSTNAME, what: "address to listen on (default 127.0.0.1, reachable only from this machine)" },
+  RELAY,
+  ...LOG,
+};
+const VARIABLES = { ...LISTED, ICE_SERVERS, STUN_PORT, TRUST_PROXY };
+
+export const USAGE = usage("devnet", OPTIONS, variableRows(LISTED));
 
 export interface Wanted {
   readonly seats: number;
@@ -117,8 +117,8 @@ export interface Wanted {
 export function readWanted(args: readonly string[]): Result<Wanted, string> {
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const tcpOnly = readTcpOnly(process.env);
-  if (!tcpOnly.ok) return tcpOnly;
+  const values = readVariables(WEBRTC, process.env);
+  if (!values.ok) return values;
   const { data, host, "no-sealing": noSealing, "no-webrtc": noWebRtc, ...rest } = parsed.value;
   const {
     "chain-id": chainId,
@@ -153,7 +153,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     workPerSecond,
     l1: hasL1 ? { url: url || null, deadlineSeconds, hasDeadline: has("l1-deadline") } : null,
     sealing: !noSealing,
-    isTcpOnly: noWebRtc || tcpOnly.value,
+    isTcpOnly: noWebRtc || !values.value.ROUNDTABLE_WEBRTC,
     host: host === "" ? null : host.replace(/^\[(.*)\]$/, "$1"),
     port: has("port") ? options.port : null,
     folder: data === "" ? null : data,
@@ -172,17 +172,10 @@ export interface Environment {
   readonly hostname: string;
   readonly port: number;
   readonly stunPort: number | null;
-  readonly isRelayOn: boolean;
+  readonly values: Values<typeof VARIABLES>;
   readonly settings: Settings;
   /** The variables of the gateway's process. */
   readonly gatewayEnv: NodeJS.ProcessEnv;
-}
-
-/** How the gateway logs the Ethereum chain's transactions. */
-function transactionLogOf(env: NodeJS.ProcessEnv): Settings["devnet"] & string {
-  const log = readLogSettings(env);
-  if (!log.ok || log.value.level === "warn" || log.value.level === "error") return "quiet";
-  return log.value.isJson ? "json" : "text";
 }
 
 /** The options `--host` and `--port` take precedence over their variables. */
@@ -191,16 +184,13 @@ export function readEnvironment(
   host: string | null = null,
   givenPort: number | null = null,
 ): Result<Environment, string> {
-  const port = givenPort === null ? parsePort(env.PORT) : ok(givenPort);
-  if (!port.ok) return port;
-  const iceServers = readIceServers(env.ICE_SERVERS);
-  if (!iceServers.ok) return err(iceServers.error.detail);
+  const given = givenPort === null ? env : { ...env, PORT: String(givenPort) };
+  const read = readVariables(VARIABLES, given, (sentence) => console.warn(sentence));
+  if (!read.ok) return read;
+  const values = read.value;
   // The system chooses the ports of STUN and of the gateway, so that several devnets can run on one machine.
-  const stunPort = readStunPort(env.ICE_SERVERS, env.STUN_PORT || "0");
-  if (!stunPort.ok) return stunPort;
-  const relay = readRelay(env.RELAY);
-  if (!relay.ok) return relay;
-  const hostname = host ?? listenAddress(env.HOSTNAME, machineName(), "127.0.0.1");
+  const stunPort = values.ICE_SERVERS ? null : (values.STUN_PORT ?? 0);
+  const hostname = host ?? listenAddress(values.HOSTNAME, machineName(), "127.0.0.1");
   const gatewayEnv = {
     ...env,
     // Programs reach the gateway through the web server.
@@ -211,18 +201,19 @@ export function readEnvironment(
     L1_URL: "",
     // The printed curl line has no API key.
     API_WRITE: "",
-    ROUNDTABLE_DEVNET: transactionLogOf(env),
+    // How the gateway logs the Ethereum chain's transactions.
+    ROUNDTABLE_DEVNET: ["warn", "error"].includes(values.LOG_LEVEL) ? "quiet" : values.LOG_FORMAT,
     GATEWAY_EVM_STATE_SECONDS: env.GATEWAY_EVM_STATE_SECONDS || "forever",
     // The gateway's progress would bury the printed link.
-    LOG_LEVEL: /^\s*(info)?\s*$/i.test(env.LOG_LEVEL ?? "") ? "warn" : env.LOG_LEVEL,
+    LOG_LEVEL: values.LOG_LEVEL === "info" ? "warn" : values.LOG_LEVEL,
   };
   const settings = readSettings(gatewayEnv, 0);
   if (!settings.ok) return settings;
   return ok({
     hostname,
-    port: port.value,
-    stunPort: stunPort.value,
-    isRelayOn: relay.value,
+    port: values.PORT,
+    stunPort,
+    values,
     settings: settings.value,
     gatewayEnv,
   });

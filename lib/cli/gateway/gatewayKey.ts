@@ -3,8 +3,7 @@ import { ok, type Result } from "@/lib/base/result";
 import { openKeyFile } from "@/lib/cli/keys/passphrase";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 
-/** @param given the value of `--key`; if it is empty, `GATEWAY_KEY_FILE` names the file */
-export async function readGatewayKey(given = ""): Promise<Result<KeyPair | undefined, string>> {
-  const path = given || (process.env.GATEWAY_KEY_FILE ?? "");
+/** @param path empty if the gateway has no key */
+export async function readGatewayKey(path: string): Promise<Result<KeyPair | undefined, string>> {
   return path === "" ? ok(undefined) : openKeyFile(path);
 }

@@ -4,9 +4,10 @@ import { httpCall } from "@/lib/bridge/l1/call";
 import { FEE_GWEI_MAX, type RelayerOptions } from "@/lib/bridge/relay/relayer";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
-import { LOG_VARIABLES } from "@/lib/cli/log";
 import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
-import { MONITOR_VARIABLES, type MonitorAddress, readMonitorAddress } from "@/lib/cli/validator/monitorAddress";
+import { type MonitorAddress, readMonitorAddress } from "@/lib/cli/validator/monitorAddress";
+import { variableRows } from "@/lib/settings/read";
+import { GATEWAY, LOG, MONITOR } from "@/lib/settings/variables";
 import { type RelayerKey, readKey } from "./key";
 
 const OPTIONS = {
@@ -40,8 +41,7 @@ export const USAGE = usage("relay", OPTIONS, [
   ["L1_URL", "the default of --l1-url, for a URL that contains a secret"],
   ["RELAYER_KEY", "the relayer's private key in hex, instead of --key-file"],
   ...PASSPHRASE_VARIABLES,
-  ...MONITOR_VARIABLES,
-  ...LOG_VARIABLES,
+  ...variableRows(MONITOR, LOG),
 ]);
 
 export interface Wanted {
@@ -67,7 +67,10 @@ export function readWanted(
   if ((room === "") === (given["l2-url"] === "")) return err("want either --room or --l2-url");
   const l2 = room === "" ? ok(given["l2-url"]) : rpcUrlOf(room, server);
   if (!l2.ok) return l2;
-  const urls = { "--l1-url": given["l1-url"] || env.L1_URL?.trim() || "", "--l2-url": l2.value };
+  const urls = {
+    "--l1-url": given["l1-url"] || GATEWAY.L1_URL.schema.safeParse(env.L1_URL).data || "",
+    "--l2-url": l2.value,
+  };
   const [bad] = Object.entries(urls).find(([, url]) => !/^https?:\/\//i.test(url) || !URL.canParse(url)) ?? [];
   if (bad !== undefined) return err(`want ${bad} with http://… or https://…`);
   const key = readKey(given["key-file"], env.RELAYER_KEY);

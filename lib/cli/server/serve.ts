@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { buildBundle, isBundleFresh } from "@/lib/cli/build/bundle";
 import { openOffers } from "@/lib/cli/build/offers";
-import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
+import { IS_PACKAGE, NO_ENV_FILES, ROOT } from "@/lib/cli/tools";
 import { answerApi, isForApi } from "@/lib/network/server/front/api";
 import { createFiles } from "@/lib/network/server/front/files";
 import { createFront, type FrontDeps, type Handle } from "@/lib/network/server/front/front";
@@ -60,7 +60,8 @@ export async function openPages({ hostname, port }: Listening): Promise<Pages> {
   // As in the server of Next's standalone output: the build's configuration spares Next its compiler.
   const { config } = JSON.parse(readFileSync(resolve(ROOT, ".next", "required-server-files.json"), "utf8"));
   const settings = { NEXT_TELEMETRY_DISABLED: "1", __NEXT_PRIVATE_STANDALONE_CONFIG: JSON.stringify(config) };
-  Object.assign(process.env, { ...settings, NODE_ENV: "production" });
+  // Pages read HOSTNAME to decide whether other devices can open a link (app/origins.ts).
+  Object.assign(process.env, { ...settings, ...NO_ENV_FILES, HOSTNAME: hostname, NODE_ENV: "production" });
   setManualFolder(IS_PACKAGE ? resolve(ROOT, "..") : ROOT);
   // Imported after NODE_ENV is set: Next and React choose their production code when they are loaded.
   const { default: next } = await import("next");

@@ -6,6 +6,8 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
 import type { L1Params } from "@/lib/protocol/chain/evmParams";
 import type { Params } from "@/lib/protocol/chain/params";
+import { readVariables } from "@/lib/settings/read";
+import { GATEWAY } from "@/lib/settings/variables";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import type { Session } from "@/lib/validator/session/session";
@@ -41,7 +43,9 @@ export function readL1(
     return given + depthText === ""
       ? ok(undefined)
       : err("got --l1-url or --l1-depth, but the genesis names no Layer 1");
-  const url = given || process.env.L1_URL;
+  const values = readVariables({ L1_URL: GATEWAY.L1_URL }, given ? {} : process.env);
+  if (!values.ok) return values;
+  const url = given || values.value.L1_URL;
   if (!url) return depthText === "" ? ok(undefined) : err("--l1-depth needs --l1-url");
   if (!/^https?:\/\//i.test(url) || !URL.canParse(url))
     return err(`got a malformed ${given ? "--l1-url" : "L1_URL"}, want a URL that starts with http:// or https://`);

@@ -5,16 +5,15 @@ import { err, ok, type Result } from "@/lib/base/result";
 import type { L1Endpoint } from "@/lib/bridge/format/view";
 import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
-import { LOG_VARIABLES } from "@/lib/cli/log";
-import { PEER_OPTIONS, readPeerAddresses, WEBRTC_VARIABLE } from "@/lib/cli/peerOptions";
-import { SUPERVISE_VARIABLE } from "@/lib/cli/supervise";
+import { PEER_OPTIONS, readPeerAddresses } from "@/lib/cli/peerOptions";
 import { TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
+import { variableRows } from "@/lib/settings/read";
+import { LOG, MONITOR, SUPERVISE, WEBRTC } from "@/lib/settings/variables";
 import type { HeadlessOptions } from "@/lib/validator/headless/headless";
 import { KEEP_OPTIONS, readKeep } from "./keep";
 import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
 import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "./l1";
-import { MONITOR_VARIABLES } from "./monitorAddress";
 
 const OPTIONS = {
   ...TABLE_OPTIONS,
@@ -33,10 +32,7 @@ const OPTIONS = {
 export const USAGE = usage("validator", OPTIONS, [
   ...PASSPHRASE_VARIABLES,
   L1_VARIABLE,
-  ...MONITOR_VARIABLES,
-  ...LOG_VARIABLES,
-  SUPERVISE_VARIABLE,
-  WEBRTC_VARIABLE,
+  ...variableRows(MONITOR, LOG, SUPERVISE, WEBRTC),
 ]);
 
 export type Wanted = HeadlessOptions & {

@@ -5,7 +5,7 @@
 import type { NetworkInterfaceInfo } from "node:os";
 import { isLoopback } from "@/lib/base/loopback";
 
-const EVERY_INTERFACE = "0.0.0.0";
+export const EVERY_INTERFACE = "0.0.0.0";
 
 /** Whether an address stands for all interfaces, in IPv4 or IPv6 notation. */
 export const isEveryInterface = (address: string): boolean =>

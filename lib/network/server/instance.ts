@@ -27,10 +27,25 @@ declare global {
  * arguments of the first call are used.
  * @param shared the database that several servers share
  */
-export function theHub(shared: SharedDatabase | null = null, folders: ServerFolders = FOLDERS): Hub {
-  globalThis.roundtableHub ??= startHub(shared, folders);
+export function theHub(
+  shared: SharedDatabase | null = null,
+  folders: ServerFolders = FOLDERS,
+  settings?: HubSettings,
+): Hub {
+  globalThis.roundtableHub ??= startHub(shared, folders, settings ?? settingsUnderNext());
   return globalThis.roundtableHub;
 }
+
+interface HubSettings {
+  readonly port: number;
+  readonly iceServers: ReturnType<typeof readIceServers>;
+}
+
+/** Under `next dev` or `next start`, no command has read the settings. */
+const settingsUnderNext = (): HubSettings => ({
+  port: Number(process.env.PORT || 3000),
+  iceServers: readIceServers(process.env.ICE_SERVERS),
+});
 
 /** Where a server keeps its data. */
 export interface ServerFolders {
@@ -42,7 +57,7 @@ export interface ServerFolders {
 /** Next to the folders of headless validators. */
 export const FOLDERS = { lobbies: resolve(".data", "lobbies"), moments: resolve(".data", "moments") };
 
-function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
+function startHub(shared: SharedDatabase | null, folders: ServerFolders, { port, iceServers }: HubSettings): Hub {
   const clock = {
     now: () => performance.now(),
     dateMs: Date.now,
@@ -52,7 +67,6 @@ function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
   // If the store fails, the next sweep makes up for this one.
   const sweepMoments = (): void => void moments.sweep().catch(() => undefined);
   sweepMoments();
-  const port = Number(process.env.PORT || 3000);
   // biome-ignore lint/suspicious/noConsole: the command directs the console to its log (lib/cli/log.ts).
   const warn = (what: string): void => console.warn(what);
   const hub = createHub({
@@ -62,7 +76,7 @@ function startHub(shared: SharedDatabase | null, folders: ServerFolders): Hub {
       : { openRooms: shared.openRooms, remotes: shared.remotes, relayNews: shared.relayNews, database: shared.status }),
     moments,
     checks: createSignalChecks(crypto.subtle),
-    iceServers: readIceServers(process.env.ICE_SERVERS),
+    iceServers,
     ...(folders.lobbies === null ? {} : { roomFiles: createRoomFiles(folders.lobbies, port, warn) }),
   });
   // The timers must not keep a stopping process alive.

@@ -1,5 +1,4 @@
 /** The relay's limits. Any client can create a room, so the relay must not become a free pipe or starve other tables. */
-import { err, ok, type Result } from "@/lib/base/result";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
@@ -34,15 +33,3 @@ export const RELAY_LIMITS = {
 };
 
 export type RelayLimits = typeof RELAY_LIMITS;
-
-/** For a command's help. */
-export const RELAY_VARIABLE = [
-  "RELAY",
-  "set to 0 to stop relaying for peers that have no other path to each other",
-] as const;
-
-/** Reads the environment variable RELAY: whether the relay is on. */
-export function readRelay(text: string | undefined): Result<boolean, string> {
-  if (text === "0") return ok(false);
-  return !text || text === "1" ? ok(true) : err(`RELAY: got ${JSON.stringify(text)}, want 0 (off) or 1 (on)`);
-}

@@ -6,7 +6,6 @@ import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type ClientOptions, WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
-import { err, ok } from "@/lib/base/result";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { FAULT_BUCKET } from "@/lib/network/server/costs";
 import { createFront } from "@/lib/network/server/front/front";
@@ -16,7 +15,7 @@ import type { SessionId, StreamId } from "@/lib/network/signaling/fields";
 import { PACKET_BYTES_MAX, ROUTE, relayPath } from "@/lib/network/signaling/relayPacket";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
 import { CLOSINGS } from "./closings";
-import { RELAY_LIMITS, type RelayLimits, readRelay } from "./limits";
+import { RELAY_LIMITS, type RelayLimits } from "./limits";
 
 interface Joined {
   readonly code: string;
@@ -171,8 +170,6 @@ test("a session's socket ends when a newer one opens, when the session leaves, a
 test("with RELAY=0, the server accepts a socket and closes it with the reason", async () => {
   const relay = await startRelay({}, false);
   expect(await (await relay.member(await relay.room())).closed).toEqual(CLOSINGS.off);
-  expect(["0", "1", "", undefined].map(readRelay)).toEqual([false, true, true, true].map(ok));
-  expect(readRelay("off")).toEqual(err('RELAY: got "off", want 0 (off) or 1 (on)'));
 });
 
 test("if a proxy strips the Upgrade header, the server warns once, counts the refusals, and still serves pages", async () => {

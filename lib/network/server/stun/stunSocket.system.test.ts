@@ -3,7 +3,7 @@ import { createSocket, type RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { describe, expect, test } from "vitest";
-import { type Addresses, listenStun, readStunPort, type StunPlace } from "./stunSocket";
+import { type Addresses, listenStun, type StunPlace } from "./stunSocket";
 
 const BINDING_REQUEST = Buffer.from("000100002112a442b7e7a701bc34d686fa87dfae", "hex");
 
@@ -79,20 +79,3 @@ test.each(["127.0.0.1", "0.0.0.0"])("on %s, the error for a port in use suggests
 test("behind a local proxy, STUN listens on all interfaces, because the proxy forwards no UDP", async () => {
   expect(await placeOf("127.0.0.1", ["127.0.0.1"], true)).toMatchObject({ address: "0.0.0.0" });
 });
-
-test.each([
-  ["uses port 3478 by default", undefined, undefined, 3478],
-  ["uses port 3478 if ICE_SERVERS and STUN_PORT are blank", " ", "", 3478],
-  ["accepts STUN_PORT=0", undefined, "0", 0],
-  ["is off if ICE_SERVERS is an empty list", "[]", undefined, null],
-  ["is off if ICE_SERVERS names a server, even with STUN_PORT set", '[{"urls":"stun:stun.example"}]', "3479", null],
-])("the built-in STUN server %s", (_, iceServers, port, meant) =>
-  expect(readStunPort(iceServers, port)).toEqual({ ok: true, value: meant }),
-);
-
-test.each(["70000", "stun", "-1", "3478 "])("STUN_PORT=%j is refused with an error that names the variable", (port) =>
-  expect(readStunPort(undefined, port)).toEqual({
-    ok: false,
-    error: `STUN_PORT: got ${JSON.stringify(port)}, want an integer from 0 to 65535`,
-  }),
-);

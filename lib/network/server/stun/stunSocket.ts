@@ -14,7 +14,7 @@ import { type Interfaces, isEveryInterface } from "@/lib/network/http/reach";
 import { answerStun } from "./stun";
 
 /** The port registered for STUN. */
-const PORT_DEFAULT = 3478;
+export const STUN_PORT_DEFAULT = 3478;
 const PORT_MAX = 65_535;
 
 /**
@@ -30,16 +30,6 @@ export interface StunPlace {
   /** An address of this machine, or 0.0.0.0 for all. */
   readonly address: string;
   readonly port: number;
-}
-
-/**
- * Reads the environment variables ICE_SERVERS and STUN_PORT: null (no STUN port) if ICE_SERVERS is set; port 0 lets the
- * system choose.
- */
-export function readStunPort(iceServers = "", text = ""): Result<number | null, string> {
-  const port = text === "" ? PORT_DEFAULT : /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
-  if (!(port <= PORT_MAX)) return err(`STUN_PORT: got ${JSON.stringify(text)}, want an integer from 0 to ${PORT_MAX}`);
-  return ok(iceServers.trim() === "" ? port : null);
 }
 
 /** The machine's addresses, and how often they are read again. */
@@ -158,4 +148,4 @@ async function bind(port: number, address: string): Promise<Socket> {
 }
 
 const failureLine = ({ code, message }: NodeJS.ErrnoException, port: number): string =>
-  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is already in use" : `cannot be opened (${message})`}. Tabs on different networks will need the relay. Choose another port: STUN_PORT=${port < PORT_MAX ? port + 1 : PORT_DEFAULT}`;
+  `No STUN: UDP port ${port} ${code === "EADDRINUSE" ? "is already in use" : `cannot be opened (${message})`}. Tabs on different networks will need the relay. Choose another port: STUN_PORT=${port < PORT_MAX ? port + 1 : STUN_PORT_DEFAULT}`;

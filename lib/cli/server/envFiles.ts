@@ -1,0 +1,97 @@
+/**
+ * Reads a checkout's .env files, with the names, the order and the parser of Next.js. The installed command reads none,
+ * because a project's PORT and DATABASE_URL belong to another app.
+ */
+import { readFileSync, statSync } from "node:fs";
+import Module from "node:module";
+import { hostname } from "node:os";
+import { join } from "node:path";
+import { fileFault } from "@/lib/base/fileFault";
+import { err, ok, type Result } from "@/lib/base/result";
+import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
+import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
+import { type Environment, readVariables } from "@/lib/settings/read";
+import { FILES } from "@/lib/settings/variables";
+
+export interface EnvFiles {
+  /** The environment, completed by the files. */
+  readonly env: Environment;
+  /** The files that were read. An earlier one takes precedence. */
+  readonly names: readonly string[];
+  /** The file of each variable that comes from a file. */
+  readonly fileOf: Environment;
+  /** The variables that both a file and the environment set. */
+  readonly overridden: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+export function readEnvFiles(
+  given: Environment,
+  mode: "production" | "development" = "production",
+  folder = IS_PACKAGE ? null : ROOT,
+): Result<EnvFiles, string> {
+  const wanted = readVariables(FILES, given);
+  if (!wanted.ok) return wanted;
+  const env = { ...given };
+  // Shells and containers set HOSTNAME to the machine's name. That is no choice, and must not override a file.
+  if (!env.HOSTNAME || env.HOSTNAME === hostname()) delete env.HOSTNAME;
+  const fileOf: Record<string, string> = {};
+  const files = { env, fileOf, names: [] as string[], overridden: [] as string[], warnings: [] as string[] };
+  if (folder === null || !wanted.value.ROUNDTABLE_ENV_FILES) return ok(files);
+  for (const file of [`.env.${mode}.local`, ".env.local", `.env.${mode}`, ".env"]) {
+    try {
+      // A folder named .env is usually a virtual environment of Python.
+      if (statSync(join(folder, file), { throwIfNoEntry: false })?.isDirectory() !== false) continue;
+      const text = textOfFile(readFileSync(join(folder, file)));
+      const values = parse(text, env);
+      for (const [name, value] of Object.entries(values)) {
+        if (env[name] === undefined) [env[name], fileOf[name]] = [value, file];
+        else if (fileOf[name] === undefined && !files.overridden.includes(name)) files.overridden.push(name);
+      }
+      files.names.push(file);
+      files.warnings.push(...lostText(text, env).map((warning) => `${file}, ${warning}`));
+    } catch (fault) {
+      return err(`${file} cannot be read: ${fileFault(fault)}`);
+    }
+  }
+  return ok(files);
+}
+
+interface NextEnv {
+  processEnv(files: readonly object[], folder: string, log: { error(): void }, isForced: boolean): void;
+}
+
+/** Next's loader writes to `process.env`, and remembers it for Next's server. So a private instance works on a copy. */
+function parse(contents: string, env: Environment): Readonly<Record<string, string>> {
+  const load = Module.createRequire(Module.createRequire(join(ROOT, "package.json")).resolve("next"));
+  const loader: NextEnv = load("@next/env");
+  delete load.cache[load.resolve("@next/env")];
+  const [file, real] = [{ path: "", contents, env: {} }, process.env];
+  function error(): never {
+    throw new Error("a variable refers to itself");
+  }
+  try {
+    process.env = { ...env } as NodeJS.ProcessEnv;
+    loader.processEnv([file], "", { error }, true);
+    return file.env;
+  } finally {
+    process.env = real;
+  }
+}
+
+/** An assignment, whose quoted value may span lines, or any other line that is not a comment. */
+const ENTRY =
+  /^[^\S\r\n]*(?:(?:export\s+)?([\w.-]+)(?:\s*=|:(?=\s))[^\S\r\n]*(?:(["'`])((?:\\.|(?!\2)[^\\])*)\2|(.*))|[^\s#].*)/gm;
+
+/** Warns of what the parser drops without a word. No warning quotes a value, which may be a secret. */
+function lostText(text: string, env: Environment): readonly string[] {
+  return Array.from(text.matchAll(ENTRY)).flatMap(({ 1: name, 3: quoted, 4: bare = "", index }) => {
+    const line = `line ${text.slice(0, index).split(/\r\n?|\n/).length}`;
+    if (name === undefined) return `${line} is ignored, because it does not have the form NAME=value.`;
+    if (/^[^#]*[^\s#]#/.test(bare)) return `${line}: ${name} ends at the #. To keep the rest, put the value in quotes.`;
+    const references = Array.from((quoted ?? bare.replace(/#.*/, "")).matchAll(/(?<!\\)\$\{?(\w+)\b(?!:-)/g));
+    return references.some(([, other = ""]) => env[other] === undefined)
+      ? `${line}: ${name} refers to a variable that is not set. For a dollar sign, write \\$.`
+      : [];
+  });
+}

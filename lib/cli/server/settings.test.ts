@@ -1,0 +1,119 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { hostname, tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import type { Environment } from "@/lib/settings/read";
+import { readEnvFiles } from "./envFiles";
+import { readServerSettings } from "./settings";
+
+/** @param files null stands for a folder */
+function read(env: Environment, files: Record<string, string | Buffer | null> = {}, args = "") {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-settings-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, content] of Object.entries(files))
+    if (content === null) mkdirSync(join(folder, name));
+    else writeFileSync(join(folder, name), content);
+  const found = readEnvFiles(env, "production", folder);
+  if (!found.ok) return found.error;
+  const settings = readServerSettings(args.split(" ").filter(Boolean), found.value);
+  return settings.ok ? { ...found.value, ...settings.value, ...settings.value.values } : settings.error;
+}
+
+const CLEAN = "HOSTNAME=127.0.0.1\nTRUST_PROXY=1\nPORT=4000\n";
+const MEANT = { HOSTNAME: "127.0.0.1", TRUST_PROXY: true, PORT: 4000, warnings: [] };
+
+test("flags take precedence over the environment, the environment over .env.local, and that over .env", () => {
+  const files = { ".env": "PORT=1\nSTUN_PORT=1\nGATEWAY_PORT=1\nRELAY=0", ".env.local": "STUN_PORT=2\nGATEWAY_PORT=2" };
+  const before = { ...process.env };
+  expect(read({ PORT: "3", STUN_PORT: "3" }, files, "-p 4")).toMatchObject({
+    PORT: 4,
+    stunPort: 3,
+    gateway: { port: 2 },
+    RELAY: false,
+    names: [".env.local", ".env"],
+    overridden: ["STUN_PORT", "PORT"],
+  });
+  expect({ ...process.env }).toEqual(before);
+});
+
+test("the machine's name in HOSTNAME overrides no file, and counts only if a file or a flag gives it", () => {
+  const env = { HOSTNAME: hostname() };
+  expect(read(env)).toMatchObject({ HOSTNAME: undefined });
+  expect(read(env, { ".env": CLEAN })).toMatchObject(MEANT);
+  expect(read({}, { ".env": `HOSTNAME=${hostname()}` })).toMatchObject(env);
+  expect(read({}, {}, `-H ${hostname()}`)).toMatchObject(env);
+});
+
+test("no file is read with ROUNDTABLE_ENV_FILES=0, which tests have, or if .env is a folder", () => {
+  const { ROUNDTABLE_ENV_FILES } = process.env;
+  expect(read({ ROUNDTABLE_ENV_FILES }, { ".env": CLEAN })).toMatchObject({ names: [], PORT: 3000 });
+  expect(read({}, { ".env": null })).toMatchObject({ names: [] });
+});
+
+test.each([
+  ["CRLF", CLEAN.replaceAll("\n", "\r\n")],
+  ["a byte order mark", `\ufeff${CLEAN}`],
+  ["UTF-16LE", Buffer.from(`\ufeff${CLEAN}`, "utf16le")],
+  ["UTF-16BE", Buffer.from(`\ufeff${CLEAN}`, "utf16le").swap16()],
+  ["double quotes", CLEAN.replace(/=(.*)/g, '="$1"')],
+  ["single quotes and spaces", CLEAN.replace(/=(.*)/g, " = '$1' ")],
+  ["export", CLEAN.replace(/.+/g, "export $&")],
+  ["comments", `# PORT=1\n\n${CLEAN.replaceAll("\n", " # it's $x\n")}`],
+  ["a value of several lines", `ICE_SERVERS='[\n{"urls":"stun:a.example"}\n]'\n${CLEAN}`],
+])("a .env file with %s gives the same settings as a clean one", (_, content) => {
+  expect(read({}, { ".env": content })).toMatchObject(MEANT);
+});
+
+test.each([
+  ["\nset HOSTNAME=secret", ".env, line 2 is ignored"],
+  ["TRUSTPROXY=1", ".env: TRUSTPROXY is not a setting"],
+  ["PGPASSWORD=my#secret", "PGPASSWORD ends at the #"],
+  ["PGPASSWORD='my$secret'", "PGPASSWORD refers to a variable that is not set"],
+  ["RELAY=never", ".env: got RELAY never, want 0 (off) or 1 (on). The default applies."],
+  ["ICE_SERVERS=[]\nSTUN_PORT=3479", "STUN_PORT has no effect"],
+])("the .env file %j gives a warning that reveals no secret", (content, warning) => {
+  const settings = read({}, { ".env": content });
+  expect(settings).toMatchObject({ warnings: [expect.stringContaining(warning)] });
+  expect(settings).toMatchObject({ warnings: [expect.not.stringContaining("secret")] });
+});
+
+test("an invalid API_WRITE in a file is an error, because its default would let all clients submit", () => {
+  expect(read({}, { ".env": "API_WRITE=key" })).toBe(".env: got API_WRITE key, want one of all, keys");
+});
+
+test.each(["-H 127.0.0.1 -p 4000", "--hostname 127.0.0.1 --port=4000", "-- --host=127.0.0.1 -p4000"])(
+  "the flags `%s` choose the address and the port",
+  (args) => expect(read({ TRUST_PROXY: "1", PORT: "http" }, {}, args)).toMatchObject(MEANT),
+);
+
+test.each(["--turbo", "4000", "-p http", "-p"])("`%s` gives a warning, and the next flag applies", (args) => {
+  const warnings = [expect.stringContaining("Ignoring")];
+  expect(read({}, {}, `${args} -H 127.0.0.1`)).toMatchObject({ PORT: 3000, HOSTNAME: "127.0.0.1", warnings });
+});
+
+test.each([
+  [
+    { PORT: "", ICE_SERVERS: " ", STUN_PORT: "" },
+    { PORT: 3000, stunPort: 3478, RELAY: true, TRUST_PROXY: false },
+  ],
+  [
+    { PORT: "0", STUN_PORT: "0", RELAY: "0" },
+    { PORT: 0, stunPort: 0, RELAY: false },
+  ],
+  [
+    { PORT: '"65535" ', HOSTNAME: "[::1]" },
+    { PORT: 65_535, HOSTNAME: "::1" },
+  ],
+  [
+    { TRUST_PROXY: "True", RELAY: "off", LOG_LEVEL: "WARNING" },
+    { TRUST_PROXY: true, RELAY: false, LOG_LEVEL: "warn" },
+  ],
+  [{ TRUST_PROXY: "2" }, { TRUST_PROXY: false, warnings: [expect.stringContaining("got TRUST_PROXY 2")] }],
+  [{ ICE_SERVERS: "[]", STUN_PORT: "3479" }, { stunPort: null }],
+  [{ API_ORIGINS: "https://App.example/" }, { API_ORIGINS: ["https://app.example"] }],
+])("the environment %j is understood", (env, meant) => expect(read(env)).toMatchObject(meant));
+
+test.each(["65536", "-1", "80.5", "3.000", "http"])("the port %j in the environment is an error", (text) => {
+  for (const name of ["PORT", "STUN_PORT", "GATEWAY_PORT"])
+    expect(read({ [name]: text })).toBe(`got ${name} ${text}, want an integer from 0 to 65535`);
+});

@@ -1,0 +1,87 @@
+/** The settings of `roundtable start`. Flags take precedence over the environment, and the environment over .env files. */
+import { parseArgs } from "node:util";
+import { withoutSecrets } from "@/lib/base/address";
+import { ok, type Result } from "@/lib/base/result";
+import { helpText } from "@/lib/cli/help";
+import { withVariable } from "@/lib/cli/shellHints";
+import { typed } from "@/lib/cli/tools";
+import { type Settings, settingsOf } from "@/lib/gateway/settings";
+import { STUN_PORT_DEFAULT } from "@/lib/network/server/stun/stunSocket";
+import { type Environment, readVariables, type Values, variableRows } from "@/lib/settings/read";
+import { FILES, GATEWAY, LOG, SERVER, WEBRTC } from "@/lib/settings/variables";
+import type { EnvFiles } from "./envFiles";
+
+export const USAGE = helpText(
+  "start",
+  "[options]",
+  [
+    ["--hostname <text>", "address to listen on, in place of HOSTNAME; also -H or --host"],
+    ["--port <n>", "TCP port to listen on, in place of PORT; also -p"],
+    ...variableRows(SERVER, LOG, FILES),
+  ],
+  `Upper-case names are environment variables. Example:${withVariable("PORT", 8080, typed("start"))}\nThe variables listed by \`${typed("gateway", "--help")}\` also apply.`,
+);
+
+const VARIABLES = { ...LOG, ...SERVER, ...GATEWAY, ...WEBRTC };
+/** The variables of Postgres, of Next.js and of the gateway's key file, which a .env file may set too. */
+const READ_ELSEWHERE = /^(PG|NEXT_|NODE_ENV$|ROUNDTABLE_PASSPHRASE(_FILE)?$)/;
+
+export interface ServerSettings {
+  readonly values: Values<typeof VARIABLES>;
+  readonly gateway: Settings;
+  /** Null if the built-in STUN server is off. */
+  readonly stunPort: number | null;
+  readonly hasPortFlag: boolean;
+  /** All sources merged, without the invalid values. */
+  readonly env: Environment;
+  readonly warnings: readonly string[];
+}
+
+export function readServerSettings(args: readonly string[], files: EnvFiles): Result<ServerSettings, string> {
+  const warnings = [...files.warnings];
+  const flags = readFlags(args, files.env, (sentence) => warnings.push(sentence));
+  const env = { ...files.env, ...flags };
+  function drop(sentence: string, name: string): void {
+    warnings.push(sentence);
+    env[name] = "";
+  }
+  const read = readVariables(VARIABLES, env, drop, files.fileOf);
+  if (!read.ok) return read;
+  const values = read.value;
+  const gateway = settingsOf(values, env, values.PORT + 1);
+  if (!gateway.ok) return gateway;
+  for (const [name, file] of Object.entries(files.fileOf))
+    if (!(name in VARIABLES || READ_ELSEWHERE.test(name)))
+      warnings.push(`${file}: ${name} is not a setting of the server.`);
+  if (values.ICE_SERVERS && values.STUN_PORT) warnings.push("STUN_PORT has no effect, because ICE_SERVERS is set.");
+  const stunPort = values.ICE_SERVERS ? null : (values.STUN_PORT ?? STUN_PORT_DEFAULT);
+  return ok({ values, gateway: gateway.value, stunPort, hasPortFlag: "PORT" in flags, env, warnings });
+}
+
+const FLAGS = {
+  hostname: { type: "string", short: "H" },
+  host: { type: "string" },
+  port: { type: "string", short: "p" },
+} as const;
+
+/** Returns the variables that the flags replace. Earlier releases started with any arguments, so none is an error. */
+function readFlags(args: readonly string[], env: Environment, warn: (sentence: string) => void): Environment {
+  const flags: Record<string, string> = {};
+  const ignore = (what: string) => warn(`Ignoring ${withoutSecrets(what)}. See \`${typed("start", "--help")}\`.`);
+  // In `-p $PORT -H 127.0.0.1` with an unset PORT, the second flag must not become the value of the first.
+  const padded = args.flatMap((arg, at) =>
+    /^-([Hp]|-port|-host(name)?)$/.test(arg) && args[at + 1]?.startsWith("-") ? [arg, ""] : arg === "--" ? [] : [arg],
+  );
+  for (const token of parseArgs({ args: padded, options: FLAGS, strict: false, tokens: true }).tokens) {
+    if (token.kind === "positional") ignore(`the argument ${token.value}`);
+    if (token.kind !== "option") continue;
+    const name = token.name === "port" ? "PORT" : "HOSTNAME";
+    const value = token.value?.replace(/^=/, "").trim();
+    if (!Object.hasOwn(FLAGS, token.name)) ignore(`the unknown option ${token.rawName}`);
+    else if (value && SERVER[name].schema.safeParse(value).success) flags[name] = value;
+    else ignore(`${token.rawName}, whose value is ${value ? "invalid" : "missing"}`);
+  }
+  for (const flag of Object.keys(FLAGS))
+    if (env[`npm_config_${flag}`]) warn(`npm has taken --${flag} for itself. Put options after \`npm start --\`.`);
+  return flags;
+}

@@ -1,0 +1,94 @@
+/** The kinds of value that a variable can have, each with its usual spellings. */
+import * as z from "zod/mini";
+import { numberIn } from "@/lib/base/pasted";
+import { err, ok, type Result } from "@/lib/base/result";
+
+export const PORT_MAX = 65_535;
+const KEY_CHARS_MIN = 16;
+
+/**
+ * A schema for a variable's text. An error that begins with "want" is completed with the name and the value (read.ts).
+ * Any other error is a whole sentence, which can leave out a secret.
+ * @param absent the value of a variable that is unset or blank
+ */
+export const kind = <T, const D>(read: (text: string) => Result<T, string>, absent: D) =>
+  z.pipe(
+    z.string(),
+    z.transform((given: string, { issues }): T | D => {
+      // cmd.exe and `docker run --env-file` leave spaces and quotes in a value.
+      const text = given.trim().replace(/^(["'])(.*)\1$/s, "$2");
+      const value = text === "" ? ok(absent) : read(text);
+      if (value.ok) return value.value;
+      issues.push({ code: "custom", message: value.error, input: given });
+      return z.NEVER;
+    }),
+  );
+
+/** Taken as it is, because spaces and quotes can be part of a file's name. */
+export const path = z.string();
+
+/** An IPv6 address may have the brackets that it has in a URL. */
+export const host = (text: string): Result<string, string> => ok(text.replace(/^\[(.*)\]$/, "$1"));
+
+export function onOrOff(text: string): Result<boolean, string> {
+  if (/^(1|true|yes|on)$/i.test(text)) return ok(true);
+  return /^(0|false|no|off)$/i.test(text) ? ok(false) : err("want 0 (off) or 1 (on)");
+}
+
+export const integer =
+  (min: number, max = Number.POSITIVE_INFINITY) =>
+  (text: string): Result<number, string> => {
+    // 3.000 can mean three or three thousand.
+    const value = numberIn(text) ?? (/^\d{1,3}\.\d{3}$/.test(text) ? Number.NaN : Number(text));
+    if (Number.isInteger(value) && value >= min && value <= max) return ok(value);
+    return err(`want an integer ${Number.isFinite(max) ? `from ${min} to ${max}` : `of at least ${min}`}`);
+  };
+
+export function secondsOrForever(text: string): Result<number, string> {
+  const seconds = text.toLowerCase() === "forever" ? ok(Number.POSITIVE_INFINITY) : integer(0)(text);
+  return seconds.ok ? seconds : err(`${seconds.error}, or "forever"`);
+}
+
+export const oneOf =
+  <const T extends string>(words: readonly T[], synonyms: Readonly<Record<string, string>> = {}) =>
+  (text: string): Result<T, string> => {
+    const lower = text.toLowerCase();
+    const word = words.find((known) => known === (synonyms[lower] ?? lower));
+    return word === undefined ? err(`want one of ${words.join(", ")}`) : ok(word);
+  };
+
+/** The URL may hold a provider's key. */
+export const l1Url = (text: string): Result<string, string> =>
+  URL.canParse(text) && /^https?:/i.test(text)
+    ? ok(text)
+    : err("L1_URL must be a URL that begins with http:// or https://");
+
+const partsOf = (list: string): string[] =>
+  list
+    .split(",")
+    .map((part) => part.trim())
+    .filter((part) => part !== "");
+
+/** `name=secret,…`. A fault names no secret: it ends up in logs. */
+export function apiKeys(list: string): Result<ReadonlyMap<string, string>, string> {
+  const keys = new Map<string, string>();
+  for (const [at, part] of partsOf(list).entries()) {
+    const [, name, secret] = /^([\w.-]{1,40})=(\S+)$/.exec(part) ?? [];
+    if (name === undefined || secret === undefined)
+      return err(`entry ${at + 1} of API_KEYS does not have the form name=secret`);
+    if (secret.length < KEY_CHARS_MIN)
+      return err(`got a secret of ${secret.length} characters for ${name} in API_KEYS, want at least ${KEY_CHARS_MIN}`);
+    if (keys.has(secret))
+      return err(`${keys.get(secret)} and ${name} have the same secret in API_KEYS; each needs its own`);
+    keys.set(secret, name);
+  }
+  return ok(keys);
+}
+
+export function origins(list: string): Result<readonly string[] | "*", string> {
+  const parts = partsOf(list);
+  if (parts.includes("*")) return parts.length === 1 ? ok("*") : err("want either * or a list of origins");
+  const wrong = parts.find((part) => !URL.canParse(part) || new URL(part).href !== `${new URL(part).origin}/`);
+  if (wrong !== undefined) return err(`got ${wrong} in API_ORIGINS, want an origin such as https://app.example.org`);
+  return ok(parts.map((part) => new URL(part).origin));
+}

@@ -1,0 +1,161 @@
+/**
+ * Describes each environment variable with which an operator configures a process. Parsing, `--help` and the reference all
+ * come from this description. Passphrases and clients' keys are not here: they are not parsed, and only their user reads them.
+ */
+import type * as z from "zod/mini";
+import { err, ok } from "@/lib/base/result";
+import { readHsts } from "@/lib/network/http/hsts";
+import { readIceServers } from "@/lib/network/signaling/ice";
+import {
+  apiKeys,
+  host,
+  integer,
+  kind,
+  l1Url,
+  oneOf,
+  onOrOff,
+  origins,
+  PORT_MAX,
+  path,
+  secondsOrForever,
+} from "./kinds";
+
+export interface Variable {
+  readonly what: string;
+  /** Parses the variable's text, which is empty if the variable is unset. */
+  readonly schema: z.ZodMiniType<unknown, string>;
+  /** Where earlier releases ran with an invalid value. Such a value gives a warning and the default, not an error. */
+  readonly tolerated?: "always" | "in files";
+}
+
+const port = integer(0, PORT_MAX);
+const LEVELS = ["debug", "info", "warn", "error"] as const;
+
+export const LOG = {
+  LOG_LEVEL: {
+    what: `least severe level that is logged (${LEVELS.join(", ")}; default info)`,
+    schema: kind(oneOf(LEVELS, { warning: "warn" }), "info"),
+    tolerated: "in files",
+  },
+  LOG_FORMAT: {
+    what: "text (default), or json for one JSON object per line on standard output",
+    schema: kind(oneOf(["text", "json"]), "text"),
+    tolerated: "in files",
+  },
+} satisfies Variables;
+
+/** Both a web server and a gateway use these. */
+const SHARED = {
+  TRUST_PROXY: {
+    what: "set to 1 behind a proxy that sets X-Forwarded-For to the client's address",
+    schema: kind(onOrOff, false),
+    tolerated: "always",
+  },
+  L1_URL: {
+    what: "JSON-RPC endpoint from which tabs read the Layer 1 (default: a practice L1)",
+    schema: kind(l1Url, undefined),
+  },
+  DATABASE_URL: {
+    what: "postgres://… URL; holds the archive, and the tables that several servers share",
+    schema: kind((text) => ok(text), undefined),
+  },
+} satisfies Variables;
+
+export const SERVER = {
+  PORT: {
+    what: `TCP port to listen on (0 to ${PORT_MAX}; default 3000)`,
+    schema: kind(port, 3000),
+    tolerated: "in files",
+  },
+  HOSTNAME: { what: "address to listen on (default: all interfaces)", schema: kind(host, undefined) },
+  ...SHARED,
+  HSTS: {
+    what: "value of the Strict-Transport-Security header (default: not sent)",
+    schema: kind(readHsts, null),
+    tolerated: "in files",
+  },
+  ICE_SERVERS: {
+    what: 'STUN and TURN servers as JSON: [{"urls":"turn:…","username":"…","credential":"…"}]',
+    schema: kind((text) => {
+      const servers = readIceServers(text);
+      return servers.ok ? servers : err(servers.error.detail);
+    }, undefined),
+  },
+  STUN_PORT: {
+    what: "UDP port of the built-in STUN server, which runs unless ICE_SERVERS is set (default 3478)",
+    schema: kind(port, undefined),
+    tolerated: "in files",
+  },
+  RELAY: {
+    what: "set to 0 to stop relaying for peers that have no other path to each other",
+    schema: kind(onOrOff, true),
+    tolerated: "in files",
+  },
+  GATEWAY_DATA: { what: "data folder of the built-in gateway (default .data/gateway/server)", schema: path },
+} satisfies Variables;
+
+export const GATEWAY = {
+  GATEWAY_PORT: { what: "TCP port to listen on (default PORT + 1, normally 3001)", schema: kind(port, undefined) },
+  GATEWAY_HOST: {
+    what: "address to listen on (default 127.0.0.1, reachable only from this machine)",
+    schema: kind(host, "127.0.0.1"),
+  },
+  GATEWAY_KEY_FILE: { what: "the default of --key; also read by the web server's gateway", schema: path },
+  GATEWAY_EVM_CHAINS: {
+    what: "most Ethereum chains at once, 0 for none (default 4; standalone: no limit)",
+    schema: kind(integer(0), undefined),
+  },
+  GATEWAY_EVM_DISK_MIB: {
+    what: "size at which an Ethereum chain stops (default 1024; standalone: no limit)",
+    schema: kind(integer(1), undefined),
+  },
+  GATEWAY_EVM_STATE_SECONDS: {
+    what: 'how long old Ethereum states stay readable, or "forever" (default 600)',
+    schema: kind(secondsOrForever, undefined),
+  },
+  API_KEYS: {
+    what: "API keys as name=secret,…; a request with a key has ten times the rate limit",
+    schema: kind(apiKeys, new Map<string, string>()),
+  },
+  API_WRITE: {
+    what: 'set to "keys" to require an API key for submitting (default: no key is required)',
+    schema: kind(oneOf(["all", "keys"]), "all"),
+  },
+  API_ORIGINS: {
+    what: "origins allowed by CORS, comma-separated, such as https://app.example.org, or *",
+    schema: kind(origins, []),
+  },
+  ...SHARED,
+} satisfies Variables;
+
+export const MONITOR = {
+  METRICS_PORT: {
+    what: "TCP port for /metrics, /health and /ready (default: not served)",
+    schema: kind(integer(1, PORT_MAX), undefined),
+  },
+  METRICS_HOST: {
+    what: "address for METRICS_PORT (default 127.0.0.1, reachable only from this machine)",
+    schema: kind(host, "127.0.0.1"),
+  },
+} satisfies Variables;
+
+export const SUPERVISE = {
+  ROUNDTABLE_SUPERVISE: {
+    what: "set to 0 to run in a single process, without restart after a crash",
+    schema: kind(onOrOff, true),
+    tolerated: "always",
+  },
+} satisfies Variables;
+
+export const WEBRTC = {
+  ROUNDTABLE_WEBRTC: {
+    what: "0 has the effect of --no-webrtc; also read by the web server's gateway",
+    schema: kind(onOrOff, true),
+  },
+} satisfies Variables;
+
+export const FILES = {
+  ROUNDTABLE_ENV_FILES: { what: "set to 0 to ignore a checkout's .env files", schema: kind(onOrOff, true) },
+} satisfies Variables;
+
+export type Variables = Readonly<Record<string, Variable>>;
