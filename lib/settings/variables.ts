@@ -71,7 +71,7 @@ export const SERVER = {
   ...SHARED,
   HSTS: {
     what: "value of the Strict-Transport-Security header (default: not sent)",
-    schema: kind(readHsts, null),
+    schema: kind((text) => readHsts(text.replace(/\s+/g, " ")), null),
     tolerated: "in files",
   },
   ICE_SERVERS: {

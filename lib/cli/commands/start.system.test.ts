@@ -15,6 +15,10 @@ test("if its port is in use, the server exits with 1 and suggests another port",
     code: 1,
     complaint: `Port ${port} is already in use. Choose another:${withVariable("PORT", port + 1, "npm start")}\n`,
   });
+  expect(await start({ PORT: "0", HOSTNAME: "127.0.0.2" }, ["-H", "127.0.0.1", "-p", String(port)])).toEqual({
+    code: 1,
+    complaint: `Port ${port} is already in use. Choose another: npm start -- --port ${port + 1}\n`,
+  });
   holder.close();
 });
 
@@ -40,9 +44,16 @@ test("if DATABASE_URL does not lead to a database, the server exits with 1 and n
   other.close();
 });
 
-async function start(env: Readonly<Record<string, string>>): Promise<{ code: number; complaint: string }> {
+async function start(
+  env: Readonly<Record<string, string>>,
+  flags: readonly string[] = [],
+): Promise<{ code: number; complaint: string }> {
   const args = programArgs("lib/cli/commands/start.ts");
-  const child = spawn(process.execPath, args, { cwd: ROOT, env: { ...process.env, ...env }, stdio: "pipe" });
+  const child = spawn(process.execPath, [...args, ...flags], {
+    cwd: ROOT,
+    env: { ...process.env, ...env },
+    stdio: "pipe",
+  });
   const [complaint, [code]] = await Promise.all([text(child.stderr), once(child, "exit")]);
   return { code, complaint };
 }

@@ -88,8 +88,11 @@ function lostText(text: string, env: Environment): readonly string[] {
   return Array.from(text.matchAll(ENTRY)).flatMap(({ 1: name, 3: quoted, 4: bare = "", index }) => {
     const line = `line ${text.slice(0, index).split(/\r\n?|\n/).length}`;
     if (name === undefined) return `${line} is ignored, because it does not have the form NAME=value.`;
+    const value = quoted ?? bare.replace(/#.*/, "");
+    if (value.includes("\ufffd"))
+      return `${line}: ${name} has a character that cannot be read. Save the file as UTF-8.`;
     if (/^[^#]*[^\s#]#/.test(bare)) return `${line}: ${name} ends at the #. To keep the rest, put the value in quotes.`;
-    const references = Array.from((quoted ?? bare.replace(/#.*/, "")).matchAll(/(?<!\\)\$\{?(\w+)\b(?!:-)/g));
+    const references = Array.from(value.matchAll(/(?<!\\)\$\{?(\w+)\b(?!:-)/g));
     return references.some(([, other = ""]) => env[other] === undefined)
       ? `${line}: ${name} refers to a variable that is not set. For a dollar sign, write \\$.`
       : [];

@@ -69,6 +69,7 @@ test.each([
   ["TRUSTPROXY=1", ".env: TRUSTPROXY is not a setting"],
   ["PGPASSWORD=my#secret", "PGPASSWORD ends at the #"],
   ["PGPASSWORD='my$secret'", "PGPASSWORD refers to a variable that is not set"],
+  ["GATEWAY_DATA=donn\ufffdes", "Save the file as UTF-8"],
   ["RELAY=never", ".env: got RELAY never, want 0 (off) or 1 (on). The default applies."],
   ["ICE_SERVERS=[]\nSTUN_PORT=3479", "STUN_PORT has no effect"],
 ])("the .env file %j gives a warning that reveals no secret", (content, warning) => {
@@ -110,6 +111,7 @@ test.each([
   ],
   [{ TRUST_PROXY: "2" }, { TRUST_PROXY: false, warnings: [expect.stringContaining("got TRUST_PROXY 2")] }],
   [{ ICE_SERVERS: "[]", STUN_PORT: "3479" }, { stunPort: null }],
+  [{ HSTS: "max-age=1;\u00a0preload" }, { HSTS: "max-age=1; preload" }],
   [{ API_ORIGINS: "https://App.example/" }, { API_ORIGINS: ["https://app.example"] }],
 ])("the environment %j is understood", (env, meant) => expect(read(env)).toMatchObject(meant));
 
