@@ -1,6 +1,6 @@
 /** A watch that is far behind reads pages, and delivers what a stream would. */
 import { expect, onTestFinished, test, vi } from "vitest";
-import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { Client, WatchOptions } from "./api";
 import { createClient } from "./client";
@@ -109,4 +109,38 @@ test("a page of another chain causes a diverged error with the proofs of both ch
   const fault = await new Promise((onError) => ofNamespace(client, { onBlock() {}, onError }));
   const proven = { proof: { certificate: expect.anything() } };
   expect(fault).toMatchObject({ code: "diverged", heads: [proven, proven] });
+});
+
+test.each([
+  ["blocks", 7, 256],
+  ["answers", ANSWERS_NAMESPACE, 16],
+])("if pages of %s are refused for an hour, the watch uses its stream and backs off", async (_, namespace, size) => {
+  const { gateway, watched } = serve();
+  let refused = 0;
+  gateway.change = (path, response) => {
+    if (path !== `namespaces/${namespace}/blocks`) return response;
+    // The stream of answers may try longer pages by itself.
+    if (response.blocks.length <= size) refused++;
+    return new Response("", { status: 429, headers: { "retry-after": "3600" } });
+  };
+  expect((await watched()).map(textsOf)[299]).toEqual(["sealed 300"]);
+  expect(refused).toBe(1);
+});
+
+test.each([undefined, 98, 151])("a watch from %s ignores that the stored checkpoint is ahead", async (from) => {
+  vi.stubGlobal("fetch", createTestGateway(chain).fetch);
+  const points: Checkpoint[] = [];
+  const checkpoint = { load: () => points.at(-1) ?? null, save: (point: Checkpoint) => void points.push(point) };
+  const restart = () => createClient({ url: "http://127.0.0.1:1", table: chain.table.networkId, checkpoint });
+  await restart().getBlocks({ from: 1, count: 256 });
+  const heights: number[] = [];
+  await new Promise<void>((done, onError) => {
+    function onBlock({ header }: Block): void {
+      heights.push(header.height);
+      if (header.height === TIP) done();
+    }
+    onTestFinished(ofNamespace(restart(), { ...(from === undefined ? {} : { from }), onBlock, onError }));
+  });
+  expect(heights).toEqual(chain.blocks.slice((from ?? 1) - 1).map(({ header }) => header.height));
+  expect(points.map(({ height }) => height)).toEqual([256, TIP]);
 });

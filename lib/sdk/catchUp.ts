@@ -15,6 +15,10 @@ const QUEUED_MIN = 3;
 const SMALL_BYTES = 64 * 1024;
 /** A gateway that is behind holds the request, and the stream is not read in the meantime. */
 const ASK_MS = 2_000;
+/** Enough for the gateway's rate limit. If a longer wait applies to streams too, the stream reports it and waits. */
+const REFUSED_MS_MAX = 1_000;
+/** A failed page costs a connection, or on a slow link a timeout. Each one in a row delays the next this many times longer. */
+const BACKOFF = 4;
 
 export interface Timing {
   /** For the stream's event. */
@@ -23,11 +27,13 @@ export interface Timing {
   readonly handledMs: number;
 }
 
-/** Call the result after each streamed block. A watch that keeps up with its stream causes no request. */
-export function createBacklogCheck(signal: AbortSignal) {
+export function createBacklog(signal: AbortSignal) {
   let queued = 0;
   let askFrom = 0;
-  return async (transport: Transport, { header, body }: Block, { waitedMs, handledMs }: Timing): Promise<boolean> => {
+  let failed = 0;
+
+  /** Call after each streamed block. A watch that keeps up with its stream causes no request. */
+  async function isLong(transport: Transport, { header, body }: Block, { waitedMs, handledMs }: Timing) {
     const isSmall = body.reduce((bytes, { payload }) => bytes + payload.length, 0) <= SMALL_BYTES;
     queued = isSmall && waitedMs <= handledMs ? queued + 1 : 0;
     if (queued < QUEUED_MIN || header.height < askFrom) return false;
@@ -36,17 +42,27 @@ export function createBacklogCheck(signal: AbortSignal) {
       () => true,
       () => false,
     );
-  };
+  }
+
+  /** An empty list if the page is not served. @param from the page's first height */
+  async function take<T>(from: number, page: Promise<readonly T[]>): Promise<readonly T[]> {
+    const blocks = await pageOrNone(page, signal);
+    if (blocks === null) askFrom = from + BACKLOG_MIN * BACKOFF ** ++failed;
+    else failed = 0;
+    return blocks ?? [];
+  }
+
+  return { isLong, take };
 }
 
 /**
- * An empty list if the gateway or a proxy does not serve the page. The caller then uses a stream, which reports a lasting
+ * Null if the gateway or a proxy does not serve the page. The caller then uses a stream, which reports a lasting
  * fault. @throws if the page fails verification
  */
-export const pageOrNone = <T>(page: Promise<readonly T[]>, signal: AbortSignal): Promise<readonly T[]> =>
+export const pageOrNone = <T>(page: Promise<readonly T[]>, signal: AbortSignal): Promise<readonly T[] | null> =>
   page.catch(async (fault: unknown) => {
     const waitMs = hasCode(fault, "unauthorized") || hasCode(fault, "unknown-endpoint") ? 0 : waitAfter(fault, 0);
     if (waitMs === null) throw fault;
-    await pause(waitMs, signal);
-    return [];
+    await pause(Math.min(waitMs, REFUSED_MS_MAX), signal);
+    return null;
   });

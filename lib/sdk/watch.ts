@@ -2,7 +2,7 @@
 
 import type { WatchOptions } from "./api";
 import { type BlocksDeps, createEventReader, type ProvenBlock, readPage } from "./blocks";
-import { createBacklogCheck, pageOrNone } from "./catchUp";
+import { createBacklog } from "./catchUp";
 import { RoundtableError } from "./error";
 import { diverged } from "./heads";
 import { probeStream } from "./heldBack";
@@ -71,7 +71,7 @@ export function watch(open: () => Promise<BlocksDeps>, options: Watch): () => vo
 /** The ways to read on from the last delivered block. Each reads more only when the consumer has taken what it has. */
 function createReader(options: Watch, signal: AbortSignal, onHealthy: () => void) {
   const { namespace, onBlock, onPagedBlock = onBlock } = options;
-  const hasBacklog = createBacklogCheck(signal);
+  const backlog = createBacklog(signal);
   let next = options.from;
   let last: { readonly blockId: string; readonly head: ProvenBlock["head"] } | null = null;
 
@@ -97,7 +97,7 @@ function createReader(options: Watch, signal: AbortSignal, onHealthy: () => void
         if (signal.aborted) return "ended";
         onHealthy();
         const timing = { waitedMs: arrivedAtMs - readyAtMs, handledMs: performance.now() - arrivedAtMs };
-        if (await hasBacklog(deps.transport, proven.block, timing)) return "behind";
+        if (await backlog.isLong(deps.transport, proven.block, timing)) return "behind";
         readyAtMs = performance.now();
       }
     } catch (fault) {
@@ -126,7 +126,7 @@ function createReader(options: Watch, signal: AbortSignal, onHealthy: () => void
 
   /** A proxy that buffers, cuts or refuses streams still passes ordinary responses. */
   const poll = (deps: BlocksDeps) => deliverPages(() => nextPage(deps), 1);
-  const catchUp = (deps: BlocksDeps) => deliverPages(() => pageOrNone(nextPage(deps), signal), PAGE_MIN);
+  const catchUp = (deps: BlocksDeps) => deliverPages(() => backlog.take(next, nextPage(deps)), PAGE_MIN);
 
   return { next: () => next, follow, poll, catchUp };
 }

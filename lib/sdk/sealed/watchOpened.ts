@@ -7,6 +7,7 @@ import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import { type BlocksDeps, readNamespace } from "@/lib/sdk/blocks";
 import { pageOrNone } from "@/lib/sdk/catchUp";
 import { RoundtableError } from "@/lib/sdk/error";
+import { LIST_MAX } from "@/lib/sdk/responses";
 import type { Block } from "@/lib/sdk/values";
 import { type Watch, watch } from "@/lib/sdk/watch";
 import { ANSWERS_PAGE, type AnswersAt, openBlock } from "./opening";
@@ -20,13 +21,17 @@ export function watchOpened(open: Open, options: Watch): () => void {
   const { signal } = stopped;
   /** Blocks of answers above the last delivered height. */
   const paged = new Map<number, Block>();
+  /** After a failed page, the answers below this height come from the stream. */
+  let pagesFrom = 0;
   const fromStream: AnswersAt = (height) => (signal.aborted ? Promise.reject(STOPPED) : feed.at(height));
   const fromPages: AnswersAt = async (height) => {
-    if (!paged.has(height)) {
+    if (!paged.has(height) && height >= pagesFrom) {
       const deps = await open();
       const range = { from: height, count: ANSWERS_PAGE };
       const page = readNamespace({ ...deps, transport: deps.transport.once(signal) }, ANSWERS_NAMESPACE, range);
-      for (const block of await pageOrNone(page, signal)) paged.set(block.header.height, block);
+      const blocks = await pageOrNone(page, signal);
+      if (blocks === null) pagesFrom = height + LIST_MAX;
+      for (const block of blocks ?? []) paged.set(block.header.height, block);
     }
     return paged.get(height) ?? fromStream(height);
   };
