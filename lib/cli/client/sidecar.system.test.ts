@@ -87,3 +87,14 @@ test("exits with 66 for a damaged checkpoint file, and leaves the file unchanged
   expect(await follow("--checkpoint", file)).toEqual({ code: 66, blocks: [], err: expect.stringContaining(file) });
   expect(readFileSync(file, "utf8")).toBe("{");
 });
+
+test("starts at block 1 without --from, and exits with 66 if the archive starts after the checkpoint", async () => {
+  const { chain, gateway, follow, file } = await table(["a"]);
+  const args = ["--blocks", "--checkpoint", file];
+  await follow(...args, "--once");
+  expect(await follow(...args, "--once")).toMatchObject({ code: 0, blocks: [{ height: 1 }] });
+  await chain.add([]);
+  const pruned = { code: "pruned", detail: "block 1 is pruned", retryable: false, first: 2 };
+  gateway.change = (path, response) => (path === "consistency" ? Response.json(pruned, { status: 410 }) : response);
+  expect(await follow(...args, "--from", "2")).toEqual({ code: 66, blocks: [], err: expect.stringContaining(file) });
+});

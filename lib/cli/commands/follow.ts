@@ -80,13 +80,26 @@ async function follow(wanted: Wanted): Promise<number> {
 }
 
 async function printAll(plain: Client, options: ClientOptions, wanted: Wanted): Promise<number> {
-  let client = plain;
-  if (wanted.checkpoint !== "") {
-    // The SDK has one error for a file of another table and for a server with another table, so the file is checked first.
-    const networkId = tableOf(options).networkId ?? (await patience.during("the server", plain.getTable())).networkId;
-    client = createClient({ ...options, checkpoint: openCheckpointFile(wanted.checkpoint, networkId) });
+  const printWith = wanted.once ? printFinal : printAlways;
+  if (wanted.checkpoint === "") return printWith(plain, wanted);
+  // The SDK has one error for a file of another table and for a server with another table, so the file is checked first.
+  const networkId = tableOf(options).networkId ?? (await patience.during("the server", plain.getTable())).networkId;
+  const checkpoint = openCheckpointFile(wanted.checkpoint, networkId);
+  try {
+    return await printWith(createClient({ ...options, checkpoint }), wanted);
+  } catch (fault) {
+    const first = firstArchived(fault);
+    const point = await checkpoint.load();
+    if (!point || point.height >= first) throw fault;
+    throw new CheckpointFileError(
+      `cannot use the checkpoint file ${wanted.checkpoint}: it has block ${point.height}, but the gateway's archive starts at ${first}. Use a gateway with a longer archive.`,
+    );
   }
-  return wanted.once ? printFinal(client, wanted) : printAlways(client, wanted);
+}
+
+/** The height at which the gateway's archive starts, or 0 if the error is not about pruning. */
+function firstArchived(fault: unknown): number {
+  return fault instanceof RoundtableError ? (fault.first ?? 0) : 0;
 }
 
 function exitCodeOf(fault: unknown, { blocks, checkpoint }: Wanted): number {
@@ -102,7 +115,7 @@ function refuse(why: string): number {
 }
 
 function reasonOf(fault: unknown): string {
-  const first = fault instanceof RoundtableError ? (fault.first ?? 0) : 0;
+  const first = firstArchived(fault);
   const hint = first > next ? `. Use --from ${first} to start there.` : "";
   return `${fault instanceof Error ? fault.message : String(fault)}${hint}`;
 }
