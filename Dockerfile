@@ -1,18 +1,18 @@
-# The package as a container: docker build -t roundtable . && docker run -p 3000:3000 -p 3478:3478/udp roundtable
+# The package as a container: docker build -t roundtable . && docker run -p 3000:3000 -p 3478:3478/udp -v roundtable:/data roundtable
+# Some hosts refuse a declared volume or lack BuildKit, so this file uses neither.
 FROM node:24-trixie-slim AS package
 WORKDIR /sources
 COPY . .
 RUN npm ci && mkdir /package && npm pack --pack-destination /package
 
 FROM node:24-trixie-slim
-RUN --mount=type=bind,from=package,source=/package,target=/package \
-    npm install --global /package/*.tgz && npm cache clean --force && install -d -o 1000 /data
+COPY --from=package /package /package
+RUN npm install --global /package/*.tgz && npm cache clean --force && install -d -o 1000 /data
 USER 1000
-# Server and validators keep their files in the folder where they are started.
+# Server and validators keep their files in the folder where they are started. Mount a volume there.
 WORKDIR /data
-VOLUME /data
 # Only a validator listens on METRICS_PORT, which its health check needs.
 ENV PORT=3000 METRICS_PORT=9464
 EXPOSE 3000/tcp 3478/udp
-HEALTHCHECK --start-period=20s --timeout=10s CMD ["roundtable", "health"]
+HEALTHCHECK --interval=30s --start-period=20s --timeout=10s CMD ["roundtable", "health"]
 CMD ["roundtable", "start"]

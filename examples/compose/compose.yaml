@@ -11,7 +11,8 @@ x-service: &service
   restart: unless-stopped
   healthcheck:
     test: ["CMD", "roundtable", "health"]
-    interval: 5s
+    # Each check starts Node.js. Docker Engine before version 25 refuses a separate interval for the start.
+    interval: 30s
     timeout: 10s
     start_period: 30s
 

@@ -11,8 +11,24 @@ test("the package has every deployment template, and its Dockerfile copies only 
   expect(writeTemplates(ROOT, folder), "update HASHES in tools/build/templates.ts").toEqual([]);
   const read = (name: string): string => readFileSync(join(folder, "compose", name), "utf8");
   expect(read("compose.yaml")).not.toMatch(/\.\.\/|examples\//);
-  expect(read("Dockerfile").match(/^COPY .*/gm)).toEqual(["COPY roundtable.tgz /package/"]);
-  expect(read("Dockerfile")).toContain("from=package,source=/package,");
+  expect(read("Dockerfile").match(/^COPY .*/gm)).toEqual([
+    "COPY roundtable.tgz /package/",
+    "COPY --from=package /package /package",
+  ]);
+});
+
+test("no Dockerfile declares a volume or needs BuildKit, which some hosts refuse", () => {
+  const folder = temporaryFolder();
+  writeTemplates(ROOT, folder);
+  for (const path of [join(ROOT, "Dockerfile"), join(folder, "compose/Dockerfile")])
+    expect(readFileSync(path, "utf8")).not.toMatch(
+      /^\s*(VOLUME|RUN\s+--|(COPY|ADD)\s.*--(?!from|chown)|#\s*syntax=)|<</im,
+    );
+});
+
+test.each(["Dockerfile", "examples/compose/compose.yaml"])("%s starts a health check only every 30 seconds", (path) => {
+  const intervals = readFileSync(join(ROOT, path), "utf8").match(/(?<=interval(=|: ))\w+/g);
+  expect(intervals).toEqual(["30s"]);
 });
 
 test("the package omits a locally edited deployment template, and an operator's own files such as .env", () => {

@@ -8,8 +8,8 @@ import { dirname, join } from "node:path";
 
 /** The start of each file's SHA-256. After an edit, templates.test.ts prints the new value. */
 const HASHES = {
-  Dockerfile: "1e9f5a93ea5ed98c",
-  "examples/compose/compose.yaml": "0413a93146a632e1",
+  Dockerfile: "0d12988686e3a64c",
+  "examples/compose/compose.yaml": "223767ab364ae055",
   "examples/compose/createTable.mjs": "68ac9b4016061833",
   "examples/systemd/roundtable-gateway.service": "3f013795235205cd",
   "examples/systemd/roundtable-server.service": "f503a36b47e713df",
