@@ -77,7 +77,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   makeFolder(folder);
   // SQLite would only say that it cannot open its file.
   accessSync(folder, constants.W_OK);
-  const standby = createStandby(settings);
+  const standby = createStandby(settings, folder);
   const archive = await openArchive(folder, settings.databaseUrl, { onWait: standby.start }).finally(standby.stop);
   const hasMoved = settings.databaseUrl !== undefined && existsSync(join(folder, ARCHIVE_FILE));
   // If that file is damaged, the observers download the bodies that they lack.
@@ -109,7 +109,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const limits = createLimits(settings, () => performance.now());
   const metrics = createMetrics(tables, () => limits.open, settings.restarts);
   const l1 = directory === null ? undefined : createL1Service({ folder, settings, report });
-  const server = await listen({ tables, l1, settings, limits, metrics, report, failing }).catch(async (fault) => {
+  const deps = { tables, folder, l1, settings, limits, metrics, report, failing };
+  const server = await listen(deps).catch(async (fault) => {
     await closeArchives();
     throw fault;
   });

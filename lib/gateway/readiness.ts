@@ -3,6 +3,7 @@ import { logLevel } from "@/lib/protocol/chain/logCapacity";
 import type { View } from "@/lib/trace/view";
 import { stuckWords } from "@/lib/validator/session/requestWords";
 import type { TableArchive } from "./archive/archive";
+import { lacksSpace } from "./disk";
 import { connectedIn } from "./newest";
 import { CATCH_UP_MS } from "./pace";
 import { type ApiRefusal, refuse } from "./problems";
@@ -44,8 +45,7 @@ const OF_OTHER_JOBS = {
     if (stuck === null || (why === false && !stuck.isCertain)) return why;
     return `is stuck until every operator has run \`roundtable revive\`: ${stuckWords(facts.archive.config, stuck)}`;
   },
-  "disk-full": ({ table, view }) =>
-    (view.storageFull || !table.observer.isDurable()) && "takes no transactions, because the gateway cannot store them",
+  "disk-full": ({ table }) => lacksSpace(table) && "takes no transactions, because the gateway cannot store them",
   "log-full": ({ archive }) =>
     ["full", "closed"].includes(logLevel(archive.config, archive.tip.logSize)) &&
     "takes no transactions, because its log is full",

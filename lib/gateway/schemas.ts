@@ -4,6 +4,7 @@
  * ignore unknown fields.
  */
 import { z } from "@hono/zod-openapi";
+import { DISK_STATES } from "@/lib/network/http/diskHealth";
 import { DATABASE_STATES } from "@/lib/network/postgres/health";
 import { PARAM_RANGES } from "@/lib/protocol/chain/params";
 import { RECEIPT_FORMAT, WIDE_RECEIPT_FORMAT } from "@/lib/protocol/lightClient/receipt";
@@ -360,10 +361,11 @@ export const poolSchema = z
   .openapi("Pool");
 export const healthSchema = z
   .object({
-    status: z.enum(["ok", "degraded"]).describe("`degraded` while `database` is not `ok`."),
+    status: z.enum(["ok", "degraded"]).describe("`degraded` while `database` or `disk` is not `ok`."),
     version: z.string().describe("The release of Roundtable."),
     tables: count.describe("The number of tables that the gateway has loaded."),
     database: z.enum(DATABASE_STATES).describe("The state of the archive's database."),
+    disk: z.enum(DISK_STATES).describe("The state of the gateway's folder. While `full`, submissions are refused."),
   })
   .openapi("Health");
 export const readySchema = z.object({ ready: z.literal(true) }).openapi("Ready");

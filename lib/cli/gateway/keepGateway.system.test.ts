@@ -58,6 +58,9 @@ test(
     const broken = keepGateway("http://127.0.0.1:49150", join(file, "gateway"), { keys: new Map() }, async () => null);
     const refusal = await broken.serve("7QK4MZ2X");
     await broken.end();
+    expect(broken.disk?.()).toBe("unwritable");
+    rmSync(file);
+    expect(broken.disk?.()).toBe("ok");
     expect(refusal).toMatchObject({ code: "gateway-down", detail: expect.stringContaining("cannot start") });
     expect(complaints).toHaveBeenCalledWith("The gateway has ended (code 1). Restarting it in 1 s.");
   },

@@ -12,6 +12,7 @@ import { commandArgs } from "@/lib/cli/restarts";
 import { createTimedCalls } from "@/lib/cli/timedCalls";
 import { CONDITION_VARIABLE, type Condition } from "@/lib/gateway/devnet/faults";
 import type { Directory } from "@/lib/gateway/directory";
+import { diskState } from "@/lib/gateway/disk";
 import { holderOf, type Settings } from "@/lib/gateway/settings";
 import type { GatewayDoor, GatewayPlace } from "@/lib/network/http/gatewayDoor";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
@@ -119,6 +120,7 @@ export function keepGateway(
     get place() {
       return place;
     },
+    disk: () => diskState(folder),
     knows: (authorization) => holderOf(settings, authorization) !== null,
     async start() {
       if (child.start() || isFirstRun) await listening();

@@ -14,6 +14,8 @@ import { siteRefusal } from "./sites";
 
 export interface AppDeps {
   readonly tables: Tables;
+  /** The gateway's data folder. */
+  readonly folder: string;
   /** Absent on a standalone gateway, which has no tabs. */
   readonly l1?: L1Service | undefined;
   /** Only on a devnet. */

@@ -35,7 +35,7 @@ export function createApp(deps: AppDeps): OpenAPIHono {
   addTransactionRoutes(api, tables, limits);
   addStreamRoutes(api, tables, limits);
   addLiveRoutes(api, tables, limits);
-  addServiceRoutes(api, tables, limits);
+  addServiceRoutes(api, deps);
   let document: ReturnType<typeof documentOf> | undefined;
   api.get("/openapi.json", () => {
     document ??= documentOf(api, BASE_PATH, settings.writesNeedKey);

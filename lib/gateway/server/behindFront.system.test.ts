@@ -1,7 +1,9 @@
 /** The gateway behind the web server: real sockets, the real front, and the client's own address. */
 import { once } from "node:events";
+import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, connect } from "node:net";
+import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { listen } from "@/lib/gateway/server/server";
@@ -103,5 +105,28 @@ test("while the gateway is down, the web server answers API requests with 503 `g
   const refused = await fetch(`${at}/health`);
   expect([refused.status, await refused.json()]).toMatchObject([503, { code: "gateway-down", retryable: true }]);
   expect(await (await fetch(new URL("/", at))).text()).toBe("page");
+  hub.gateway = door && { ...door, place: null, disk: () => "unwritable" };
+  expect(await (await fetch(`${at}/health`)).text()).toContain("its disk is unwritable");
   hub.gateway = door;
+});
+
+test("the health report is degraded only while a table lacks space or cannot write its folder", async () => {
+  async function health(): Promise<unknown> {
+    const response = await fetch(`${at}/health`, { headers: { "x-forwarded-for": "192.0.2.77" } });
+    const { status, disk } = await response.json();
+    return [response.status, status, disk];
+  }
+  const { observer, room } = gateway.table;
+  const full = { ...observer.view(), storageFull: true };
+  const view = vi.spyOn(observer, "view").mockReturnValue(full);
+  expect(await health()).toEqual([200, "degraded", "full"]);
+  view.mockReturnValue({ ...full, storageFull: false, mode: { type: "stopped", code: "storage-quota", detail: "" } });
+  expect(await health()).toEqual([200, "degraded", "full"]);
+  view.mockRestore();
+  expect(await health()).toEqual([200, "ok", "ok"]);
+  // Permissions would not stop a test that runs as root.
+  writeFileSync(join(gateway.folder, room), "");
+  expect(await health()).toEqual([200, "degraded", "unwritable"]);
+  rmSync(join(gateway.folder, room));
+  expect(await health()).toEqual([200, "ok", "ok"]);
 });

@@ -2,6 +2,7 @@
 import { type OpenAPIHono, z } from "@hono/zod-openapi";
 import { err, ok } from "@/lib/base/result";
 import { VERSION } from "@/lib/base/version";
+import { diskState } from "@/lib/gateway/disk";
 import {
   BATCH_MAX,
   evidenceSchema,
@@ -14,8 +15,10 @@ import {
 import type { GatewayTable } from "@/lib/gateway/table";
 import { refusalOf, unobservedRefusal } from "@/lib/gateway/tableRefusals";
 import { readyRefusal, type Tables, tableNamed } from "@/lib/gateway/tables";
+import { withDisk } from "@/lib/network/http/diskHealth";
 import { healthOf } from "@/lib/network/postgres/health";
 import { toJson } from "@/lib/protocol/lightClient/json";
+import type { AppDeps } from "./admission";
 import { answered, json, mount, problem } from "./endpoint";
 import { ADDRESS_RATE, KEY_FACTOR, type Limits, STREAMS_MAX, STREAMS_PER_ADDRESS_MAX } from "./limits";
 import { MEMORY_LIMITS } from "./memory";
@@ -42,15 +45,18 @@ const readyParameters = z.strictObject({
   table: tableParam.optional().openapi({ description: "Check the gateway's jobs for this table." }),
 });
 
-export function addServiceRoutes(app: OpenAPIHono, tables: Tables, limits: Limits): void {
+export function addServiceRoutes(app: OpenAPIHono, { tables, limits, folder }: AppDeps): void {
   mount(app, {
     id: "getHealth",
     method: "get",
     path: "/health",
-    what: "Liveness check. Responds with 200 while the gateway is running, and reports the state of its database.",
+    what: "Liveness check. Responds with 200 while the gateway is running, and reports the state of its database and disk.",
     takes: {},
     response: healthSchema,
-    run: async () => json({ ...healthOf(tables.database), version: VERSION, tables: tables.all().length }),
+    async run() {
+      const health = withDisk(healthOf(tables.database), diskState(folder, tables.all()));
+      return json({ ...health, version: VERSION, tables: tables.all().length });
+    },
   });
   // HAProxy checks with OPTIONS unless it is given another method, and takes the usual 204 for "ready".
   app.use("/ready", async ({ req }, next) => {

@@ -24,7 +24,7 @@ test("a gateway that cannot open its archive yet is live but not ready, and then
   const place = { origin: "http://127.0.0.1:1", folder, directory: async () => [] };
   const opening = openGateway({ ...place, ...quiet, settings: settings.value });
 
-  await expect.poll(health).toMatchObject({ status: "degraded", database: "busy" });
+  await expect.poll(health).toMatchObject({ status: "degraded", database: "busy", disk: "ok" });
   expect((await get("/api/v1/ready")).status).toBe(503);
   expect(await (await get("/metrics")).text()).toContain('roundtable_database_state{state="busy"} 1');
   other.exec("rollback");

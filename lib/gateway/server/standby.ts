@@ -1,8 +1,10 @@
 /** Answers on the gateway's port while the archive cannot be opened, so that a full disk does not fail the liveness check. */
 import { createServer, type Server } from "node:http";
 import { VERSION } from "@/lib/base/version";
+import { diskState } from "@/lib/gateway/disk";
 import { databaseRefusal } from "@/lib/gateway/responses";
 import type { Settings } from "@/lib/gateway/settings";
+import { withDisk } from "@/lib/network/http/diskHealth";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { type DatabaseStatus, databaseMetrics, healthOf } from "@/lib/network/postgres/health";
 import { BASE_PATH, jsonReply, problemReply, type Reply, UNCACHED } from "./endpoint";
@@ -14,12 +16,12 @@ export interface Standby {
   stop(): Promise<void>;
 }
 
-export function createStandby({ port, host }: Pick<Settings, "port" | "host">): Standby {
+export function createStandby({ port, host }: Pick<Settings, "port" | "host">, folder: string): Standby {
   let server: Server | undefined;
   return {
     start(status) {
       server ??= createServer(FRONT_OPTIONS, ({ url = "" }, response) => {
-        const reply = replyTo(url.split("?")[0], status);
+        const reply = replyTo(url.split("?")[0], status, folder);
         response.writeHead(reply.status, { ...reply.headers, connection: "close" }).end(reply.text);
       })
         // The real server reports a port that cannot be used.
@@ -30,8 +32,9 @@ export function createStandby({ port, host }: Pick<Settings, "port" | "host">): 
   };
 }
 
-function replyTo(path: string | undefined, status: DatabaseStatus): Reply {
-  if (path === `${BASE_PATH}/health`) return jsonReply({ ...healthOf(status), version: VERSION, tables: 0 });
+function replyTo(path: string | undefined, status: DatabaseStatus, folder: string): Reply {
+  if (path === `${BASE_PATH}/health`)
+    return jsonReply({ ...withDisk(healthOf(status), diskState(folder)), version: VERSION, tables: 0 });
   if (path === "/metrics")
     return { status: 200, headers: { "content-type": "text/plain", ...UNCACHED }, text: databaseMetrics(status) };
   return problemReply(databaseRefusal(status.state === "ok" ? "busy" : status.state));

@@ -90,6 +90,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
   const limits = createLimits(settings.value, () => performance.now());
   const server = await listen({
     tables,
+    folder,
     settings: { ...settings.value, host: "127.0.0.1", port: 0 },
     limits,
     metrics: createMetrics(tables, () => limits.open, 0),

@@ -87,7 +87,7 @@ export async function startTestGateway(
   const metrics = createMetrics(tables, () => limits.open, 0);
   metrics.watch(table);
   const report = (fault: Error) => void warnings.push(String(fault.stack));
-  const deps = { tables, settings: settings.value, limits, metrics, report };
+  const deps = { tables, folder, settings: settings.value, limits, metrics, report };
   const server = await listen({ ...deps, settings: { ...deps.settings, host: "127.0.0.1", port: 0 } });
   const urlOf = (path: string): string => `${path === "/metrics" ? new URL(server.url).origin : server.url}${path}`;
   const gateway: TestGateway = {

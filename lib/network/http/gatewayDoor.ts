@@ -5,10 +5,13 @@
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import type { DiskState } from "./diskHealth";
 
 export interface GatewayDoor {
   /** Where the gateway listens; null while it is not running. */
   readonly place: GatewayPlace | null;
+  /** The state of the gateway's folder, which is known also while the gateway is not running. */
+  disk?(): DiskState;
   /** Whether the gateway knows this API key. If so, the request is not charged to its address. */
   knows(authorization: string | undefined): boolean;
   /** Starts the gateway if it waits for a request, and resolves when that start has succeeded or failed. */
@@ -90,3 +93,7 @@ const BACK_MS = 2_000;
 export const GATEWAY_DOWN = refuse("gateway-down", "the gateway is not running; try again later", {
   retryAfterMs: BACK_MS,
 });
+
+/** The refusal while the gateway does not listen. It names a fault of the folder, which can prevent the start. */
+export const downRefusal = (disk: DiskState = "ok"): Refusal =>
+  disk === "ok" ? GATEWAY_DOWN : { ...GATEWAY_DOWN, detail: `the gateway is not running, and its disk is ${disk}` };

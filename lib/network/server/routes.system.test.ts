@@ -232,6 +232,15 @@ describe("GET /api/health", () => {
     expect(await server.tell("health", undefined)).toEqual({ status: "ok", boot, ...counts });
   });
 
+  test.each([
+    ["unwritable", "degraded"],
+    ["full", "degraded"],
+    ["ok", "ok"],
+  ] as const)("reports a gateway's disk that is %s as %s", async (disk, status) => {
+    server.hub.gateway = { place: null, knows: () => false, serve: async () => undefined, disk: () => disk };
+    expect(await server.tell("health", undefined)).toMatchObject({ status, disk });
+  });
+
   test("returns 503 if ICE_SERVERS is invalid, and so does a join", async () => {
     server = startServer({ iceServers: "stun.example" });
     expect(await problemIn(await server.ask("health"))).toEqual([503, "misconfigured"]);

@@ -5,6 +5,7 @@
 
 import { codeIn, momentIdIn, remoteIdIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
+import { withDisk } from "@/lib/network/http/diskHealth";
 import {
   type ApiRequest,
   addressOf,
@@ -197,8 +198,8 @@ async function eventsHandler(hub: Hub, request: ApiRequest): Reply {
 }
 
 /**
- * `GET /api/health`: load figures and the state of the database; with `?format=prometheus`, that state and the relay's counts as metrics. Refuses
- * with `misconfigured` if ICE_SERVERS is not valid.
+ * `GET /api/health`: load figures, and the states of the database and of the gateway's disk. With `?format=prometheus`,
+ * the database's state and the relay's counts as metrics. Refuses with `misconfigured` if ICE_SERVERS is not valid.
  */
 async function healthHandler(hub: Hub, request: ApiRequest): Reply {
   const fault = admit(hub, request, ENDPOINT_COST.health);
@@ -212,7 +213,7 @@ async function healthHandler(hub: Hub, request: ApiRequest): Reply {
   const streams = [...hub.streams.byId.values()];
   return ok(
     jsonResponse({
-      ...(hub.database === undefined ? { status: "ok" } : healthOf(hub.database)),
+      ...withDisk(hub.database === undefined ? { status: "ok" } : healthOf(hub.database), hub.gateway?.disk?.()),
       boot: hub.boot,
       rooms: hub.rooms.size,
       streams: streams.length,

@@ -30,11 +30,7 @@ export function watchDisk(
     const { usedBytes, quotaBytes } = await store.usage().catch(() => UNKNOWN);
     if (stopped) return;
     if (quotaBytes === null) tell(false, false);
-    else
-      tell(
-        quotaBytes - usedBytes <= Math.min(KEPT_FRACTION * quotaBytes, KEPT_BYTES),
-        usedBytes >= SHORT_FRACTION * quotaBytes,
-      );
+    else tell(isAlmostFull(usedBytes, quotaBytes), usedBytes >= SHORT_FRACTION * quotaBytes);
     cancel = clock.schedule(LOOK_MS, () => void look());
   }
   void look();
@@ -43,3 +39,7 @@ export function watchDisk(
     cancel();
   };
 }
+
+/** Whether a node refuses new transactions at this usage. */
+export const isAlmostFull = (usedBytes: number, quotaBytes: number): boolean =>
+  quotaBytes - usedBytes <= Math.min(KEPT_FRACTION * quotaBytes, KEPT_BYTES);

@@ -11,7 +11,7 @@ import {
   request as send,
 } from "node:http";
 import { allowBody, discardBody, isUnread } from "@/lib/network/http/body";
-import { CLIENT_HEADER, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/http/gatewayDoor";
+import { CLIENT_HEADER, downRefusal, GATEWAY_DOWN, type GatewayDoor } from "@/lib/network/http/gatewayDoor";
 import { afterEarlierResponses } from "@/lib/network/http/pipelined";
 import { answerRefusal } from "@/lib/network/http/refusals";
 
@@ -21,7 +21,7 @@ import { answerRefusal } from "@/lib/network/http/refusals";
  */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
-type Door = Pick<GatewayDoor, "place"> | null;
+type Door = Pick<GatewayDoor, "place" | "disk"> | null;
 
 /** @param address the rate-limit key of the client's address */
 export const handOn = (door: Door, address: string, request: IncomingMessage, response: ServerResponse): void =>
@@ -31,7 +31,7 @@ function forward(door: Door, address: string, request: IncomingMessage, response
   // The client may have disconnected while the request waited.
   if (response.destroyed) return;
   const place = door?.place ?? null;
-  if (place === null) return answerRefusal(request, response, GATEWAY_DOWN);
+  if (place === null) return answerRefusal(request, response, downRefusal(door?.disk?.()));
   const headers = Object.assign(withoutHops(request.headers), framingOf(request.headers));
   headers[CLIENT_HEADER] = `${place.pass} ${address}`;
   const { host, port } = place;
