@@ -21,7 +21,7 @@ const GROUPS: Readonly<Record<string, readonly Script[]>> = {
   "Start here": ["start", "test", "dev", "check", "devnet"],
   "Use a table": ["submit", "follow", "verify"],
   "Run a table": ["keys", "genesis", "validator", "gateway", "relay"],
-  "Maintain a table": ["health", "seats", "amend", "revive", "backup", "snapshot"],
+  "Maintain a table": ["health", "seats", "amend", "revive", "tables", "backup", "snapshot"],
   "Change the code": ["format", "types", "docs", "layers", "shots", "help"],
   Build: ["build", "sdk", "wasm", "export-sandbox", "prepare"],
   "Find bugs": [...familyOf("sim"), "fuzz", "scenarios", ...familyOf("chaos"), "campaign"],

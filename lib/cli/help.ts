@@ -15,6 +15,7 @@ export const SUMMARIES = {
   revive: "Restarts a table that lost stores keep from a quorum, through a running validator.",
   gateway: "Runs the HTTP API of a table: transaction submission, blocks and proofs.",
   relay: "Submits a table's outputs to its portal on the Layer 1. This is a committee bridge for test networks.",
+  tables: "Lists or deletes the tables that a gateway stores, also while the gateway runs.",
   backup: "Copies the data folder of a gateway, also while the gateway runs.",
   snapshot:
     "Saves the certified state of an Ethereum chain in a file, verifies the file, or restores a gateway from it.",

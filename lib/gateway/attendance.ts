@@ -7,6 +7,8 @@
 /** Eight observers take about 190 MB and 15 % of a CPU. */
 export const OBSERVERS_MAX = 16;
 export const ALONE_MAX_MS = 24 * 3_600_000;
+/** A restart or a request gives an abandoned table an observer only for this long. */
+export const VISIT_MS = 300_000;
 /** An idle table makes a block a minute. After this long without one, a table has no quorum. */
 export const STALLED_MS = 180_000;
 /** Tables without validators take each other's observers at most this often, however they are requested. */
@@ -16,6 +18,8 @@ export interface Attendee {
   /** Whether a validator is present, at a table that is not halted. */
   hasSeat(): boolean;
   hasStarted(): boolean;
+  /** Whether visitors have created the table, and its last block is older than {@link ALONE_MAX_MS}. */
+  isAbandoned?(): boolean;
   enter(): void;
   leave(): void;
 }
@@ -92,6 +96,8 @@ export function createAttendance(nowMs: () => number, observersMax = OBSERVERS_M
       for (const [table, stay] of stays) {
         if (table.hasSeat()) stay.seatSeenMs = nowMs();
         else if (nowMs() - stay.seatSeenMs >= ALONE_MAX_MS) release(table);
+        else if (table.isAbandoned?.() && nowMs() - Math.max(stay.seatSeenMs, stay.requestedMs) >= VISIT_MS)
+          release(table);
       }
     },
   };

@@ -12,6 +12,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { syncFolder } from "@/lib/validator/headless/syncFolder";
+import { STORE_FILE } from "./releaseReserve";
 import { tablesIn } from "./tableFolder";
 
 /** The files of a table's folder that are replaced whole, so that a plain copy is consistent. */
@@ -91,7 +92,7 @@ function filesOf(folder: string, tables: readonly string[]): readonly string[] {
     );
   return [
     ...inTables((name) => /^evm-\w+\.db$/.test(name)),
-    ...inTables((name) => /^[0-9A-Z]{8}-\w+\.db$/.test(name) || NOTES.includes(name)),
+    ...inTables((name) => STORE_FILE.test(name) || NOTES.includes(name)),
     ...["archive.db"].filter((name) => existsSync(join(folder, name))),
   ];
 }

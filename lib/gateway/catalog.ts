@@ -4,8 +4,7 @@
  * which tables those are (lib/network/server/rooms/listing.ts), and the archive knows the ones that the server has lost.
  */
 import { setTimeout } from "node:timers/promises";
-import { present } from "@/lib/base/assert";
-import type { Result } from "@/lib/base/result";
+import { err, type Result } from "@/lib/base/result";
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import type { ListedTable } from "@/lib/network/signaling/listedTable";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
@@ -33,11 +32,14 @@ export interface Catalog extends Tables {
   update(room: string): Promise<void>;
   /** To be called regularly: updates some of the tables that have no observer, each in its turn. */
   look(): Promise<void>;
+  /** Closes the tables that have been deleted. Resolves to their IDs. */
+  dropDeleted(): Promise<readonly NetworkId[]>;
   close(): Promise<void>;
 }
 
 export interface CatalogDeps extends ServedTableDeps {
-  readonly isStandalone: boolean;
+  /** These tables are never served (deletion.ts). */
+  readonly deleted: ReadonlySet<NetworkId>;
   readonly directory: Directory;
   /** Called for each table that is served from now on. */
   readonly onTable: (table: GatewayTable) => void;
@@ -81,7 +83,9 @@ export function createCatalog(deps: CatalogDeps): Catalog {
     isDeserted: ({ room }) => state.served.get(room)?.isDeserted() ?? false,
     reach: (name, need) => starting.then(() => reach(state, name, need)),
     async add(room, link) {
-      const added = present(await start(reopen(state, room, link)), "the table of a room code");
+      const added = await start(reopen(state, room, link));
+      if (added === undefined)
+        return err(`${room} has been deleted. To serve it again, run: roundtable tables allow ${room}`);
       await added.table.opened();
       return added.observe();
     },
@@ -94,6 +98,7 @@ export function createCatalog(deps: CatalogDeps): Catalog {
     },
     update: async (room) => void (await update(state, room)),
     look: () => look(state),
+    dropDeleted: () => dropDeleted(state),
     async close() {
       state.isClosed = true;
       await Promise.all(allOf(state).map((table) => table.close()));
@@ -203,6 +208,7 @@ function admitLobby(state: State, room: string): void {
 /** @param ownsCode whether the room's code names this network. A network that is served already keeps the code. */
 async function admit(state: State, signedGenesis: SignedGenesis, ownsCode: boolean): Promise<void> {
   const [roomCode, networkId] = [signedGenesis.genesis.roomCode, networkIdOf(signedGenesis.genesis)];
+  if (state.deleted.has(networkId)) return;
   const known = named(state, networkId);
   if (known !== undefined) return known.table.opened();
   const holder = state.served.get(roomCode);
@@ -225,15 +231,31 @@ function create(state: State, about: TableName): ServedTable {
   return created;
 }
 
+async function dropDeleted(state: State): Promise<readonly NetworkId[]> {
+  const dropped = allOf(state).filter(({ table }) => table.networkId !== null && state.deleted.has(table.networkId));
+  for (const { table } of dropped) {
+    state.served.delete(table.room);
+    state.tell(table.room, {
+      event: "warning",
+      code: "deleted",
+      detail: "the table is deleted, and is no longer served",
+    });
+  }
+  await Promise.allSettled(dropped.map(({ table, close }) => table.opened().then(close)));
+  return dropped.flatMap(({ table }) => table.networkId ?? []);
+}
+
 /** A started table is never forgotten: its folder may hold accepted transactions. */
 function forgetLobby({ served }: State, lobby: ServedTable | undefined): void {
   if (lobby?.table.networkId === null && served.delete(lobby.table.room)) void lobby.remove();
 }
 
-/** Serves a table from an earlier run, or one that the operator has named. Undefined for a network without a record. */
+/** Serves a table from an earlier run, or one that the operator has named. Undefined for a deleted or unknown network. */
 async function reopen(state: State, name: string, link: LinkIdentity | null): Promise<ServedTable | undefined> {
   const signedGenesis = await recall(state, name, link?.networkId ?? null);
   if (signedGenesis === undefined && isNetworkId(name)) return undefined;
+  const networkId = signedGenesis === undefined ? link?.networkId : networkIdOf(signedGenesis.genesis);
+  if (networkId && state.deleted.has(networkId)) return undefined;
   const table =
     state.served.get(name) ?? create(state, { name, roomCode: signedGenesis?.genesis.roomCode ?? name, link });
   // Opening a long archive takes time, and only the requests for that table should wait for it.

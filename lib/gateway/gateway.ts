@@ -1,17 +1,19 @@
 /** A gateway: the archive, the tables that it serves (catalog.ts), and the HTTP server that answers for them. */
 
-import { accessSync, constants, existsSync, rmdirSync, rmSync } from "node:fs";
+import { accessSync, constants, rmdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { type Refusal, refuse } from "@/lib/network/signaling/problem";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { KeyPair } from "@/lib/validator/headless/keys/keyFile";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { createServerFetch, type ServerFetch } from "@/lib/validator/headless/serverFetch";
-import { ARCHIVE_FILE, type Archive, openArchive } from "./archive/archive";
+import { ARCHIVE_FILE, type Archive, openArchive, openFormerArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
+import { type DeletionDeps, type ExpiryDeps, expireTables, followDeletions, readDeleted } from "./deletion";
 import type { Failing } from "./devnet/failing";
 import { type Directory, directoryAt } from "./directory";
 import { createCapacity } from "./evm/capacity";
@@ -64,6 +66,8 @@ export interface Gateway extends Pick<Catalog, "add" | "resume"> {
 
 /** How often tables without an observer are checked for validators. */
 const LOOK_MS = 10_000;
+/** Also the time that validators have to reconnect after a long outage of the server, before their table can expire. */
+const EXPIRE_MS = 3_600_000;
 
 const FULL = refuse("server-full", `the gateway already serves its maximum of ${OBSERVERS_MAX} running tables`, {
   limit: OBSERVERS_MAX,
@@ -79,20 +83,19 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   accessSync(folder, constants.W_OK);
   const standby = createStandby(settings, folder);
   const archive = await openArchive(folder, settings.databaseUrl, { onWait: standby.start }).finally(standby.stop);
-  const hasMoved = settings.databaseUrl !== undefined && existsSync(join(folder, ARCHIVE_FILE));
-  // If that file is damaged, the observers download the bodies that they lack.
-  const formerArchive = hasMoved ? await openArchive(folder, undefined).catch(() => undefined) : undefined;
+  const formerArchive = await openFormerArchive(folder, settings.databaseUrl);
   const closeArchives = () => Promise.all([archive.close(), formerArchive?.close()]);
+  const giveUp = (fault: unknown) => closeArchives().then(() => Promise.reject(fault));
+  const deleted = new Set<NetworkId>();
+  await readDeleted(archive, deleted).catch(giveUp);
+  const shared = { folder, archive, formerArchive, deleted, tell, directory: directory ?? directoryAt(origin, fetch) };
   const attendance = createAttendance(() => performance.now());
   // Only a devnet's validators use the executor of a gateway.
   const seatsL1 = { url: settings.l1Url ?? origin + PRACTICE_L1.path, depth: 0 };
   const tables: Catalog = createCatalog({
     origin,
-    folder,
-    archive,
-    formerArchive,
+    ...shared,
     attendance,
-    tell,
     isShared: settings.databaseUrl !== undefined,
     evmCapacity: createCapacity(
       { ...settings, l1: settings.devnet && seatsL1, holds: failing?.holds },
@@ -101,7 +104,6 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     validators: options.validators,
     submitter: identity?.signingKey,
     isStandalone: directory === null,
-    directory: directory ?? directoryAt(origin, fetch),
     openSession: (session, handlers) =>
       openObserverSession({ ...session, addresses, fetch, identity, awaitSpace, delay: failing?.delay }, handlers),
     onTable: (table) => metrics.watch(table),
@@ -109,12 +111,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const limits = createLimits(settings, () => performance.now());
   const metrics = createMetrics(tables, () => limits.open, settings.restarts);
   const l1 = directory === null ? undefined : createL1Service({ folder, settings, report });
-  const deps = { tables, folder, l1, settings, limits, metrics, report, failing };
-  const server = await listen(deps).catch(async (fault) => {
-    await closeArchives();
-    throw fault;
-  });
-  const looking = setInterval(() => void tables.look(), LOOK_MS);
+  const server = await listen({ tables, folder, l1, settings, limits, metrics, report, failing }).catch(giveUp);
+  const stopUpkeep = startUpkeep({ ...shared, tables }, settings.expireDays);
 
   return {
     url: server.url,
@@ -127,9 +125,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
       return attendance.isFull() ? FULL : undefined;
     },
     async close() {
-      clearInterval(looking);
       server.close();
-      await Promise.all([tables.close(), l1?.close()]);
+      await Promise.all([stopUpkeep(), tables.close(), l1?.close()]);
       const isUnused = directory !== null && (await holdsNothing(folder, archive));
       await closeArchives();
       if (isUnused) removeIfPossible(folder, settings.databaseUrl === undefined);
@@ -137,9 +134,24 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   };
 }
 
+/** Starts the regular work on the tables. Returns a function that stops it. */
+function startUpkeep(deps: DeletionDeps & ExpiryDeps & { readonly tables: Catalog }, expireDays: number | undefined) {
+  const looking = setInterval(() => void deps.tables.look(), LOOK_MS);
+  // The archive logs its own faults.
+  const expiring = setInterval(() => void expireTables(deps, expireDays, Date.now()).catch(() => undefined), EXPIRE_MS);
+  const stopDeletions = followDeletions(deps);
+  return (): Promise<void> => {
+    clearInterval(looking);
+    clearInterval(expiring);
+    return stopDeletions();
+  };
+}
+
 async function holdsNothing(folder: string, archive: Archive): Promise<boolean> {
   try {
-    return tablesIn(folder).length === 0 && (await archive.isEmpty());
+    return (
+      tablesIn(folder).length === 0 && (await archive.isEmpty()) && (await archive.inventory.deleted()).length === 0
+    );
   } catch {
     return false;
   }

@@ -29,7 +29,11 @@ const TIMED_MAX = 50_000;
 const FINALITY_SECONDS = [0.1, 0.25, 0.5, 1, 2, 4, 8, 16, 60];
 
 /** @param streams how many are open @param restarts of this process since the web server began */
-export function createMetrics(tables: Tables, streams: () => number, restarts: number): Metrics {
+export function createMetrics(served: Tables, streams: () => number, restarts: number): Metrics {
+  // Visitors can leave any number of tables behind.
+  const isShown = (table: GatewayTable) =>
+    served.isStandalone || table.observer.isInRoom() || !served.isDeserted(table);
+  const tables: Tables = { ...served, all: () => served.all().filter(isShown) };
   const registry = new Registry();
   const registers = [registry];
   collectDefaultMetrics({ register: registry, prefix: "roundtable_" });
@@ -66,13 +70,27 @@ export function createMetrics(tables: Tables, streams: () => number, restarts: n
   });
   return {
     contentType: registry.contentType,
-    read: async () => `${await registry.metrics()}\n${databaseMetrics(tables.database)}`,
+    async read() {
+      await dropOtherCounts(registry, tables);
+      return `${await registry.metrics()}\n${databaseMetrics(served.database)}`;
+    },
     watch: createWatch(registry),
     answered(route, method, status, seconds) {
       requests.inc({ route, method, status });
       durations.observe({ route }, seconds);
     },
   };
+}
+
+/** Removes what has been counted for tables that are now deserted or deleted. */
+async function dropOtherCounts(registry: Registry, tables: Tables): Promise<void> {
+  const shown = new Set<unknown>([undefined, ...tables.all().map(({ room }) => room)]);
+  for (const { name } of registry.getMetricsAsArray()) {
+    const metric = registry.getSingleMetric(name);
+    if (!(metric instanceof Counter || metric instanceof Histogram)) continue;
+    for (const { labels } of (await metric.get()).values)
+      if (!shown.has(labels.table) && labels.le === undefined) metric.remove(labels);
+  }
 }
 
 const tableGauge =

@@ -1,4 +1,5 @@
 /** A table with everything that the gateway keeps for it: its folder, its observer, and its turn for that observer. */
+import { fileFault } from "@/lib/base/fileFault";
 import { ok, type Result } from "@/lib/base/result";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
@@ -6,10 +7,11 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Archive } from "./archive/archive";
 import { createArchivedBodies } from "./archivedBodies";
-import type { Attendance, Attendee } from "./attendance";
+import { ALONE_MAX_MS, type Attendance, type Attendee } from "./attendance";
 import type { Capacity } from "./evm/capacity";
 import { type KeptObserver, keepObserver } from "./observer";
 import type { openObserverSession, SessionLink } from "./observerSession";
+import { releaseReserve } from "./releaseReserve";
 import { createTable, type GatewayTable } from "./table";
 import { tableFolder } from "./tableFolder";
 
@@ -43,6 +45,7 @@ export interface ServedTableDeps {
   readonly formerArchive?: Archive | undefined;
   /** Whether other gateways write into the same archive. */
   readonly isShared: boolean;
+  readonly isStandalone: boolean;
   readonly evmCapacity: Capacity;
   /** By room code: the validators of a devnet, which share the executor of its table. */
   readonly validators?: ReadonlyMap<string, readonly SessionLink[]> | undefined;
@@ -86,7 +89,6 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   });
   const halted = folder.halted();
   if (halted !== null) warn("halted", halted);
-  const wasHalted = halted !== null;
   const table: GatewayTable = createTable({
     room: about.name,
     evm: {
@@ -98,13 +100,14 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
     observer,
     archive,
     isShared,
-    wasHalted,
+    wasHalted: halted !== null,
     warn,
     hasSeat: () => observer.hasSeat() ?? turn.isSeatKnown,
     submitter: deps.submitter,
   });
   table.halts.add(folder.keepHalted);
-  const turn: Turn = createTurn(table, observer);
+  const turn: Turn = createTurn(table, observer, deps.isStandalone);
+  const shrink = createShrink(observer, folder.path, (detail) => warn("folder", detail));
   observer.on("final", () => attendance.progressed(turn));
   observer.onGenesis((signedGenesis) => {
     attendance.progressed(turn);
@@ -117,8 +120,11 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
 
   async function close(): Promise<void> {
     clearInterval(pruning);
+    turn.isClosed = true;
+    const isLeft = !deps.isStandalone && !turn.hasSeat();
     attendance.release(turn);
     await table.close();
+    if (isLeft) await shrink();
   }
 
   return {
@@ -131,9 +137,10 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
       turn.isRefused = turn.hasSeat() && !attendance.request(turn);
       if (turn.isRefused && !wasRefused)
         warn("no-observer", "the table has validators online, but all of the gateway's observers are in use");
+      if (!hasSeat) void shrink();
     },
     isDeserted: () => (observer.hasSeat() ?? turn.isSeatKnown) === false,
-    observe: async () => (attendance.request(turn) ? turn.entered : ok(undefined)),
+    observe: async () => (!turn.isClosed && attendance.request(turn) ? turn.entered : ok(undefined)),
     started: async () => (table.networkId === null || observer.fault() !== null ? undefined : turn.started),
     adopt(signedGenesis) {
       // The observer of a lobby learns of the founding a moment later.
@@ -146,22 +153,44 @@ export function serveTable(deps: ServedTableDeps, about: TableName): ServedTable
   };
 }
 
+/** Returns a function that frees the disk reserve, at most once after each of the observer's stays in the room. */
+function createShrink(observer: KeptObserver, folder: string, complain: (detail: string) => void): () => Promise<void> {
+  let isShrunk = false;
+  observer.onGenesis(() => {
+    isShrunk = false;
+  });
+  return async () => {
+    // The last session may still be closing.
+    if (!observer.isInRoom()) await observer.leave();
+    if (isShrunk || observer.isInRoom()) return;
+    isShrunk = true;
+    try {
+      releaseReserve(folder);
+    } catch (fault) {
+      complain(`the disk reserve in ${folder} cannot be freed: ${fileFault(fault)}`);
+    }
+  };
+}
+
 /** The table as attendance.ts sees it, and what requests wait for after its observer was told to enter. */
 interface Turn extends Attendee {
   /** Whether a validator is present, by the last word of the server or the observer; null before the first. */
   isSeatKnown: boolean | null;
   /** Whether it has validators and got no observer when it last asked. */
   isRefused: boolean;
+  /** A request that is under way must not reopen the folder of a closed table. */
+  isClosed: boolean;
   entered: Promise<Result<void, string>>;
   started: Promise<void>;
   expectStart(): void;
   endStart(): void;
 }
 
-function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
+function createTurn(table: GatewayTable, observer: KeptObserver, isStandalone: boolean): Turn {
   const turn: Turn = {
     isSeatKnown: null,
     isRefused: false,
+    isClosed: false,
     entered: Promise.resolve(ok(undefined)),
     started: Promise.resolve(),
     endStart: () => undefined,
@@ -177,6 +206,7 @@ function createTurn(table: GatewayTable, observer: KeptObserver): Turn {
       return turn.isSeatKnown === true && !table.faults().halted;
     },
     hasStarted: () => table.networkId !== null,
+    isAbandoned: () => !isStandalone && table.archive !== null && Date.now() - table.archive.tipTimeMs >= ALONE_MAX_MS,
     enter() {
       turn.expectStart();
       turn.entered = observer.enter();

@@ -3,6 +3,7 @@
  * submitting (tableSubmit.ts), and what is not final yet, needs it.
  */
 
+import { setMaxListeners } from "node:events";
 import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { Height, NetworkId, PublicKey, TxId } from "@/lib/protocol/chain/ids";
@@ -48,6 +49,8 @@ export interface GatewayTable {
   readonly grown: Listeners<ArchivableBlock>;
   /** Told the reason when the table is found halted. */
   readonly halts: Listeners<string>;
+  /** Aborts when the table is closed, which ends its streams. */
+  readonly closed: AbortSignal;
   /** Told the outcomes of each list of submitted transactions. */
   readonly submissions: Listeners<readonly Outcome[]>;
   /**
@@ -89,13 +92,13 @@ export function createTable(deps: TableDeps): GatewayTable {
   const { room, observer, warn } = deps;
   const archiving = createArchiving(deps);
   const submissions = createListeners<readonly Outcome[]>((fault) => warn("listener", String(fault)));
-  const { pending } = deps.archive;
-  const accepted = pending && trackAccepted(pending);
+  const accepted = deps.archive.pending && trackAccepted(deps.archive.pending);
   let networkId: NetworkId | null = null;
   let isUnbounded = false;
   // Only events set this flag, because the observer's view lags behind its events.
   let isCutOff = false;
   let opening: Promise<void> | undefined;
+  const closing = createClosing();
   const newestHeight = () => heightToReach(table);
 
   const table: GatewayTable = {
@@ -111,6 +114,7 @@ export function createTable(deps: TableDeps): GatewayTable {
     },
     grown: archiving.grown,
     halts: archiving.halts,
+    closed: closing.signal,
     get networkId() {
       return networkId;
     },
@@ -141,8 +145,9 @@ export function createTable(deps: TableDeps): GatewayTable {
       });
       return { outcomes: reported, withdraw };
     },
-    isPendingElsewhere: async (id) => (networkId === null ? false : (pending?.has({ networkId, id }) ?? false)),
+    isPendingElsewhere: async (id) => networkId !== null && (deps.archive.pending?.has({ networkId, id }) ?? false),
     async close() {
+      closing.abort();
       accepted?.close();
       archiving.isClosed = true;
       archiving.follower?.close();
@@ -175,6 +180,13 @@ export function createTable(deps: TableDeps): GatewayTable {
         .then(evm.start),
   );
   return table;
+}
+
+/** Every stream of the table listens to the signal. */
+function createClosing(): AbortController {
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  return closing;
 }
 
 function heightToReach({ archive, newest, faults, isCutOff }: GatewayTable): Height | null {

@@ -2,13 +2,17 @@
  * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the signed genesis, so
  * that the gateway knows the table without server or archive, and the reason why the table is halted.
  */
-import { readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
+import { networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
+import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { isNetworkId } from "./tables";
 
@@ -77,3 +81,27 @@ export const tablesIn = (root: string): readonly string[] =>
     .map((name) => ({ name, atMs: statSync(join(root, name), { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
     .toSorted((a, b) => b.atMs - a.atMs)
     .map(({ name }) => name);
+
+/** The paths of the started tables' folders. Only the note identifies a table, because networks can share a room code. */
+export function foldersByNetwork(root: string): ReadonlyMap<NetworkId, readonly string[]> {
+  const folders = new Map<NetworkId, readonly string[]>();
+  for (const name of existsSync(root) ? tablesIn(root) : []) {
+    const { path, signedGenesis } = tableFolder(root, name, () => undefined);
+    const record = signedGenesis();
+    const id = record && networkIdOf(record.genesis);
+    if (id !== null) folders.set(id, [...(folders.get(id) ?? []), path]);
+  }
+  return folders;
+}
+
+/** Removes the note last, so that the folder is found again after a crash. @throws while an observer uses the folder */
+export async function eraseFolder(path: string): Promise<void> {
+  const lock = await acquireLock(join(path, "lock"));
+  try {
+    for (const name of readdirSync(path))
+      if (name !== "sealed" && name !== "lock") await rm(join(path, name), { recursive: true, force: true });
+    rmSync(path, { recursive: true, force: true });
+  } finally {
+    await lock.release();
+  }
+}

@@ -18,6 +18,7 @@ const COMMANDS = {
   revive: () => import("./revive"),
   gateway: () => import("./gateway"),
   relay: () => import("./relay"),
+  tables: () => import("./tables"),
   backup: () => import("./backup"),
   snapshot: () => import("./snapshot"),
   submit: () => import("./submit"),

@@ -44,7 +44,7 @@ export async function commit(control: Control, request: Reviewed): Promise<Seats
 }
 
 /** Ctrl+C and Ctrl+D decline. */
-function confirm(question: string): Promise<boolean> {
+export function confirm(question: string): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   return new Promise<boolean>((decide) => {
     terminal.once("close", () => decide(false));

@@ -3,6 +3,7 @@
  * database transaction writes whole blocks, so a crash leaves whole blocks, and the gateway goes on behind the last one.
  * Gateways may share a database: the second to write a block finds it there, and it has to be the same block.
  */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { fromHex } from "@/lib/base/bytes";
 import type { DatabaseStatus } from "@/lib/network/postgres/health";
@@ -10,6 +11,7 @@ import { TIMING } from "@/lib/network/postgres/postgres";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { type SignedGenesis, signedGenesisCodec } from "@/lib/protocol/chain/signedGenesis";
 import { bytesOf, type Database, openShared, openSqlite, type StorageOptions } from "./database";
+import { createInventory, type Inventory } from "./inventory";
 import { createPendingList, type PendingList } from "./pending";
 import { Gap, openTable, type TableArchive } from "./tableArchive";
 import { type ArchivableBlock, Contradiction } from "./writes";
@@ -28,6 +30,7 @@ export interface Archive {
   isEmpty(): Promise<boolean>;
   /** Null for a SQLite file, which belongs to one gateway. */
   readonly pending: PendingList | null;
+  readonly inventory: Inventory;
   readonly status: DatabaseStatus;
   close(): Promise<void>;
 }
@@ -52,9 +55,16 @@ export async function openArchive(
     open: (signedGenesis) => openTable(storage, signedGenesis),
     isEmpty: async () => (await database.selectFrom("tables").select("room").limit(1).executeTakeFirst()) === undefined,
     pending: url === undefined ? null : createPendingList(database),
+    inventory: createInventory(storage),
     status: storage.health,
     close: storage.close,
   };
+}
+
+/** The SQLite archive of a gateway that has moved to Postgres. If it is damaged, the observers download what they lack. */
+export async function openFormerArchive(folder: string, url: string | undefined): Promise<Archive | undefined> {
+  const hasMoved = url !== undefined && existsSync(resolve(folder, ARCHIVE_FILE));
+  return hasMoved ? openArchive(folder, undefined).catch(() => undefined) : undefined;
 }
 
 async function readRecords(database: Database, of: Parameters<Archive["records"]>[0]): Promise<SignedGenesis[]> {

@@ -43,6 +43,8 @@ export interface ArchiveTables {
   readonly namespaces: { readonly network_id: Stored; readonly height: number; readonly entries: Stored };
   /** Where an archive starts that lacks the table's oldest blocks (anchors.ts). */
   readonly anchors: { readonly network_id: Stored; readonly height: number; readonly steps: Stored };
+  /** The tables that are no longer served (lib/gateway/deletion.ts). */
+  readonly deletions: { readonly network_id: Stored; readonly room: string; readonly deleted_ms: number };
   /** Nodes of the Merkle log (lib/protocol/merkle/tiles.ts). */
   readonly tiles: { readonly network_id: Stored; readonly level: number; readonly idx: number; readonly bytes: Stored };
 }
@@ -231,6 +233,7 @@ const SCHEMA: Schema<ArchiveTables> = {
     "namespaces",
     "tiles",
     "anchors",
+    "deletions",
     "transactions_by_id",
     "transactions_by_namespace",
     "pending",
@@ -308,6 +311,13 @@ async function createTables({ schema }: Database, bytes: ColumnDataType): Promis
     .addColumn("height", "bigint", (column) => column.notNull())
     .addColumn("steps", bytes, (column) => column.notNull())
     .addPrimaryKeyConstraint("anchors_key", ["network_id", "height"])
+    .execute();
+  await schema
+    .createTable("deletions")
+    .ifNotExists()
+    .addColumn("network_id", bytes, (column) => column.primaryKey())
+    .addColumn("room", "text", (column) => column.notNull())
+    .addColumn("deleted_ms", "bigint", (column) => column.notNull())
     .execute();
   const index = (name: string, columns: ("network_id" | "tx_id" | "namespace" | "log_index")[]) =>
     schema.createIndex(name).ifNotExists().on("transactions").columns(columns).execute();

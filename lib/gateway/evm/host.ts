@@ -125,6 +125,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
       state.isClosed = true;
       state.restarts.cancel();
       await state.thread?.close();
+      dropClients(state);
     },
   };
 }

@@ -76,6 +76,7 @@ function createFanOut({ table, archive }: StartedTable): FanOut {
 
   const wakeAll = (): void => cursors.forEach(wake);
   const stopHalts = table.halts.add(wakeAll);
+  table.closed.addEventListener("abort", wakeAll);
   const stopGrown = table.grown.add((block) => {
     let wantedFrom = Number.POSITIVE_INFINITY;
     for (const { next } of cursors) if (next < wantedFrom) wantedFrom = next;
@@ -93,6 +94,7 @@ function createFanOut({ table, archive }: StartedTable): FanOut {
     cursors,
     close() {
       stopHalts();
+      table.closed.removeEventListener("abort", wakeAll);
       stopGrown();
     },
   };

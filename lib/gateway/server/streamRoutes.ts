@@ -90,7 +90,7 @@ const blocksFrom =
       buildHeld(reader, () => provenEvents(archive, cursor.next, variant)).catch(unlessOfDatabase);
 
     return async () => {
-      while (!reader.signal.aborted) {
+      while (!reader.signal.aborted && !table.closed.aborted) {
         // An empty archive has started at an anchor. The client learns that when it connects again.
         if (cursor.next < archive.first) break;
         const { height } = archive.tip;
@@ -183,7 +183,7 @@ function isEventType(type: string): type is TraceEvent["type"] {
 const WAITING = { events: 1_000, bytes: 1024 * 1024 };
 
 const liveEvents =
-  ({ observer }: GatewayTable, types: ReadonlySet<TraceEvent["type"]>): Events =>
+  ({ observer, closed }: GatewayTable, types: ReadonlySet<TraceEvent["type"]>): Events =>
   ({ client, memory, signal }) => {
     const waiting: Held[] = [];
     const arrived = createListeners<void>(() => undefined);
@@ -192,8 +192,10 @@ const liveEvents =
 
     function stop(): void {
       isOver = true;
+      closed.removeEventListener("abort", stop);
       for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
       for (const { lease } of waiting.splice(0)) lease.release();
+      arrived.tell();
     }
 
     function add(event: TraceEvent): void {
@@ -209,6 +211,7 @@ const liveEvents =
 
     const subscriptions = [...types].map((type) => observer.on(type, add));
     signal.addEventListener("abort", stop);
+    closed.addEventListener("abort", stop);
     return async () => {
       while (!isOver && waiting.length === 0) await nextTold(arrived, signal);
       const part = waiting.shift() ?? null;

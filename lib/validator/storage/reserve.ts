@@ -19,7 +19,7 @@ const KEY = "reserve";
 /** Earlier releases write one record in place of the pieces. */
 const WHOLE = /^reserve\/[ab](\/0)?$/;
 /** All keys that begin with that word. */
-const KEYS = { from: KEY, until: `${KEY}~` };
+export const RESERVE_KEYS = { from: KEY, until: `${KEY}~` };
 /** What one call of getRandomValues fills. */
 const RANDOM_BYTES = 2 ** 16;
 
@@ -47,7 +47,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
   async function write(): Promise<void> {
     const { quotaBytes } = await engine.usage();
     const bytes = Math.min(BYTES, Math.floor(QUOTA_FRACTION * (quotaBytes ?? Number.POSITIVE_INFINITY)));
-    const old = await engine.read(["marks"], (reader) => reader.keys("marks", KEYS));
+    const old = await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS));
     const side = old.some((key) => key.startsWith(`${KEY}/a`)) ? `${KEY}/b` : `${KEY}/a`;
     try {
       // The first one last: where it is, all are.
@@ -81,7 +81,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
       const before = state;
       const isThere =
         before === "unknown" &&
-        (await engine.read(["marks"], (reader) => reader.keys("marks", KEYS))).some((key) => WHOLE.test(key));
+        (await engine.read(["marks"], (reader) => reader.keys("marks", RESERVE_KEYS))).some((key) => WHOLE.test(key));
       try {
         if (!isThere) await write();
         state = "kept";
@@ -94,7 +94,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
     async spend() {
       if (state === "spent") return false;
       state = "spent";
-      await change({ type: "remove", table: "marks", range: KEYS });
+      await change({ type: "remove", table: "marks", range: RESERVE_KEYS });
       return true;
     },
   };

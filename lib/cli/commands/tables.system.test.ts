@@ -1,0 +1,145 @@
+/** Listing, deleting and expiring tables, with the real command, gateways, validators and databases. */
+import { execFile } from "node:child_process";
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { fromHex } from "@/lib/base/bytes";
+import { programArgs } from "@/lib/cli/tools";
+import { openArchive } from "@/lib/gateway/archive/archive";
+import { openShared, openSqlite, query } from "@/lib/gateway/archive/database";
+import { expireTables } from "@/lib/gateway/deletion";
+import type { Directory } from "@/lib/gateway/directory";
+import { type SiteGateway, startSite } from "@/lib/gateway/testing/testSite";
+import { listTables } from "@/lib/network/server/rooms/listing";
+import {
+  newDatabase,
+  PATIENT,
+  POSTGRES_FOLDER,
+  type Postgres,
+  startPostgres,
+  urlAt,
+} from "@/lib/network/testing/postgres";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+
+const WAIT = { timeout: 30_000, interval: 200 };
+const UNKNOWN = { http: 404, code: "unknown-table" };
+const EVM = { namespace: 1, fork: "osaka", gasLimit: 30_000_000, blockSeconds: 1, accounts: [] };
+
+let postgres: Postgres | undefined;
+beforeAll(async () => {
+  if (POSTGRES_FOLDER !== undefined) postgres = await startPostgres({ fsync: "off" });
+});
+afterAll(() => postgres?.remove());
+
+const answers = (gateway: SiteGateway, path: string, wanted: object) =>
+  expect.poll(() => gateway.ask(path), WAIT).toMatchObject(wanted);
+
+/** A gateway with two running tables, each with a final transaction. */
+async function setUp(kind: string, params = {}) {
+  const url = postgres && kind === "Postgres" ? urlAt(postgres.port, await newDatabase(postgres)) : undefined;
+  const site = await startSite();
+  onTestFinished(site.close);
+  const [gateway, data] = [await site.gateway("gateway", url), join(site.home, "gateway")];
+  const archive = await openArchive(data, url);
+  onTestFinished(archive.close);
+  const options = { log: () => undefined, timing: PATIENT };
+  const storage = await (url ? openShared(url, options) : openSqlite(join(data, "archive.db"), options));
+  onTestFinished(storage.close);
+  async function start(about = {}) {
+    const room = await site.room(about);
+    const validator = await site.validator(room);
+    await answers(gateway, `/ready?table=${room}`, { http: 200 });
+    const { id } = await gateway.ask(`/tables/${room}/transactions`, { text: "hello" });
+    const tx = `/tables/${room}/transactions/${id}`;
+    await answers(gateway, tx, { type: "final" });
+    return { room, validator, tx, networkId: validator.api.status().networkId as NetworkId };
+  }
+  async function remains({ room, networkId }: { room: string; networkId: string }) {
+    const text = ["tables", "blocks", "transactions", "tiles", "namespaces", "anchors"]
+      .map((name) => `select '${name}' as name from ${name} where network_id = $1`)
+      .join(" union ");
+    const { rows } = await query<{ name: string }>(storage.database, text, [fromHex(networkId)]);
+    return [...rows.map(({ name }) => name), ...readdirSync(data).filter((name) => name === room)];
+  }
+  const command = (args: readonly string[], input = "") =>
+    new Promise<{ code: unknown; text: string }>((done) => {
+      const all = [...programArgs("lib/cli/commands/tables.ts"), ...args, "--data", data];
+      execFile(process.execPath, all, { env: { ...process.env, DATABASE_URL: url ?? "" } }, (fault, out, errors) =>
+        done({ code: fault?.code ?? 0, text: out + errors }),
+      ).stdin?.end(input);
+    });
+  const [gone, kept] = await Promise.all([start({ params }), start()]);
+  return { site, url, data, gateway, archive, storage, gone, kept, remains, command };
+}
+
+describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"])("on %s", (kind) => {
+  test("a running table is deleted only after a confirmation, and no gateway serves it until it is allowed again", async () => {
+    const { site, url, gateway, gone, kept, remains, command } = await setUp(kind, { dedupWindow: 65_536, evm: EVM });
+    const other = url === undefined ? gateway : await site.gateway("other", url);
+    const { tables } = JSON.parse((await command(["--json"])).text);
+    expect(tables).toHaveLength(2);
+    for (const field of ["height", "lastBlockMs", "archiveBytes", "folderBytes"])
+      expect(tables[0][field]).toBeGreaterThan(0);
+    expect(await command(["delete", gone.room])).toMatchObject({
+      code: 1,
+      text: expect.stringContaining("Nothing was deleted"),
+    });
+    expect((await fetch(`${gateway.url}/tables/${gone.room}`, { method: "DELETE" })).ok).toBe(false);
+    await answers(other, gone.tx, { type: "final" });
+    const streams = await Promise.all(
+      ["blocks", "live?types=final"].map((name) => fetch(`${other.url}/tables/${gone.room}/stream/${name}`)),
+    );
+    expect(streams.map(({ status }) => status)).toEqual([200, 200]);
+    expect(await command(["delete", gone.room.toLowerCase()], "y\n")).toMatchObject({ code: 0 });
+    await Promise.all(streams.map((stream) => stream.text()));
+    await gone.validator.close();
+    await site.validator(gone.room);
+    for (const each of [gateway, other]) {
+      for (const path of [gone.tx, `/tables/${gone.networkId}/blocks/1`])
+        expect(await each.ask(path)).toMatchObject(UNKNOWN);
+      expect(await each.metrics()).not.toContain(gone.room);
+      await answers(each, kept.tx, { type: "final" });
+      await answers(each, "/ready", { http: 200 });
+    }
+    expect(await remains(gone)).toEqual([]);
+    await expect.poll(() => existsSync(join(site.home, "other", gone.room)), WAIT).toBe(false);
+    expect(await command(["allow", gone.networkId])).toMatchObject({ code: 0 });
+    await answers(gateway, gone.tx, { type: "final" });
+  });
+
+  test("the command deletes without a gateway, and a gateway completes a deletion that was interrupted", async () => {
+    const { site, url, data, gateway, archive, storage, gone, kept, remains, command } = await setUp(kind);
+    await gateway.close();
+    const before = await remains(kept);
+    expect(before).toEqual(expect.arrayContaining(["blocks", "transactions", kept.room]));
+    expect(await command(["delete", gone.room, "--yes"])).toMatchObject({ code: 0 });
+    expect([await remains(gone), await remains(kept)]).toEqual([[], before]);
+    await archive.inventory.markDeleted(kept);
+    await storage.database.deleteFrom("transactions").execute();
+    for (const name of readdirSync(join(data, kept.room)))
+      if (name.endsWith(".db")) rmSync(join(data, kept.room, name));
+    const restarted = await site.gateway("gateway", url);
+    expect(await restarted.ask(kept.tx)).toMatchObject(UNKNOWN);
+    await expect.poll(() => remains(kept), WAIT).toEqual([]);
+    // A gateway without tables removes its archive when it stops, but must keep the marks.
+    await restarted.close();
+    expect(await (await site.gateway("gateway", url)).ask(gone.tx)).toMatchObject(UNKNOWN);
+  });
+
+  test("a table expires only if expiry is on, its last block is old, and it is known to have no validator", async () => {
+    const { site, gateway, archive, gone, kept, remains } = await setUp(kind);
+    await gone.validator.close();
+    await answers(gateway, `/ready?table=${gone.room}`, { deserted: true });
+    const rooms: Directory = async (room) => listTables(await site.rooms().find(room));
+    async function expired(days: number | undefined, directory = rooms) {
+      const tables = { all: () => [], isDeserted: () => true };
+      await expireTables({ archive, directory, tables, tell: () => undefined }, days, Date.now() + 30.5 * 86_400_000);
+      return (await archive.inventory.deleted()).map(({ room }) => room);
+    }
+    for (const days of [undefined, 0, 31]) expect(await expired(days)).toEqual([]);
+    expect(await expired(30, async () => null)).toEqual([]);
+    expect(await expired(30)).toEqual([gone.room]);
+    await expect.poll(() => remains(gone), WAIT).toEqual([]);
+    expect([await gateway.ask(gone.tx), await gateway.ask(kept.tx)]).toMatchObject([UNKNOWN, { type: "final" }]);
+  });
+});

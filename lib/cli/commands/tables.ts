@@ -1,0 +1,150 @@
+/** `roundtable tables` lists and deletes a gateway's tables. It works on the stored data, so the gateway need not run. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { err, ok, type Result } from "@/lib/base/result";
+import { attemptParse } from "@/lib/cli/arguments";
+import { runCommand } from "@/lib/cli/command";
+import { confirm } from "@/lib/cli/control/client";
+import { serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
+import { listingLines, readListing } from "@/lib/cli/gateway/tableListing";
+import { helpText } from "@/lib/cli/help";
+import { ARCHIVE_FILE, openArchive, openFormerArchive } from "@/lib/gateway/archive/archive";
+import type { NamedTable } from "@/lib/gateway/archive/inventory";
+import { eraseTable, NOTICE_MS, type Stores } from "@/lib/gateway/deletion";
+import { messageIn } from "@/lib/network/postgres/faults";
+import { DatabaseFault } from "@/lib/network/postgres/health";
+import { readTarget } from "@/lib/network/postgres/target";
+
+const ROOT = ".data/gateway";
+
+const USAGE = helpText(
+  "tables",
+  "[list | delete TABLE | allow TABLE] [options]",
+  [
+    ["list", "print each table's size and last block, the largest table first (default)"],
+    ["delete TABLE", "delete a table's archive, folder and Ethereum chain, and stop serving the table"],
+    ["allow TABLE", "let the gateway download a deleted table again from its validators"],
+    ["--data <text>", `the gateway's data folder (default GATEWAY_DATA, or the only one in ${ROOT})`],
+    ["--yes", "do not ask for confirmation"],
+    ["--json", "print the list as JSON"],
+  ],
+  "TABLE is a room code or a network ID. If the gateway uses Postgres, set the same DATABASE_URL.",
+);
+
+const OPTIONS = { data: { type: "string" }, yes: { type: "boolean" }, json: { type: "boolean" } } as const;
+/** A busy gateway may need some seconds to close a table. */
+const ERASE_TRIES = 20;
+
+interface Wanted {
+  readonly action: "list" | "delete" | "allow";
+  readonly name: string;
+  readonly folder: string;
+  readonly databaseUrl: string | undefined;
+  readonly yes: boolean;
+  readonly json: boolean;
+}
+
+process.exitCode = await runCommand({ usage: USAGE, read, run });
+
+function read(args: readonly string[]): Result<Wanted, string> {
+  const parsed = attemptParse(() => parseArgs({ args: [...args], options: OPTIONS, allowPositionals: true }));
+  if (!parsed.ok) return parsed;
+  const { data, yes = false, json = false } = parsed.value.values;
+  const [action = "list", ...names] = parsed.value.positionals;
+  if (action !== "list" && action !== "delete" && action !== "allow")
+    return err(`got ${action}, want list, delete or allow`);
+  if (action === "list" && names.length > 0) return err("list takes no table");
+  if (action !== "list" && names.length !== 1) return err(`got ${names.length} tables, want one`);
+  if (action !== "list" && json) return err("--json applies only to list");
+  if (data === "") return err("got an empty --data, want a folder");
+  const databaseUrl = process.env.DATABASE_URL || undefined;
+  const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, process.env);
+  if (target?.ok === false) return target;
+  const chosen = data ?? process.env.GATEWAY_DATA;
+  const folders = chosen ? [chosen] : [...[ROOT].filter(hasArchive), ...serverFoldersIn(ROOT)];
+  if (folders.length > 1)
+    return err(`found several gateways, want ${folders.map((path) => `--data ${path}`).join(" or ")}`);
+  return ok({ action, name: names[0] ?? "", folder: folders[0] ?? ROOT, databaseUrl, yes, json });
+}
+
+function hasArchive(folder: string): boolean {
+  return existsSync(join(folder, ARCHIVE_FILE));
+}
+
+async function run(wanted: Wanted): Promise<number> {
+  const { folder, databaseUrl } = wanted;
+  if (databaseUrl === undefined && !hasArchive(folder))
+    return giveUp(
+      `${folder} has no ${ARCHIVE_FILE}. If the gateway has stored a table, check --data and DATABASE_URL.`,
+    );
+  try {
+    const archive = await openArchive(folder, databaseUrl);
+    const formerArchive = await openFormerArchive(folder, databaseUrl);
+    const act = { list, delete: remove, allow }[wanted.action];
+    return await act({ folder, archive, formerArchive }, wanted).finally(() =>
+      Promise.all([archive.close(), formerArchive?.close()]),
+    );
+  } catch (fault) {
+    if (fault instanceof DatabaseFault) return giveUp(`The archive cannot be used: ${fault.message}`);
+    throw fault;
+  }
+}
+
+async function list(stores: Stores, { json }: Wanted): Promise<number> {
+  const tables = await readListing(stores);
+  console.log(json ? JSON.stringify({ tables }) : listingLines(tables).join("\n"));
+  return 0;
+}
+
+async function remove(stores: Stores, { name, yes, folder, databaseUrl }: Wanted): Promise<number> {
+  const { inventory } = stores.archive;
+  const table = pick([...(await inventory.tables()), ...(await inventory.deleted())], name, "table");
+  if (!table.ok) return giveUp(table.error);
+  const listed = await readListing(stores, table.value.networkId);
+  if (listed.length > 0) console.log(listingLines(listed).join("\n"));
+  const place = `${folder} and its ${databaseUrl === undefined ? "SQLite" : "Postgres"} archive`;
+  if (!yes && !(await confirm(`Delete this table from ${place}? There may be no other copy. [y/N] `)))
+    return giveUp("Nothing was deleted. A script can pass --yes.");
+  await inventory.markDeleted(table.value);
+  // A gateway that has not seen the mark would take the missing blocks for a loss.
+  await sleep(2 * NOTICE_MS);
+  if (!(await erase(stores, table.value))) return 1;
+  console.log(`Deleted ${table.value.room}.`);
+  return 0;
+}
+
+async function allow(stores: Stores, { name }: Wanted): Promise<number> {
+  const table = pick(await stores.archive.inventory.deleted(), name, "deleted table");
+  if (!table.ok) return giveUp(table.error);
+  // The remains of an interrupted deletion would be a damaged archive.
+  if (!(await erase(stores, table.value))) return 1;
+  await stores.archive.inventory.unmarkDeleted(table.value.networkId);
+  console.log(`The gateway may serve ${table.value.room} again.`);
+  return 0;
+}
+
+function pick(tables: readonly NamedTable[], name: string, kind: string): Result<NamedTable, string> {
+  const [code, id] = [name.toUpperCase().replace(/[\s-]/g, ""), name.toLowerCase().replace(/^0x/, "")];
+  const found = tables.filter(({ room, networkId }) => room === code || networkId === id);
+  const ids = [...new Set(found.map(({ networkId }) => networkId))];
+  if (ids.length > 1) return err(`Several tables have the code ${code}. Use a network ID: ${ids.join(" or ")}`);
+  return found[0] === undefined ? err(`The archive has no ${kind} ${name}.`) : ok(found[0]);
+}
+
+async function erase(stores: Stores, table: NamedTable, tries = ERASE_TRIES): Promise<boolean> {
+  try {
+    await eraseTable(stores, table.networkId);
+    return true;
+  } catch (fault) {
+    if (tries > 1) return sleep(NOTICE_MS).then(() => erase(stores, table, tries - 1));
+    console.error(`${table.room} is marked as deleted, but data remains: ${messageIn(fault)}. Run the command again.`);
+    return false;
+  }
+}
+
+function giveUp(reason: string): number {
+  console.error(reason);
+  return 1;
+}

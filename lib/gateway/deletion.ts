@@ -1,0 +1,119 @@
+/**
+ * Deletes tables. One row in the archive marks a table as deleted, so only a process with access to the database can delete.
+ * Every gateway on that archive then stops serving the table and erases its data, which also completes a deletion that a
+ * crash has interrupted. The mark stays, because a gateway would otherwise download the table again.
+ */
+import { messageIn } from "@/lib/network/postgres/faults";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
+import type { Archive } from "./archive/archive";
+import type { Catalog } from "./catalog";
+import type { Directory } from "./directory";
+import type { ServedTableDeps } from "./servedTable";
+import { eraseFolder, foldersByNetwork } from "./tableFolder";
+
+/** Where a gateway keeps its tables. */
+export type Stores = Pick<ServedTableDeps, "folder" | "archive" | "formerArchive">;
+
+export interface DeletionDeps extends Stores, Pick<ServedTableDeps, "tell"> {
+  /** The catalog's list of deleted tables, which is kept up to date here. */
+  readonly deleted: Set<NetworkId>;
+  readonly tables: Pick<Catalog, "dropDeleted">;
+}
+
+/** How often a gateway looks for new marks. */
+export const NOTICE_MS = 1_000;
+
+/** Drops and erases the tables that are marked as deleted, until the returned function is called. */
+export function followDeletions(deps: DeletionDeps): () => Promise<void> {
+  const { archive, deleted, tables } = deps;
+  const closing = new AbortController();
+  /** The tables that may have data left, each with the last fault that was logged for it. */
+  const due = new Map<NetworkId, string>();
+  let revision = "";
+  let noticing: Promise<void> | undefined;
+  let erasing: Promise<void> | undefined;
+
+  async function notice(): Promise<void> {
+    const current = await archive.inventory.revision();
+    const hasChanged = current !== revision;
+    if (hasChanged) await readDeleted(archive, deleted);
+    for (const id of await tables.dropDeleted()) due.set(id, "");
+    if (hasChanged && deleted.size > 0) for (const id of await networksIn(deps)) if (deleted.has(id)) due.set(id, "");
+    revision = current;
+    // Erasing a large table must not delay the next mark.
+    erasing ??= eraseDue().finally(() => {
+      erasing = undefined;
+    });
+  }
+
+  async function eraseDue(): Promise<void> {
+    for (const [id, logged] of due) {
+      try {
+        if (deleted.has(id)) await eraseTable(deps, id, closing.signal);
+        due.delete(id);
+      } catch (fault) {
+        if (closing.signal.aborted) return;
+        const detail = `erasing the deleted table has failed, and will be retried: ${messageIn(fault)}`;
+        if (detail !== logged) deps.tell(id, { event: "warning", code: "deleted", detail });
+        due.set(id, detail);
+      }
+    }
+  }
+
+  const timer = setInterval(() => {
+    // The archive logs its own faults.
+    noticing ??= notice()
+      .catch(() => undefined)
+      .finally(() => {
+        noticing = undefined;
+      });
+  }, NOTICE_MS);
+  return async () => {
+    clearInterval(timer);
+    closing.abort();
+    await erasing;
+  };
+}
+
+/** Replaces the contents of `deleted` with the archive's marks. */
+export async function readDeleted({ inventory }: Archive, deleted: Set<NetworkId>): Promise<void> {
+  const marked = await inventory.deleted();
+  deleted.clear();
+  for (const { networkId } of marked) deleted.add(networkId);
+}
+
+async function networksIn({ folder, archive, formerArchive }: Stores): Promise<readonly NetworkId[]> {
+  const stored = [...(await archive.inventory.tables()), ...((await formerArchive?.inventory.tables()) ?? [])];
+  return [...foldersByNetwork(folder).keys(), ...stored.map(({ networkId }) => networkId)];
+}
+
+/**
+ * Erases the data of a table that is marked as deleted. The folder goes first, because deleting rows needs free space.
+ * @throws while an observer uses the folder, or the database fails. The call can then be repeated.
+ */
+export async function eraseTable(stores: Stores, networkId: NetworkId, signal?: AbortSignal): Promise<void> {
+  signal?.throwIfAborted();
+  for (const path of foldersByNetwork(stores.folder).get(networkId) ?? []) await eraseFolder(path);
+  await stores.formerArchive?.inventory.erase(networkId, signal);
+  await stores.archive.inventory.erase(networkId, signal);
+}
+
+export interface ExpiryDeps extends Pick<DeletionDeps, "archive" | "tell"> {
+  readonly directory: Directory;
+  readonly tables: Pick<Catalog, "all" | "isDeserted">;
+}
+
+/** Marks the tables as deleted that have had no block for this many days, and are known to have no validator online. */
+export async function expireTables(deps: ExpiryDeps, days: number | undefined, dateMs: number): Promise<void> {
+  const { archive, directory, tables, tell } = deps;
+  if (!days) return;
+  for (const { room, networkId, lastBlockMs } of await archive.inventory.tables()) {
+    if (lastBlockMs === null || dateMs - lastBlockMs < days * 86_400_000) continue;
+    const listed = await directory(room);
+    if (listed === null || listed.some(({ hasSeat }) => hasSeat)) continue;
+    const served = tables.all().find((table) => table.networkId === networkId);
+    if (served !== undefined && (!tables.isDeserted(served) || served.archive?.isRefilling)) continue;
+    await archive.inventory.markDeleted({ room, networkId });
+    tell(room, { event: "warning", code: "deleted", detail: `the table has expired (GATEWAY_EXPIRE_DAYS=${days})` });
+  }
+}
