@@ -104,9 +104,9 @@ export interface ExpiryDeps extends Pick<DeletionDeps, "archive" | "tell"> {
 }
 
 /** Marks the tables as deleted that have had no block for this many days, and are known to have no validator online. */
-export async function expireTables(deps: ExpiryDeps, days: number | undefined, dateMs: number): Promise<void> {
+export async function expireTables(deps: ExpiryDeps, days: number, dateMs: number): Promise<void> {
   const { archive, directory, tables, tell } = deps;
-  if (!days) return;
+  if (days === 0) return;
   for (const { room, networkId, lastBlockMs } of await archive.inventory.tables()) {
     if (lastBlockMs === null || dateMs - lastBlockMs < days * 86_400_000) continue;
     const listed = await directory(room);

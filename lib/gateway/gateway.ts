@@ -135,7 +135,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 }
 
 /** Starts the regular work on the tables. Returns a function that stops it. */
-function startUpkeep(deps: DeletionDeps & ExpiryDeps & { readonly tables: Catalog }, expireDays: number | undefined) {
+function startUpkeep(deps: DeletionDeps & ExpiryDeps & { readonly tables: Catalog }, expireDays: number) {
   const looking = setInterval(() => void deps.tables.look(), LOOK_MS);
   // The archive logs its own faults.
   const expiring = setInterval(() => void expireTables(deps, expireDays, Date.now()).catch(() => undefined), EXPIRE_MS);

@@ -35,3 +35,9 @@ test.each([
   expect(read).toEqual({ ok: false, error: expect.stringContaining(error) });
   expect(JSON.stringify(read)).not.toContain(SECRET);
 });
+
+test("tables expire only if the operator has set a number of days", () => {
+  expect(readSettings({}, 0)).toMatchObject({ value: { expireDays: 0 } });
+  expect(readSettings({ GATEWAY_EXPIRE_DAYS: "90" }, 0)).toMatchObject({ value: { expireDays: 90 } });
+  for (const days of ["-1", "0.5", "3 months"]) expect(readSettings({ GATEWAY_EXPIRE_DAYS: days }, 0).ok).toBe(false);
+});

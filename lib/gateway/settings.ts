@@ -30,6 +30,8 @@ export interface Settings {
   readonly evmDiskMib: number | undefined;
   /** How long a replaced state of an Ethereum chain stays readable; undefined for the chain's default. */
   readonly evmStateSeconds: number | undefined;
+  /** A deserted table is deleted this long after its last block; 0 for never. */
+  readonly expireDays: number;
   /** Set by a devnet, whose gateway is a development node: how it logs each Ethereum transaction. */
   readonly devnet: (typeof DEVNET_LOGS)[number] | undefined;
   /** The JSON-RPC endpoint from which tabs read the Layer 1; undefined for the practice L1. It may hold a secret. */
@@ -77,6 +79,7 @@ export function settingsOf(
     evmChains: values.GATEWAY_EVM_CHAINS,
     evmDiskMib: values.GATEWAY_EVM_DISK_MIB,
     evmStateSeconds: values.GATEWAY_EVM_STATE_SECONDS,
+    expireDays: values.GATEWAY_EXPIRE_DAYS,
     devnet: DEVNET_LOGS.find((log) => log === env.ROUNDTABLE_DEVNET),
     l1Url: values.L1_URL,
     databaseUrl: values.DATABASE_URL,

@@ -113,6 +113,10 @@ export const GATEWAY = {
     what: 'how long old Ethereum states stay readable, or "forever" (default 600)',
     schema: kind(secondsOrForever, undefined),
   },
+  GATEWAY_EXPIRE_DAYS: {
+    what: "delete a deserted table this many days after its last block (default 0: never)",
+    schema: kind(integer(0), 0),
+  },
   API_KEYS: {
     what: "API keys as name=secret,…; a request with a key has ten times the rate limit",
     schema: kind(apiKeys, new Map<string, string>()),

@@ -131,12 +131,12 @@ describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"
     await gone.validator.close();
     await answers(gateway, `/ready?table=${gone.room}`, { deserted: true });
     const rooms: Directory = async (room) => listTables(await site.rooms().find(room));
-    async function expired(days: number | undefined, directory = rooms) {
+    async function expired(days: number, directory = rooms) {
       const tables = { all: () => [], isDeserted: () => true };
       await expireTables({ archive, directory, tables, tell: () => undefined }, days, Date.now() + 30.5 * 86_400_000);
       return (await archive.inventory.deleted()).map(({ room }) => room);
     }
-    for (const days of [undefined, 0, 31]) expect(await expired(days)).toEqual([]);
+    for (const days of [0, 31]) expect(await expired(days)).toEqual([]);
     expect(await expired(30, async () => null)).toEqual([]);
     expect(await expired(30)).toEqual([gone.room]);
     await expect.poll(() => remains(gone), WAIT).toEqual([]);

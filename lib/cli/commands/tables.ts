@@ -10,12 +10,15 @@ import { confirm } from "@/lib/cli/control/client";
 import { serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
 import { listingLines, readListing } from "@/lib/cli/gateway/tableListing";
 import { helpText } from "@/lib/cli/help";
+import { readEnvFiles } from "@/lib/cli/server/envFiles";
 import { ARCHIVE_FILE, openArchive, openFormerArchive } from "@/lib/gateway/archive/archive";
 import type { NamedTable } from "@/lib/gateway/archive/inventory";
 import { eraseTable, NOTICE_MS, type Stores } from "@/lib/gateway/deletion";
 import { messageIn } from "@/lib/network/postgres/faults";
 import { DatabaseFault } from "@/lib/network/postgres/health";
 import { readTarget } from "@/lib/network/postgres/target";
+import { readVariables } from "@/lib/settings/read";
+import { SERVER } from "@/lib/settings/variables";
 
 const ROOT = ".data/gateway";
 
@@ -59,10 +62,17 @@ function read(args: readonly string[]): Result<Wanted, string> {
   if (action !== "list" && names.length !== 1) return err(`got ${names.length} tables, want one`);
   if (action !== "list" && json) return err("--json applies only to list");
   if (data === "") return err("got an empty --data, want a folder");
-  const databaseUrl = process.env.DATABASE_URL || undefined;
+  // In a checkout, the server takes these settings from its .env files too.
+  const files = readEnvFiles(process.env);
+  if (!files.ok) return files;
+  // Postgres's driver reads its own variables.
+  Object.assign(process.env, files.value.env);
+  const values = readVariables({ DATABASE_URL: SERVER.DATABASE_URL, GATEWAY_DATA: SERVER.GATEWAY_DATA }, process.env);
+  if (!values.ok) return values;
+  const databaseUrl = values.value.DATABASE_URL;
   const target = databaseUrl === undefined ? undefined : readTarget(databaseUrl, process.env);
   if (target?.ok === false) return target;
-  const chosen = data ?? process.env.GATEWAY_DATA;
+  const chosen = data ?? values.value.GATEWAY_DATA;
   const folders = chosen ? [chosen] : [...[ROOT].filter(hasArchive), ...serverFoldersIn(ROOT)];
   if (folders.length > 1)
     return err(`found several gateways, want ${folders.map((path) => `--data ${path}`).join(" or ")}`);

@@ -199,6 +199,7 @@ export function readEnvironment(
     // A devnet must not write into a database that the shell names for another purpose.
     DATABASE_URL: "",
     L1_URL: "",
+    GATEWAY_EXPIRE_DAYS: "",
     // The printed curl line has no API key.
     API_WRITE: "",
     // How the gateway logs the Ethereum chain's transactions.
