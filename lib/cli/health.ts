@@ -1,5 +1,7 @@
 /** Finds the web server, gateway or validator that these environment variables describe, and asks for its health. */
+import { get, type IncomingMessage } from "node:http";
 import { hostname } from "node:os";
+import { text } from "node:stream/consumers";
 import { err, ok, type Result } from "@/lib/base/result";
 import { readSettings } from "@/lib/gateway/settings";
 import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/http/reach";
@@ -17,12 +19,14 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
   if (!urls.ok) return urls;
   for (const url of urls.value) {
     try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_MS), redirect: "manual" });
-      const said = `${url} responds with ${response.status}: ${(await response.text()).slice(0, RESPONSE_CHARS_MAX)}`;
-      return response.ok ? ok(said) : err(said);
+      const response = await request(url);
+      const { statusCode = 0 } = response;
+      const said = `${url} responds with ${statusCode}: ${(await text(response)).slice(0, RESPONSE_CHARS_MAX)}`;
+      return statusCode >= 200 && statusCode < 300 ? ok(said) : err(said);
     } catch (fault) {
-      const { message, cause } = fault as Error & { readonly cause?: NodeJS.ErrnoException };
-      if (cause?.code !== "ECONNREFUSED") return err(`${url} does not respond: ${cause?.message ?? message}`);
+      const { message, code, cause } = fault as NodeJS.ErrnoException;
+      if (code !== "ECONNREFUSED")
+        return err(`${url} does not respond: ${cause instanceof Error ? cause.message : message}`);
     }
   }
   return err(`Nothing listens at ${urls.value.join(" or ")}. A validator listens only if METRICS_PORT is set.`);
@@ -44,3 +48,9 @@ function healthUrls(env: Environment): Result<readonly string[], string> {
 
 const originOf = ({ host, port }: { readonly host: string; readonly port: number }): string =>
   originOfAddress(isEveryInterface(host) ? "127.0.0.1" : host, port);
+
+/** Avoids `fetch`, which compiles its HTTP parser in each new process. */
+const request = (url: string): Promise<IncomingMessage> =>
+  new Promise((resolve, reject) => {
+    get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_MS) }, resolve).on("error", reject);
+  });
