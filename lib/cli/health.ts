@@ -1,13 +1,10 @@
 /** Finds the web server, gateway or validator that these environment variables describe, and asks for its health. */
 import { get, type IncomingMessage } from "node:http";
-import { hostname } from "node:os";
 import { text } from "node:stream/consumers";
 import { err, ok, type Result } from "@/lib/base/result";
-import { readSettings } from "@/lib/gateway/settings";
-import { isEveryInterface, listenAddress, originOfAddress } from "@/lib/network/http/reach";
-import { type Environment, readVariables } from "@/lib/settings/read";
-import { SERVER } from "@/lib/settings/variables";
-import { readMonitorAddress } from "./validator/monitorAddress";
+import { isEveryInterface, originOfAddress } from "@/lib/network/http/reach";
+import { integer, LOOPBACK, PORT_DEFAULT, PORT_MAX, unquoted, withoutBrackets } from "@/lib/settings/kinds";
+import type { Environment } from "@/lib/settings/read";
 
 /** Shorter than the timeout of the container's health check. */
 const RESPONSE_MS = 4_000;
@@ -33,21 +30,24 @@ export async function checkHealth(env: Environment): Promise<Result<string, stri
 }
 
 function healthUrls(env: Environment): Result<readonly string[], string> {
-  const web = readVariables({ PORT: SERVER.PORT, HOSTNAME: SERVER.HOSTNAME }, env);
-  if (!web.ok) return web;
-  const gateway = readSettings(env, web.value.PORT + 1);
-  if (!gateway.ok) return gateway;
-  const validator = readMonitorAddress(env);
-  if (!validator.ok) return validator;
+  const ports: Record<string, number> = {};
+  for (const name of ["PORT", "GATEWAY_PORT", "METRICS_PORT"].filter((each) => unquoted(env[each]))) {
+    const port = integer(0, PORT_MAX)(unquoted(env[name]));
+    if (!port.ok) return err(`got ${name} ${env[name]}, ${port.error}`);
+    ports[name] = port.value;
+  }
+  const { PORT = PORT_DEFAULT, GATEWAY_PORT = PORT < PORT_MAX ? PORT + 1 : 0, METRICS_PORT } = ports;
   return ok([
-    `${originOf({ host: listenAddress(web.value.HOSTNAME, hostname()), port: web.value.PORT })}/api/health`,
-    `${originOf(gateway.value)}/api/v1/health`,
-    ...(validator.value === null ? [] : [`${originOf(validator.value)}/health`]),
+    `${originOf(env.HOSTNAME, PORT)}/api/health`,
+    `${originOf(env.GATEWAY_HOST, GATEWAY_PORT)}/api/v1/health`,
+    ...(METRICS_PORT === undefined ? [] : [`${originOf(env.METRICS_HOST, METRICS_PORT)}/health`]),
   ]);
 }
 
-const originOf = ({ host, port }: { readonly host: string; readonly port: number }): string =>
-  originOfAddress(isEveryInterface(host) ? "127.0.0.1" : host, port);
+function originOf(given: string | undefined, port: number): string {
+  const host = withoutBrackets(unquoted(given));
+  return originOfAddress(host === "" || isEveryInterface(host) ? LOOPBACK : host, port);
+}
 
 /** Avoids `fetch`, which compiles its HTTP parser in each new process. */
 const request = (url: string): Promise<IncomingMessage> =>

@@ -1,34 +1,21 @@
-/** The kinds of value that a variable can have, each with its usual spellings. */
-import * as z from "zod/mini";
+/**
+ * The kinds of value that a variable can have, each with its usual spellings. The command `health` uses them without the
+ * schemas, because it runs all the time in a container, and loading the schemas would add half to its cost.
+ */
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 
 export const PORT_MAX = 65_535;
+export const PORT_DEFAULT = 3000;
+export const LOOPBACK = "127.0.0.1";
 const KEY_CHARS_MIN = 16;
 
-/**
- * A schema for a variable's text. An error that begins with "want" is completed with the name and the value (read.ts).
- * Any other error is a whole sentence, which can leave out a secret.
- * @param absent the value of a variable that is unset or blank
- */
-export const kind = <T, const D>(read: (text: string) => Result<T, string>, absent: D) =>
-  z.pipe(
-    z.string(),
-    z.transform((given: string, { issues }): T | D => {
-      // cmd.exe and `docker run --env-file` leave spaces and quotes in a value.
-      const text = given.trim().replace(/^(["'])(.*)\1$/s, "$2");
-      const value = text === "" ? ok(absent) : read(text);
-      if (value.ok) return value.value;
-      issues.push({ code: "custom", message: value.error, input: given });
-      return z.NEVER;
-    }),
-  );
-
-/** Taken as it is, because spaces and quotes can be part of a file's name. */
-export const path = z.string();
+/** cmd.exe and `docker run --env-file` leave spaces and quotes in a value. */
+export const unquoted = (given = ""): string => given.trim().replace(/^(["'])(.*)\1$/s, "$2");
 
 /** An IPv6 address may have the brackets that it has in a URL. */
-export const host = (text: string): Result<string, string> => ok(text.replace(/^\[(.*)\]$/, "$1"));
+export const host = (text: string): Result<string, string> => ok(withoutBrackets(text));
+export const withoutBrackets = (text: string): string => text.replace(/^\[(.*)\]$/, "$1");
 
 export function onOrOff(text: string): Result<boolean, string> {
   if (/^(1|true|yes|on)$/i.test(text)) return ok(true);

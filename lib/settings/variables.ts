@@ -2,22 +2,23 @@
  * Describes each environment variable with which an operator configures a process. Parsing, `--help` and the reference all
  * come from this description. Passphrases and clients' keys are not here: they are not parsed, and only their user reads them.
  */
-import type * as z from "zod/mini";
-import { err, ok } from "@/lib/base/result";
+import * as z from "zod/mini";
+import { err, ok, type Result } from "@/lib/base/result";
 import { readHsts } from "@/lib/network/http/hsts";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import {
   apiKeys,
   host,
   integer,
-  kind,
+  LOOPBACK,
   l1Url,
   oneOf,
   onOrOff,
   origins,
+  PORT_DEFAULT,
   PORT_MAX,
-  path,
   secondsOrForever,
+  unquoted,
 } from "./kinds";
 
 export interface Variable {
@@ -27,6 +28,26 @@ export interface Variable {
   /** Where earlier releases ran with an invalid value. Such a value gives a warning and the default, not an error. */
   readonly tolerated?: "always" | "in files";
 }
+
+/**
+ * A schema for a variable's text. An error that begins with "want" is completed with the name and the value (read.ts).
+ * Any other error is a whole sentence, which can leave out a secret.
+ * @param absent the value of a variable that is unset or blank
+ */
+const kind = <T, const D>(read: (text: string) => Result<T, string>, absent: D) =>
+  z.pipe(
+    z.string(),
+    z.transform((given: string, { issues }): T | D => {
+      const text = unquoted(given);
+      const value = text === "" ? ok(absent) : read(text);
+      if (value.ok) return value.value;
+      issues.push({ code: "custom", message: value.error, input: given });
+      return z.NEVER;
+    }),
+  );
+
+/** Taken as it is, because spaces and quotes can be part of a file's name. */
+const path = z.string();
 
 const port = integer(0, PORT_MAX);
 const LEVELS = ["debug", "info", "warn", "error"] as const;
@@ -63,8 +84,8 @@ const SHARED = {
 
 export const SERVER = {
   PORT: {
-    what: `TCP port to listen on (0 to ${PORT_MAX}; default 3000)`,
-    schema: kind(port, 3000),
+    what: `TCP port to listen on (0 to ${PORT_MAX}; default ${PORT_DEFAULT})`,
+    schema: kind(port, PORT_DEFAULT),
     tolerated: "in files",
   },
   HOSTNAME: { what: "address to listen on (default: all interfaces)", schema: kind(host, undefined) },
@@ -98,7 +119,7 @@ export const GATEWAY = {
   GATEWAY_PORT: { what: "TCP port to listen on (default PORT + 1, normally 3001)", schema: kind(port, undefined) },
   GATEWAY_HOST: {
     what: "address to listen on (default 127.0.0.1, reachable only from this machine)",
-    schema: kind(host, "127.0.0.1"),
+    schema: kind(host, LOOPBACK),
   },
   GATEWAY_KEY_FILE: { what: "the default of --key; also read by the web server's gateway", schema: path },
   GATEWAY_EVM_CHAINS: {
@@ -139,7 +160,7 @@ export const MONITOR = {
   },
   METRICS_HOST: {
     what: "address for METRICS_PORT (default 127.0.0.1, reachable only from this machine)",
-    schema: kind(host, "127.0.0.1"),
+    schema: kind(host, LOOPBACK),
   },
 } satisfies Variables;
 

@@ -10,8 +10,8 @@ import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
-import { type Environment, readVariables } from "@/lib/settings/read";
-import { FILES } from "@/lib/settings/variables";
+import { onOrOff, unquoted } from "@/lib/settings/kinds";
+import type { Environment } from "@/lib/settings/read";
 
 export interface EnvFiles {
   /** The environment, completed by the files. */
@@ -30,14 +30,14 @@ export function readEnvFiles(
   mode: "production" | "development" = "production",
   folder = IS_PACKAGE ? null : ROOT,
 ): Result<EnvFiles, string> {
-  const wanted = readVariables(FILES, given);
-  if (!wanted.ok) return wanted;
+  const wanted = onOrOff(unquoted(given.ROUNDTABLE_ENV_FILES) || "1");
+  if (!wanted.ok) return err(`got ROUNDTABLE_ENV_FILES ${given.ROUNDTABLE_ENV_FILES}, ${wanted.error}`);
   const env = { ...given };
   // Shells and containers set HOSTNAME to the machine's name. That is no choice, and must not override a file.
   if (!env.HOSTNAME || env.HOSTNAME === hostname()) delete env.HOSTNAME;
   const fileOf: Record<string, string> = {};
   const files = { env, fileOf, names: [] as string[], overridden: [] as string[], warnings: [] as string[] };
-  if (folder === null || !wanted.value.ROUNDTABLE_ENV_FILES) return ok(files);
+  if (folder === null || !wanted.value) return ok(files);
   for (const file of [`.env.${mode}.local`, ".env.local", `.env.${mode}`, ".env"]) {
     try {
       // A folder named .env is usually a virtual environment of Python.
