@@ -10,6 +10,8 @@ export interface SentLog {
   readonly copies: Map<TxId | BlockId, Copy>;
   /** The monotonic time at which a very slow link would have delivered everything. */
   drainedAtMs: number;
+  /** The copies outlast that time, so that a repetition on an even slower link is still known as one. */
+  keptUntilMs: number;
 }
 
 interface Copy {
@@ -30,13 +32,18 @@ export const LOST_AFTER_MS = 3_000;
 /** P23: about 2 MB of memory for a link. */
 const COPIES_MAX = 16_384;
 
-export const createSentLog = (): SentLog => ({ copies: new Map(), drainedAtMs: Number.NEGATIVE_INFINITY });
+export const createSentLog = (): SentLog => ({
+  copies: new Map(),
+  drainedAtMs: Number.NEGATIVE_INFINITY,
+  keptUntilMs: 0,
+});
 
 export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"], bytes: number, nowMs: number): void {
-  if (nowMs >= log.drainedAtMs && log.copies.size > 0) log.copies.clear();
+  if (nowMs >= log.keptUntilMs && log.copies.size > 0) log.copies.clear();
   const queuedMs = Math.min(QUEUED_MAX_MS, Math.max(0, log.drainedAtMs - nowMs) + bytes / SLOW_BYTES_PER_MS);
   log.drainedAtMs = nowMs + queuedMs;
   if (queuedMs < QUEUED_MIN_MS) return;
+  log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
   remember(log.copies, id, { after, untilMs: log.drainedAtMs, isRepeated: log.copies.has(id) }, COPIES_MAX);
 }
 

@@ -35,13 +35,13 @@ describe("P19: a transaction that may be on its way", () => {
     expect(origin(200, 250).request(2)).toBe(0);
   });
 
-  test("is repeated once if a round depends on it", () => {
+  test.each([0, 5_000])("is repeated once if a round depends on it, with %i ms between the copies", (laterMs) => {
     const [log, id] = [createSentLog(), "id" as TxId];
-    const isServedAfterCopy = () => {
-      noteSent(log, id, null, 60_000, 0);
-      return takeRequest(log, id, 1, () => false, true);
+    const isServedAfterCopy = (atMs: number) => {
+      noteSent(log, id, null, 60_000, atMs);
+      return takeRequest(log, id, atMs + 1, () => false, true);
     };
-    expect([isServedAfterCopy(), isServedAfterCopy()]).toEqual([true, false]);
+    expect([isServedAfterCopy(0), isServedAfterCopy(laterMs)]).toEqual([true, false]);
   });
 
   test("is repeated for a block only after a failed round, if it is large", () => {
