@@ -132,7 +132,11 @@ describe("P14: after a slow block", () => {
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
     ["only once if the same validator was the proposer or the VRF committer of every slow round", [2, 2, 0], [2, 2, 2]],
     ["repeatedly if different validators lead the slow rounds", [2, 3, 0, 2], [2, 4, 8, 16]],
-    ["for only one height once the slow rounds point to one proposer", [3, 3, QUICK, 3, QUICK], [2, 2, 1, 2, 1]],
+    [
+      "for only one height once the slow rounds point to one proposer",
+      [3, 3, 3, 3, QUICK, 3, QUICK],
+      [2, 2, 2, 2, 2, 2, 1],
+    ],
   ])("the round timeout doubles %s", (_when, proposers, want) => {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });
     const got = proposers.map((proposer) => {

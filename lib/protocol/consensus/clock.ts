@@ -80,9 +80,11 @@ const ENOUGH = 0.75;
  * quick heights, unless the slow rounds point to one leader.
  */
 const QUICK_HEIGHTS = 8;
+/** At a small table, fewer slow rounds often have a leader in common by chance. */
+const SLOW_HEIGHTS = 5;
 
-export type Pace = Pick<HeightState, "baseStep" | "quickHeights"> & Pick<BySeat, "slowLeaders">;
-export const FIRST_PACE: Pace = { baseStep: 0, quickHeights: 0, slowLeaders: null };
+export type Pace = Pick<HeightState, "baseStep" | "streak"> & Pick<BySeat, "slowLeaders">;
+export const FIRST_PACE: Pace = { baseStep: 0, streak: { slow: 0, quick: 0 }, slowLeaders: null };
 
 /**
  * Returns the deadline exponent with which the next height starts, and the leaders that all recent slow rounds had in
@@ -94,16 +96,19 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
+  const { slow, quick } = decided.streak;
   if (baseStep === 0) {
-    const [quickHeights, slowLeaders] = [decided.quickHeights + 1, bySeat.slowLeaders];
-    if (slowLeaders === null || isEmpty || quickHeights >= QUICK_HEIGHTS) return FIRST_PACE;
-    return { baseStep: slowLeaders.length === 1 ? 0 : decided.baseStep, quickHeights, slowLeaders };
+    const { slowLeaders } = bySeat;
+    if (slowLeaders === null || isEmpty || quick + 1 >= QUICK_HEIGHTS) return FIRST_PACE;
+    const isOfOneLeader = slowLeaders.length > 0 && slow >= SLOW_HEIGHTS;
+    return { baseStep: isOfOneLeader ? 0 : decided.baseStep, streak: { slow, quick: quick + 1 }, slowLeaders };
   }
+  const streak = { slow: slow + 1, quick: 0 };
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
   const leaders = proposer === undefined || table.f === 0 ? [] : [proposer, committerOf(table, decided.height, of)];
   const slowLeaders = (bySeat.slowLeaders ?? leaders).filter((seat) => leaders.includes(seat));
   const mayRise = bySeat.slowLeaders === null || slowLeaders.length === 0 || exponent === 0;
-  return { baseStep: mayRise ? baseStep : Math.min(baseStep, exponent), quickHeights: 0, slowLeaders };
+  return { baseStep: mayRise ? baseStep : Math.min(baseStep, exponent), streak, slowLeaders };
 }
 
 /**

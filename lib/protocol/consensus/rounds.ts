@@ -144,7 +144,7 @@ export const emptyHeight = (height: Height, entry: number, pace = FIRST_PACE): H
   entry,
   enteredAtMs: 0,
   baseStep: pace.baseStep,
-  quickHeights: pace.quickHeights,
+  streak: pace.streak,
   leaderless: 0,
   phase: freshPhase(false, false),
   rounds: new Map(),

@@ -150,7 +150,7 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
   entry: current.entry,
   enteredAtMs: current.enteredAtMs,
   baseStep: current.baseStep,
-  quickHeights: current.quickHeights,
+  streak: current.streak,
   leaderless: current.leaderless,
   phase: current.phase,
   rounds: current.rounds,
