@@ -3,10 +3,10 @@ import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs
 import { dirname, join, resolve } from "node:path";
 import type { DiskState } from "@/lib/network/http/diskHealth";
 import { isAlmostFull } from "@/lib/validator/worker/disk";
-import type { GatewayTable } from "./table";
+import type { ObservedTable } from "./tableRefusals";
 
 /** @param tables their observers also know of failed writes that the free space does not explain, as under a quota */
-export function diskState(folder: string, tables: readonly GatewayTable[] = []): DiskState {
+export function diskState(folder: string, tables: readonly ObservedTable[] = []): DiskState {
   const observed = tables.filter((table) => table.observer.isInRoom() && !table.faults().halted);
   const paths = [folder, ...observed.map(({ room }) => join(folder, room))];
   const fault = paths.map(folderState).find((state) => state !== "ok");
@@ -14,7 +14,7 @@ export function diskState(folder: string, tables: readonly GatewayTable[] = []):
 }
 
 /** Whether the table's observer refuses submissions for lack of space, or has stopped until there is space. */
-export function lacksSpace({ observer }: GatewayTable): boolean {
+export function lacksSpace({ observer }: ObservedTable): boolean {
   const { storageFull, mode } = observer.view();
   return storageFull || (mode.type === "stopped" && mode.code === "storage-quota") || !observer.isDurable();
 }

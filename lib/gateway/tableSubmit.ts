@@ -4,6 +4,7 @@ import { present } from "@/lib/base/assert";
 import { err, ok, type Result } from "@/lib/base/result";
 import { ENVELOPE_TAG, hasTag } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { lacksSpace } from "./disk";
 import { type ArchivedTable, BEHIND, createDuplicateCheck, type Found } from "./duplicates";
 import type { Observer } from "./observer";
 import { type ApiRefusal, refuse } from "./problems";
@@ -107,6 +108,8 @@ async function submitTo(
       const { code, detail } = result.rejection;
       if (code === "pool-full" && hasTag(present(given[at], "a transaction").payload, ENVELOPE_TAG))
         return err(refuse(code, detail, { retryAfterMs: ENVELOPE_RETRY_AFTER_MS }));
+      // A stopped observer responds with `not-started`, whatever has stopped it.
+      if (code === "not-started" && lacksSpace(table)) return err(NOT_KEPT);
       return err(code === "expired" ? BEHIND : refusalWith(code, detail));
     });
   } catch (fault) {
