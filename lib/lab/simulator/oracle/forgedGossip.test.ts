@@ -42,6 +42,22 @@ test("a forged log size stays forged if it is altered again, and counts only fro
   expect(world.oracle.log.forgedCopies.get(id)).toBe(2);
 });
 
+const SERVED: TransactionsMessage = { ...REAL, after: ["unknown", "unknown"] };
+
+test.each<[string, number | null, TransactionsMessage, TransactionsMessage, number]>([
+  ["calling a final transaction pending allows one entry", 4, SERVED, REAL, 1],
+  ["calling it pending before its entry allows none", 5, SERVED, REAL, 0],
+  ["calling a transaction without an entry pending allows none", null, SERVED, REAL, 0],
+  ["replaying an honest node's claim that it is pending allows none", 4, REAL, REAL, 0],
+  ["serving it with a raised log size allows none", 4, SERVED, { ...SERVED, pendingAt: 6 }, 0],
+])("%s", (_, index, real, forged, copies) => {
+  const { world, honest, liar, id } = setUp();
+  if (index !== null) world.oracle.log.newest.set(id, index);
+  noteForgedGossip(world, real, forged);
+  for (const sender of [honest, liar]) for (const message of [real, forged]) countForgedGossip(world, sender, message);
+  expect(world.oracle.log.forgedCopies.get(id) ?? 0).toBe(copies);
+});
+
 test("a final transaction keeps its place in the order", () => {
   const { world, id } = setUp();
   world.oracle.final.set(id, 1);

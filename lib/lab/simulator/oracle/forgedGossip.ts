@@ -15,7 +15,8 @@ export function noteForgedGossip(world: World, real: WireMessage | null, forged:
   for (const claim of claimsOf(world, forged)) {
     const original = originals.get(claim.id);
     // An overheard message may itself be forged.
-    if (original === undefined || claim.pendingAt > original.pendingAt || log.forgedClaims.has(keyOf(original)))
+    const isTrue = original !== undefined && !log.forgedClaims.has(keyOf(original));
+    if (!isTrue || claim.pendingAt > original.pendingAt || callsFinalPending(world, original, claim))
       log.forgedClaims.add(keyOf(claim));
     if (claim.after !== original?.after && claim.after !== "unknown" && !final.has(claim.id))
       log.reordered.add(claim.id);
@@ -26,7 +27,7 @@ export function noteForgedGossip(world: World, real: WireMessage | null, forged:
 export function countForgedGossip(world: World, sender: Host, message: WireMessage): void {
   const { forgedClaims, forgedCopies } = world.oracle.log;
   if (!sender.liar || message.type !== "transactions" || forgedClaims.size === 0) return;
-  const forged = claimsOf(world, message).filter((claim) => forgedClaims.has(keyOf(claim)));
+  const forged = claimsOf(world, message).filter((claim) => isPending(claim) && forgedClaims.has(keyOf(claim)));
   for (const id of new Set(forged.map(({ id }) => id))) forgedCopies.set(id, (forgedCopies.get(id) ?? 0) + 1);
 }
 
@@ -51,4 +52,13 @@ function claimsOf({ table }: World, { txs, after, pendingAt = 0 }: TransactionsM
   });
 }
 
-const keyOf = ({ id, pendingAt }: Claim): string => `${id}/${pendingAt}`;
+/** An entry at or above `pendingAt` does not count, because the receiver must find that entry or ignore the message. */
+function callsFinalPending({ oracle }: World, original: Claim, claim: Claim): boolean {
+  const index = oracle.log.newest.get(claim.id);
+  return !isPending(original) && isPending(claim) && index !== undefined && index < claim.pendingAt;
+}
+
+/** With `unknown`, the sender does not say that the transaction is pending, and the receiver must not pool it. */
+const isPending = ({ after }: Claim): boolean => after !== "unknown";
+
+const keyOf = (claim: Claim): string => `${claim.id}/${claim.pendingAt}/${isPending(claim)}`;

@@ -98,7 +98,7 @@ export interface LogBook {
   readonly bodies: Map<TxId, Transaction>;
   /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
   readonly repeatable: Set<TxId>;
-  /** The "ID/pendingAt" pairs that a liar has made up (forgedGossip.ts). */
+  /** The keys of the claims that a liar has made up (forgedGossip.ts). */
   readonly forgedClaims: Set<string>;
   /** How many further entries each ID may get, because hosts have read such claims (S8). */
   readonly forgedCopies: Map<TxId, number>;
