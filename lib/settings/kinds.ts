@@ -15,7 +15,8 @@ export const unquoted = (given = ""): string => given.trim().replace(/^(["'])(.*
 
 /** An IPv6 address may have the brackets that it has in a URL. */
 export const host = (text: string): Result<string, string> => ok(withoutBrackets(text));
-export const withoutBrackets = (text: string): string => text.replace(/^\[(.*)\]$/, "$1");
+/** `[]` stays, because Node.js listens on all interfaces if the address is empty. */
+export const withoutBrackets = (text: string): string => text.replace(/^\[(.+)\]$/, "$1");
 
 export function onOrOff(text: string): Result<boolean, string> {
   if (/^(1|true|yes|on)$/i.test(text)) return ok(true);

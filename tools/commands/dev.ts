@@ -22,6 +22,7 @@ async function dev(args: readonly string[]): Promise<number> {
     console.error(files.error);
     return 1;
   }
+  for (const warning of files.value.warnings) console.warn(warning);
   // Next.js loads the files too, but only after it has begun to listen.
   const { PORT, HOSTNAME } = files.value.env;
   const hostname = values.hostname?.toString() ?? SERVER.HOSTNAME.schema.parse(HOSTNAME ?? "");

@@ -8,6 +8,7 @@ import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
 import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
 import { PRESETS } from "@/lib/protocol/chain/params";
+import { withoutBrackets } from "@/lib/settings/kinds";
 import { readVariables, type Values, variableRows } from "@/lib/settings/read";
 import { LOG, SERVER, WEBRTC } from "@/lib/settings/variables";
 import { DEVNET_CHAIN_ID } from "./ethereum";
@@ -154,7 +155,7 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     l1: hasL1 ? { url: url || null, deadlineSeconds, hasDeadline: has("l1-deadline") } : null,
     sealing: !noSealing,
     isTcpOnly: noWebRtc || !values.value.ROUNDTABLE_WEBRTC,
-    host: host === "" ? null : host.replace(/^\[(.*)\]$/, "$1"),
+    host: host === "" ? null : withoutBrackets(host),
     port: has("port") ? options.port : null,
     folder: data === "" ? null : data,
   });

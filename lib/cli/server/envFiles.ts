@@ -25,6 +25,8 @@ export interface EnvFiles {
   readonly warnings: readonly string[];
 }
 
+const SETS_HOSTNAME = /^\s*(export\s+)?HOSTNAME\s*[=:]/m;
+
 export function readEnvFiles(
   given: Environment,
   mode: "production" | "development" = "production",
@@ -34,7 +36,7 @@ export function readEnvFiles(
   if (!wanted.ok) return err(`got ROUNDTABLE_ENV_FILES ${given.ROUNDTABLE_ENV_FILES}, ${wanted.error}`);
   const env = { ...given };
   // Shells and containers set HOSTNAME to the machine's name. That is no choice, and must not override a file.
-  if (!env.HOSTNAME || env.HOSTNAME === hostname()) delete env.HOSTNAME;
+  if (["", hostname()].includes(unquoted(env.HOSTNAME))) delete env.HOSTNAME;
   const fileOf: Record<string, string> = {};
   const files = { env, fileOf, names: [] as string[], overridden: [] as string[], warnings: [] as string[] };
   if (folder === null || !wanted.value) return ok(files);
@@ -43,13 +45,15 @@ export function readEnvFiles(
       // A folder named .env is usually a virtual environment of Python.
       if (statSync(join(folder, file), { throwIfNoEntry: false })?.isDirectory() !== false) continue;
       const text = textOfFile(readFileSync(join(folder, file)));
-      const values = parse(text, env);
+      // A file that chooses no address can still refer to the machine's name.
+      const known = !given.HOSTNAME || SETS_HOSTNAME.test(text) ? env : { HOSTNAME: given.HOSTNAME, ...env };
+      const values = parse(text, known);
       for (const [name, value] of Object.entries(values)) {
         if (env[name] === undefined) [env[name], fileOf[name]] = [value, file];
         else if (fileOf[name] === undefined && !files.overridden.includes(name)) files.overridden.push(name);
       }
       files.names.push(file);
-      files.warnings.push(...lostText(text, env).map((warning) => `${file}, ${warning}`));
+      files.warnings.push(...lostText(text, { ...known, ...env }).map((warning) => `${file}, ${warning}`));
     } catch (fault) {
       return err(`${file} cannot be read: ${fileFault(fault)}`);
     }

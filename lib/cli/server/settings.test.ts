@@ -44,6 +44,22 @@ test("the machine's name in HOSTNAME overrides no file, and counts only if a fil
   expect(read({}, {}, `-H ${hostname()}`)).toMatchObject(env);
 });
 
+test("$HOSTNAME in a file is the machine's name, unless the file chooses an address", () => {
+  const [env, line] = [{ HOSTNAME: hostname() }, "GATEWAY_DATA=data/$HOSTNAME"];
+  const named = { HOSTNAME: undefined, GATEWAY_DATA: `data/${hostname()}`, warnings: [] };
+  expect(read(env, { ".env": line })).toMatchObject(named);
+  expect(read(env, { ".env": CLEAN + line })).toMatchObject({ ...MEANT, GATEWAY_DATA: "data/127.0.0.1" });
+});
+
+test.each(["", " ", '""', `${hostname()} `])("HOSTNAME=%j does not override the address in a file", (HOSTNAME) => {
+  expect(read({ HOSTNAME }, { ".env": CLEAN })).toMatchObject(MEANT);
+});
+
+test("empty brackets do not become the empty address, which stands for all interfaces", () => {
+  const env = { HOSTNAME: "[]", GATEWAY_HOST: "[]" };
+  expect(read(env)).toMatchObject(env);
+});
+
 test("no file is read with ROUNDTABLE_ENV_FILES=0, which tests have, or if .env is a folder", () => {
   const { ROUNDTABLE_ENV_FILES } = process.env;
   expect(read({ ROUNDTABLE_ENV_FILES }, { ".env": CLEAN })).toMatchObject({ names: [], PORT: 3000 });
