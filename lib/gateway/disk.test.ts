@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
 import { diskState } from "./disk";
+import type { GatewayTable } from "./table";
 
 vi.mock("node:fs", async (original) => {
   const fs = await original<typeof import("node:fs")>();
@@ -23,6 +24,11 @@ test.each([
   const reported = { ...statfsSync(home), bsize: 2 ** 20, ...counts };
   vi.mocked(statfsSync).mockReturnValueOnce(reported);
   expect([diskState(home), diskState(home)]).toEqual([state, "ok"]);
+});
+
+test("a folder that is removed while the gateway serves a table is unwritable", () => {
+  const tables = [{ observer: { isInRoom: () => false } } as GatewayTable];
+  expect([diskState(home, tables), diskState(join(home, "removed"), tables)]).toEqual(["ok", "unwritable"]);
 });
 
 test("a missing folder has the state of its nearest parent, and is not created", () => {

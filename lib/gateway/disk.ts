@@ -7,6 +7,8 @@ import type { ObservedTable } from "./tableRefusals";
 
 /** @param tables their observers also know of failed writes that the free space does not explain, as under a quota */
 export function diskState(folder: string, tables: readonly ObservedTable[] = []): DiskState {
+  // Writes to the open files of a removed folder succeed, but are lost.
+  if (tables.length > 0 && !existsSync(folder)) return "unwritable";
   const observed = tables.filter((table) => table.observer.isInRoom() && !table.faults().halted);
   const paths = [folder, ...observed.map(({ room }) => join(folder, room))];
   const fault = paths.map(folderState).find((state) => state !== "ok");
