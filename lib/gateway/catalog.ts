@@ -256,12 +256,17 @@ async function reopen(state: State, name: string, link: LinkIdentity | null): Pr
   if (signedGenesis === undefined && isNetworkId(name)) return undefined;
   const networkId = signedGenesis === undefined ? link?.networkId : networkIdOf(signedGenesis.genesis);
   if (networkId && state.deleted.has(networkId)) return undefined;
+  if (!networkId && state.isStandalone && (await isDeletedCode(state, name))) return undefined;
   const table =
     state.served.get(name) ?? create(state, { name, roomCode: signedGenesis?.genesis.roomCode ?? name, link });
   // Opening a long archive takes time, and only the requests for that table should wait for it.
   if (signedGenesis !== undefined) void table.adopt(signedGenesis);
   return table;
 }
+
+/** Once a table is erased, only its mark has the room code. A link can still name another network with that code. */
+const isDeletedCode = async ({ archive, deleted }: State, code: string): Promise<boolean> =>
+  deleted.size > 0 && (await archive.inventory.deleted().catch(() => [])).some(({ room }) => room === code);
 
 /** The record in the table's folder; for a folder of version 1.0, the one in the archive. */
 async function recall(state: State, name: string, networkId: NetworkId | null): Promise<SignedGenesis | undefined> {

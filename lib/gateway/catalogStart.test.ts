@@ -6,14 +6,29 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { err } from "@/lib/base/result";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
+import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { openArchive } from "./archive/archive";
 import { createAttendance } from "./attendance";
-import { createCatalog } from "./catalog";
+import { type CatalogDeps, createCatalog } from "./catalog";
 import { createCapacity } from "./evm/capacity";
 import { tableFolder } from "./tableFolder";
 
 const [SLOW, QUICK] = ["7QK4MZ2X", "8QK4MZ2X"];
+
+const depsOf = (folder: string): Omit<CatalogDeps, "archive"> => ({
+  evmCapacity: createCapacity({}, true),
+  origin: "http://127.0.0.1",
+  folder,
+  attendance: createAttendance(() => 0),
+  deleted: new Set(),
+  isShared: false,
+  isStandalone: false,
+  directory: async () => [],
+  openSession: async () => err("this test has no observers"),
+  tell: () => undefined,
+  onTable: () => undefined,
+});
 
 test("a table whose archive opens slowly holds up no request for another table", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
@@ -28,9 +43,7 @@ test("a table whose archive opens slowly holds up no request for another table",
     release = resolve;
   });
   const catalog = createCatalog({
-    evmCapacity: createCapacity({}, true),
-    origin: "http://127.0.0.1",
-    folder,
+    ...depsOf(folder),
     archive: {
       ...archive,
       async open(signedGenesis) {
@@ -38,14 +51,6 @@ test("a table whose archive opens slowly holds up no request for another table",
         return archive.open(signedGenesis);
       },
     },
-    attendance: createAttendance(() => 0),
-    deleted: new Set(),
-    isShared: false,
-    isStandalone: false,
-    directory: async () => [],
-    openSession: async () => err("this test has no observers"),
-    tell: () => undefined,
-    onTable: () => undefined,
   });
   onTestFinished(async () => {
     await catalog.close();
@@ -58,4 +63,14 @@ test("a table whose archive opens slowly holds up no request for another table",
   expect(opened()).toEqual([QUICK]);
   release();
   expect([await resumed, opened().toSorted()]).toEqual([2, [SLOW, QUICK]]);
+});
+
+test("a standalone gateway refuses the code of a table that has been deleted and erased", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
+  const archive = await openArchive(folder, undefined);
+  onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+  const networkId = "ab".repeat(32) as NetworkId;
+  await archive.inventory.markDeleted({ room: QUICK, networkId });
+  const catalog = createCatalog({ ...depsOf(folder), archive, deleted: new Set([networkId]), isStandalone: true });
+  expect(await catalog.add(QUICK, null)).toEqual(err(expect.stringContaining(`tables allow ${QUICK}`)));
 });

@@ -7,7 +7,6 @@ import { messageIn } from "@/lib/network/postgres/faults";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { Archive } from "./archive/archive";
 import type { Catalog } from "./catalog";
-import type { Directory } from "./directory";
 import type { ServedTableDeps } from "./servedTable";
 import { eraseFolder, foldersByNetwork } from "./tableFolder";
 
@@ -48,8 +47,9 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
 
   async function eraseDue(): Promise<void> {
     for (const [id, logged] of due) {
+      if (closing.signal.aborted) return;
       try {
-        if (deleted.has(id)) await eraseTable(deps, id, closing.signal);
+        await eraseTable(deps, id, closing.signal);
         due.delete(id);
       } catch (fault) {
         if (closing.signal.aborted) return;
@@ -61,8 +61,9 @@ export function followDeletions(deps: DeletionDeps): () => Promise<void> {
   }
 
   const timer = setInterval(() => {
+    if (noticing !== undefined) return;
     // The archive logs its own faults.
-    noticing ??= notice()
+    noticing = notice()
       .catch(() => undefined)
       .finally(() => {
         noticing = undefined;
@@ -89,31 +90,16 @@ async function networksIn({ folder, archive, formerArchive }: Stores): Promise<r
 
 /**
  * Erases the data of a table that is marked as deleted. The folder goes first, because deleting rows needs free space.
+ * Stops if another operator removes the mark, because a gateway then stores the table again.
  * @throws while an observer uses the folder, or the database fails. The call can then be repeated.
  */
 export async function eraseTable(stores: Stores, networkId: NetworkId, signal?: AbortSignal): Promise<void> {
-  signal?.throwIfAborted();
-  for (const path of foldersByNetwork(stores.folder).get(networkId) ?? []) await eraseFolder(path);
-  await stores.formerArchive?.inventory.erase(networkId, signal);
-  await stores.archive.inventory.erase(networkId, signal);
-}
-
-export interface ExpiryDeps extends Pick<DeletionDeps, "archive" | "tell"> {
-  readonly directory: Directory;
-  readonly tables: Pick<Catalog, "all" | "isDeserted">;
-}
-
-/** Marks the tables as deleted that have had no block for this many days, and are known to have no validator online. */
-export async function expireTables(deps: ExpiryDeps, days: number, dateMs: number): Promise<void> {
-  const { archive, directory, tables, tell } = deps;
-  if (days === 0) return;
-  for (const { room, networkId, lastBlockMs } of await archive.inventory.tables()) {
-    if (lastBlockMs === null || dateMs - lastBlockMs < days * 86_400_000) continue;
-    const listed = await directory(room);
-    if (listed === null || listed.some(({ hasSeat }) => hasSeat)) continue;
-    const served = tables.all().find((table) => table.networkId === networkId);
-    if (served !== undefined && (!tables.isDeserted(served) || served.archive?.isRefilling)) continue;
-    await archive.inventory.markDeleted({ room, networkId });
-    tell(room, { event: "warning", code: "deleted", detail: `the table has expired (GATEWAY_EXPIRE_DAYS=${days})` });
+  function isWanted(): Promise<boolean> {
+    signal?.throwIfAborted();
+    return stores.archive.inventory.isDeleted(networkId);
   }
+  for (const path of foldersByNetwork(stores.folder).get(networkId) ?? [])
+    if (await isWanted()) await eraseFolder(path);
+  await stores.formerArchive?.inventory.erase(networkId, isWanted);
+  await stores.archive.inventory.erase(networkId, isWanted);
 }

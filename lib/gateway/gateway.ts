@@ -13,10 +13,11 @@ import { createServerFetch, type ServerFetch } from "@/lib/validator/headless/se
 import { ARCHIVE_FILE, type Archive, openArchive, openFormerArchive } from "./archive/archive";
 import { createAttendance, OBSERVERS_MAX } from "./attendance";
 import { type Catalog, type CatalogDeps, createCatalog } from "./catalog";
-import { type DeletionDeps, type ExpiryDeps, expireTables, followDeletions, readDeleted } from "./deletion";
+import { type DeletionDeps, followDeletions, readDeleted } from "./deletion";
 import type { Failing } from "./devnet/failing";
 import { type Directory, directoryAt } from "./directory";
 import { createCapacity } from "./evm/capacity";
+import { createExpiry, EXPIRY_CHECK_MS, type ExpiryDeps } from "./expiry";
 import { createL1Service } from "./l1/service";
 import { createMetrics } from "./metrics";
 import { openObserverSession } from "./observerSession";
@@ -66,8 +67,6 @@ export interface Gateway extends Pick<Catalog, "add" | "resume"> {
 
 /** How often tables without an observer are checked for validators. */
 const LOOK_MS = 10_000;
-/** Also the time that validators have to reconnect after a long outage of the server, before their table can expire. */
-const EXPIRE_MS = 3_600_000;
 
 const FULL = refuse("server-full", `the gateway already serves its maximum of ${OBSERVERS_MAX} running tables`, {
   limit: OBSERVERS_MAX,
@@ -137,8 +136,9 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 /** Starts the regular work on the tables. Returns a function that stops it. */
 function startUpkeep(deps: DeletionDeps & ExpiryDeps & { readonly tables: Catalog }, expireDays: number) {
   const looking = setInterval(() => void deps.tables.look(), LOOK_MS);
+  const expire = createExpiry(deps, expireDays);
   // The archive logs its own faults.
-  const expiring = setInterval(() => void expireTables(deps, expireDays, Date.now()).catch(() => undefined), EXPIRE_MS);
+  const expiring = setInterval(() => void expire().catch(() => undefined), EXPIRY_CHECK_MS);
   const stopDeletions = followDeletions(deps);
   return (): Promise<void> => {
     clearInterval(looking);

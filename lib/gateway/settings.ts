@@ -30,7 +30,7 @@ export interface Settings {
   readonly evmDiskMib: number | undefined;
   /** How long a replaced state of an Ethereum chain stays readable; undefined for the chain's default. */
   readonly evmStateSeconds: number | undefined;
-  /** A deserted table is deleted this long after its last block; 0 for never. */
+  /** A table is deleted after it has been deserted for this long; 0 for never. */
   readonly expireDays: number;
   /** Set by a devnet, whose gateway is a development node: how it logs each Ethereum transaction. */
   readonly devnet: (typeof DEVNET_LOGS)[number] | undefined;

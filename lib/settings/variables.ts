@@ -135,7 +135,7 @@ export const GATEWAY = {
     schema: kind(secondsOrForever, undefined),
   },
   GATEWAY_EXPIRE_DAYS: {
-    what: "delete a deserted table this many days after its last block (default 0: never)",
+    what: "delete a table that has been deserted for this many days (default 0: never)",
     schema: kind(integer(0), 0),
   },
   API_KEYS: {

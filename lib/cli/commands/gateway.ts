@@ -142,6 +142,8 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
   const settings = readSettings(process.env, web.ok ? web.value.PORT + 1 : 0, (sentence) => warnings.push(sentence));
   if (!settings.ok) return settings;
   if (!web.ok && !settings.value.isPortChosen) warnings.push(`${web.error}. The gateway takes a free port.`);
+  if (settings.value.expireDays > 0 && !IS_OF_SERVER)
+    warnings.push("GATEWAY_EXPIRE_DAYS has no effect on a standalone gateway.");
   const { authorization } = table?.value ?? passwordIn(server);
   return ok({
     table: table?.value ?? null,

@@ -2,15 +2,14 @@
 import { execFile } from "node:child_process";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
 import { programArgs } from "@/lib/cli/tools";
 import { openArchive } from "@/lib/gateway/archive/archive";
 import { openShared, openSqlite, query } from "@/lib/gateway/archive/database";
-import { expireTables } from "@/lib/gateway/deletion";
-import type { Directory } from "@/lib/gateway/directory";
+import { eraseTable } from "@/lib/gateway/deletion";
+import { EXPIRY_CHECK_MS } from "@/lib/gateway/expiry";
 import { type SiteGateway, startSite } from "@/lib/gateway/testing/testSite";
-import { listTables } from "@/lib/network/server/rooms/listing";
 import {
   newDatabase,
   PATIENT,
@@ -39,7 +38,13 @@ async function setUp(kind: string, params = {}) {
   const url = postgres && kind === "Postgres" ? urlAt(postgres.port, await newDatabase(postgres)) : undefined;
   const site = await startSite();
   onTestFinished(site.close);
-  const [gateway, data] = [await site.gateway("gateway", url), join(site.home, "gateway")];
+  const timers = vi.spyOn(globalThis, "setInterval");
+  const [gateway, data] = [
+    await site.gateway("gateway", url, { GATEWAY_EXPIRE_DAYS: "1" }),
+    join(site.home, "gateway"),
+  ];
+  const passHour = timers.mock.calls.find(([, ms]) => ms === EXPIRY_CHECK_MS)?.[0] as () => void;
+  timers.mockRestore();
   const archive = await openArchive(data, url);
   onTestFinished(archive.close);
   const options = { log: () => undefined, timing: PATIENT };
@@ -69,18 +74,23 @@ async function setUp(kind: string, params = {}) {
       ).stdin?.end(input);
     });
   const [gone, kept] = await Promise.all([start({ params }), start()]);
-  return { site, url, data, gateway, archive, storage, gone, kept, remains, command };
+  return { site, url, data, gateway, archive, storage, gone, kept, remains, command, passHour };
 }
 
 describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"])("on %s", (kind) => {
-  test("a running table is deleted only after a confirmation, and no gateway serves it until it is allowed again", async () => {
-    const { site, url, gateway, gone, kept, remains, command } = await setUp(kind, { dedupWindow: 65_536, evm: EVM });
+  test("a running table is deleted only after a confirmation, and no gateway serves it until it is allowed again; a deserted one expires", async () => {
+    const { site, url, gateway, archive, gone, kept, remains, command, passHour } = await setUp(kind, {
+      dedupWindow: 65_536,
+      evm: EVM,
+    });
     const other = url === undefined ? gateway : await site.gateway("other", url);
-    const { tables } = JSON.parse((await command(["--json"])).text);
+    const [listed, declined] = await Promise.all([command(["--json"]), command(["delete", gone.room])]);
+    const { tables, deleted } = JSON.parse(listed.text);
+    expect(deleted).toEqual([]);
     expect(tables).toHaveLength(2);
     for (const field of ["height", "lastBlockMs", "archiveBytes", "folderBytes"])
       expect(tables[0][field]).toBeGreaterThan(0);
-    expect(await command(["delete", gone.room])).toMatchObject({
+    expect(declined).toMatchObject({
       code: 1,
       text: expect.stringContaining("Nothing was deleted"),
     });
@@ -105,6 +115,15 @@ describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"
     await expect.poll(() => existsSync(join(site.home, "other", gone.room)), WAIT).toBe(false);
     expect(await command(["allow", gone.networkId])).toMatchObject({ code: 0 });
     await answers(gateway, gone.tx, { type: "final" });
+
+    await kept.validator.close();
+    async function deletedAnHourLater() {
+      passHour();
+      return (await archive.inventory.deleted()).map(({ room }) => room);
+    }
+    await expect.poll(deletedAnHourLater, { ...WAIT, interval: 20 }).toEqual([kept.room]);
+    await expect.poll(() => remains(kept), WAIT).toEqual([]);
+    expect([await gateway.ask(kept.tx), await gateway.ask(gone.tx)]).toMatchObject([UNKNOWN, { type: "final" }]);
   });
 
   test("the command deletes without a gateway, and a gateway completes a deletion that was interrupted", async () => {
@@ -113,6 +132,8 @@ describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"
     const before = await remains(kept);
     expect(before).toEqual(expect.arrayContaining(["blocks", "transactions", kept.room]));
     expect(await command(["delete", gone.room, "--yes"])).toMatchObject({ code: 0 });
+    // A slow deletion must stop when another operator has allowed the table again.
+    await eraseTable({ folder: data, archive }, kept.networkId);
     expect([await remains(gone), await remains(kept)]).toEqual([[], before]);
     await archive.inventory.markDeleted(kept);
     await storage.database.deleteFrom("transactions").execute();
@@ -124,22 +145,5 @@ describe.each(POSTGRES_FOLDER === undefined ? ["SQLite"] : ["SQLite", "Postgres"
     // A gateway without tables removes its archive when it stops, but must keep the marks.
     await restarted.close();
     expect(await (await site.gateway("gateway", url)).ask(gone.tx)).toMatchObject(UNKNOWN);
-  });
-
-  test("a table expires only if expiry is on, its last block is old, and it is known to have no validator", async () => {
-    const { site, gateway, archive, gone, kept, remains } = await setUp(kind);
-    await gone.validator.close();
-    await answers(gateway, `/ready?table=${gone.room}`, { deserted: true });
-    const rooms: Directory = async (room) => listTables(await site.rooms().find(room));
-    async function expired(days: number, directory = rooms) {
-      const tables = { all: () => [], isDeserted: () => true };
-      await expireTables({ archive, directory, tables, tell: () => undefined }, days, Date.now() + 30.5 * 86_400_000);
-      return (await archive.inventory.deleted()).map(({ room }) => room);
-    }
-    for (const days of [0, 31]) expect(await expired(days)).toEqual([]);
-    expect(await expired(30, async () => null)).toEqual([]);
-    expect(await expired(30)).toEqual([gone.room]);
-    await expect.poll(() => remains(gone), WAIT).toEqual([]);
-    expect([await gateway.ask(gone.tx), await gateway.ask(kept.tx)]).toMatchObject([UNKNOWN, { type: "final" }]);
   });
 });

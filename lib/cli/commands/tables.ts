@@ -7,7 +7,7 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { runCommand } from "@/lib/cli/command";
 import { confirm } from "@/lib/cli/control/client";
-import { serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
+import { isServerFolder, serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
 import { listingLines, readListing } from "@/lib/cli/gateway/tableListing";
 import { helpText } from "@/lib/cli/help";
 import { readEnvFiles } from "@/lib/cli/server/envFiles";
@@ -62,11 +62,14 @@ function read(args: readonly string[]): Result<Wanted, string> {
   if (action !== "list" && names.length !== 1) return err(`got ${names.length} tables, want one`);
   if (action !== "list" && json) return err("--json applies only to list");
   if (data === "") return err("got an empty --data, want a folder");
+  if (data !== undefined && !existsSync(data)) return err(`got --data ${data}, want a folder that exists`);
   // In a checkout, the server takes these settings from its .env files too.
   const files = readEnvFiles(process.env);
   if (!files.ok) return files;
+  // The server's database is not that of a backup or of a standalone gateway.
+  const isOfServer = data === undefined || isServerFolder(data, ROOT, files.value.env.GATEWAY_DATA);
   // Postgres's driver reads its own variables.
-  Object.assign(process.env, files.value.env);
+  if (isOfServer) Object.assign(process.env, files.value.env);
   const values = readVariables({ DATABASE_URL: SERVER.DATABASE_URL, GATEWAY_DATA: SERVER.GATEWAY_DATA }, process.env);
   if (!values.ok) return values;
   const databaseUrl = values.value.DATABASE_URL;
@@ -104,7 +107,12 @@ async function run(wanted: Wanted): Promise<number> {
 
 async function list(stores: Stores, { json }: Wanted): Promise<number> {
   const tables = await readListing(stores);
-  console.log(json ? JSON.stringify({ tables }) : listingLines(tables).join("\n"));
+  const deleted = await stores.archive.inventory.deleted();
+  const marks = deleted.map(({ room, networkId }) => {
+    const isErased = !tables.some((table) => table.networkId === networkId);
+    return `${room} is deleted${isErased ? "" : ", but not yet erased"} (${networkId}).`;
+  });
+  console.log(json ? JSON.stringify({ tables, deleted }) : [...listingLines(tables), ...marks].join("\n"));
   return 0;
 }
 
@@ -114,14 +122,14 @@ async function remove(stores: Stores, { name, yes, folder, databaseUrl }: Wanted
   if (!table.ok) return giveUp(table.error);
   const listed = await readListing(stores, table.value.networkId);
   if (listed.length > 0) console.log(listingLines(listed).join("\n"));
-  const place = `${folder} and its ${databaseUrl === undefined ? "SQLite" : "Postgres"} archive`;
-  if (!yes && !(await confirm(`Delete this table from ${place}? There may be no other copy. [y/N] `)))
+  const place = `${folder} and ${databaseUrl === undefined ? "its SQLite archive" : "the Postgres archive at DATABASE_URL"}`;
+  if (!yes && !(await confirm(`Delete ${table.value.room} from ${place}? There may be no other copy. [y/N] `)))
     return giveUp("Nothing was deleted. A script can pass --yes.");
   await inventory.markDeleted(table.value);
-  // A gateway that has not seen the mark would take the missing blocks for a loss.
-  await sleep(2 * NOTICE_MS);
   if (!(await erase(stores, table.value))) return 1;
-  console.log(`Deleted ${table.value.room}.`);
+  if (!(await inventory.isDeleted(table.value.networkId)))
+    return giveUp(`Another command has allowed ${table.value.room} again.`);
+  console.log(`Deleted ${table.value.room} from ${place}.`);
   return 0;
 }
 
@@ -143,14 +151,22 @@ function pick(tables: readonly NamedTable[], name: string, kind: string): Result
   return found[0] === undefined ? err(`The archive has no ${kind} ${name}.`) : ok(found[0]);
 }
 
-async function erase(stores: Stores, table: NamedTable, tries = ERASE_TRIES): Promise<boolean> {
-  try {
-    await eraseTable(stores, table.networkId);
-    return true;
-  } catch (fault) {
-    if (tries > 1) return sleep(NOTICE_MS).then(() => erase(stores, table, tries - 1));
-    console.error(`${table.room} is marked as deleted, but data remains: ${messageIn(fault)}. Run the command again.`);
-    return false;
+async function erase(stores: Stores, table: NamedTable): Promise<boolean> {
+  // A gateway that has not seen the mark would take the missing blocks for a loss.
+  await sleep(2 * NOTICE_MS);
+  for (let tries = 1; ; tries++) {
+    try {
+      await eraseTable(stores, table.networkId);
+      return true;
+    } catch (fault) {
+      if (tries === ERASE_TRIES) {
+        console.error(
+          `${table.room} is marked as deleted, but data remains: ${messageIn(fault)}. Run the command again.`,
+        );
+        return false;
+      }
+      await sleep(NOTICE_MS);
+    }
   }
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
-import { takeGatewayFolder } from "./gatewayFolder";
+import { isServerFolder, takeGatewayFolder } from "./gatewayFolder";
 
 const TABLE = "7QK4MZ2X";
 
@@ -93,4 +93,11 @@ test("choosing a gateway folder does not throw if the server.port file is damage
   expect(await run(3000)).toBe("server");
   const belowFile = join(root, "server.port", "gateway");
   expect(await takeGatewayFolder(belowFile, 3000, expect.fail)).toMatchObject({ path: join(belowFile, "server") });
+});
+
+test("a backup and a standalone gateway's folder are not the server's, unless GATEWAY_DATA names them", () => {
+  const { root } = rootWith("server", "backup");
+  const folders = [`${root}/./server/`, join(root, "backup"), root];
+  expect(folders.map((path) => isServerFolder(path, root, undefined))).toEqual([true, false, false]);
+  expect(folders.map((path) => isServerFolder(path, root, folders[1]))).toEqual([false, true, false]);
 });

@@ -4,8 +4,8 @@
  * that server's last port. Earlier releases named the folder after the port. No folder is ever renamed, so that an earlier
  * release and an operator's scripts still find it.
  */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { existsSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { takeRestored } from "@/lib/cli/snapshot/restored";
 import { tablesIn } from "@/lib/gateway/tableFolder";
 import { acquireLock, type FileLock } from "@/lib/validator/headless/fileLock";
@@ -57,6 +57,12 @@ export async function takeGatewayFolder(
 
 export const serverFoldersIn = (root: string): readonly string[] =>
   namesIn(root).flatMap((name) => (NAME.test(name) ? [join(root, name)] : []));
+
+/** Whether the web server's settings describe this folder. @param chosen the server's GATEWAY_DATA */
+export function isServerFolder(folder: string, root: string, chosen: string | undefined): boolean {
+  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : resolve(path));
+  return (chosen ? [chosen] : serverFoldersIn(root)).some((path) => real(path) === real(folder));
+}
 
 /** Moves the chains that were restored into the root, unless the root is a standalone gateway's. @throws the errors of the file system */
 export function takeRestoredChains(root: string, folder: string): void {

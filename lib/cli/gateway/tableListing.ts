@@ -5,6 +5,7 @@ import type { StoredTable } from "@/lib/gateway/archive/inventory";
 import type { Stores } from "@/lib/gateway/deletion";
 import { foldersByNetwork } from "@/lib/gateway/tableFolder";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
+import { codeOf } from "@/lib/validator/headless/processes";
 
 export interface SizedTable extends StoredTable {
   readonly archiveBytes: number;
@@ -17,12 +18,23 @@ export async function readListing({ folder, archive }: Stores, only?: NetworkId)
   const sized: SizedTable[] = [];
   for (const table of await archive.inventory.tables()) {
     if (only !== undefined && table.networkId !== only) continue;
-    const folderBytes = (folders.get(table.networkId) ?? [])
-      .flatMap((path) => readdirSync(path).map((name) => statSync(join(path, name), { throwIfNoEntry: false })))
-      .reduce((sum, file) => sum + (file?.size ?? 0), 0);
+    const folderBytes = (folders.get(table.networkId) ?? []).reduce((sum, path) => sum + bytesIn(path), 0);
     sized.push({ ...table, archiveBytes: await archive.inventory.bytes(table.networkId), folderBytes });
   }
   return sized.toSorted((a, b) => b.archiveBytes + b.folderBytes - a.archiveBytes - a.folderBytes);
+}
+
+function bytesIn(folder: string): number {
+  try {
+    return readdirSync(folder).reduce(
+      (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
+  } catch (fault) {
+    // Another process has just erased the table.
+    if (codeOf(fault) === "ENOENT") return 0;
+    throw fault;
+  }
 }
 
 export const listingLines = (tables: readonly SizedTable[]): readonly string[] => [

@@ -24,12 +24,13 @@ export interface Inventory {
   /** The size of a table's blocks and transactions, without indexes. */
   bytes(networkId: NetworkId): Promise<number>;
   deleted(): Promise<readonly NamedTable[]>;
+  isDeleted(networkId: NetworkId): Promise<boolean>;
   /** Changes whenever the result of `deleted` does, and costs less to read. */
   revision(): Promise<string>;
   markDeleted(table: NamedTable): Promise<void>;
   unmarkDeleted(networkId: NetworkId): Promise<void>;
-  /** Removes a table's rows, a few at a time. Can be repeated after a failure. */
-  erase(networkId: NetworkId, signal?: AbortSignal): Promise<void>;
+  /** Removes a table's rows, a few at a time and while `isWanted` holds. Can be repeated after a failure. */
+  erase(networkId: NetworkId, isWanted: () => Promise<boolean>): Promise<void>;
 }
 
 export function createInventory(storage: Storage): Inventory {
@@ -42,6 +43,8 @@ export function createInventory(storage: Storage): Inventory {
       return Number((await query<{ bytes: unknown }>(slow, text, [fromHex(networkId)])).rows[0]?.bytes);
     },
     deleted: async () => (await database.selectFrom("deletions").selectAll().execute()).map(nameIn),
+    isDeleted: async (networkId) =>
+      (await query(database, "select 1 from deletions where network_id = $1", [fromHex(networkId)])).rows.length > 0,
     revision: async () =>
       JSON.stringify((await query(database, "select count(*), max(deleted_ms) from deletions", [])).rows),
     async markDeleted({ room, networkId }) {
@@ -52,7 +55,7 @@ export function createInventory(storage: Storage): Inventory {
     async unmarkDeleted(networkId) {
       await database.deleteFrom("deletions").where("network_id", "=", fromHex(networkId)).execute();
     },
-    erase: (networkId, signal) => erase(storage, networkId, signal),
+    erase: (networkId, isWanted) => erase(storage, networkId, isWanted),
   };
 }
 
@@ -86,16 +89,21 @@ const BATCH_COLUMNS: Record<Exclude<keyof ArchiveTables, "deletions">, string> =
 /** A statement on SQLite holds up the writes of all other tables. */
 const BATCH_ROWS = 500;
 
-async function erase({ slow, health, isPrivate }: Storage, networkId: NetworkId, signal?: AbortSignal): Promise<void> {
+async function erase(
+  { slow, health, isPrivate }: Storage,
+  networkId: NetworkId,
+  isWanted: () => Promise<boolean>,
+): Promise<void> {
   for (const [name, column] of Object.entries({ ...(!isPrivate && { pending: "tx_id" }), ...BATCH_COLUMNS })) {
     const own = `from ${name} where network_id = $1`;
     const text = `delete ${own} and ${column} in (select ${column} ${own} limit ${BATCH_ROWS})`;
     // The number of deleted rows proves nothing, because another process may have taken the same batch.
     while ((await query(slow, `select 1 ${own} limit 1`, [fromHex(networkId)])).rows.length > 0) {
+      if (!(await isWanted())) return;
       const fromMs = performance.now();
       await query(slow, text, [fromHex(networkId)]);
       // Other writers get at least half of the time.
-      await sleep(performance.now() - fromMs, undefined, { signal });
+      await sleep(performance.now() - fromMs);
     }
   }
   // A read may have taken the deletion for a loss (tableArchive.ts).

@@ -21,6 +21,7 @@ import { type ApiClient, clientOf } from "@/lib/network/server/testing/serverFix
 import { createSignalChecks } from "@/lib/network/signaling/checks";
 import { readIceServers } from "@/lib/network/signaling/ice";
 import type { Params } from "@/lib/protocol/chain/params";
+import type { Environment } from "@/lib/settings/read";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 
 export interface TestSite {
@@ -30,7 +31,7 @@ export interface TestSite {
   readonly origin: string;
   readonly server: ApiClient;
   /** Starts a gateway. The server tells the one named `gateway` of new tables and validators. */
-  gateway(name?: string, databaseUrl?: string): Promise<SiteGateway>;
+  gateway(name?: string, databaseUrl?: string, env?: Environment): Promise<SiteGateway>;
   /** Creates a table of one seat, open to programs unless `about` says otherwise. Resolves to its code. */
   room(about?: Readonly<Record<string, unknown>> & { readonly params?: object }): Promise<string>;
   /** The rooms that the server has at present. */
@@ -90,8 +91,11 @@ export async function startSite(pace: Partial<Params> = {}): Promise<TestSite> {
     home,
     origin,
     server,
-    async gateway(name = "gateway", databaseUrl = undefined) {
-      const [gateway, client] = await startGateway(origin, join(home, name), () => hub, databaseUrl);
+    async gateway(name = "gateway", databaseUrl = undefined, env = {}) {
+      const [gateway, client] = await startGateway(origin, join(home, name), () => hub, {
+        ...env,
+        DATABASE_URL: databaseUrl,
+      });
       if (name === "gateway") told = gateway;
       return track(client);
     },
@@ -126,9 +130,9 @@ async function startGateway(
   origin: string,
   folder: string,
   hubOf: () => Hub,
-  databaseUrl: string | undefined,
+  env: Environment,
 ): Promise<readonly [Gateway, SiteGateway]> {
-  const settings = readSettings({ GATEWAY_PORT: "0", DATABASE_URL: databaseUrl }, 0);
+  const settings = readSettings({ GATEWAY_PORT: "0", ...env }, 0);
   if (!settings.ok) throw new Error(settings.error);
   const log: string[] = [];
   const gateway = await openGateway({
