@@ -92,14 +92,14 @@ describe("P11: an attestation certificate", () => {
     expect(entered(seat.hear(3, nullifyVote(3, { round: 0 })))).toEqual(["1/1 grace"]);
   });
 
-  test("of the current round starts the next round at the deadline, without a nullify vote", () => {
+  test("of the current round starts the next round after the deadline and the grace period, without a nullify vote", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.wait(table.params.roundMs - 1);
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
     expect(votesAsked(seat.check(made))).toEqual(["finality"]);
     const effects = seat.fire("deadline");
-    expect(entered(effects)).toEqual(["1/1 grace"]);
-    expect(votesAsked(effects)).toEqual([]);
+    expect([entered(effects), votesAsked(effects)]).toEqual([[], []]);
+    expect(entered(seat.fire("grace"))).toEqual(["1/1 grace"]);
   });
 
   test("that arrives after the deadline starts the next round at once", () => {

@@ -122,7 +122,7 @@ describe("P14: after a slow block", () => {
 
   test("under load, the last doubling ends after eight fast blocks in a row", () => {
     const fast = (count: number) => Array.from({ length: count }, () => [0] as const);
-    expect(factors([0.8 * roundMs], ...fast(3), [0.8 * roundMs], ...fast(8))).toEqual([...Array(12).fill(2), 1]);
+    expect(factors([0.8 * roundMs], ...fast(3), [0.6 * roundMs], ...fast(8))).toEqual([...Array(12).fill(2), 1]);
   });
 
   /** The seat whose blocks take no time. */
@@ -158,6 +158,7 @@ describe("P14: after a slow block", () => {
     const slow = block(table, 3, { round: 0 });
     seat.hear(2, attested(slow.blockId, QUORUM, { round: 0 }));
     seat.check(slow);
+    seat.fire("grace");
     seat.fire("deadline");
     expect(seat.state.current.round).toBe(1);
     const certificate = finalized(slow.blockId, QUORUM, { round: 0 });

@@ -77,7 +77,7 @@ const ENOUGH = 0.75;
 
 /**
  * Votes queue behind bursts of transactions, whoever leads. So under load the last doubling ends only after this many
- * quick heights, unless the slow rounds point to one leader.
+ * heights within half of `roundMs`, unless the slow rounds point to one leader.
  */
 const QUICK_HEIGHTS = 8;
 /** At a small table, fewer slow rounds often have a leader in common by chance. */
@@ -96,12 +96,13 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
-  const { slow, quick } = decided.streak;
+  const { slow } = decided.streak;
   if (baseStep === 0) {
     const { slowLeaders } = bySeat;
-    if (slowLeaders === null || isEmpty || quick + 1 >= QUICK_HEIGHTS) return FIRST_PACE;
+    const quick = nowMs - decided.enteredAtMs <= table.params.roundMs / 2 ? decided.streak.quick + 1 : 0;
+    if (slowLeaders === null || isEmpty || quick >= QUICK_HEIGHTS) return FIRST_PACE;
     const isOfOneLeader = slowLeaders.length > 0 && slow >= SLOW_HEIGHTS;
-    return { baseStep: isOfOneLeader ? 0 : decided.baseStep, streak: { slow, quick: quick + 1 }, slowLeaders };
+    return { baseStep: isOfOneLeader ? 0 : decided.baseStep, streak: { slow, quick }, slowLeaders };
   }
   const streak = { slow: slow + 1, quick: 0 };
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;

@@ -163,6 +163,7 @@ describe("P17: a validator's wait before voting after a restart", () => {
     seat.hear(3, proposal(table, 3, made, { round: 0 }));
     seat.check(made);
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
+    seat.fire("grace");
     seat.fire("deadline");
     expect(seat.state.current.round).toBe(1);
     expect(seat.asked).toEqual([]);

@@ -111,8 +111,10 @@ function enterByCertificate(context: StepContext): boolean {
   const here = currentRound(context).attested;
   if (here === null) return false;
   // While nobody has voted to nullify, the finality votes are probably only queued behind transactions.
-  const isInDoubt = phase.graceOver && votesOf(currentRound(context), "nullify").length > 0;
-  if (isInDoubt || phase.deadlinePassed) return enter(context, current.round + 1, "grace", here);
+  const isInDoubt =
+    currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
+  const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
+  if (isOver) return enter(context, current.round + 1, "grace", here);
   if (phase.graceScheduled) return false;
   draftPhase(context).graceScheduled = true;
   schedule(context, "grace", graceMs(context.table, current));
