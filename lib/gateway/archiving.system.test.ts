@@ -44,6 +44,7 @@ async function serveAgain({ archive, folder, network, table }: TestGateway) {
       folder,
       archive,
       isShared: false,
+      isStandalone: true,
       evmCapacity: createCapacity({}, true),
       attendance: createAttendance(() => 0),
       async openSession(_options, { onGenesis }) {

@@ -194,7 +194,7 @@ const SECURITY: readonly Guarded[] = [
   promise(
     "API_WRITE=keys guards a gateway",
     "lib/gateway/server/requests.story",
-    edit("gateway/settings", 'writesNeedKey: write === "keys"', "writesNeedKey: false"),
+    edit("gateway/settings", 'writesNeedKey: values.API_WRITE === "keys"', "writesNeedKey: false"),
   ),
   promise("submitters guards the table", "lib/validator/machine/mempool/submitters", "submitters: not enforced"),
   promise(

@@ -4,7 +4,6 @@ import { createHistory } from "@/lib/trace/history";
 import { block, counted, entered, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import { numbered } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
-import { seatSeenBy } from "@/lib/validator/session/ownSeats";
 import { missedSince, stoppedSince } from "./roundsGrid";
 import { seatSummaries } from "./seatSummary";
 import { silencesOf } from "./silences";
@@ -83,8 +82,4 @@ test("a validator whose votes were not needed counts as stopped only from its mi
   const skips = [0, 1, 2].map((seat) => ({ ...counted("nullify", seat), height: 4 }) as TraceFact);
   expect(missedSince(viewOf(facts), keyOf(3))).toBeNull();
   expect(missedSince(viewOf([...facts, ...skips, entered(1, "nullified", 4)]), keyOf(3))).toBe(4);
-});
-
-test("a paused validator that has missed a removal has the seat of its key, or none", () => {
-  expect([0, 3].map((seat) => seatSeenBy(viewOf(REMOVAL), viewOf([], { seat })))).toEqual([null, 2]);
 });

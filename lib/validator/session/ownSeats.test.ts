@@ -1,0 +1,8 @@
+import { expect, test } from "vitest";
+import { tableOf, viewOf } from "@/lib/trace/testing/samples";
+import { seatSeenBy } from "./ownSeats";
+
+test("a paused validator that has missed a removal has the seat of its key, or none", () => {
+  const host = viewOf([{ type: "seated", from: 2, seat: null, validators: tableOf().validators.slice(1), peers: [] }]);
+  expect([0, 3].map((seat) => seatSeenBy(host, viewOf([], { seat })))).toEqual([null, 2]);
+});
