@@ -132,6 +132,7 @@ describe("P14: after a slow block", () => {
     ["once if one validator has proposed all slow blocks", [3, 3, 3, 3], [2, 2, 2, 2]],
     ["only once if the same validator was the proposer or the VRF committer of every slow round", [2, 2, 0], [2, 2, 2]],
     ["repeatedly if different validators lead the slow rounds", [2, 3, 0, 2], [2, 4, 8, 16]],
+    ["no further for one proposer while an earlier doubling is kept", [2, 3, QUICK, QUICK, 3, 3], [2, 4, 2, 2, 2, 2]],
     [
       "for only one height once the slow rounds point to one proposer",
       [3, 3, 3, 3, QUICK, 3, QUICK],

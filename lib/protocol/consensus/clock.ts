@@ -4,7 +4,7 @@
  */
 import { committerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Round } from "@/lib/protocol/chain/ids";
+import type { Round, Seat } from "@/lib/protocol/chain/ids";
 import { isLarge } from "@/lib/protocol/chain/traffic";
 import type { Timer, TimerKind } from "./effect";
 import { awaitedLeader, isSkipping } from "./silent";
@@ -84,7 +84,7 @@ const QUICK_HEIGHTS = 8;
 const SLOW_HEIGHTS = 5;
 
 export type Pace = Pick<HeightState, "baseStep" | "streak"> & Pick<BySeat, "slowLeaders">;
-export const FIRST_PACE: Pace = { baseStep: 0, streak: { slow: 0, quick: 0 }, slowLeaders: null };
+export const FIRST_PACE: Pace = { baseStep: 0, streak: null, slowLeaders: null };
 
 /**
  * Returns the deadline exponent with which the next height starts, and the leaders that all recent slow rounds had in
@@ -96,20 +96,27 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
-  const { slow } = decided.streak;
-  if (baseStep === 0) {
-    const { slowLeaders } = bySeat;
-    const quick = nowMs - decided.enteredAtMs <= table.params.roundMs / 2 ? decided.streak.quick + 1 : 0;
-    if (slowLeaders === null || isEmpty || quick >= QUICK_HEIGHTS) return FIRST_PACE;
-    const isOfOneLeader = slowLeaders.length > 0 && slow >= SLOW_HEIGHTS;
-    return { baseStep: isOfOneLeader ? 0 : decided.baseStep, streak: { slow, quick }, slowLeaders };
-  }
-  const streak = { slow: slow + 1, quick: 0 };
+  if (baseStep === 0) return isEmpty ? FIRST_PACE : paceAfterQuick(table, decided, nowMs);
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
-  const leaders = proposer === undefined || table.f === 0 ? [] : [proposer, committerOf(table, decided.height, of)];
-  const slowLeaders = (bySeat.slowLeaders ?? leaders).filter((seat) => leaders.includes(seat));
-  const mayRise = bySeat.slowLeaders === null || slowLeaders.length === 0 || exponent === 0;
-  return { baseStep: mayRise ? baseStep : Math.min(baseStep, exponent), streak, slowLeaders };
+  const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
+  const common = (earlier: readonly Seat[] | null) => (earlier ?? leaders).filter((seat) => leaders.includes(seat));
+  const last = decided.streak;
+  const streak =
+    baseStep < exponent ? last : { slow: (last?.slow ?? 0) + 1, quick: 0, leaders: common(last?.leaders ?? null) };
+  if (baseStep <= exponent || table.f === 0) return { baseStep, streak, slowLeaders: bySeat.slowLeaders };
+  const slowLeaders = common(bySeat.slowLeaders);
+  // A doubling that has been kept counts as the one that any leader may cause.
+  const mayRise = slowLeaders.length === 0 || (bySeat.slowLeaders === null && decided.baseStep === 0);
+  return { baseStep: mayRise ? baseStep : exponent, streak, slowLeaders };
+}
+
+/** A block with transactions has needed no doubling. */
+function paceAfterQuick({ params }: ChainConfig, { streak, baseStep, enteredAtMs }: HeightState, nowMs: number): Pace {
+  if (streak === null) return FIRST_PACE;
+  const quick = nowMs - enteredAtMs <= params.roundMs / 2 ? streak.quick + 1 : 0;
+  if (quick >= QUICK_HEIGHTS) return FIRST_PACE;
+  const isOfOneLeader = streak.leaders.length > 0 && streak.slow >= SLOW_HEIGHTS;
+  return { baseStep: isOfOneLeader ? 0 : baseStep, streak: { ...streak, quick }, slowLeaders: null };
 }
 
 /**

@@ -106,7 +106,7 @@ export function enterHeight(
   next.tip = tip;
   next.tipCertificate = certificate;
   next.voteFloor = Math.max(next.voteFloor, tip.height + 1);
-  next.current = emptyHeight(tip.height + 1, current.entry, pace);
+  next.current = emptyHeight(tip.height + 1, current.entry, sameSeats ? pace : { ...pace, streak: null });
   beginRound(context, 0, "decided");
   takeAhead(context);
   if (isByPeers) tellStragglers(context, current);

@@ -89,8 +89,8 @@ export interface HeightState {
   readonly enteredAtMs: number;
   /** P14: the exponent with which the deadlines of this height start. */
   readonly baseStep: number;
-  /** P14: the recent slow heights, and the quick ones since the last of them. */
-  readonly streak: { readonly slow: number; readonly quick: number };
+  /** P14: how many heights under this load were slow, their common leaders, and the quick heights since. */
+  readonly streak: { readonly slow: number; readonly quick: number; readonly leaders: readonly Seat[] } | null;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
   readonly phase: RoundPhase;
