@@ -5,6 +5,7 @@ import Sqlite from "libsql";
 import { expect, onTestFinished, test } from "vitest";
 import { TIMING } from "@/lib/network/postgres/postgres";
 import { type Database, openSqlite, query } from "./database";
+import { createInventory } from "./inventory";
 
 test("an archive of a later format is refused, and stays unchanged", async () => {
   const folder = mkdtempSync(join(tmpdir(), "roundtable-archive-"));
@@ -16,6 +17,15 @@ test("an archive of a later format is refused, and stays unchanged", async () =>
   const before = readFileSync(path);
   await expect(openSqlite(path, { log: () => {}, timing: TIMING })).rejects.toThrow("from a newer release");
   expect(readFileSync(path)).toEqual(before);
+});
+
+test("a stored mark of a deletion is read", async () => {
+  const storage = await openSqlite(":memory:", { log: () => {}, timing: TIMING });
+  onTestFinished(storage.close);
+  const networkId = "ab".repeat(32);
+  const row = `(network_id, room, deleted_ms) values (x'${networkId}', '7QK4MZ2X', 1798900000000)`;
+  await query(storage.database, `insert into deletions ${row}`, []);
+  expect(await createInventory(storage).deleted()).toEqual([{ room: "7QK4MZ2X", networkId }]);
 });
 
 test("an insert that fails at its second row writes no row, both inside and outside an SQL transaction", async () => {
