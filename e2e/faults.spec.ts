@@ -39,7 +39,7 @@ test("the Validators view shows how many more may fail, and a failed round names
   await expect(roster.getByRole("rowheader")).toHaveCount(4);
   const row = roster.getByRole("row").filter({ has: page.getByRole("cell", { name: `${away}`, exact: true }) });
   await row.getByRole("rowheader").getByRole("button").click();
-  await expect(page.getByRole("img", { name: /[1-9]\d* not needed/ })).toBeVisible({ timeout: JOIN_MS });
+  await expect(page.getByRole("img", { name: /[1-9]\d* not in the certificate/ })).toBeVisible({ timeout: JOIN_MS });
   await page.getByRole("button", { name: "Close the details" }).click();
   await page.getByRole("tab", { name: "Links" }).click();
   const self = (await ada.status()).seat as number;

@@ -7,12 +7,14 @@ import { usePerspective } from "@/components/shell/perspective";
 import { useRoutes } from "@/components/shell/routes";
 import { Button, type ButtonProps } from "@/components/ui/button";
 import { Dialog } from "@/components/ui/dialog";
+import { loadedAhead } from "@/components/ui/later";
 import { errorToast } from "@/components/ui/toaster";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { rememberName } from "@/lib/page/state/joining/nameHere";
-import { startOver } from "@/lib/page/state/joining/startOver";
 import { useTab } from "@/lib/page/state/useTab";
 import type { TabState } from "@/lib/validator/session/state";
+
+const loadStartOver = loadedAhead(() => import("@/lib/page/state/joining/startOver"));
 
 /** The page's own session, also while it looks through a practice validator, and a way to take its name to another table. */
 function useMoving() {
@@ -31,10 +33,12 @@ export function StartOverButton(props: Pick<ButtonProps, "size" | "variant">) {
   const [isAsking, setAsking] = useState(false);
   function start(): void {
     setAsking(true);
-    startOver(window, session).then(moveTo, ({ message }: Error) => {
-      errorToast(message);
-      setAsking(false);
-    });
+    loadStartOver()
+      .then(({ startOver }) => startOver(window, session))
+      .then(moveTo, ({ message }: Error) => {
+        errorToast(message);
+        setAsking(false);
+      });
   }
   return (
     <Button variant="primary" {...props} aria-disabled={isAsking} onClick={() => isAsking || start()}>

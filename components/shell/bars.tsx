@@ -17,7 +17,7 @@ import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
-import { openOffer } from "@/lib/page/state/joining/offers";
+import { openOffer } from "@/lib/page/state/joining/openOffer";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
 import { resumeAll, setOwnPaused, usePausable, usePauseRequest } from "@/lib/page/state/neighbours/pauses";
 import { reopen } from "@/lib/page/state/neighbours/reopen";

@@ -12,7 +12,8 @@ import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { block, tableOf, viewOf } from "@/lib/trace/testing/samples";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { exchangeOffers, openOffer } from "./offers";
+import { exchangeOffers } from "./offers";
+import { openOffer } from "./openOffer";
 import { requestLike } from "./startOver";
 
 const [ada, ben, sam] = [await createPerson("Ada"), await createPerson("Ben"), await createPerson("Ada")];

@@ -4,7 +4,6 @@ import { parse } from "@/lib/network/signaling/fields";
 import { type Offer, offersSchema } from "@/lib/network/signaling/offer";
 import { seatName } from "@/lib/page/selectors/rounds";
 import type { View } from "@/lib/trace/view";
-import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";
 import { patiently } from "./patiently";
 
@@ -80,10 +79,3 @@ function followed(oldestFirst: readonly Offer[]): Offer | null {
       chosen = offer;
   return chosen;
 }
-
-/** A table that finalizes blocks this long after an offer has gone on without it. */
-const OUTLIVED_MS = 10 * 60_000;
-
-/** The offer that the page shows. */
-export const openOffer = ({ offer, view }: Pick<TabState, "offer" | "view">): TabState["offer"] =>
-  offer !== null && (view.blocks.at(-1)?.timestampMs ?? 0) <= offer.issuedAtMs + OUTLIVED_MS ? offer : null;
