@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { applicantsOf } from "./admission";
+import { applicantsOf } from "./applicants";
 import { ROOM_OBSERVERS_MAX } from "./fields";
 import { type RoomInput, roomStep } from "./room";
 import { type Room, snapshotOf } from "./state";

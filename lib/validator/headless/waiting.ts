@@ -1,5 +1,5 @@
 /** Says what a headless validator waits for, once the wait has lasted a few seconds. */
-import { applicantsOf } from "@/lib/network/signaling/admission";
+import { applicantsOf } from "@/lib/network/signaling/applicants";
 import type { ValidatorView } from "@/lib/trace/trace";
 import type { TabState } from "@/lib/validator/session/state";
 import type { TabStore } from "@/lib/validator/session/store";

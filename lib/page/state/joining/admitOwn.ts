@@ -1,5 +1,5 @@
 /** At a table by invitation, the creator's page admits its own validator and its practice validators by itself. */
-import { applicantsOf } from "@/lib/network/signaling/admission";
+import { applicantsOf } from "@/lib/network/signaling/applicants";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { Session } from "@/lib/validator/session/session";
 

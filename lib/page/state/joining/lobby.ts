@@ -1,6 +1,6 @@
 /** The table before it starts: who holds which seat, according to the server, and the progress of founding (P25). */
 import { countOf } from "@/lib/base/words";
-import { type Applicant, applicantsOf } from "@/lib/network/signaling/admission";
+import { type Applicant, applicantsOf } from "@/lib/network/signaling/applicants";
 import type { Linkage } from "@/lib/network/signaling/links";
 import { longestSeated } from "@/lib/network/signaling/starter";
 import { freeName, isGivenName, nameParts } from "@/lib/page/selectors/names";
