@@ -96,7 +96,8 @@ export function nextPace(table: ChainConfig, state: State, of: Round, isEmpty: b
   const { current: decided, bySeat } = state;
   const baseStep = nextBaseStep(table, decided, of, isEmpty, nowMs);
   const exponent = exponentOf(table, decided, decided.round);
-  if (baseStep === 0) return isEmpty ? FIRST_PACE : paceAfterQuick(table, decided, nowMs);
+  // Two faulty leaders could keep a doubling by taking turns.
+  if (baseStep === 0) return isEmpty || table.f > 1 ? FIRST_PACE : paceAfterQuick(table, decided, nowMs);
   const proposer = decided.rounds.get(of)?.proposal?.proposal.seat;
   const leaders = proposer === undefined ? [] : [proposer, committerOf(table, decided.height, of)];
   const common = (earlier: readonly Seat[] | null) => (earlier ?? leaders).filter((seat) => leaders.includes(seat));
