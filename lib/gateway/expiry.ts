@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import * as z from "zod/mini";
+import { z } from "@hono/zod-openapi";
 import { fileFault } from "@/lib/base/fileFault";
 import type { Inventory } from "./archive/inventory";
 import type { Catalog } from "./catalog";
