@@ -85,7 +85,7 @@ describe("P11: an attestation certificate", () => {
     expect(forwarded(effects)).toEqual([certificate]);
   });
 
-  test("of the current round leaves time for queued finality votes until somebody votes to nullify", () => {
+  test("of the current round leaves time for queued finality votes until a validator votes to nullify", () => {
     const seat = createTestSeat({ seat: 1 });
     seat.hear(2, attested(made.blockId, QUORUM, { round: 0 }));
     expect(entered(seat.fire("grace"))).toEqual([]);

@@ -76,7 +76,7 @@ export const heightsUntilIdle = ({ params }: ChainConfig): number =>
 const ENOUGH = 0.75;
 
 /**
- * Votes queue behind bursts of transactions, whoever leads. So under load the last doubling ends only after this many
+ * Votes queue behind bursts of transactions under any leader. So under load the last doubling ends only after this many
  * heights within half of `roundMs`, unless the slow rounds point to one leader.
  */
 const QUICK_HEIGHTS = 8;

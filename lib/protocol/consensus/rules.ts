@@ -110,7 +110,7 @@ function enterByCertificate(context: StepContext): boolean {
   const { phase } = current;
   const here = currentRound(context).attested;
   if (here === null) return false;
-  // While nobody has voted to nullify, the finality votes are probably only queued behind transactions.
+  // While no validator has voted to nullify, the finality votes are probably only queued behind transactions.
   const isInDoubt =
     currentRound(context).mine.resolved === "nullify" || votesOf(currentRound(context), "nullify").length > 0;
   const isOver = isInDoubt ? phase.graceOver || phase.deadlinePassed : phase.graceOver && phase.deadlinePassed;
