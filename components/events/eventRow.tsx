@@ -1,8 +1,8 @@
 "use client";
 /** One event as one line. */
 import { memo } from "react";
+import type { ColumnName } from "@/components/dataGrid/columnsMenu";
 import { Glyph } from "@/components/glyphs/glyph";
-import type { ColumnName } from "@/components/table/columnsMenu";
 import { cn } from "@/components/ui/cn";
 import { preciseClockWords } from "@/lib/page/selectors/clockWords";
 import { okOf } from "@/lib/page/selectors/eventMatch";

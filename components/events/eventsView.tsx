@@ -3,9 +3,9 @@
 import { Download, FolderOpen, History } from "lucide-react";
 import { parseAsString, useQueryState } from "nuqs";
 import { useCallback, useId, useMemo, useRef, useState } from "react";
+import { ColumnsMenu } from "@/components/dataGrid/columnsMenu";
 import { exportTrace } from "@/components/shell/exportTrace";
 import { useRoutes } from "@/components/shell/routes";
-import { ColumnsMenu } from "@/components/table/columnsMenu";
 import { Button } from "@/components/ui/button";
 import { Input } from "@/components/ui/field";
 import { countOf } from "@/lib/base/words";

@@ -1,8 +1,8 @@
 "use client";
+import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 /** The content of the ring as a table. */
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
-import { type DataColumn, DataTable } from "@/components/table/dataTable";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";
 import { LINK_WORDS, type SeatSummary, THROUGH_SERVER_WORDS } from "@/lib/page/selectors/seatSummary";
 import { useShown, useShownSeats } from "@/lib/page/state/display/useShown";
@@ -13,7 +13,7 @@ export function SeatTable() {
   const height = useShown((it, view) => it?.height ?? view.height);
   const round = useShown((it) => it?.round ?? 0);
   return (
-    <DataTable
+    <DataGrid
       name="seats"
       caption={`Validators in round ${round} of block ${height}`}
       columns={COLUMNS}

@@ -4,10 +4,10 @@
  * frozen or held. A sandbox has no slider, because its own bar shows the time. In a low window the two share a row.
  */
 import { ChainStrip } from "@/components/chain/strip";
+import { FreezeButton } from "@/components/playback/playbackBar";
+import { Scrubber } from "@/components/playback/scrubber";
+import { useMoment } from "@/components/playback/useMoment";
 import { TileBlocks } from "@/components/tile/blocks";
-import { Scrubber } from "@/components/transport/scrubber";
-import { FreezeButton } from "@/components/transport/transport";
-import { useMoment } from "@/components/transport/useMoment";
 import { cn } from "@/components/ui/cn";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { usePlayer, useTab } from "@/lib/page/state/useTab";

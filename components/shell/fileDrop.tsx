@@ -17,7 +17,7 @@ import { Guarded } from "./errorBoundary";
 import { useRoutes } from "./routes";
 
 const FileCheck = later(
-  () => import("@/components/chainView/fileCheck").then((it) => it.FileCheck),
+  () => import("@/components/chain/fileCheck").then((it) => it.FileCheck),
   <Loading what="the proof checker" />,
 );
 

@@ -1,9 +1,9 @@
 "use client";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
+import { Transport } from "@/components/playback/playbackBar";
 import { Mark } from "@/components/theme/mark";
 import { RoleBadge } from "@/components/tile/roleBadge";
-import { Transport } from "@/components/transport/transport";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";

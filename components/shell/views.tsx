@@ -35,7 +35,7 @@ export interface ViewEntry {
 const LOADING = <Loading what="the view" />;
 const TimelineView = later(() => import("@/components/timeline/timelineView").then((it) => it.TimelineView), LOADING);
 const EventsView = later(() => import("@/components/events/eventsView").then((it) => it.EventsView), LOADING);
-const ChainView = later(() => import("@/components/chainView/chainView").then((it) => it.ChainView), LOADING);
+const ChainView = later(() => import("@/components/chain/chainView").then((it) => it.ChainView), LOADING);
 const PoolView = later(() => import("@/components/pool/poolView").then((it) => it.PoolView), LOADING);
 const ValidatorsView = later(
   () => import("@/components/validators/validatorsView").then((it) => it.ValidatorsView),

@@ -2,12 +2,12 @@
 /** The columns of the table of validators, with their sort keys and cells. */
 
 import { Pause, Play } from "lucide-react";
+import type { DataColumn } from "@/components/dataGrid/dataGrid";
 import { Face } from "@/components/glyphs/face";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Tick } from "@/components/glyphs/provenance";
 import { FaultMenu } from "@/components/inspect/faultMenu";
 import { useSelection } from "@/components/shell/address";
-import type { DataColumn } from "@/components/table/dataTable";
 import { Badge } from "@/components/ui/badge";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";

@@ -2,10 +2,10 @@
 /** The Validators view: the health of the table, its validators, their proposal delays and turns, the links, and amendments. */
 import { useMemo } from "react";
 import { AmendmentsPanel } from "@/components/amendments/amendmentsPanel";
+import { DataGrid } from "@/components/dataGrid/dataGrid";
 import { AccessRequests } from "@/components/seats/accessRequests";
 import { WaitingList } from "@/components/seats/waitingList";
 import { useSelection, useValidatorsTab } from "@/components/shell/address";
-import { DataTable } from "@/components/table/dataTable";
 import { Tabs } from "@/components/ui/tabs";
 import { healthOf, rosterOf, type SeatRow } from "@/lib/page/selectors/roster";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
@@ -47,7 +47,7 @@ export function ValidatorsView() {
             panel: (
               <div className="flex flex-col gap-6 py-4 tile:pt-1">
                 <div className="px-2 max-2xl:[&_:is(td,th)]:px-1.5">
-                  <DataTable
+                  <DataGrid
                     name="roster"
                     caption="Roster"
                     columns={ROSTER_COLUMNS}

@@ -2,10 +2,9 @@
 /** The transactions of a block, in order. Payloads are untrusted: they are displayed as text and never interpreted. */
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useRef, useState } from "react";
-import { ContentDetails, ContentLine, type ContentProps } from "@/components/chain/content";
+import { type ColumnName, ColumnsMenu } from "@/components/dataGrid/columnsMenu";
 import { Missing } from "@/components/inspect/missing";
 import { useRowPx } from "@/components/shell/useRowPx";
-import { type ColumnName, ColumnsMenu } from "@/components/table/columnsMenu";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Scroller } from "@/components/ui/scroller";
@@ -14,6 +13,7 @@ import { shortHash } from "@/lib/page/selectors/hashes";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { useTab } from "@/lib/page/state/useTab";
+import { ContentDetails, ContentLine, type ContentProps } from "./content";
 
 export interface TransactionsProps {
   readonly detail: BlockDetail;

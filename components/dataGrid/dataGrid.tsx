@@ -28,7 +28,7 @@ export interface DataColumn<Row> extends ColumnName {
   readonly className?: string;
 }
 
-export interface DataTableProps<Row> {
+export interface DataGridProps<Row> {
   /** The name under which the choice of columns is kept. */
   readonly name: string;
   readonly caption: string;
@@ -39,7 +39,7 @@ export interface DataTableProps<Row> {
   readonly selected?: string | null;
 }
 
-export function DataTable<Row extends object>(props: DataTableProps<Row>) {
+export function DataGrid<Row extends object>(props: DataGridProps<Row>) {
   const { name, caption, columns, rows, idOf, selected = null } = props;
   const [isPointed, point] = useState(false);
   const { hidden, pinned } = useColumnChoice(name);

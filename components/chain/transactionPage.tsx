@@ -1,8 +1,6 @@
 "use client";
 /** The page of one transaction: its payload, its way into the chain, its place in the order, and its proof. */
 import { ArrowLeft } from "lucide-react";
-import { ContentDetails } from "@/components/chain/content";
-import { contentIn, useTransaction } from "@/components/chain/useTransaction";
 import { Missing } from "@/components/inspect/missing";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { AsTyped } from "@/components/inspect/transactionDetails";
@@ -16,10 +14,12 @@ import { isUncertain, statusWords } from "@/lib/page/selectors/txWords";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
+import { ContentDetails } from "./content";
 import { Neighbours } from "./neighbours";
 import { PlaceLink } from "./placeLink";
 import { ProofSection } from "./proofSection";
 import { Stages } from "./stages";
+import { contentIn, useTransaction } from "./useTransaction";
 
 export interface TransactionPageProps {
   readonly id: BlockDetail["txIds"][number];

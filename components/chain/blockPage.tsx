@@ -1,7 +1,6 @@
 "use client";
 /** The page of one block: its content, its rounds, its certificate, and its verification in this tab. */
 import { useState } from "react";
-import { AmendmentLines } from "@/components/chain/content";
 import { Hash } from "@/components/glyphs/hash";
 import { DrawWords } from "@/components/inspect/drawWords";
 import { Missing } from "@/components/inspect/missing";
@@ -23,6 +22,7 @@ import { useTab, useView } from "@/lib/page/state/useTab";
 import type { TableView } from "@/lib/trace/trace";
 import { BlockRounds } from "./blockRounds";
 import { CertificateRow } from "./certificateRow";
+import { AmendmentLines } from "./content";
 import { GrowthPanel } from "./growthPanel";
 import { Namespaces } from "./namespaces";
 import { PlaceLink } from "./placeLink";

@@ -6,10 +6,6 @@
  */
 import { ArrowUp, ChevronsUpDown } from "lucide-react";
 import { useRef, useState } from "react";
-import { BlockLink } from "@/components/chain/blockLink";
-import { useBlockHref } from "@/components/chain/chainAddress";
-import { SignaturePips } from "@/components/chain/signaturePips";
-import { useHold } from "@/components/chain/useHold";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Hash } from "@/components/glyphs/hash";
 import { Tick } from "@/components/glyphs/provenance";
@@ -25,8 +21,12 @@ import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
 import type { BlockBook } from "@/lib/page/state/chain/blockBook";
 import { useView } from "@/lib/page/state/useTab";
+import { BlockLink } from "./blockLink";
+import { useBlockHref } from "./chainAddress";
+import { SignaturePips } from "./signaturePips";
 import { useBlockRow } from "./useBlock";
 import { useBlockLines } from "./useBlockLines";
+import { useHold } from "./useHold";
 
 export interface BlockListProps {
   readonly book: BlockBook;

@@ -5,7 +5,6 @@
  */
 import { ArrowLeft, FileCheck2 } from "lucide-react";
 import { type DragEvent, type RefObject, useEffect, useMemo, useRef, useState } from "react";
-import { useChainPage, useNamedBlock } from "@/components/chain/chainAddress";
 import { useSelection } from "@/components/shell/address";
 import { useMedia, useWide } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
@@ -16,6 +15,7 @@ import { useView } from "@/lib/page/state/useTab";
 import { BeginningPage } from "./beginningPage";
 import { BlockList } from "./blockList";
 import { BlockPage } from "./blockPage";
+import { useChainPage, useNamedBlock } from "./chainAddress";
 import { FileCheck } from "./fileCheck";
 import { TransactionPage } from "./transactionPage";
 import { useBlockBook } from "./useBlock";

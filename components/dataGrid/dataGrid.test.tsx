@@ -2,7 +2,7 @@ import { expect, test, vi } from "vitest";
 import { htmlOf } from "@/components/shell/testPage";
 import type { ColumnChoice } from "@/lib/page/state/display/columnChoice";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
-import { type DataColumn, DataTable } from "./dataTable";
+import { type DataColumn, DataGrid } from "./dataGrid";
 
 // A server renders what a store began with, so the choice is given here.
 let choice: ColumnChoice = { hidden: [], pinned: [] };
@@ -27,7 +27,7 @@ const ROWS = [
 ];
 
 const drawn = () =>
-  htmlOf(<DataTable name="fruit" caption="Fruit" columns={COLUMNS} rows={ROWS} idOf={({ name }) => name} />, {
+  htmlOf(<DataGrid name="fruit" caption="Fruit" columns={COLUMNS} rows={ROWS} idOf={({ name }) => name} />, {
     view: BEFORE_ALL,
   });
 const textsOf = (html: string, cell: "th" | "td") =>

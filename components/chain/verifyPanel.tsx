@@ -3,13 +3,13 @@
 
 import { ShieldCheck } from "lucide-react";
 import { useEffect, useId, useRef, useState } from "react";
-import { takeVerifyRequest } from "@/components/chain/verifyRequest";
 import { Button } from "@/components/ui/button";
 import { type BlockDetail, checkBlock } from "@/lib/page/state/chain/checking";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import { TAMPERINGS, type Tampering, tampered } from "@/lib/protocol/lightClient/tamper";
 import { CheckSteps } from "./checkSteps";
+import { takeVerifyRequest } from "./verifyRequest";
 
 const WORDS: Readonly<Record<Tampering, string>> = {
   header: "its timestamp, by 1 ms",

@@ -1,9 +1,9 @@
 "use client";
-/** Copies the address of a block or a transaction, for somebody else. */
-import { usePlaceUrl } from "@/components/chain/chainAddress";
 import { useForOthers } from "@/components/shell/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
+/** Copies the address of a block or a transaction, for somebody else. */
+import { usePlaceUrl } from "./chainAddress";
 
 export function PlaceLink({ place }: { readonly place: Place }) {
   const url = usePlaceUrl()(place);
