@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type BesideRun, besideTable, fileOf, headlineTable } from "./beside";
+import { type BesideRun, besideTable, fileOf } from "./beside";
+import { headlineChart } from "./chart";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
 
@@ -13,13 +14,11 @@ const run = (rate: number, ours: number, theirs: number, visible = false): Besid
   theirs: { tps: 2 * rate, lost: 0, finalityMs: { p50: theirs, p99: theirs } },
 });
 
-const API_FIGURES = { tps: 50, sent: 50, refused: 0, lost: 0, duplicated: 0 };
-
-const apiRun = (rate: number, ours: number, tps = rate): BesideRun => ({
+const apiRun = (rate: number, ours: number): BesideRun => ({
   ...run(rate, ours, 40),
   way: "api",
   path: "webServer",
-  ours: { tps, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
+  ours: { tps: rate, sent: rate, refused: 7, lost: 0, duplicated: 0, finalityMs: { p50: ours, p99: ours } },
 });
 
 test("CometBFT comparisons without browser tabs are saved in other files than the full comparison", () => {
@@ -54,36 +53,14 @@ test("the CometBFT comparison lists a run under 'browser tabs' by default, and s
   ]);
 });
 
-const headlineRows = (...runs: BesideRun[]) => headlineTable({ runs }).replace(/ +/g, " ").split("\n").slice(2);
-
-test("the README's performance table gives latency for every sustained load, and throughput for the highest overload", () => {
-  const sustained = [apiRun(50, 20), apiRun(200, 90), apiRun(500, 30, 450)];
-  expect(headlineRows(apiRun(8_000, 900, 1_500), apiRun(4_000, 700, 1_600), ...sustained)).toEqual([
-    "| Node processes, no delay | 50–500 | 20–90 / 40 | 8,000 | 1,500 / 16,000 |",
+test("the README's chart shows throughput at the highest rate and latency at the next, each as ahead or behind", () => {
+  const runs = [run(50, 1, 1), run(500, 30, 40), run(500, 900, 40, true), run(4_000, 700, 9_000)];
+  const bars = headlineChart(runs, []).matchAll(/<g class="(\w+)">.*?width="(\d+)".*>(.+)<\/text>/g);
+  expect([...bars].map((bar) => bar.slice(1))).toEqual([
+    ["ahead", "13", "30 / 40"],
+    ["behind", "18", "60 / 40"],
+    ["behind", "30", "4,000 / 8,000"],
   ]);
-});
-
-test("the README's performance table gives no latency for a load that only Roundtable sustains", () => {
-  const load = apiRun(500, 10);
-  expect(headlineRows({ ...load, theirs: { ...load.theirs, tps: 449 } })).toEqual([
-    "| Node processes, no delay | none | – | 500 | 500 / 449 |",
-  ]);
-});
-
-test("the README's performance table gives no throughput without an overload, and omits runs with every tab in the foreground", () => {
-  expect(headlineRows(run(50, 60, 40), run(50, 1, 40, true))).toEqual([
-    "| browser tabs, no delay | 50 | 60 / 40 | none | – |",
-  ]);
-});
-
-test("the comparison with validators 50 ms apart is the first row of the README's performance table", () => {
-  const far: BesideRun = {
-    ...run(50, 1, 400),
-    way: "sites",
-    ours: { ...API_FIGURES, finalityMs: { p50: 300, p99: 1 } },
-  };
-  const [, , first] = headlineTable({ runs: [apiRun(50, 20), far] }).split("\n");
-  expect(first).toMatch(/^\| Node processes, 50 ms apart +\| +50 \| +300 \/ 400 /);
 });
 
 test("a CometBFT setting is parsed as name=value, and its name includes the TOML section", () => {

@@ -71,47 +71,6 @@ export function besideTable({ runs }: Pick<BesideResults, "runs">): string {
   return markdownTable([["way", "offered, tx/s", "p50, ms", "p99, ms", "final, tx/s", "spread, ms"], ...rows]);
 }
 
-/**
- * The README's figures. For each way, latency covers the loads that both systems sustain. Under overload, latency
- * measures only a queue, so the highest such load shows its throughput instead.
- */
-export function headlineTable({ runs }: Pick<BesideResults, "runs">): string {
-  const loads = loadsOf(runs).filter(({ visible }) => !visible);
-  const rows = WAYS.flatMap((way) => {
-    const own = loads.filter((load) => wayOf(load) === way);
-    const [first] = own;
-    if (first === undefined) return [];
-    const sustained = own.filter((load) => isSustained(runs, load));
-    const overload = own.findLast((load) => !isSustained(runs, load));
-    return [[nameOf(first), ...latencyCells(runs, sustained), ...throughputCells(runs, overload)]];
-  });
-  return markdownTable([
-    ["validators", "sustained load, tx/s", "median latency, ms", "overload, tx/s", "finalized, tx/s"],
-    ...rows,
-  ]);
-}
-
-/** Below 1, because a run's time includes the wait for its last transactions. */
-const SUSTAINED_SHARE_MIN = 0.9;
-const NOT_MEASURED = ["none", "–"] as const;
-
-function isSustained(runs: readonly BesideRun[], load: BesideRun): boolean {
-  const { ours, theirs } = compare(runs, load, tps);
-  return Math.min(ours, theirs) >= SUSTAINED_SHARE_MIN * load.rate;
-}
-
-function latencyCells(runs: readonly BesideRun[], loads: readonly BesideRun[]): readonly string[] {
-  if (loads.length === 0) return NOT_MEASURED;
-  const sides = (["ours", "theirs"] as const).map((side) => range(loads.map((load) => compare(runs, load, p50)[side])));
-  return [range(loads.map(({ rate }) => rate)), sides.join(" / ")];
-}
-
-function throughputCells(runs: readonly BesideRun[], load: BesideRun | undefined): readonly string[] {
-  if (load === undefined) return NOT_MEASURED;
-  const { ours, theirs } = compare(runs, load, tps);
-  return [figure(load.rate), `${figure(ours)} / ${figure(theirs)}`];
-}
-
 function range(values: readonly number[]): string {
   const [least, most] = [figure(Math.min(...values)), figure(Math.max(...values))];
   return least === most ? least : `${least}–${most}`;
@@ -133,18 +92,23 @@ function lossesOf(runs: readonly BesideRun[], load: BesideRun): string {
 }
 
 function comparison(runs: readonly BesideRun[], load: BesideRun, of: Of): string {
-  const { ours, theirs, ratio } = compare(runs, load, of);
+  const { ours, theirs, ratio } = compare(
+    runs.filter((run) => isAlike(run, load)),
+    of,
+  );
   return `${figure(ours)} / ${figure(theirs)} (${ratio.toFixed(2)})`;
 }
 
 type Of = (figures: LoadFigures) => number;
 
-const p50: Of = ({ finalityMs }) => finalityMs.p50 ?? Number.POSITIVE_INFINITY;
-const p99: Of = ({ finalityMs }) => finalityMs.p99 ?? Number.POSITIVE_INFINITY;
-const tps: Of = (figures) => figures.tps;
+export const p50: Of = ({ finalityMs }) => finalityMs.p50 ?? Number.POSITIVE_INFINITY;
+export const p99: Of = ({ finalityMs }) => finalityMs.p99 ?? Number.POSITIVE_INFINITY;
+export const tps: Of = (figures) => figures.tps;
 
-function compare(runs: readonly BesideRun[], load: BesideRun, of: Of) {
-  const alike = runs.filter((run) => isAlike(run, load));
+export type Pair = Readonly<Record<"ours" | "theirs", LoadFigures>>;
+
+/** The medians of both systems over runs of one load, and their ratio. */
+export function compare(alike: readonly Pair[], of: Of) {
   const medianAt = (side: "ours" | "theirs"): number => Math.round(median(alike.map((run) => of(run[side]))));
   const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
   return { ours, theirs, ratio: ours / theirs };

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
-import { captioned, tablesOfPages, withTables } from "./pages";
+import { CHART_PATH, captioned, storedChart, tablesOfPages, withTables } from "./pages";
 import { releaseLabel } from "./results";
 import { readFigures } from "./stored";
 
@@ -24,6 +24,10 @@ test.each(Object.entries(tablesOfPages()))("%s shows the stored benchmark result
       tables,
     ),
   ).toBe(page);
+});
+
+test("the README's chart shows the stored benchmark results", () => {
+  expect(read(CHART_PATH)).toBe(storedChart());
 });
 
 const mapped = (tables: Readonly<Record<string, string>>, to: () => string): Record<string, string> =>

@@ -12,8 +12,9 @@ import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";
 import { sealedTable } from "@/tools/bench/sealed/results";
 import { degradedTable, seatsTable } from "@/tools/bench/seats/results";
-import { type BesideResults, besideTable, headlineTable } from "./beside";
+import { type BesideResults, besideTable } from "./beside";
 import { bridgeTable } from "./bridge";
+import { headlineChart } from "./chart";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
@@ -29,7 +30,7 @@ export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K])
 /** The generated tables, by the path of their page and then by the name in their marker. */
 export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string, string>>>> {
   return {
-    "README.md": { headline: captioned(headlineTable, readFigures("beside")) },
+    "README.md": { headline: headline() },
     "docs/internals/benchmarks.md": {
       beside: comparison(besideTable, readFigures("beside")),
       headless: comparison(besideTable, readFigures("headless")),
@@ -46,6 +47,25 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
     },
     "docs/internals/testing.md": { campaign: campaignTable(readFigures("campaign")) },
   };
+}
+
+export const CHART_PATH = "public/shots/comparison.svg";
+export const storedChart = (): string => headlineChart(readFigures("beside").runs, readFigures("thin").runs);
+
+/** The README's chart. Its caption also states what visible tabs cost, because the chart's tabs are mostly hidden. */
+function headline(): string {
+  const beside = readFigures("beside");
+  const picture = `![Latency and throughput of Roundtable and CometBFT, as in the tables of Benchmarks](${CHART_PATH})`;
+  const [visible, hidden] = ["", " --hidden"].map((flag) => {
+    const run = readFigures("demo").runs.find(
+      ({ command }) => command === `npm run demo -- --seconds 10 --rate 50${flag}`,
+    );
+    // A run on another machine drops the stored runs, so one can be missing for a while.
+    return run?.finalityMs.p50 ?? "–";
+  });
+  return `${captioned(() => picture, { ...beside, runs: [...beside.runs, ...readFigures("thin").runs] })}
+Four validators share that machine, as Node processes except in the last row.
+Tabs are slower when all four are visible: a median of ${visible} ms instead of ${hidden}, at 50 tx/s.`;
 }
 
 /** A comparison with CometBFT, whose caption also states the warm-up. */
@@ -70,6 +90,7 @@ const releasesOf = (results: Captioned): readonly string[] =>
   "release" in results ? [results.release] : [...new Set(results.runs.map(({ release }) => release))];
 
 export function writePages(): void {
+  writeAtomically(resolve(ROOT, CHART_PATH), storedChart());
   for (const [path, tables] of Object.entries(tablesOfPages())) {
     const file = resolve(ROOT, path);
     writeAtomically(file, withTables(readFileSync(file, "utf8"), tables));
