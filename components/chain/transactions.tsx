@@ -62,7 +62,7 @@ export function Transactions({ detail, onTransaction }: TransactionsProps) {
         </div>
       )}
       <div className="flex justify-end border-line border-b px-2 py-1">
-        <ColumnsMenu table="transactions" columns={COLUMNS} canPin={false} />
+        <ColumnsMenu grid="transactions" columns={COLUMNS} canPin={false} />
       </div>
       <Scroller ref={scroller} label="Transactions in order" className="min-h-40 flex-1 overflow-auto">
         <ol className="relative" style={{ height: list.getTotalSize() }}>

@@ -1,5 +1,5 @@
 "use client";
-/** Which columns of a table are shown, and which stay in sight while it is scrolled sideways. */
+/** Which columns of a grid are shown, and which stay in sight while it is scrolled sideways. */
 import { Columns3, Pin } from "lucide-react";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
@@ -8,7 +8,7 @@ import { toggleColumn, togglePin, useColumnChoice } from "@/lib/page/state/displ
 
 export interface ColumnsMenuProps {
   /** The name under which the choice is kept. */
-  readonly table: string;
+  readonly grid: string;
   readonly columns: readonly ColumnName[];
   /** False for a list that fits its place, where nothing scrolls out of sight. */
   readonly canPin?: boolean;
@@ -22,8 +22,8 @@ export interface ColumnName {
   readonly isName?: boolean;
 }
 
-export function ColumnsMenu({ table, columns, canPin = true, className }: ColumnsMenuProps) {
-  const { hidden, pinned } = useColumnChoice(table);
+export function ColumnsMenu({ grid, columns, canPin = true, className }: ColumnsMenuProps) {
+  const { hidden, pinned } = useColumnChoice(grid);
   return (
     <Popover
       label="Columns"
@@ -42,7 +42,7 @@ export function ColumnsMenu({ table, columns, canPin = true, className }: Column
                 type="checkbox"
                 checked={isName || !hidden.includes(id)}
                 disabled={isName}
-                onChange={() => toggleColumn(table, id)}
+                onChange={() => toggleColumn(grid, id)}
                 className="size-4 accent-ink"
               />
               {name}
@@ -53,7 +53,7 @@ export function ColumnsMenu({ table, columns, canPin = true, className }: Column
                 variant="ghost"
                 aria-label={`Pin “${name}”`}
                 aria-pressed={pinned.includes(id)}
-                onClick={() => togglePin(table, id)}
+                onClick={() => togglePin(grid, id)}
               >
                 <Pin className={cn(pinned.includes(id) && "fill-current text-ink")} />
               </Button>

@@ -35,7 +35,7 @@ const textsOf = (html: string, cell: "th" | "td") =>
     inner.replace(/<[^>]*>/g, ""),
   );
 
-test("a data table shows pinned columns first and omits hidden columns, but never hides the name column", () => {
+test("a data grid shows pinned columns first and omits hidden columns, but never hides the name column", () => {
   expect(textsOf(drawn(), "th")).toEqual(["Name", "Price", "Note", "lime", "lemon"]);
   // Without its name a row would say nothing.
   choice = { hidden: ["note", "name"], pinned: ["price"] };

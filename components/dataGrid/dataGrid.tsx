@@ -1,6 +1,6 @@
 "use client";
 /**
- * A table whose columns can be sorted, hidden and kept in sight; the choice is kept in this browser. Rows keep their order
+ * A data grid whose columns can be sorted, hidden and kept in sight; the choice is kept in this browser. Rows keep their order
  * while somebody points at them.
  */
 import {
@@ -61,7 +61,7 @@ export function DataGrid<Row extends object>(props: DataGridProps<Row>) {
   return (
     <div ref={box} onPointerMove={() => point(true)} onPointerLeave={() => point(false)}>
       <div className="flex justify-end">
-        <ColumnsMenu table={name} columns={columns} />
+        <ColumnsMenu grid={name} columns={columns} />
       </div>
       <Table caption={caption}>
         <thead>

@@ -48,7 +48,7 @@ export function EventsView() {
         {/* Together on a line of their own where they do not fit beside the query. */}
         <div className="flex flex-wrap gap-2">
           <OlderButton older={older} />
-          <ColumnsMenu table="events" columns={EVENT_COLUMNS} canPin={false} className="h-9" />
+          <ColumnsMenu grid="events" columns={EVENT_COLUMNS} canPin={false} className="h-9" />
           <Button onClick={() => void exportTrace(tab)}>
             <Download /> Export
           </Button>

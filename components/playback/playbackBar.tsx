@@ -9,7 +9,7 @@ import { SPEEDS, type Speed } from "@/lib/page/state/history/player";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { usePlayer, useTab, useView } from "@/lib/page/state/useTab";
 
-export function Transport({ className }: { readonly className?: string }) {
+export function PlaybackBar({ className }: { readonly className?: string }) {
   const { player, replay } = useTab();
   const hasTable = useView(({ table }) => table !== null);
   const mode = usePlayer((state) => state.mode);
@@ -18,18 +18,18 @@ export function Transport({ className }: { readonly className?: string }) {
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
     <div role="group" aria-label="Time travel" className={cn("flex items-center", className)}>
-      <TransportButton label="Round back" keys="⇧←" onClick={() => player.stepRound(-1)}>
+      <PlaybackButton label="Round back" keys="⇧←" onClick={() => player.stepRound(-1)}>
         <SkipBack />
-      </TransportButton>
-      <TransportButton label="Event back" keys="←" onClick={() => player.stepEvent(-1)}>
+      </PlaybackButton>
+      <PlaybackButton label="Event back" keys="←" onClick={() => player.stepEvent(-1)}>
         <StepBack />
-      </TransportButton>
-      <TransportButton label="Event forward" keys="→" isDisabled={mode === "live"} onClick={() => player.stepEvent(1)}>
+      </PlaybackButton>
+      <PlaybackButton label="Event forward" keys="→" isDisabled={mode === "live"} onClick={() => player.stepEvent(1)}>
         <StepForward />
-      </TransportButton>
-      <TransportButton label="Round forward" keys="⇧→" isDisabled={mode === "live"} onClick={() => player.stepRound(1)}>
+      </PlaybackButton>
+      <PlaybackButton label="Round forward" keys="⇧→" isDisabled={mode === "live"} onClick={() => player.stepRound(1)}>
         <SkipForward />
-      </TransportButton>
+      </PlaybackButton>
       <SpeedSelect />
       <LiveButton />
     </div>
@@ -58,7 +58,7 @@ export function FreezeButton({ hasText = false }: { readonly hasText?: boolean }
   );
 }
 
-interface TransportButtonProps {
+interface PlaybackButtonProps {
   readonly label: string;
   readonly keys: string;
   readonly isDisabled?: boolean;
@@ -66,7 +66,7 @@ interface TransportButtonProps {
   readonly children: ReactNode;
 }
 
-const TransportButton = ({ label, keys, isDisabled = false, onClick, children }: TransportButtonProps) => (
+const PlaybackButton = ({ label, keys, isDisabled = false, onClick, children }: PlaybackButtonProps) => (
   <Tooltip label={`${label} (${keys})`}>
     <Button variant="ghost" size="icon" aria-label={label} aria-disabled={isDisabled} onClick={onClick}>
       {children}

@@ -5,7 +5,7 @@ import { countOf } from "@/lib/base/words";
 import { useShown } from "@/lib/page/state/display/useShown";
 import { useLastSeq, usePlayer, useTab } from "@/lib/page/state/useTab";
 import type { RoundMark } from "@/lib/trace/roundMarks";
-import { FreezeButton } from "./transport";
+import { FreezeButton } from "./playbackBar";
 
 /** Ticks that are drawn. */
 const TICKS_MAX = 240;

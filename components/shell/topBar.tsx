@@ -1,7 +1,7 @@
 "use client";
 /** The bar above every view: the table's name, the state of the round, this tab's seat, and general actions. */
 import { Pause, Play, Presentation, Search, Share2 } from "lucide-react";
-import { Transport } from "@/components/playback/playbackBar";
+import { PlaybackBar } from "@/components/playback/playbackBar";
 import { Mark } from "@/components/theme/mark";
 import { RoleBadge } from "@/components/tile/roleBadge";
 import { Button } from "@/components/ui/button";
@@ -39,7 +39,7 @@ export function TopBar() {
         {isTable && <ServerChip />}
         <div className="ml-auto flex items-center gap-0.5">
           {/* A sandbox has its own controls, which move the table and not only the view. */}
-          {!isSandbox && <Transport className="hidden @min-[64rem]:flex" />}
+          {!isSandbox && <PlaybackBar className="hidden @min-[64rem]:flex" />}
           {isTable && <PauseButton />}
           {isTable && <SelfMenu />}
           {isTable && hasTable && <PresentButton />}

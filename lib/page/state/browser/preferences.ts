@@ -15,7 +15,7 @@ export interface Preferences {
   readonly prune: boolean;
   /** Custom shortcut keys, by command id. */
   readonly keys: Readonly<Record<string, string>>;
-  /** Ids of the hidden and the pinned columns, by the name of the data table. */
+  /** Ids of the hidden and the pinned columns, by the name of the data grid. */
   readonly columns: Readonly<
     Record<string, { readonly hidden: readonly string[]; readonly pinned: readonly string[] }>
   >;

@@ -1,6 +1,6 @@
 "use client";
 /**
- * The displayed view for data tables, which update only twice a second. A held view is displayed immediately, so that
+ * The displayed view for data grids, which update only twice a second. A held view is displayed immediately, so that
  * every step through the events is visible.
  */
 import { useEffect, useState } from "react";
