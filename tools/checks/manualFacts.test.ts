@@ -12,7 +12,7 @@ import { PAGES, read } from "./docPages";
 import { codeIn, firstCellsIn, sectionOf } from "./markdown";
 
 const sources = readSources();
-const READMES = ["lib", "tools"].flatMap((folder) =>
+const READMES = ["components", "lib", "tools"].flatMap((folder) =>
   readdirSync(resolve(ROOT, folder), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith("README.md"))
     .map((name) => `${folder}/${name.replaceAll("\\", "/")}`),
