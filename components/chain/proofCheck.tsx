@@ -3,7 +3,7 @@
  * Verifies a proof from any source: what it claims, each step of the check, and the path from the leaf to the signed
  * root.
  */
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { Payload } from "@/components/inspect/payload";
 import { Row, Rows, Section } from "@/components/inspect/rows";
 import { countOf } from "@/lib/base/words";
@@ -15,6 +15,7 @@ import {
   type ProofFile,
   provesEnvelope,
 } from "@/lib/page/state/chain/checking";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import { CheckSteps, StepList, Verdict } from "./checkSteps";
@@ -99,17 +100,16 @@ interface Check {
 function useCheck(proof: ProofFile): Check {
   const tab = useTab();
   const [check, setCheck] = useState<Check | null>(null);
-  useEffect(() => {
-    let isAsked = true;
-    const steps: CheckStep[] = [];
-    const show = (holds: boolean | null) => isAsked && setCheck({ of: proof, steps: [...steps], holds });
-    void checkProof(tab, proof, (step) => {
-      steps.push(step);
-      show(null);
-    }).then(show);
-    return () => {
-      isAsked = false;
-    };
-  }, [tab, proof]);
+  useAsync(
+    async ({ signal }) => {
+      const steps: CheckStep[] = [];
+      const show = (holds: boolean | null) => signal.aborted || setCheck({ of: proof, steps: [...steps], holds });
+      await checkProof(tab, proof, (step) => {
+        steps.push(step);
+        show(null);
+      }).then(show);
+    },
+    [tab, proof],
+  );
   return check?.of === proof ? check : { of: proof, steps: [], holds: null };
 }

@@ -2,7 +2,7 @@
 /** The proof of one transaction from this tab's own log: verified, drawn, and as a file. */
 
 import { Download } from "lucide-react";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { Missing } from "@/components/inspect/missing";
 import { Section } from "@/components/inspect/rows";
 import { Button } from "@/components/ui/button";
@@ -18,6 +18,7 @@ import {
   writeReceipt,
 } from "@/lib/page/state/chain/checking";
 import { openingOf } from "@/lib/page/state/transactions/sealing";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { ProofSteps } from "./proofCheck";
 
@@ -50,23 +51,19 @@ const save = (receipt: Receipt): void =>
 function useProof(txId: string): Result<Receipt, string> | null {
   const tab = useTab();
   const [proof, setProof] = useState<Result<Receipt, string> | null>(null);
-  useEffect(() => {
-    const unmounted = new AbortController();
-    const { signal } = unmounted;
-    async function show(): Promise<Result<Receipt, string>> {
-      const response = await askReceipt(tab, txId);
-      if (!signal.aborted) setProof(response);
-      return response;
-    }
-    async function follow(): Promise<void> {
-      const first = await show();
+  useAsync(
+    async ({ signal }) => {
+      const show = (response: Result<Receipt, string>) => signal.aborted || setProof(response);
+      const first = await askReceipt(tab, txId);
+      show(first);
       if (!first.ok || !provesEnvelope(first.value) || openedPayloadOf(first.value) !== null) return;
       const { height, txId: id } = first.value;
-      if ((await openingOf(tab.session, id, undefined, { height, signal })).state === "opened") await show();
-    }
+      const { state } = await openingOf(tab.session, id, undefined, { height, signal });
+      if (state === "opened") show(await askReceipt(tab, txId));
+    },
+    [tab, txId],
     // If this tab cannot open the envelope, the envelope's own receipt stays, and the payload's section says why.
-    follow().catch(() => undefined);
-    return () => unmounted.abort();
-  }, [tab, txId]);
+    () => undefined,
+  );
   return proof;
 }

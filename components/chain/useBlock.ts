@@ -1,9 +1,12 @@
 "use client";
 /** Loads final blocks for components. */
-import { useEffect, useMemo, useState } from "react";
+import { useMemo, useState } from "react";
+import { messageOf } from "@/lib/base/messageOf";
+import { sleep } from "@/lib/base/sleep";
 import { type BlockRow, rowOfDetail, rowOfSummary } from "@/lib/page/selectors/blockFacts";
 import { type BlockBook, createBlockBook } from "@/lib/page/state/chain/blockBook";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 
 export function useBlockBook(): BlockBook {
@@ -26,20 +29,14 @@ const LOADING = { type: "loading" } as const;
 
 /** @param isFinal whether the block is final in the displayed view; it is requested only then */
 export function useBlock(book: BlockBook, height: number, isFinal: boolean): Asked<BlockDetail> {
-  const [response, setResponse] = useState<Asked<BlockDetail>>(LOADING);
-  useEffect(() => {
+  const response = useAsync(async () => {
     if (!isFinal) return;
-    let isAsked = true;
-    const tell = (next: Asked<BlockDetail>) => isAsked && setResponse(next);
-    book.block(height).then(
-      (value) => tell(value === null ? { type: "absent" } : { type: "ready", value }),
-      (error: unknown) => tell({ type: "failed", detail: error instanceof Error ? error.message : String(error) }),
+    return book.block(height).then<Asked<BlockDetail>, Asked<BlockDetail>>(
+      (value) => (value === null ? { type: "absent" } : { type: "ready", value }),
+      (error: unknown) => ({ type: "failed", detail: messageOf(error) }),
     );
-    return () => {
-      isAsked = false;
-    };
   }, [book, height, isFinal]);
-  return response;
+  return response ?? LOADING;
 }
 
 /** Lines that are only scrolled past are not requested. */
@@ -51,19 +48,16 @@ export function useBlockRow(book: BlockBook, height: number): BlockRow | null {
   const [read, setRead] = useState<BlockRow | null>(null);
   const known = summary === null ? (read?.height === height ? read : book.row(height)) : undefined;
   const isNeeded = summary === null && known === undefined;
-  useEffect(() => {
-    if (!isNeeded) return;
-    let isAsked = true;
-    async function ask(): Promise<void> {
-      const block = await book.block(height);
-      if (isAsked && block !== null) setRead(rowOfDetail(block));
-    }
-    // If the request fails, the line stays a placeholder; the block's page says why.
-    const timer = setTimeout(() => void ask().catch(() => undefined), REQUEST_DELAY_MS);
-    return () => {
-      isAsked = false;
-      clearTimeout(timer);
-    };
-  }, [book, height, isNeeded]);
+  useAsync(
+    async ({ signal }) => {
+      if (!isNeeded) return;
+      await sleep(REQUEST_DELAY_MS);
+      if (signal.aborted) return;
+      // If the request fails, the line stays a placeholder; the block's page says why.
+      const block = await book.block(height).catch(() => null);
+      if (!signal.aborted && block !== null) setRead(rowOfDetail(block));
+    },
+    [book, height, isNeeded],
+  );
   return summary === null ? (known ?? null) : rowOfSummary(summary);
 }

@@ -1,10 +1,10 @@
 "use client";
 /** What this tab knows of a transaction: its status, its block, and its own notes if it was submitted here. */
-import { useEffect, useState } from "react";
 import { finalIn } from "@/lib/page/selectors/txWords";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
 import { wasTrueAt } from "@/lib/page/state/transactions/ownTransactions";
 import type { Submission } from "@/lib/page/state/transactions/submissions";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { ContentProps } from "./content";
@@ -35,19 +35,11 @@ export function contentIn(block: BlockDetail | null, id: Submission["id"]): Cont
 
 function useBlockAt(height: number | null): BlockDetail | null {
   const { session } = useTab();
-  const [response, setResponse] = useState<BlockDetail | null>(null);
-  useEffect(() => {
+  const response = useAsync(async () => {
     if (height === null) return;
-    let isAsked = true;
-    const ask = async () => {
-      const { block } = await session.node().ask({ type: "block", height });
-      if (isAsked) setResponse(block);
-    };
+    const ask = async () => (await session.node().ask({ type: "block", height })).block;
     // Recordings and tabs that have left have no worker to ask.
-    ask().catch(() => undefined);
-    return () => {
-      isAsked = false;
-    };
+    return ask().catch(() => undefined);
   }, [session, height]);
   return response?.header.height === height ? response : null;
 }
@@ -55,20 +47,13 @@ function useBlockAt(height: number | null): BlockDetail | null {
 /** The validator's status of a transaction that this page did not submit, requested again with each block. */
 function useStatus(id: Submission["id"]): TxStatus | null {
   const { session } = useTab();
-  const [response, setResponse] = useState<{ readonly id: Submission["id"]; readonly status: TxStatus } | null>(null);
   const tip = useView(({ tip: { height } }) => height);
-  useEffect(() => {
-    let isAsked = tip >= 0;
-    const ask = async () => {
-      const { status } = await session.node().ask({ type: "transaction", txId: id });
-      if (isAsked) setResponse({ id, status });
-    };
+  const response = useAsync(async () => {
+    if (tip < 0) return;
+    const ask = async () => ({ id, status: (await session.node().ask({ type: "transaction", txId: id })).status });
     // A tab that has left has no worker to ask; the last response stays.
-    ask().catch(() => undefined);
-    return () => {
-      isAsked = false;
-    };
+    return ask().catch(() => undefined);
   }, [session, id, tip]);
-  const isTrue = useDisplayed((displayed) => response !== null && wasTrueAt(response.status, displayed));
+  const isTrue = useDisplayed((displayed) => response !== undefined && wasTrueAt(response.status, displayed));
   return response?.id === id && isTrue ? response.status : null;
 }

@@ -7,6 +7,7 @@ import { DropdownMenu } from "radix-ui";
 import { useEffect, useRef } from "react";
 import { cn } from "@/components/ui/cn";
 import { errorToast } from "@/components/ui/toaster";
+import { messageOf } from "@/lib/base/messageOf";
 import { faultChoices } from "@/lib/page/selectors/faultChoices";
 import { faultWords } from "@/lib/page/selectors/faultWords";
 import { useLiveView, useTab } from "@/lib/page/state/useTab";
@@ -67,8 +68,7 @@ export function SeatMenu({ seat, anchor, onSelect, onSplit, onClose }: SeatMenuP
 }
 
 /** Shows a refusal as a toast, because the menu has closed by then. */
-const reported = (asked: Promise<unknown>): void =>
-  void asked.catch((error: unknown) => errorToast(error instanceof Error ? error.message : String(error)));
+const reported = (asked: Promise<unknown>): void => void asked.catch((error: unknown) => errorToast(messageOf(error)));
 
 /** Cuts or restores the link between this tab's seat and that one. */
 function LinkItem({ seat }: { readonly seat: number }) {

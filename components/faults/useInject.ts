@@ -1,6 +1,7 @@
 "use client";
 /** Injects a fault into a seat of this page, and keeps the reason if it is refused. */
 import { useState } from "react";
+import { messageOf } from "@/lib/base/messageOf";
 import { useTab } from "@/lib/page/state/useTab";
 import type { Fault } from "@/lib/trace/fault";
 
@@ -22,7 +23,7 @@ export function useInject(): Injecting {
         await faults.inject(fault, seat);
         return true;
       } catch (error) {
-        setRefused(error instanceof Error ? error.message : String(error));
+        setRefused(messageOf(error));
         return false;
       }
     },

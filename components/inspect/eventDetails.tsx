@@ -1,6 +1,5 @@
 "use client";
 /** The details of an event: its fields and bytes, its cause, its effects, and what it changed in the view. */
-import { useEffect, useState } from "react";
 import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
@@ -8,6 +7,7 @@ import { Moment } from "@/components/ui/moment";
 import { toHex } from "@/lib/base/bytes";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { changesOf } from "@/lib/page/selectors/viewDiff";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { MessageBytes } from "./messageBytes";
 import { Missing } from "./missing";
@@ -62,16 +62,8 @@ export function EventDetails({ seq }: { readonly seq: number }) {
 /** Loads the event from the archive if it is not in memory. @returns true until that is done */
 function useArchived(seq: number): boolean {
   const { history } = useTab();
-  const [looked, setLooked] = useState<number | null>(null);
   const isHere = history.eventAt(seq) !== undefined;
-  useEffect(() => {
-    if (isHere) return;
-    let isAsked = true;
-    void history.load(seq).then(() => isAsked && setLooked(seq));
-    return () => {
-      isAsked = false;
-    };
-  }, [history, seq, isHere]);
+  const looked = useAsync(async () => (isHere ? undefined : history.load(seq).then(() => seq)), [history, seq, isHere]);
   return looked !== seq;
 }
 

@@ -1,9 +1,9 @@
 "use client";
 /** Two signatures of a seat in one slot, and a file with them that anybody can verify (P18). */
 import { Download } from "lucide-react";
-import { useEffect, useState } from "react";
 import { Button } from "@/components/ui/button";
 import { type EvidenceSheet, evidenceFile, evidenceSheets } from "@/lib/page/state/chain/evidence";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useView } from "@/lib/page/state/useTab";
 import { Section } from "./rows";
 
@@ -11,17 +11,11 @@ export function EvidencePanel({ seat }: { readonly seat: number }) {
   const { session } = useTab();
   const count = useView(({ seats }) => seats[seat]?.evidence ?? 0);
   const networkId = useView(({ table }) => table?.networkId ?? "");
-  const [sheets, setSheets] = useState<readonly EvidenceSheet[]>([]);
-  useEffect(() => {
-    if (count === 0) return;
-    let isGone = false;
-    const show = (found: readonly EvidenceSheet[]) => !isGone && setSheets(found);
-    evidenceSheets(session, seat).then(show, () => show([]));
-    return () => {
-      isGone = true;
-    };
-  }, [session, seat, count]);
-  if (count === 0 || sheets.length === 0) return null;
+  const sheets = useAsync<readonly EvidenceSheet[] | undefined>(
+    async () => (count === 0 ? undefined : evidenceSheets(session, seat).catch(() => [])),
+    [session, seat, count],
+  );
+  if (count === 0 || sheets === undefined || sheets.length === 0) return null;
   return (
     <Section title="Signed twice">
       {sheets.map((sheet) => (

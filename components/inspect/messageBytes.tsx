@@ -1,9 +1,9 @@
 "use client";
 /** The bytes of a received message. */
-import { useEffect, useState } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
 import { toHex } from "@/lib/base/bytes";
 import { countOf } from "@/lib/base/words";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import { Section } from "./rows";
 
@@ -41,18 +41,10 @@ function hexRows(bytes: Uint8Array): string {
 /** Null while they are loaded, and if they are gone. */
 function useBytes(seq: number): Uint8Array | null {
   const { session } = useTab();
-  const [response, setResponse] = useState<{ readonly seq: number; readonly bytes: Uint8Array | null } | null>(null);
-  useEffect(() => {
-    let isAsked = true;
-    const ask = async () => {
-      const { bytes } = await session.node().ask({ type: "bytes", seq });
-      if (isAsked) setResponse({ seq, bytes });
-    };
+  const response = useAsync(() => {
+    const ask = async () => ({ seq, bytes: (await session.node().ask({ type: "bytes", seq })).bytes });
     // Recordings and tabs that have left have no worker to ask.
-    ask().catch(() => undefined);
-    return () => {
-      isAsked = false;
-    };
+    return ask().catch(() => undefined);
   }, [session, seq]);
   return response?.seq === seq ? response.bytes : null;
 }

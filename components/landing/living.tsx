@@ -10,9 +10,11 @@ import { Button } from "@/components/ui/button";
 import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { loadToasts } from "@/components/ui/toaster";
+import { messageOf } from "@/lib/base/messageOf";
 import { hasFailed, type Silence, type SilenceStage, silenceStage } from "@/lib/page/selectors/silence";
 import { watchSight } from "@/lib/page/state/browser/visibility";
 import { type LivingTable, openLivingTable, useLivingState } from "@/lib/page/state/sandbox/livingTable";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider, useView } from "@/lib/page/state/useTab";
 import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
 import { LivingRing } from "./livingRing";
@@ -33,24 +35,17 @@ export interface LivingProps {
 }
 
 export function Living({ wish, onWish, still, meanwhile }: LivingProps) {
-  const [table, setTable] = useState<LivingTable | null>(null);
   const [why, setWhy] = useState<string | null>(null);
-  useEffect(() => {
-    let isGone = false;
-    let opened: LivingTable | null = null;
-    const open = async () => {
-      const next = await openLivingTable(window);
-      if (isGone) return next.close();
-      opened = next;
-      setTable(next);
-    };
-    open().catch((reason: unknown) => setWhy(reason instanceof Error ? reason.message : String(reason)));
-    return () => {
-      isGone = true;
-      opened?.close();
-    };
-  }, []);
-  if (table !== null)
+  const table = useAsync(
+    async ({ onEnd }) => {
+      const opened = await openLivingTable(window);
+      onEnd(() => opened.close());
+      return opened;
+    },
+    [],
+    (reason) => setWhy(messageOf(reason)),
+  );
+  if (table !== undefined)
     return (
       <TabProvider value={table.tab}>
         <Running table={table} wish={wish} />

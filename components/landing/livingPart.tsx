@@ -4,8 +4,9 @@
  * pressed before that takes effect when they are there.
  */
 
-import { type ComponentType, type ReactNode, useEffect, useState } from "react";
+import { type ComponentType, type ReactNode, useState } from "react";
 import { Loading } from "@/components/ui/loading";
+import { useAsync } from "@/lib/page/state/useAsync";
 import type { LivingProps } from "./living";
 import { LivingControls, LivingFrame, Purpose, type Wish } from "./livingFrame";
 
@@ -22,20 +23,16 @@ export function LivingPart({ still }: { readonly still: ReactNode }) {
     setFailed(false);
   }
   // biome-ignore lint/correctness/useExhaustiveDependencies: Each press of a button after a failure loads it again.
-  useEffect(() => {
-    let isGone = false;
-    const load = async () => {
+  useAsync(
+    async ({ signal, onEnd }) => {
+      await new Promise<void>((resolve) => onEnd(afterPaint(resolve)));
       const part = await import("./living").catch(() => null);
-      if (isGone) return;
+      if (signal.aborted) return;
       setFailed(part === null);
       if (part !== null) setLiving(() => part.Living);
-    };
-    const stop = afterPaint(() => void load());
-    return () => {
-      isGone = true;
-      stop();
-    };
-  }, [retries]);
+    },
+    [retries],
+  );
   const meanwhile = isWanted ? <Loading what="the validators" className="p-0!" /> : <Purpose />;
   if (Living !== null) return <Living wish={wish} onWish={setWish} still={still} meanwhile={meanwhile} />;
   return (

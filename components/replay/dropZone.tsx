@@ -7,6 +7,7 @@ import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
+import { messageOf } from "@/lib/base/messageOf";
 import { FILE_BYTES_MAX } from "@/lib/trace/traceFile";
 
 export interface FileFault {
@@ -49,7 +50,7 @@ export function DropZone({ fault, reading, dropped = null, onText }: DropZonePro
     const text = await file.text().catch((reason: unknown) => {
       setRefused({
         title: `${name} cannot be read`,
-        detail: reason instanceof Error ? reason.message : String(reason),
+        detail: messageOf(reason),
       });
       return null;
     });

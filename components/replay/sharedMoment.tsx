@@ -2,12 +2,13 @@
 /** The page of a link to a moment: fetches and decrypts it, and opens it at what its sender saw. */
 
 import Link from "next/link";
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { Mark } from "@/components/theme/mark";
 import { Button } from "@/components/ui/button";
 import { Loading } from "@/components/ui/loading";
 import { showAsShared } from "@/lib/page/state/history/moment";
 import { type MomentFault, momentPlatform, openMoment } from "@/lib/page/state/history/momentLink";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { readTraceFile, type TraceFile } from "@/lib/trace/traceFile";
 import { Replay } from "./replay";
 import { Showing } from "./showing";
@@ -18,17 +19,8 @@ type State =
   | { readonly type: "refused"; readonly fault: MomentFault };
 
 export function SharedMoment({ id }: { readonly id: string }) {
-  const [state, setState] = useState<State>({ type: "opening" });
+  const state: State = useAsync(() => load(id), [id]) ?? { type: "opening" };
   const [dropped, setDropped] = useState<File | null>(null);
-  useEffect(() => {
-    let isGone = false;
-    void load(id).then((next) => {
-      if (!isGone) setState(next);
-    });
-    return () => {
-      isGone = true;
-    };
-  }, [id]);
   if (dropped !== null) return <Replay first={dropped} />;
   switch (state.type) {
     case "opening":

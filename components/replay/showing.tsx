@@ -5,7 +5,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { Shell } from "@/components/shell/shell";
 import { prove } from "@/lib/page/state/history/prove";
 import { createProof, openReplay } from "@/lib/page/state/history/replay";
-import type { Tab } from "@/lib/page/state/tab";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { TabProvider } from "@/lib/page/state/useTab";
 import type { TraceFile } from "@/lib/trace/traceFile";
 import { ReplayControls } from "./replayControls";
@@ -25,26 +25,19 @@ export interface ShowingProps {
 export function Showing({ file, text, opening, onClose, onFile }: ShowingProps) {
   const [proof] = useState(createProof);
   const [perspective, setPerspective] = useState(0);
-  const [tab, setTab] = useState<Tab | null>(null);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
   useEffect(() => prove(file, text, (told) => proof.setState(told, true)), [file, text, proof]);
-  useEffect(() => {
-    let isGone = false;
-    let displayed: Tab | null = null;
-    const open = async () => {
+  const tab = useAsync(
+    async ({ onEnd }) => {
       const opened = await openReplay(window, file, perspective, proof);
-      if (isGone) return opened.close();
-      displayed = opened;
-      setTab(opened);
-    };
-    open().catch((reason: unknown) => setFault({ reason }));
-    return () => {
-      isGone = true;
-      displayed?.close();
-    };
-  }, [file, perspective, proof]);
+      onEnd(() => opened.close());
+      return opened;
+    },
+    [file, perspective, proof],
+    (reason) => setFault({ reason }),
+  );
   if (fault !== null) throw fault.reason;
-  if (tab === null) return opening;
+  if (tab === undefined) return opening;
   return (
     <NuqsAdapter>
       <TabProvider value={tab}>

@@ -12,6 +12,7 @@ import { identityFault } from "@/lib/page/state/joining/invite";
 import type { Names } from "@/lib/page/state/joining/lastSeat";
 import { startEarly } from "@/lib/page/state/joining/validatorWorker";
 import type { Tab } from "@/lib/page/state/tab";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { nextTask } from "@/lib/trace/nextTask";
 import { DamagedLink } from "./damagedLink";
 import { TableAddress } from "./tableAddress";
@@ -85,26 +86,21 @@ function useNameQuestion(code: string): readonly [Names | null | undefined, () =
 function useOpenTab(code: string, isAsked: boolean): Tab | null {
   const [tab, setTab] = useState<Tab | null>(null);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
-  useEffect(() => {
-    if (!isAsked) return;
-    let isGone = false;
-    let opened: Tab | null = null;
-    const open = async () => {
-      if (validator === null) return;
+  useAsync(
+    async ({ signal, onEnd }) => {
+      if (!isAsked || validator === null) return;
       const { openTab } = await validator;
       // Gives the browser a pause between running the loaded code and opening, which generates keys.
       await nextTask();
-      if (isGone) return;
-      opened = openTab(window, code);
+      if (signal.aborted) return;
+      const opened = openTab(window, code);
       setTab(opened);
-    };
-    open().catch((reason: unknown) => setFault({ reason }));
-    return () => {
-      isGone = true;
-      opened?.close();
-      setTab(null);
-    };
-  }, [code, isAsked]);
+      onEnd(() => opened.close());
+      onEnd(() => setTab(null));
+    },
+    [code, isAsked],
+    (reason) => setFault({ reason }),
+  );
   if (fault !== null) throw fault.reason;
   return tab;
 }

@@ -1,10 +1,11 @@
 "use client";
 /** Opens a sandbox at a moment, and starts a scenario if one is named. */
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { REDUCED_MOTION } from "@/components/motion/useMotionLevel";
 import { listedOf } from "@/lib/lab/scenarios/groups";
 import { onceShown, watchSight } from "@/lib/page/state/browser/visibility";
 import type { SandboxTab } from "@/lib/page/state/sandbox/sandboxTab";
+import { useAsync } from "@/lib/page/state/useAsync";
 import type { Opened } from "@/lib/port/sandboxLink";
 
 /**
@@ -15,15 +16,18 @@ import type { Opened } from "@/lib/port/sandboxLink";
 export function useSandbox(moment: Opened | null, run: string | null, isCompact = false): SandboxTab | null {
   const [tab, setTab] = useState<SandboxTab | null>(null);
   const [fault, setFault] = useState<{ readonly reason: unknown } | null>(null);
-  useEffect(() => {
-    if (moment === null) return;
-    let isGone = false;
-    let opened: SandboxTab | null = null;
-    const stops: (() => void)[] = [];
-    const open = async () => {
+  useAsync(
+    async ({ signal, onEnd }) => {
+      if (moment === null) return;
       const { openSandboxTab } = await import("@/lib/page/state/sandbox/sandboxTab");
-      if (isGone) return;
-      opened = openSandboxTab(window, moment);
+      if (signal.aborted) return;
+      const opened = openSandboxTab(window, moment);
+      const stops: (() => void)[] = [];
+      onEnd(() => {
+        for (const stop of stops) stop();
+        opened.close();
+        setTab(null);
+      });
       setTab(opened);
       const { sandbox } = opened;
       stops.push(watchSight(document.documentElement, sandbox.see));
@@ -38,15 +42,10 @@ export function useSandbox(moment: Opened | null, run: string | null, isCompact 
       // A link to a moment shows that moment; a new table starts running.
       else if (hasScenario || moment.instant.events === 0) start();
       beginPlay(opened, run);
-    };
-    open().catch((reason: unknown) => setFault({ reason }));
-    return () => {
-      isGone = true;
-      for (const stop of stops) stop();
-      opened?.close();
-      setTab(null);
-    };
-  }, [moment, run, isCompact]);
+    },
+    [moment, run, isCompact],
+    (reason) => setFault({ reason }),
+  );
   if (fault !== null) throw fault.reason;
   return tab;
 }

@@ -1,10 +1,12 @@
 "use client";
 /** Searches the chain for the page's search field, and returns results as they are found. */
-import { useEffect, useState } from "react";
+import { useState } from "react";
+import { sleep } from "@/lib/base/sleep";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
 import type { SearchResult } from "@/lib/page/selectors/finds";
 import { type ChainSource, searchChain } from "@/lib/page/state/chain/chainSearch";
 import { type ChainTexts, createChainTexts } from "@/lib/page/state/chain/chainTexts";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab } from "@/lib/page/state/useTab";
 import type { Session } from "@/lib/validator/session/session";
 
@@ -37,54 +39,51 @@ interface Reply {
 export function useChainSearch(text: string, begun = WHOLE): Omit<Reply, "text"> {
   const { session } = useTab();
   const [response, setResponse] = useState<Reply>({ text: "", found: [], isDone: true, at: null, goOn: null, tip: 0 });
-  useEffect(() => {
-    let isWanted = true;
-    let toldMs = performance.now() + TYPING_PAUSE_MS;
-    let at: number | null = null;
-    let tip = 0;
-    const found: SearchResult[] = [];
-    const show = (isDone: boolean, goOn: Reply["goOn"] = null) =>
-      isWanted && setResponse({ text, found: [...found], isDone, at, goOn, tip });
-    const isRead = (height: number): boolean => {
-      const nowMs = performance.now();
-      if (nowMs - toldMs >= PROGRESS_MS) {
-        toldMs = nowMs;
-        at = height;
-        show(false);
+  useAsync(
+    async ({ signal }) => {
+      let toldMs = performance.now() + TYPING_PAUSE_MS;
+      let at: number | null = null;
+      let tip = 0;
+      const found: SearchResult[] = [];
+      const show = (isDone: boolean, goOn: Reply["goOn"] = null) =>
+        signal.aborted || setResponse({ text, found: [...found], isDone, at, goOn, tip });
+      const isRead = (height: number): boolean => {
+        const nowMs = performance.now();
+        if (nowMs - toldMs >= PROGRESS_MS) {
+          toldMs = nowMs;
+          at = height;
+          show(false);
+        }
+        return !signal.aborted;
+      };
+      async function take(results: AsyncGenerator<SearchResult, void>): Promise<void> {
+        for (let count = 0; count < FOUND_MAX; count++) {
+          const { done, value } = await results.next();
+          if (done === true) return void show(true);
+          found.push(value);
+          show(false);
+        }
+        const last = found.at(-1);
+        at = last?.type === "validator" ? at : (last?.height ?? at);
+        show(true, () => {
+          show(false);
+          void take(results).catch(() => show(true));
+        });
       }
-      return isWanted;
-    };
-    async function take(results: AsyncGenerator<SearchResult, void>): Promise<void> {
-      for (let count = 0; count < FOUND_MAX; count++) {
-        const { done, value } = await results.next();
-        if (done === true) return void show(true);
-        found.push(value);
-        show(false);
+      await sleep(TYPING_PAUSE_MS);
+      if (signal.aborted) return;
+      try {
+        const source = sourceOf(session);
+        tip = source.tip;
+        await take(searchChain(text, source, isRead, begun.above));
+      } catch {
+        // Recordings and tabs that have left have no worker to ask. The next search covers the unread blocks.
+        tip = begun.above;
+        show(true);
       }
-      const last = found.at(-1);
-      at = last?.type === "validator" ? at : (last?.height ?? at);
-      show(true, () => {
-        show(false);
-        void take(results).catch(() => show(true));
-      });
-    }
-    // Recordings and tabs that have left have no worker to ask.
-    const look = async () => {
-      const source = sourceOf(session);
-      tip = source.tip;
-      await take(searchChain(text, source, isRead, begun.above));
-    };
-    const failed = (): void => {
-      // What it has not read is looked at again.
-      tip = begun.above;
-      show(true);
-    };
-    const timer = setTimeout(() => void look().catch(failed), TYPING_PAUSE_MS);
-    return () => {
-      isWanted = false;
-      clearTimeout(timer);
-    };
-  }, [session, text, begun]);
+    },
+    [session, text, begun],
+  );
   return response.text === text ? response : { found: [], isDone: text === "", at: null, goOn: null, tip: 0 };
 }
 

@@ -2,6 +2,7 @@
 /** Exports the trace as a file, for bug reports and for the Replay page. */
 import { saveFile } from "@/components/ui/saveFile";
 import { SHOWN_MS, toast } from "@/components/ui/toaster";
+import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import { traceOf } from "@/lib/page/state/history/tabTrace";
 import type { Tab } from "@/lib/page/state/tab";
@@ -15,7 +16,7 @@ export async function exportTrace(tab: Tab): Promise<void> {
   toast("Exporting …", { id, duration: Number.POSITIVE_INFINITY });
   const told = await write(tab).catch((reason: unknown) => ({
     title: "Nothing was exported",
-    description: reason instanceof Error ? reason.message : String(reason),
+    description: messageOf(reason),
   }));
   toast(told.title, { id, duration: SHOWN_MS, description: told.description });
 }

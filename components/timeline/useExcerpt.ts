@@ -1,6 +1,7 @@
 "use client";
 /** The events in the timeline: the newest, those around the held moment, or older ones that were requested. */
-import { useEffect, useState } from "react";
+import { useState } from "react";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useActiveSession, usePlayer, useTab, useTraceLog } from "@/lib/page/state/useTab";
 import { EXCERPT_EVENTS_MAX, excerptAround, excerptUntil } from "@/lib/trace/excerpt";
 import type { TraceEvent } from "@/lib/trace/trace";
@@ -21,32 +22,21 @@ interface Asked {
   readonly until: number | "newest";
 }
 
-/** The events that were loaded for a request. */
-interface Loaded {
-  readonly session: number;
-  readonly events: readonly TraceEvent[];
-}
-
 export function useExcerpt(): Excerpt {
   const { history } = useTab();
   const newest = useTraceLog();
   const held = usePlayer(({ seq }) => seq);
   const session = useActiveSession();
   const [lastAsked, ask] = useState<Asked | null>(null);
-  const [lastLoaded, setLoaded] = useState<Loaded | null>(null);
   const asked = lastAsked?.session === session ? lastAsked.until : null;
-  const loaded = lastLoaded?.session === session ? lastLoaded : null;
   const begin = newest[0]?.seq ?? 0;
   const heldExcerpt = held !== null && held < begin ? excerptAround(held) : null;
   const until = asked === "newest" ? null : (asked ?? heldExcerpt);
-  useEffect(() => {
-    if (until === null) return;
-    let isWanted = true;
-    void excerptUntil(history, until).then((events) => isWanted && setLoaded({ session, events }));
-    return () => {
-      isWanted = false;
-    };
-  }, [history, session, until]);
+  const lastLoaded = useAsync(
+    async () => (until === null ? undefined : { session, events: await excerptUntil(history, until) }),
+    [history, session, until],
+  );
+  const loaded = lastLoaded?.session === session ? lastLoaded : null;
 
   const isOlder = until !== null && loaded !== null && loaded.events.length > 0;
   const events = isOlder ? loaded.events : newest;

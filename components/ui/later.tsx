@@ -4,6 +4,7 @@
  * server. Unlike React's `lazy`, a failed load is tried again at the next render.
  */
 import { type ComponentType, lazy, type ReactNode, Suspense, useState } from "react";
+import { sleep } from "@/lib/base/sleep";
 
 const known: (() => Promise<unknown>)[] = [];
 
@@ -50,7 +51,7 @@ const BETWEEN_PARTS_MS = 300;
 /** Loads all remaining parts in the background, one by one. Failures are tried again when the part is needed. */
 export async function fetchParts(): Promise<void> {
   for (const fetchPart of known) {
-    await new Promise((resolve) => setTimeout(resolve, BETWEEN_PARTS_MS));
+    await sleep(BETWEEN_PARTS_MS);
     await fetchPart().catch(() => undefined);
   }
 }

@@ -3,7 +3,8 @@
  * Which sessions of the table run in this browser. Every page holds a Web Lock named after its session
  * (lib/network/signaling/signalingStream), and a browser lists the locks of its pages.
  */
-import { useEffect, useState } from "react";
+import { useState } from "react";
+import { useAsync } from "@/lib/page/state/useAsync";
 
 /** Interval at which the locks are read. */
 const LOOK_MS = 2_000;
@@ -12,21 +13,17 @@ const PREFIX = "roundtable/session/";
 /** Null if the browser has no Web Locks. */
 export function useSessionsHere(): ReadonlySet<string> | null {
   const [sessions, setSessions] = useState<ReadonlySet<string> | null>(null);
-  useEffect(() => {
+  useAsync(async ({ signal, onEnd }) => {
     const { locks } = navigator;
     if (locks === undefined) return;
-    let isOn = true;
     const look = async () => {
       const { held = [] } = await locks.query();
       const names = held.flatMap(({ name = "" }) => (name.startsWith(PREFIX) ? [name.slice(PREFIX.length)] : []));
-      if (isOn) setSessions((known) => (known !== null && same(known, names) ? known : new Set(names)));
+      if (!signal.aborted) setSessions((known) => (known !== null && same(known, names) ? known : new Set(names)));
     };
     void look();
     const timer = setInterval(() => void look(), LOOK_MS);
-    return () => {
-      isOn = false;
-      clearInterval(timer);
-    };
+    onEnd(() => clearInterval(timer));
   }, []);
   return sessions;
 }

@@ -3,8 +3,10 @@ import { useEffect, useState } from "react";
 import { useStore } from "zustand";
 import { createStore } from "zustand/vanilla";
 import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { amendmentLines } from "@/lib/page/selectors/amendmentWords";
 import { ANSWER_LABEL, answerWords, sealingAt } from "@/lib/page/selectors/envelopeWords";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useDisplayed, useLiveView, useTab } from "@/lib/page/state/useTab";
 import type { EnvelopeStatus } from "@/lib/port/envelopes";
 import { isAnswer, isEnvelope } from "@/lib/protocol/chain/envelopeTags";
@@ -99,18 +101,14 @@ interface Followed {
 function useFollowed(id: TxId | null, height: Height): Followed {
   const { session } = useTab();
   const [known, setKnown] = useState<(Followed & { readonly id: TxId }) | null>(null);
-  useEffect(() => {
-    if (id === null) return;
-    const unmounted = new AbortController();
-    const { signal } = unmounted;
-    openingOf(session, id, (status) => setKnown({ id, status, fault: null }), { height, signal }).catch(
-      (fault: unknown) => {
-        if (!signal.aborted)
-          setKnown({ id, status: PENDING, fault: fault instanceof Error ? fault.message : String(fault) });
-      },
-    );
-    return () => unmounted.abort();
-  }, [session, id, height]);
+  useAsync(
+    async ({ signal }) => {
+      if (id === null) return;
+      await openingOf(session, id, (status) => setKnown({ id, status, fault: null }), { height, signal });
+    },
+    [session, id, height],
+    (fault) => id !== null && setKnown({ id, status: PENDING, fault: messageOf(fault) }),
+  );
   return known !== null && known.id === id ? known : { status: PENDING, fault: null };
 }
 

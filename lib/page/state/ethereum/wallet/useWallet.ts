@@ -3,9 +3,11 @@
 
 import { useEffect, useMemo, useState } from "react";
 import { useStore } from "zustand";
+import { sleep } from "@/lib/base/sleep";
 import { type WalletChain, walletChain } from "@/lib/page/selectors/walletChain";
 import type { EthereumNode, EthereumState } from "@/lib/page/state/ethereum/node";
 import { returnToLive } from "@/lib/page/state/history/liveActions";
+import { useAsync } from "@/lib/page/state/useAsync";
 import { useTab, useTabState } from "@/lib/page/state/useTab";
 import { type ExternalWallet, type Gateway, probeGateway, watchWallets, withKey } from "./externalWallets";
 import { refusalWords } from "./payment";
@@ -76,21 +78,18 @@ export function useWalletOffer(node: EthereumNode, key: string): WalletOffer {
   const [gateway, setGateway] = useState<Gateway | null>(null);
   const [wallets, setWallets] = useState<readonly ExternalWallet[]>([]);
   useEffect(() => watchWallets(window, node.provider, setWallets), [node]);
-  useEffect(() => {
-    let isStopped = false;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    async function probe(): Promise<void> {
-      const found = await probeGateway(fetch, chain);
-      if (isStopped) return;
-      setGateway(found);
-      if (found.type === "failing") timer = setTimeout(probe, PROBE_AGAIN_MS);
-    }
-    setGateway(null);
-    void probe();
-    return () => {
-      isStopped = true;
-      clearTimeout(timer);
-    };
-  }, [chain]);
+  useAsync(
+    async ({ signal }) => {
+      setGateway(null);
+      while (!signal.aborted) {
+        const found = await probeGateway(fetch, chain);
+        if (signal.aborted) return;
+        setGateway(found);
+        if (found.type !== "failing") return;
+        await sleep(PROBE_AGAIN_MS);
+      }
+    },
+    [chain],
+  );
   return { chain, gateway, wallets };
 }
