@@ -1,6 +1,7 @@
 /** P41, P43: makes and withdraws requests for the validators of this page, and keeps the cause of a refusal. */
 
 import { useState } from "react";
+import { messageOf } from "@/lib/base/messageOf";
 import { quorumOf } from "@/lib/page/selectors/quorum";
 import { returnToLive } from "@/lib/page/state/history/liveActions";
 import type { Tab } from "@/lib/page/state/tab";
@@ -34,7 +35,7 @@ export function useAsking(): Asking {
       await attempt();
       return true;
     } catch (fault) {
-      setRefusal(fault instanceof Error ? fault.message : String(fault));
+      setRefusal(messageOf(fault));
       return false;
     }
   }
