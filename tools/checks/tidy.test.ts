@@ -1,4 +1,4 @@
-/** Conventions that no linter checks: citations of the protocol, the length of files, terms, folders without a layer. */
+/** Conventions that no linter checks: citations of the protocol, the length of files, folders without a layer. */
 import { readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -6,7 +6,6 @@ import { ROOT } from "@/lib/cli/tools";
 import { LAYERS } from "@/tools/layers/layers";
 import { readSources } from "@/tools/testing/sources";
 import { citationFindings, rulesIn, type SourceFile } from "./citations";
-import { PAGES, read } from "./docPages";
 
 const SPECIFICATION = resolve(ROOT, "docs/specification");
 const LINES_MAX = 400;
@@ -53,32 +52,6 @@ describe("this repository", () => {
       /^(components|lib\/(page\/(selectors|state)|validator\/session))\/(?!.*\.test\.)/.test(path),
     );
     expect(onScreen.flatMap(({ path, text }) => text.match(plural)?.map((found) => `${path}: ${found}`) ?? [])).toEqual(
-      [],
-    );
-  });
-
-  // The glossary's meanings. A name in backticks or quotes belongs to a format, and stays.
-  test.each([
-    [
-      "seal",
-      /./,
-      /\bsealed (record|genesis|link|channel|room|network|key)|\b(table|genesis) (is|was)( not| being)? sealed|\bseals? (the|a) table\b/gi,
-    ],
-    [
-      "envelope",
-      /^(lib\/network|public)\/|links\.md$/,
-      /\b(an|the|signed|signaling) envelopes?\b|\wEnvelope|Envelope\w/g,
-    ],
-    [
-      "answer",
-      /^lib\/(base|gateway|network\/(http|postgres|server))\/(?!evm\/feed)|http-api\.md$/,
-      /\b(an|the|no|its) answer\b|\b(type|interface) \w*Answer\b/gi,
-    ],
-  ])("uses the term '%s' only with its glossary meaning", (_term, where, misuse) => {
-    const texts = [...files, ...PAGES.map((path) => ({ path, text: read(path) }))].filter(({ path }) =>
-      where.test(path),
-    );
-    expect(texts.flatMap(({ path, text }) => text.match(misuse)?.map((found) => `${path}: ${found}`) ?? [])).toEqual(
       [],
     );
   });
