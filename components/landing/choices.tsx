@@ -1,12 +1,11 @@
 /** Radio buttons as cards with an explanation, and the choice of a pace that is made of them. */
 import type { ReactNode } from "react";
-import { PRESET_TEXTS } from "@/lib/page/state/joining/tableForm";
-import type { Pace } from "@/lib/port/paces";
+import { PRESET_TEXTS, type PresetText } from "@/lib/page/state/joining/tableForm";
 
 interface PresetFieldProps {
   /** Undefined if the timing is that of no preset. */
-  readonly preset: Pace | undefined;
-  readonly onChange: (preset: Pace) => void;
+  readonly preset: PresetText["preset"] | undefined;
+  readonly onChange: (preset: PresetText["preset"]) => void;
 }
 
 /** The choice of a preset, which sets the duration of rounds. */

@@ -4,8 +4,14 @@ import { Plus } from "lucide-react";
 import { useState } from "react";
 import { Button } from "@/components/ui/button";
 import { Popover } from "@/components/ui/popover";
-import { PACE_NAMES } from "@/lib/port/paces";
-import { DELAY_KINDS, DELAY_MS_MAX, LOSS_PERCENT_MAX, SANDBOX_SEATS_MAX, type Settings } from "@/lib/port/sandbox";
+import {
+  DELAY_KINDS,
+  DELAY_MS_MAX,
+  LOSS_PERCENT_MAX,
+  PRESET_NAMES,
+  SANDBOX_SEATS_MAX,
+  type Settings,
+} from "@/lib/port/sandbox";
 import { formatInstant, parseInstant } from "@/lib/port/sandboxLink";
 
 export interface SettingsMenuProps {
@@ -21,7 +27,7 @@ const FIELDS = [
 ] as const;
 
 const CHOICES = [
-  { key: "preset", label: "Preset", all: PACE_NAMES },
+  { key: "preset", label: "Preset", all: PRESET_NAMES },
   { key: "delegation", label: "Draw", all: ["fair", "whitepaper"] },
   { key: "delayKind", label: "Delays", all: DELAY_KINDS },
 ] as const;

@@ -5,13 +5,13 @@
 
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
+import type { Preset } from "@/lib/protocol/chain/params";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import type { Fault } from "@/lib/trace/fault";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { EnvelopeStatus } from "./envelopes";
-import type { Pace } from "./paces";
 import type { PoolLog, PoolOrder } from "./pool";
 import type { NodeResponse, Question } from "./port";
 
@@ -19,7 +19,7 @@ import type { NodeResponse, Question } from "./port";
 export interface Settings {
   readonly seats: number;
   readonly seed: number;
-  readonly preset: Pace;
+  readonly preset: Preset;
   readonly delegation: "fair" | "whitepaper";
   /** Mean network delay of a message. */
   readonly delayMs: number;

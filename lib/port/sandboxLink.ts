@@ -4,10 +4,9 @@
  * reported and replaced by a valid one.
  */
 
-import { SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
+import { PRESET_NAMES, SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { faultProblem } from "@/lib/trace/fault";
 import { RULES_VERSION } from "@/lib/trace/rules";
-import { PACE_NAMES } from "./paces";
 import { ORDER_NUMBER_MAX } from "./pool";
 import {
   type Command,
@@ -111,7 +110,7 @@ export function parseInstant(query: URLSearchParams): Opened {
   const settings: Settings = {
     seats: number("seats", 1, SANDBOX_SEATS_MAX, SETTINGS.seats),
     seed: number("seed", 0, 2 ** 31 - 1, SETTINGS.seed),
-    preset: oneOf("preset", PACE_NAMES, isParticular ? SETTINGS.preset : "steady"),
+    preset: oneOf("preset", PRESET_NAMES, isParticular ? SETTINGS.preset : "steady"),
     delegation: oneOf("delegation", ["fair", "whitepaper"], SETTINGS.delegation),
     delayMs: number("delayMs", 0, DELAY_MS_MAX, SETTINGS.delayMs),
     delayKind: oneOf("delayKind", DELAY_KINDS, SETTINGS.delayKind),

@@ -10,6 +10,7 @@ import { quorum } from "@/lib/protocol/chain/quorum";
 import { onStage } from "@/tools/browser/stage";
 import { type Figures, isAsPromised, judge } from "@/tools/chaos/figures";
 import { createPlan } from "@/tools/chaos/plan";
+import { CHAOS_PRESETS } from "@/tools/chaos/presets";
 import { createRecord } from "@/tools/chaos/record";
 import type { ChaosSeat } from "@/tools/chaos/seat";
 import { lookOut, openSeats, settle, strikeByPlan, submitUntil, type Tally } from "@/tools/chaos/table";
@@ -20,7 +21,7 @@ const OPTIONS = {
   seats: { type: "integer", what: "number of tabs, each in a separate browser", min: 1, max: 16, default: 8 },
   rate: { type: "integer", what: "transactions per second, over all tabs", min: 1, max: 1_000, default: 5 },
   seed: { type: "integer", what: "seed that determines the faults", min: 0, max: 2 ** 31, default: 1 },
-  preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
+  preset: { type: "choice", what: "preset for the round timing", of: CHAOS_PRESETS, default: "fast" },
   json: { type: "flag", what: "print only the results, as JSON" },
 } as const satisfies Record<string, OptionSpec>;
 

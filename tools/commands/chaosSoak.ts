@@ -17,6 +17,7 @@ import { createClient } from "@/lib/sdk/client";
 import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
 import { findLeaks } from "@/tools/chaos/leaks";
+import { CHAOS_PRESETS } from "@/tools/chaos/presets";
 import { openResidents, type Place, type Residents } from "@/tools/chaos/residents";
 import { judgeSamples, judgeShortRun, type Sample, sampleLine } from "@/tools/chaos/soak";
 import { startTraffic, type Traffic } from "@/tools/chaos/traffic";
@@ -55,7 +56,7 @@ const OPTIONS = {
   rate: { type: "integer", what: "transactions per second", min: 1, max: 100, default: 100 },
   // Off-heap memory rises for about 13,000 blocks, while the trace buffer, the archive's page cache and the allocator's
   // arenas fill. With the default preset and rate, that ends in the first half of a two-hour run.
-  preset: { type: "choice", what: "preset for the round timing", of: ["fast", "live", "lecture"], default: "fast" },
+  preset: { type: "choice", what: "preset for the round timing", of: CHAOS_PRESETS, default: "fast" },
   "sample-seconds": { type: "integer", what: "time between two samples", min: 1, max: 600, default: 60 },
   short: { type: "flag", what: "find only fast leaks, in a run that ends before all caches are full; never doubles" },
   json: { type: "flag", what: "end the output with the results, as one line of JSON" },

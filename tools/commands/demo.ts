@@ -6,6 +6,7 @@
 import { type BrowserContext, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
+import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { commandNow, comparableRuns, machineNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
 import { countProcessorTime } from "@/tools/bench/processorTime";
@@ -29,12 +30,7 @@ const OPTIONS = {
   },
   rate: { type: "integer", what: "transactions per second, over all tabs", min: 0, max: 20_000, default: 200 },
   bytes: { type: "integer", what: "size of each transaction, in bytes", min: 16, max: 60_000, default: 250 },
-  preset: {
-    type: "choice",
-    what: "preset for the round timing",
-    of: ["fast", "live", "lecture", "whitepaper"],
-    default: "fast",
-  },
+  preset: { type: "choice", what: "preset for the round timing", of: PRESET_NAMES, default: "fast" },
   hidden: { type: "flag", what: "keep all tabs but one in the background, where the browser throttles them" },
   json: { type: "flag", what: "print only the results, as JSON" },
   save: { type: "flag", what: "store the results in bench/demo.json and update the docs" },

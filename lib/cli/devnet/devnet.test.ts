@@ -10,7 +10,7 @@ import { destinationOf } from "@/lib/page/state/joining/roomCode";
 import { tableOf } from "@/lib/sdk/arguments";
 import { announcementOf, exposureWarning } from "./announcement";
 import { openDevnetFolder, validatorFolder } from "./folder";
-import { readKept } from "./keptTable";
+import { keptText, readKept } from "./keptTable";
 import { readEnvironment, readWanted } from "./options";
 
 const taken = <T>(result: Result<T, string>): T => (result.ok ? result.value : expect.fail(result.error));
@@ -37,6 +37,13 @@ describe("a devnet's folder", () => {
   ])("resumes its table when opened with %s", async (_, args) => {
     const folder = taken(await openDevnetFolder(taken(readWanted(["--data", folderWith(KEPT), ...args]))));
     expect(folder.kept).toMatchObject({ code: "G7RGQPQ3", seats: 4, preset: "live" });
+    await folder.close();
+  });
+
+  test("resumes a table with the preset steady", async () => {
+    const path = folderWith(keptText({ ...table, preset: "steady" }));
+    const folder = taken(await openDevnetFolder(taken(readWanted(["--data", path, "--preset", "steady"]))));
+    expect(folder.kept?.preset).toBe("steady");
     await folder.close();
   });
 

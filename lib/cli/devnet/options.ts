@@ -7,7 +7,7 @@ import { type Faults, parseFaults } from "@/lib/gateway/devnet/faults";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";
 import { defaultRules, EVM_RULES_RANGES, L1_RANGES } from "@/lib/protocol/chain/evmParams";
-import { PRESETS } from "@/lib/protocol/chain/params";
+import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { withoutBrackets } from "@/lib/settings/kinds";
 import { readVariables, type Values, variableRows } from "@/lib/settings/read";
 import { LOG, SERVER, WEBRTC } from "@/lib/settings/variables";
@@ -25,7 +25,7 @@ const KEPT = { seats: "seats", preset: "preset", "chain-id": "chainId", "work-pe
 
 const OPTIONS = {
   seats: { type: "integer", what: "number of validators", min: 1, max: SEATS_MAX, default: 4 },
-  preset: { type: "choice", what: "timing of the table", of: Object.keys(PRESETS), default: "live" },
+  preset: { type: "choice", what: "timing of the table", of: PRESET_NAMES, default: "live" },
   data: { type: "text", what: "folder in which the table is kept and resumed (default: nothing is kept)", default: "" },
   host: {
     type: "text",

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
-import { PRESETS } from "@/lib/protocol/chain/params";
+import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { createGenesisFile, readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 import { evmRows } from "./evmOptions";
@@ -24,7 +24,7 @@ function pinnedOf(options: string) {
   return present(wanted.ok ? wanted.value.pinned : expect.fail(wanted.error), "a genesis");
 }
 
-test.each(Object.keys(PRESETS))(
+test.each(PRESET_NAMES)(
   "`genesis --evm --preset %s` configures an Ethereum chain with a faucet and no prefunded account",
   (preset) => {
     const { params } = pinnedOf(`--evm --preset ${preset}`).genesis;

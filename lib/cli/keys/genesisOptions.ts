@@ -19,7 +19,7 @@ import { type Genesis, genesisFault, UNBOUNDED_LOG_VERSION } from "@/lib/protoco
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { parseIdentity, readSigningKey } from "@/lib/protocol/chain/identityLine";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
-import { EVM_DEDUP_WINDOW, type Params, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
+import { EVM_DEDUP_WINDOW, type Params, PRESET_NAMES, PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import type { Validator } from "@/lib/protocol/chain/validatorSet";
 import { type GenesisFile, readParams } from "@/lib/validator/headless/keys/genesisFile";
 import { type Allocated, readAllocFile } from "./allocFile";
@@ -37,7 +37,7 @@ export const USAGE = helpText("genesis", "FILE [options]", [
     "a key that may read; repeatable; none for validators and submitters only, or any (the default)",
   ],
   ["--name <text>", "name of the table (default: Table and the room code)"],
-  ["--preset <name>", `timing (${Object.keys(PRESETS).join(", ")}; default live)`],
+  ["--preset <name>", `timing (${PRESET_NAMES.join(", ")}; default live)`],
   ["--param <name=value>", "sets a parameter, such as dedupWindow=65536 or sealedMax=256; repeatable"],
   ["--evm", "give the table an Ethereum chain with a faucet; --param then also takes evm.chainId and others"],
   ["--fund <address=ether>", "an account that the Ethereum chain funds at its start; repeatable (default: none)"],
@@ -159,7 +159,7 @@ type Parameter = readonly [name: string, value: number | string];
 function paramsOf(values: Values, allocated: Allocated | undefined, inherited?: Params): Result<Params, string> {
   const { preset = "live", param: given = [] } = values;
   const base = Object.entries(PRESETS).find(([name]) => name === preset)?.[1];
-  if (base === undefined) return err(`got --preset ${preset}, want one of ${Object.keys(PRESETS).join(", ")}`);
+  if (base === undefined) return err(`got --preset ${preset}, want one of ${PRESET_NAMES.join(", ")}`);
   const { roundMs, clearingMs, idleMs } = inherited && values.preset === undefined ? inherited : base;
   const { maxLogSize: _fixed, submitters, readers, ...defaults } = inherited ?? unboundedParams(base);
   const entries = readEach(given, readParameter);

@@ -1,16 +1,15 @@
 /** The simulator's dials for a sandbox, without any fault but those that its user chooses. */
 
 import { calmDials, type Dials } from "@/lib/lab/simulator/world/dials";
-import { PACES } from "@/lib/port/paces";
 import type { Settings } from "@/lib/port/sandbox";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
-import { unboundedParams, withSealing } from "@/lib/protocol/chain/params";
+import { PRESETS, unboundedParams, withSealing } from "@/lib/protocol/chain/params";
 
 export function dialsOf(settings: Settings, evm?: EvmParams): Dials {
   const { seats, seed, preset, delegation, delayMs, delayKind, lossPercent, newcomers } = settings;
   // Seats change hands by the user's commands alone.
   const changing = newcomers === 0 ? {} : { awayMs: 0 };
-  const plain = { ...PACES[preset], delegation, ...changing };
+  const plain = { ...PRESETS[preset], delegation, ...changing };
   const sealed = withSealing(unboundedParams({ ...plain, awayMs: 0, evm }), seats);
   const calm = calmDials(seats, settings.sealing && sealed.sealedMax ? sealed : plain);
   const delay = { kind: delayKind, meanMs: delayMs };

@@ -58,7 +58,7 @@ describe("the request body of POST /api/rooms", () => {
     [{ seats: "4" }, "body.seats: want number"],
     [JSON.parse('{"seats": 1e400}'), "body.seats: want number"],
     [{ seats: 2.5 }, "body.seats: want int"],
-    [{ preset: "slow" }, "body.preset: want one of live, fast, lecture, whitepaper"],
+    [{ preset: "slow" }, "body.preset: want one of fast, live, steady, lecture, whitepaper"],
     [{ params: { roundMs: 249 } }, "body.params.roundMs: want at least 250"],
     [{ params: { rounds: 1 } }, 'body.params: got "rounds", want no such field'],
     [{ name: "я".repeat(41) }, "body.name: got a name of 41 characters, want at most 40"],

@@ -9,6 +9,7 @@ import {
   DEDUP_WINDOW_RANGE,
   PARAM_RANGES,
   type Params,
+  PRESET_NAMES,
   SEALED_MAX_RANGE,
   SUBMITTERS_MAX,
   UNBOUNDED_LOG_SIZE,
@@ -75,7 +76,7 @@ const paramsShape = {
 export const createRoomSchema = z.strictObject({
   name: z.optional(givenNameField),
   seats: z._default(z.int().check(z.minimum(1), z.maximum(ROOM_SEATS_MAX)), 4),
-  preset: z._default(z.enum(["live", "fast", "lecture", "whitepaper"]), "live"),
+  preset: z._default(z.enum(PRESET_NAMES), "live"),
   params: z.optional(z.partial(z.strictObject(paramsShape))),
   delegation: z.optional(paramsShape.delegation),
   /** The genesis version. Default: 3 if the request uses a feature of version 3, otherwise 2. */

@@ -48,6 +48,7 @@ describe("P1: the presets", () => {
   test.each([
     ["fast", 1_000, 0, 250],
     ["live", 2_000, 200, 1_000],
+    ["steady", 6_000, 1_500, 3_000],
     ["lecture", 8_000, 1_000, 4_000],
     ["whitepaper", 120_000, 10_000, 60_000],
   ] as const)("%s has roundMs %i, clearingMs %i and idleMs %i", (name, roundMs, clearingMs, idleMs) => {

@@ -42,7 +42,10 @@ export interface Params {
 }
 
 export type Delegation = "fair" | "whitepaper";
-export type Preset = "fast" | "live" | "lecture" | "whitepaper";
+
+/** The named timings, fastest first. The web UI calls them paces. */
+export const PRESET_NAMES = ["fast", "live", "steady", "lecture", "whitepaper"] as const;
+export type Preset = (typeof PRESET_NAMES)[number];
 
 const KIB = 1024;
 const LIMITS = {
@@ -57,6 +60,7 @@ const LIMITS = {
 export const PRESETS: Readonly<Record<Preset, Params>> = {
   fast: { roundMs: 1_000, clearingMs: 0, idleMs: 250, ...LIMITS },
   live: { roundMs: 2_000, clearingMs: 200, idleMs: 1_000, ...LIMITS },
+  steady: { roundMs: 6_000, clearingMs: 1_500, idleMs: 3_000, ...LIMITS },
   lecture: { roundMs: 8_000, clearingMs: 1_000, idleMs: 4_000, ...LIMITS },
   whitepaper: { roundMs: 120_000, clearingMs: 10_000, idleMs: 60_000, ...LIMITS },
 };

@@ -2,9 +2,8 @@
 
 import { err, ok, type Result } from "@/lib/base/result";
 import { PARAM_TEXTS } from "@/lib/page/state/joining/tableForm";
-import { PACES, type Pace } from "@/lib/port/paces";
 import { AMENDABLE, type Amendable, type Amendment, type KeyList } from "@/lib/protocol/chain/amendment";
-import { type Params, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
+import { type Params, PRESETS, type Preset, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { amendableValues, choicesOf, type ParamChange } from "@/lib/trace/paramChanges";
 import type { TableView } from "@/lib/trace/trace";
 import { changesOf, readAmendment } from "@/lib/validator/session/amendments";
@@ -84,11 +83,11 @@ export function draftOf(table: TableView, { values, added, revoked }: AmendForm)
 
 const PACE = ["roundMs", "clearingMs", "idleMs"] as const;
 
-export const withPace = (form: AmendForm, preset: Pace): AmendForm => ({
+export const withPace = (form: AmendForm, preset: Preset): AmendForm => ({
   ...form,
-  values: { ...form.values, ...Object.fromEntries(PACE.map((name) => [name, String(PACES[preset][name])])) },
+  values: { ...form.values, ...Object.fromEntries(PACE.map((name) => [name, String(PRESETS[preset][name])])) },
 });
 
 /** Whether the table would have the timing of this preset after the amendment. */
-export const hasPace = (params: Params, { values }: AmendForm, preset: Pace): boolean =>
-  PACE.every((name) => (values[name]?.trim() ?? String(params[name])) === String(PACES[preset][name]));
+export const hasPace = (params: Params, { values }: AmendForm, preset: Preset): boolean =>
+  PACE.every((name) => (values[name]?.trim() ?? String(params[name])) === String(PRESETS[preset][name]));

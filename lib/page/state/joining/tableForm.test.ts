@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { PRESET_NAMES } from "@/lib/protocol/chain/params";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import {
   emptyForm,
@@ -17,7 +18,8 @@ import {
 const form = (changes: Partial<TableForm>): TableForm => ({ ...emptyForm, ...changes });
 
 describe("the form for a new table", () => {
-  test.each(PRESET_TEXTS)("the preset $preset is valid with its defaults", ({ preset }) => {
+  test.each(PRESET_NAMES)("the preset %s is offered, and valid with its defaults", (preset) => {
+    expect(PRESET_TEXTS.map((text) => text.preset)).toContain(preset);
     expect(isFine(faultsOf(form({ preset })))).toBe(true);
   });
 

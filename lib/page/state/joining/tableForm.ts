@@ -3,7 +3,6 @@
 import { numberIn } from "@/lib/base/pasted";
 import { countOf } from "@/lib/base/words";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
-import { PACES, type Pace } from "@/lib/port/paces";
 import { defaultEvm, EVM_MAX_TX_BYTES, PORTAL_VERSION } from "@/lib/protocol/chain/evmParams";
 import { driftFault } from "@/lib/protocol/chain/harm";
 import { nameFault, tidyName } from "@/lib/protocol/chain/names";
@@ -12,6 +11,8 @@ import {
   type Delegation,
   PARAM_RANGES,
   type Params,
+  PRESETS,
+  type Preset,
   paramsFault,
   SEALED_MAX_RANGE,
   SEALED_SEATS_MIN,
@@ -25,14 +26,14 @@ const RANGES = { ...PARAM_RANGES, dedupWindow: DEDUP_WINDOW_RANGE, sealedMax: SE
 export type ParamName = Exclude<keyof typeof RANGES, "maxLogSize">;
 
 /** Programs and wallets wait for blocks, so their tables are faster by default. */
-export const paceOf = ({ preset, api, ethereum }: TableForm): Pace => preset ?? (api || ethereum ? "live" : "steady");
+export const paceOf = ({ preset, api, ethereum }: TableForm): Preset => preset ?? (api || ethereum ? "live" : "steady");
 
 export interface TableForm {
   /** As it was typed. If it is empty, the server names the table after its code. */
   readonly name: string;
   readonly seats: number;
   /** Null until the visitor chooses: see {@link paceOf}. */
-  readonly preset: Pace | null;
+  readonly preset: Preset | null;
   readonly delegation: Delegation;
   /** Typed values that replace those of the preset. */
   readonly overrides: Readonly<Partial<Record<ParamName, string>>>;
@@ -80,8 +81,8 @@ export const emptyForm: TableForm = {
   settles: false,
 };
 
-interface PresetText {
-  readonly preset: Pace;
+export interface PresetText {
+  readonly preset: Preset;
   readonly title: string;
   readonly text: string;
 }
@@ -136,7 +137,7 @@ export const PARAM_TEXTS: readonly ParamText[] = [
 /** The parameters of the table. A value that is not an integer becomes NaN. */
 export function paramsOf(form: TableForm): Params {
   const { seats, delegation, overrides, ethereum, settles } = form;
-  const pace = PACES[paceOf(form)];
+  const pace = PRESETS[paceOf(form)];
   const typed = Object.entries(overrides).map(([name, text]) => [name, readInteger(text)] as const);
   const roundMs = readInteger(overrides.roundMs ?? "") || pace.roundMs;
   const deadlineSeconds = Math.max(DEADLINE_SECONDS, Math.ceil((DEADLINE_ROUNDS * roundMs) / 1_000));
