@@ -8,7 +8,7 @@ import {
   DELAY_KINDS,
   DELAY_MS_MAX,
   LOSS_PERCENT_MAX,
-  PRESET_NAMES,
+  SANDBOX_PRESETS,
   SANDBOX_SEATS_MAX,
   type Settings,
 } from "@/lib/port/sandbox";
@@ -27,7 +27,7 @@ const FIELDS = [
 ] as const;
 
 const CHOICES = [
-  { key: "preset", label: "Preset", all: PRESET_NAMES },
+  { key: "preset", label: "Preset", all: SANDBOX_PRESETS },
   { key: "delegation", label: "Draw", all: ["fair", "whitepaper"] },
   { key: "delayKind", label: "Delays", all: DELAY_KINDS },
 ] as const;

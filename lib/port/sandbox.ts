@@ -5,7 +5,7 @@
 
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
-import type { Preset } from "@/lib/protocol/chain/params";
+import { PRESET_NAMES, type Preset } from "@/lib/protocol/chain/params";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
 import type { Fault } from "@/lib/trace/fault";
@@ -14,6 +14,8 @@ import type { View } from "@/lib/trace/view";
 import type { EnvelopeStatus } from "./envelopes";
 import type { PoolLog, PoolOrder } from "./pool";
 import type { NodeResponse, Question } from "./port";
+
+export const SANDBOX_PRESETS = PRESET_NAMES;
 
 /** All that determines a simulated table; part of its link (sandboxLink.ts). */
 export interface Settings {
