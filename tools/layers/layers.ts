@@ -305,7 +305,7 @@ export const LAYERS = {
     ],
   },
   components: {
-    what: "parts of the page: they draw, they do not decide",
+    what: "React components, with their interaction state and hooks",
     program: "page",
     folders: [
       "base",
