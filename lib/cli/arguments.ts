@@ -1,6 +1,7 @@
 /** Parses command-line options. Each command declares its options; anything else is refused with an explanation. */
 import { parseArgs } from "node:util";
 import { withoutSecrets } from "@/lib/base/address";
+import { messageOf } from "@/lib/base/messageOf";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type CommandTitle, type HelpRow, helpText } from "./help";
@@ -141,4 +142,4 @@ export function attemptParse<T>(parse: () => T): Result<T, string> {
 }
 
 /** Node repeats a misplaced argument, which may be a provider's URL with a key. */
-const refusalOf = (error: unknown) => err(withoutSecrets(error instanceof Error ? error.message : String(error)));
+const refusalOf = (error: unknown) => err(withoutSecrets(messageOf(error)));

@@ -3,6 +3,7 @@
  * a shared archive also from the other gateways, so that all gateways answer alike.
  */
 import { createListeners, type Listeners } from "@/lib/base/listeners";
+import { messageOf } from "@/lib/base/messageOf";
 import type { Height } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
@@ -73,7 +74,7 @@ export async function startArchiving(archiving: Archiving, signedGenesis: Signed
   try {
     archiving.archive = await archive.open(signedGenesis);
   } catch (fault) {
-    const detail = fault instanceof Error ? fault.message : String(fault);
+    const detail = messageOf(fault);
     if (detail !== archiving.fault) warn("archive", detail);
     archiving.fault = detail;
     setTimeout(() => void (archiving.isClosed || startArchiving(archiving, signedGenesis)), REOPEN_MS).unref();

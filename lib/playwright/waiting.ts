@@ -1,4 +1,5 @@
 /** Says what each validator is waiting for, in the words of the page. */
+import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import type { Validator } from "@/lib/devnet/validator";
 import { explain, plain } from "@/lib/page/selectors/explain";
@@ -10,8 +11,7 @@ import type { View } from "@/lib/trace/view";
 import { inTime } from "./inTime";
 import type { Tab } from "./tab";
 
-export const firstLineOf = (fault: unknown): string =>
-  String(fault instanceof Error ? fault.message : fault).split("\n", 1)[0] ?? "";
+export const firstLineOf = (fault: unknown): string => messageOf(fault).split("\n", 1)[0] ?? "";
 
 /** Resolves to one line for each validator. @param id a transaction whose state each line includes */
 export async function waitingOf(validators: readonly Validator[], id?: string): Promise<string> {

@@ -2,6 +2,7 @@
  * Finds a browser and serves the build, for commands that need real tabs. The browser is checked first, because
  * building is slow. If either step fails, the command prints the reason without a stack trace and exits.
  */
+import { messageOf } from "@/lib/base/messageOf";
 import { buildWithOffers } from "@/lib/cli/build/offers";
 import { type BrowserLaunch, findBrowser } from "./browser";
 import { type Served, serveBundle } from "./served";
@@ -39,7 +40,7 @@ async function orSay<T>(need: () => Promise<T>): Promise<T | null> {
   try {
     return await need();
   } catch (failure) {
-    console.error(failure instanceof Error ? failure.message : failure);
+    console.error(messageOf(failure));
     return null;
   }
 }

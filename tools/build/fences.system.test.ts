@@ -39,6 +39,7 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/protocol/chain/b9.ts", 'export { x } from "@/lib/validator/runtime/x";', "noRestrictedImports"],
   ["lib/protocol/chain/b10.ts", 'export const x = () => import("@/lib/validator/runtime/x");', "noRestrictedImports"],
   ["lib/protocol/chain/b11.ts", importing("@/lib/page/state/@scure/base"), "noRestrictedImports"],
+  ["lib/protocol/chain/sleeps.ts", importing("@/lib/base/sleep"), "noRestrictedImports"],
   ["lib/base/b12.ts", importing("@/lib/protocol/chain/x"), "noRestrictedImports"],
   ["lib/network/links/b13.ts", importing("zod"), "noRestrictedImports"],
   ["components/b14.tsx", importing("@/lib/network/links/x"), "noRestrictedImports"],

@@ -57,8 +57,9 @@ export function fences(): readonly Override[] {
 function sourceFence(folder: string, layer: Layer): Override {
   const may = [...layer.folders, ...layer.packages].join(", ");
   const message = `${folder} may import ${may || "nothing outside itself"}: see tools/layers/layers.ts.`;
+  const denied = layer.program === "core" ? ["@/lib/base/sleep"] : [];
   return override(within([folder]), {
-    style: { noRestrictedImports: restrictImports(folder, layer.folders, layer.packages, message) },
+    style: { noRestrictedImports: restrictImports(folder, layer.folders, layer.packages, message, denied) },
   });
 }
 
@@ -87,6 +88,7 @@ function restrictImports(
   folders: Layer["folders"],
   packages: readonly string[],
   message: string,
+  denied: readonly string[] = [],
 ): Rule {
   const group = [
     "**",
@@ -94,6 +96,7 @@ function restrictImports(
     "@/**",
     "!./**",
     ...[folder, ...folders.map(folderOf)].map((path) => `!@/${path}/**`),
+    ...denied,
     "**/../**",
   ];
   return { level: "error", options: { patterns: [{ group, message }] } };

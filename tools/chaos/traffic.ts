@@ -3,6 +3,7 @@
  * once. A few are sealed, and count as final only when they are opened.
  */
 import { setTimeout as pause } from "node:timers/promises";
+import { messageOf } from "@/lib/base/messageOf";
 import type { Client, RoundtableFault } from "@/lib/sdk/api";
 import type { Submitted } from "@/lib/sdk/values";
 
@@ -73,7 +74,7 @@ export function startTraffic(client: Client, rate: number, bytesMin: number): Tr
       try {
         return await send();
       } catch (fault) {
-        note((fault as Error).message);
+        note(messageOf(fault));
         if (isOver) return [];
         await pause(LOOK_MS);
       }

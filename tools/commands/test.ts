@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { buildWithOffers } from "@/lib/cli/build/offers";
@@ -218,7 +219,7 @@ async function announceBrowser(): Promise<number> {
     console.log(`Browser: ${(await findBrowser()).executablePath}`);
     return 0;
   } catch (failure) {
-    console.error(failure instanceof Error ? failure.message : failure);
+    console.error(messageOf(failure));
     return 1;
   }
 }

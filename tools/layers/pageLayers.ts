@@ -11,7 +11,7 @@ export const PAGE_LAYERS = {
   "lib/page/ethereumWorker": {
     what: "the Web Worker of a tab's Ethereum node",
     program: "worker",
-    folders: ["evm/engine", "evm/chain", "evm/host", "evm/browser", "bridge/host"],
+    folders: ["base", "evm/engine", "evm/chain", "evm/host", "evm/browser", "bridge/host"],
     packages: [],
   },
   "lib/page/selectors": {

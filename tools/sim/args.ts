@@ -1,5 +1,6 @@
 /** Parses the arguments of `npm run sim`. */
 import { parseArgs } from "node:util";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { effectsToCrashAt } from "@/lib/lab/simulator/campaigns/everyEffect";
 import { SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
@@ -181,7 +182,7 @@ export function parseSimArgs(args: readonly string[]): Result<SimPlan, string> {
       replay: values.replay ?? null,
     });
   } catch (fault) {
-    return err(fault instanceof Error ? fault.message : String(fault));
+    return err(messageOf(fault));
   }
 }
 

@@ -1,6 +1,7 @@
 /** Minimises a failing run and writes it as a trace file that the page can show. Also replays such a file. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, type Result } from "@/lib/base/result";
 import { ROOT } from "@/lib/cli/tools";
 import { dialsFor, type Failure } from "@/lib/lab/simulator/campaigns/campaign";
@@ -33,7 +34,7 @@ export function replayFile(path: string): Result<Replayed, string> {
   try {
     text = readFileSync(path, "utf8");
   } catch (fault) {
-    return err(fault instanceof Error ? fault.message : String(fault));
+    return err(messageOf(fault));
   }
   const replayed = replay(text);
   return replayed.ok ? replayed : err(`${path}, ${replayed.error}`);

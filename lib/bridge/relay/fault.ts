@@ -1,4 +1,6 @@
 /** Why a relayer cannot do its work. It retries after every fault. */
+import { messageOf } from "@/lib/base/messageOf";
+
 export const RELAYER_REASONS = [
   "no-bridge",
   "l2",
@@ -27,5 +29,3 @@ export class RelayerFault extends Error {
 /** Gives `reason` to an error that has none yet. */
 export const faultOf = (reason: RelayerReason, error: unknown): RelayerFault =>
   error instanceof RelayerFault ? error : new RelayerFault(reason, messageOf(error));
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

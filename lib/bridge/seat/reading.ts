@@ -1,5 +1,6 @@
 /** B3, B4: reads the portal for the seats of one executor, as rarely as a provider's free plan needs. */
 import type { Hex } from "ox/Hex";
+import { messageOf } from "@/lib/base/messageOf";
 import type { BridgeView, L1Endpoint, NewestOutput, PortalReading } from "@/lib/bridge/format/view";
 import { checkL1, httpCall } from "@/lib/bridge/l1/call";
 import { readNewestOutput } from "@/lib/bridge/l1/newest";
@@ -100,7 +101,7 @@ function createReader(deps: ReadingDeps, { url, depth }: L1Endpoint, seen: Seen,
     // Another node may answer at the URL after an outage.
     checkedId = 0;
     const [cause] = faults;
-    return { hasNews, fault: cause instanceof Error ? cause.message : String(cause) };
+    return { hasNews, fault: messageOf(cause) };
   };
 }
 

@@ -3,6 +3,7 @@ import { fromPublicKey } from "ox/Address";
 import { fromNumber, type Hex } from "ox/Hex";
 import { getPublicKey, sign } from "ox/Secp256k1";
 import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
+import { sleep } from "@/lib/base/sleep";
 import type { Call } from "@/lib/bridge/l1/call";
 
 export interface Request {
@@ -46,7 +47,7 @@ export async function transact(call: Call, privateKey: Hex, request: Request): P
     const receipt = await receiptOf(call, hash).catch(() => null);
     if (receipt?.status === "0x1") return receipt;
     if (receipt) throw new Error(`the transaction ${hash} has reverted`);
-    await new Promise((resolve) => setTimeout(resolve, waitMs));
+    await sleep(waitMs);
   }
   throw new Error(`the transaction ${hash} has no receipt after ${RECEIPT_MS / 1_000} s; it may still be executed`);
 }

@@ -1,5 +1,6 @@
 /** `npm run follow -- --room <code>`: prints each final transaction or block on a line, in the order of the log. */
 import { setTimeout } from "node:timers/promises";
+import { messageOf } from "@/lib/base/messageOf";
 import { attemptParse, type Options } from "@/lib/cli/arguments";
 import { blockLines, wholeBlockLine } from "@/lib/cli/client/blockLines";
 import { CheckpointFileError, openCheckpointFile } from "@/lib/cli/client/checkpointFile";
@@ -117,7 +118,7 @@ function refuse(why: string): number {
 function reasonOf(fault: unknown): string {
   const first = firstArchived(fault);
   const hint = first > next ? `. Use --from ${first} to start there.` : "";
-  return `${fault instanceof Error ? fault.message : String(fault)}${hint}`;
+  return `${messageOf(fault)}${hint}`;
 }
 
 function stopEarly(code: number, why: string): number {

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
 import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
 import { runCommand } from "@/lib/cli/command";
@@ -61,7 +62,7 @@ async function start(settings: ServerSettings, log: Log): Promise<number> {
     database = await openDatabase(values.DATABASE_URL);
   } catch (failure) {
     server.close();
-    return giveUp(`DATABASE_URL: ${(failure as Error).message}`);
+    return giveUp(`DATABASE_URL: ${messageOf(failure)}`);
   }
 
   if (!(await buildIfStale())) {

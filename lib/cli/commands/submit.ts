@@ -4,6 +4,7 @@
  * not hold with `--sealed`, because every envelope is a new transaction.
  */
 import { fstatSync } from "node:fs";
+import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import type { Options } from "@/lib/cli/arguments";
 import { withDoubts } from "@/lib/cli/client/doubts";
@@ -61,7 +62,7 @@ async function submit(options: Options<typeof OPTIONS>): Promise<number> {
     submitLines(client.value, options).catch((fault: unknown) =>
       isSealingOff(fault)
         ? refuse(`Nothing was submitted: ${fault.message}`, 1)
-        : stopEarly(unread ?? 1, fault instanceof Error ? fault.message : String(fault)),
+        : stopEarly(unread ?? 1, messageOf(fault)),
     ),
     interrupted().then((signalled) => stopEarly(signalled, "interrupted")),
   ]);

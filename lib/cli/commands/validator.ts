@@ -5,6 +5,7 @@
  */
 
 import { setTimeout } from "node:timers/promises";
+import { messageOf } from "@/lib/base/messageOf";
 import { countOf } from "@/lib/base/words";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { type Line, linesOf } from "@/lib/cli/lines";
@@ -106,7 +107,7 @@ function readLines(
     write(response);
   };
   submitLines(counted(), { submit, tell, logSize, pause: () => setTimeout(RETRY_MS) }).catch((fault) => {
-    inputFault = fault instanceof Error ? fault.message : String(fault);
+    inputFault = messageOf(fault);
     write({ event: "warning", code: "input", detail: inputFault });
   });
   return () => {

@@ -8,6 +8,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
 import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { checkpointFault } from "@/lib/cli/client/checkpoint";
@@ -77,7 +78,7 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
       server: values.server ?? serverIn(values.network ?? ""),
     });
   } catch (fault) {
-    return err(fault instanceof Error ? fault.message : String(fault));
+    return err(messageOf(fault));
   }
 }
 

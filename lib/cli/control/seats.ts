@@ -1,5 +1,6 @@
 /** The validator's side of the commands `seats`, `amend` and `revive`: responds to a request of the control socket. */
 import * as z from "zod/mini";
+import { messageOf } from "@/lib/base/messageOf";
 import { missingIn, type Unready, type Vitals, whyNotReady } from "@/lib/cli/validator/readiness";
 import { keyField, parse, seatField } from "@/lib/network/signaling/fields";
 import { identityOf, inviteUrl } from "@/lib/page/state/joining/invite";
@@ -106,7 +107,7 @@ export async function respondTo(line: string, validator: Controlled): Promise<Se
     return validator.api.seats.list() === null ? { ...before, self: selfOf(validator) } : stateOf(validator);
   } catch (fault) {
     const code = fault instanceof NodeError ? fault.code : fault instanceof SyntaxError ? "malformed" : "crash";
-    return { error: { code, detail: fault instanceof Error ? fault.message : String(fault) } };
+    return { error: { code, detail: messageOf(fault) } };
   }
 }
 

@@ -3,9 +3,9 @@
  * A stall also pauses every validator. Validators that went on would lengthen their rounds, and recover slowly.
  */
 import { randomUUID } from "node:crypto";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
-import { messageOf } from "@/lib/evm/rpc/errors";
 import type { Change, Condition, Faults } from "@/lib/gateway/devnet/faults";
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
 import { quorum } from "@/lib/protocol/chain/quorum";

@@ -1,7 +1,7 @@
 /** Which L1 a devnet's table settles on. Only a table that has one loads the code of the bridge. */
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
-import { messageOf } from "@/lib/evm/rpc/errors";
 import type { KeptTable } from "./keptTable";
 import type { Wanted } from "./options";
 

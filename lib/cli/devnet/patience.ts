@@ -1,5 +1,6 @@
 /** How a devnet waits while it starts. On a busy machine any step can be slow, so all steps have the same generous limit. */
-import { messageOf } from "@/lib/evm/rpc/errors";
+import { messageOf } from "@/lib/base/messageOf";
+import { sleep } from "@/lib/base/sleep";
 
 /** A step takes a second on an idle machine, and a hundred times as long beside a build or a large test suite. */
 export const STEP_MS_MAX = 180_000;
@@ -19,7 +20,7 @@ export async function until<T>(what: string, look: () => Promise<T | null | fals
     } catch (fault) {
       cause = ` The last error was: ${messageOf(fault)}`;
     }
-    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    await sleep(PAUSE_MS);
   }
   throw new Error(`It has waited ${STEP_MS_MAX / 1_000} s for ${what}.${cause}`);
 }

@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
 import { fileFault } from "@/lib/base/fileFault";
+import { messageOf } from "@/lib/base/messageOf";
 import type { L1Endpoint, NewestOutput } from "@/lib/bridge/format/view";
 import { takeRestored } from "@/lib/cli/snapshot/restored";
 import type { EvmGenesis } from "@/lib/evm/chain/types";
@@ -195,7 +196,7 @@ function start(state: State, isDamaged: boolean): void {
     onStatus: () => look(state),
     onHead: () => look(state),
     warn(fault) {
-      detail = fault instanceof Error ? fault.message : String(fault);
+      detail = messageOf(fault);
     },
   });
   state.thread = thread;

@@ -1,4 +1,5 @@
 /** How often a validator's executor gets blocks, and how far it trails the table. */
+import { sleep } from "@/lib/base/sleep";
 import type { BlockSource } from "@/lib/evm/host/feed";
 import type { SessionBlocks } from "@/lib/evm/host/sessionBlocks";
 
@@ -12,7 +13,7 @@ const BATCH_MS = 250;
 export function inBatches(source: SessionBlocks): BlockSource {
   let collected = 0;
   async function collect(from: number) {
-    await new Promise((resume) => setTimeout(resume, BATCH_MS));
+    await sleep(BATCH_MS);
     collected = source.height();
     return source.read(from);
   }

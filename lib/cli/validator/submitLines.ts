@@ -3,6 +3,7 @@
  * running or its mempool is full, reading pauses, so no line is dropped.
  */
 
+import { messageOf } from "@/lib/base/messageOf";
 import type { Line } from "@/lib/cli/lines";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
@@ -124,7 +125,7 @@ async function answerTo(entry: Entry, { submit, logSize }: LineDeps): Promise<He
 
 export const refusalOf = (fault: unknown): { readonly code: string; readonly detail: string } => ({
   code: fault instanceof Error && "code" in fault ? String(fault.code) : "unknown",
-  detail: fault instanceof Error ? fault.message : String(fault),
+  detail: messageOf(fault),
 });
 
 export const notStarted = (): NodeError => new NodeError("not-started", "the validator is not running");

@@ -3,6 +3,7 @@
  * a store open, so each tab takes a free slot and holds its Web Lock until the worker ends.
  */
 import type { Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import { sleep } from "@/lib/base/sleep";
 import type { Storage } from "@/lib/evm/chain/types";
 import { type OnFault, openSqlStorage } from "@/lib/evm/host/sqlStorage";
 import { holdLock } from "@/lib/validator/worker/browserSeats";
@@ -59,7 +60,7 @@ async function prepare(
     } catch (fault) {
       if (fault instanceof DOMException && fault.name === "NotFoundError") return true;
       if (performance.now() >= untilMs) return false;
-      await new Promise((resolve) => setTimeout(resolve, HANDOVER_STEP_MS));
+      await sleep(HANDOVER_STEP_MS);
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Runs the steps of a worker's job in slices, so that the worker answers requests in between. */
+import { sleep } from "@/lib/base/sleep";
 
 const SLICE_MS = 50;
 
@@ -17,7 +18,7 @@ export function createSlices(step: () => boolean, afterSlice: () => void) {
     isPaused = hasMore;
     afterSlice();
     if (hasMore)
-      void new Promise((resume) => setTimeout(resume)).then(() => {
+      void sleep(0).then(() => {
         isPaused = false;
         run();
       });

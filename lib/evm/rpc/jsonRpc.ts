@@ -1,5 +1,6 @@
 /** JSON-RPC 2.0: turns the text of a request or a batch into calls of methods, and their results into text. */
-import { CODES, invalidParams, messageOf, RpcError, timedOut } from "./errors";
+import { messageOf } from "@/lib/base/messageOf";
+import { CODES, invalidParams, RpcError, timedOut } from "./errors";
 import { BATCH_MS_MAX, BATCH_REQUESTS_MAX, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX } from "./limits";
 import { isRecord, type Methods } from "./params";
 

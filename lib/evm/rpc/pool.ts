@@ -4,10 +4,11 @@
  */
 import type { Hex } from "ox/Hex";
 import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import type { Derived, EvmChain, Storage } from "@/lib/evm/chain/types";
 import type { SignedTransaction } from "@/lib/evm/engine/types";
 import { admit, SKIP_TEXTS } from "./admission";
-import { CODES, messageOf, RpcError, refused } from "./errors";
+import { CODES, RpcError, refused } from "./errors";
 import { checkEntry, createHeld, type Entry, entryOf, type Held } from "./held";
 import { LARGE_SUBMISSION_MIN, POOL_LIFETIME_MS, RETRY_MS_MIN } from "./limits";
 import { randomBytes } from "./params";

@@ -1,4 +1,5 @@
 /** The JSON-RPC server of the derived chain. It knows no transport: a host passes it the text of each request. */
+import { sleep } from "@/lib/base/sleep";
 import type { Derived } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import { callMethods } from "./calls";
@@ -106,7 +107,7 @@ export function createRpc(deps: RpcDeps): Rpc {
   function eth_getTransactionReceipt(params: readonly unknown[]): unknown {
     const read = () => lookup({}, "eth_getTransactionReceipt")?.(params);
     if (pool.get(parseHash(params[0])) === undefined) return read();
-    return new Promise((resolve) => setTimeout(resolve, PENDING_RECEIPT_MS)).then(read);
+    return sleep(PENDING_RECEIPT_MS).then(read);
   }
 
   return {

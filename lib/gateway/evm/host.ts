@@ -4,6 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { messageOf } from "@/lib/base/messageOf";
 import type { ExecutorStatus } from "@/lib/evm/executor/types";
 import { createRestartLoop, KEEP_TRYING, type RestartLoop, type RestartPlan } from "@/lib/evm/host/restartLoop";
 import { catchingUp, needsNewestBlock } from "@/lib/evm/rpc/catchingUp";
@@ -291,7 +292,7 @@ function stopAt(state: State, bound: string): void {
 
 /** A fault that stays is reported once a minute at most. */
 function warnOnce(state: State, fault: unknown): void {
-  const detail = `the Ethereum chain has failed, and will be retried: ${fault instanceof Error ? fault.message : fault}`;
+  const detail = `the Ethereum chain has failed, and will be retried: ${messageOf(fault)}`;
   if (detail !== state.lastWarning) state.warn(detail);
   state.lastWarning = detail;
 }

@@ -5,6 +5,7 @@
  * the peer; frames that arrive before it is done are held here.
  */
 import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import type { DataChannel, LinkDownReason, Priority, Traffic } from "@/lib/port/mesh";
 import type { LinkDownCode, LinkStats } from "@/lib/trace/linkFacts";
 import { createBundler, framesIn } from "./bundles";
@@ -163,7 +164,7 @@ function trySend(path: Path, frame: Bytes): void {
     path.channel.send(frame);
   } catch (cause) {
     // The channel closed before its `close` event was delivered.
-    end(path, "closed", cause instanceof Error ? cause.message : String(cause));
+    end(path, "closed", messageOf(cause));
   }
 }
 

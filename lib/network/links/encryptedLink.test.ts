@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import type { Bytes } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import { sleep } from "@/lib/base/sleep";
 import { createChannelHalf } from "@/lib/protocol/crypto/encryptedChannel";
 import { createEncryptedLink, type EncryptedLink } from "./encryptedLink";
 import { CONNECT_MS } from "./negotiation";
@@ -129,7 +130,7 @@ describe("an encrypted link", () => {
     await settled();
     return sides as [Side, Side];
   }
-  const settled = (): Promise<void> => new Promise((done) => setTimeout(done));
+  const settled = (): Promise<void> => sleep(0);
 
   test("ends on both sides when a message is changed, lost or repeated on its way", async () => {
     let first: Bytes | null = null;

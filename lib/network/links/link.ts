@@ -7,6 +7,7 @@ import "./withoutWebStorage";
 import SimplePeer from "simple-peer/simplepeer.min.js";
 import { assert, present } from "@/lib/base/assert";
 import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import type { DataChannel } from "@/lib/port/mesh";
 import { type After, type SendBuffer, watchBuffer } from "./drain";
 import { FRAME_BYTES_MAX } from "./frames";
@@ -168,7 +169,7 @@ function attempt(end: End, run: () => void): void {
   try {
     run();
   } catch (cause) {
-    fail(end, cause instanceof Error ? cause.message : String(cause));
+    fail(end, messageOf(cause));
   }
 }
 

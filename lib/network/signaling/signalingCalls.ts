@@ -2,6 +2,7 @@
  * The HTTP requests of the signaling client. Responses are validated like requests are on the server. A request without a
  * valid response results in the problem `unreachable`, which is retryable.
  */
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { parse, type RoomCode } from "./fields";
@@ -57,7 +58,7 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
       const problem = parse(problemSchema, reply);
       return problem.ok ? err(problem.value) : unreachable(`got status ${response.status} without problem details`);
     } catch (cause) {
-      return unreachable(cause instanceof Error ? cause.message : String(cause));
+      return unreachable(messageOf(cause));
     }
   }
 

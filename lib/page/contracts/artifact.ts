@@ -1,5 +1,6 @@
 /** Reads the file that a compiler has written for one contract: an artifact of Foundry, Hardhat or solc, or a bare ABI. */
 import type { Hex } from "ox/Hex";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { safeLine } from "@/lib/page/explorer/decode";
 import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
@@ -37,7 +38,7 @@ function parseJson(text: string): Result<unknown, string> {
   try {
     return ok(JSON.parse(text));
   } catch (fault) {
-    return err(fault instanceof Error ? fault.message : String(fault));
+    return err(messageOf(fault));
   }
 }
 

@@ -3,6 +3,7 @@
  * exception the page terminates the worker and starts another (lib/page/state/ethereum/fullNode.ts).
  */
 
+import { messageOf } from "@/lib/base/messageOf";
 import { loadGenesis } from "@/lib/bridge/host/genesis";
 import type { EthereumFault, FromEthereum, ToEthereum } from "@/lib/evm/browser/messages";
 import { loadSqlite } from "@/lib/evm/browser/sqlite";
@@ -18,7 +19,7 @@ const fail = (cause: EthereumFault["cause"], fault: unknown): void =>
   say({
     type: "failed",
     cause: fault instanceof Damage || /SQLITE_(CORRUPT|NOTADB)/.test(String(fault)) ? "damage" : cause,
-    detail: fault instanceof Error ? fault.message : String(fault),
+    detail: messageOf(fault),
   });
 
 /** What an exception means at this stage of the start. */

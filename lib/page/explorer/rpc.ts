@@ -117,8 +117,6 @@ export function nullIfPruned(error: unknown): null {
 
 export const quantity = (number: number): Hex => `0x${number.toString(16)}`;
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 /** Rethrows an error which says that the node did not answer, because such an error says nothing about the chain. */
 export function requireResponse(error: unknown): void {
   const silent: readonly number[] = [PROVIDER_CODES.disconnected, PROVIDER_CODES.unavailable];

@@ -1,10 +1,11 @@
 /** Reads transactions with their receipts, and finds out why a transaction has failed. */
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
+import { messageOf } from "@/lib/base/messageOf";
 import { txPage } from "@/lib/page/state/chain/chainPage";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
 import { decodeCall, safeLine } from "./decode";
-import { ask, messageOf, type Provider, quantity, type Receipt, requireResponse, type Transaction } from "./rpc";
+import { ask, type Provider, quantity, type Receipt, requireResponse, type Transaction } from "./rpc";
 
 export interface Outcome {
   readonly transaction: Transaction;

@@ -6,6 +6,7 @@
 import { utf8 } from "@scure/base";
 import type { Brand } from "@/lib/base/brand";
 import { type Bytes, toHex, writeHex } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import {
   advance,
@@ -40,7 +41,7 @@ export function codec<T>(name: string, part: Part<T>): Codec<T> {
       try {
         return ok(unpack(part, bytes));
       } catch (cause) {
-        const why = cause instanceof Error ? cause.message : String(cause);
+        const why = messageOf(cause);
         return err(reject("malformed", `got ${bytes.length} bytes that are no ${name} (${why.slice(0, 160)})`));
       }
     },

@@ -1,5 +1,6 @@
 /** Verifies the self-contained proof of a transaction offline, and reads and writes it as a file (P21). */
 import { fromHex, toHex } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 import { countOf } from "@/lib/base/words";
@@ -95,8 +96,7 @@ export function bundleFromText(file: string): Result<InclusionBundle, string> {
   try {
     json = JSON.parse(text);
   } catch (fault) {
-    const why =
-      text.trim() === "" ? "nothing" : `invalid JSON (${fault instanceof Error ? fault.message : String(fault)})`;
+    const why = text.trim() === "" ? "nothing" : `invalid JSON (${messageOf(fault)})`;
     return err(`got ${why}, want a Roundtable proof file`);
   }
   const { format, seats, bytes, ...more } = (typeof json === "object" && json !== null ? json : {}) as Record<

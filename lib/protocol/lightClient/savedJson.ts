@@ -2,6 +2,7 @@
  * The JSON of a file that proves something, in any spelling. Fields given twice are refused: `JSON.parse` keeps the last
  * one, and somebody who reads the file may believe the first.
  */
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 
@@ -26,7 +27,7 @@ export function parseSaved(file: string, bytesMax: number, what: string): Result
     const twice = repeatedName(text);
     return twice === null ? ok(json) : err(`got ${twice.slice(0, 40)} twice, want each field once`);
   } catch (fault) {
-    return err(`got invalid JSON (${fault instanceof Error ? fault.message : String(fault)}), want ${what}`);
+    return err(`got invalid JSON (${messageOf(fault)}), want ${what}`);
   }
 }
 

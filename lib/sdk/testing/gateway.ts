@@ -2,6 +2,7 @@
  * Test support: a gateway to a made chain, as a `fetch`. Its responses can be changed on their way, as a server that lies
  * would.
  */
+import { sleep } from "@/lib/base/sleep";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { type Transaction, transactionFault, txIdOf } from "@/lib/protocol/chain/transaction";
 import { transactionForm } from "@/lib/protocol/lightClient/chainForms";
@@ -64,7 +65,7 @@ function streamOf(gateway: TestGateway, query: URLSearchParams, signal: AbortSig
     async pull(controller) {
       while (blocksOf(gateway)[next - 1] === undefined) {
         if (signal?.aborted) return controller.error(signal.reason);
-        await new Promise((done) => setTimeout(done, 5));
+        await sleep(5);
       }
       const block = blocksOf(gateway)[next - 1] as BlockDetail;
       const given = namespace === null ? blockJson(block) : inNamespace(block, Number(namespace));

@@ -5,6 +5,7 @@
 
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { sleep } from "@/lib/base/sleep";
 import type { Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
@@ -186,7 +187,7 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
     return ok({ ...folder, seats });
   } catch (fault) {
     if (fault instanceof StorageError && fault.code === "blocked" && Date.now() < untilMs) {
-      await new Promise((look) => setTimeout(look, LOOK_MS));
+      await sleep(LOOK_MS);
       return enter(options, untilMs);
     }
     if (fault instanceof StorageError && fault.code === "blocked") {

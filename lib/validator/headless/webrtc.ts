@@ -1,5 +1,6 @@
 /** Loads WebRTC for Node: a native module, which does not exist for every machine. */
 import nodeModule from "node:module";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { WebRtc } from "@/lib/network/links/link";
 import type { WireOptions } from "./wires";
@@ -66,7 +67,7 @@ function loaderError(hiding: unknown): string {
   } catch (fault) {
     cause = fault;
   }
-  return String(cause instanceof Error ? cause.message : cause).split("\n")[0] ?? "";
+  return messageOf(cause).split("\n")[0] ?? "";
 }
 
 /**

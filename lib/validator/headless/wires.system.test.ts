@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { sleep } from "@/lib/base/sleep";
 import { createEncryptedLink, type EncryptedLink } from "@/lib/network/links/encryptedLink";
 import type { WireEvents, Wires } from "@/lib/network/links/ports";
 import { SESSION_STORIES, type Stage } from "@/lib/network/links/testing/sessionStories";
@@ -33,7 +34,7 @@ const nowMs = (): number => performance.now();
 const randomBytes = (length: number) => crypto.getRandomValues(new Uint8Array(length));
 
 async function until(isDone: () => boolean): Promise<boolean> {
-  for (const endMs = nowMs() + TIMEOUT_MS; !isDone() && nowMs() < endMs; ) await new Promise((go) => setTimeout(go, 2));
+  for (const endMs = nowMs() + TIMEOUT_MS; !isDone() && nowMs() < endMs; ) await sleep(2);
   return isDone();
 }
 

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { LANE_LIMITS, ownSize, poolSize } from "@/lib/protocol/mempool/pool";
 import { txOf } from "@/lib/validator/machine/testing/testChain";
@@ -63,7 +64,7 @@ test("P14: waiting submissions do not enter the mempool of a paused validator, a
   await one.until(() => ada.tables.ids.length > 0);
   ada.runner.pause();
   const before = ada.runner.node.pool.laneOf.size;
-  await new Promise((resolve) => setTimeout(resolve, 60));
+  await sleep(60);
   expect(ada.runner.node.pool.laneOf.size).toBe(before);
   ada.runner.resume();
   await one.until(() => ada.tables.ids.length === 60);

@@ -4,6 +4,7 @@
  * page's memory: the validator, its store and its trace get only the envelope.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { messageOf } from "@/lib/base/messageOf";
 import { remember } from "@/lib/base/recent";
 import type { EnvelopeStatus } from "@/lib/port/envelopes";
 import type { TxId } from "@/lib/protocol/chain/ids";
@@ -73,7 +74,7 @@ function createOwnEnvelopes(session: SealingSession): OwnEnvelopes {
     remember(outcomes, txId, followed, OUTCOMES_MAX);
     followed.catch((fault: unknown) => {
       outcomes.delete(txId);
-      note(txId, { fault: fault instanceof Error ? fault.message : String(fault) });
+      note(txId, { fault: messageOf(fault) });
     });
     return { txId, duplicate };
   }

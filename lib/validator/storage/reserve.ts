@@ -3,6 +3,7 @@
  * the disk full, and then goes through. From a full disk on the store takes no submissions, until as much room is free
  * again. A browser may not say how much room a disk has; this notices all the same, before a vote is refused.
  */
+import { sleep } from "@/lib/base/sleep";
 import type { Change, Engine } from "./engine";
 import { only, within } from "./keys";
 import { StorageError } from "./store";
@@ -57,7 +58,7 @@ export function createReserve(engine: Engine, pauseMs = PAUSE_MS): Reserve {
         await change({ type: "put", table: "marks", key: `${side}/${at}`, value });
         // Submissions are refused until a room that was spent is there again, so that one is made at once.
         if (state !== "unknown") continue;
-        await new Promise((resolve) => setTimeout(resolve, pauseMs));
+        await sleep(pauseMs);
         if (isSpent())
           throw new StorageError("quota", "the reserved disk space was needed before it was fully allocated");
       }

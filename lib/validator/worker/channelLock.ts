@@ -4,6 +4,7 @@
  * two signers (P16).
  */
 import { toHex } from "@/lib/base/bytes";
+import { sleep } from "@/lib/base/sleep";
 
 /** Time to answer, enough for a worker that is busy with a block. */
 const RESPONSE_MS = 500;
@@ -27,7 +28,7 @@ export async function holdByChannel(name: string, waitMs: number): Promise<(() =
   for (;;) {
     const release = await ask(name);
     if (release !== null || performance.now() + ASK_MS > untilMs) return release;
-    await new Promise((resolve) => setTimeout(resolve, ASK_MS));
+    await sleep(ASK_MS);
   }
 }
 

@@ -1,6 +1,7 @@
 /** Which started table a tab follows, and which it refuses, whatever the source (P25). */
 import { beforeAll, describe, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
+import { sleep } from "@/lib/base/sleep";
 import { CHANGING_SET_VERSION, type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, PublicKey } from "@/lib/protocol/chain/ids";
 import { AWAY_MS, PRESETS } from "@/lib/protocol/chain/params";
@@ -123,7 +124,7 @@ test("a validator finishes signing one draft genesis before it accepts another g
     .acknowledge(genesisOf([ada, eve], ROOM, Date.now()), ours.attempt)
     .then(({ ok }) => happened.push(`signed: ${ok}`));
   const begun = lobby.take(ours, "page").then(({ ok }) => happened.push(`begun: ${ok}`));
-  await new Promise((done) => setTimeout(done, 50));
+  await sleep(50);
   signNow();
   await Promise.all([signed, begun]);
   expect(happened).toEqual(["signed: true", "begun: true"]);

@@ -2,6 +2,7 @@
  * Opens the stores of a room on behalf of identity.ts. A store that does not open may hold a seat or accepted transactions,
  * so it is never passed over in silence: the search waits for it, or reports it.
  */
+import { messageOf } from "@/lib/base/messageOf";
 import type { StorageWarning } from "@/lib/port/port";
 import { type BootImage, StorageError, type Store } from "@/lib/validator/storage/store";
 import type { Seats } from "./seats";
@@ -72,7 +73,7 @@ export function createSearch(roomCode: string, deps: SearchDeps, waitsForRoom: b
       // A browser may still list a database that it has deleted.
       const isGone = !seats.isOfProcess && fault instanceof StorageError && fault.code === "lost";
       hasNewer ||= fault instanceof StorageError && fault.code === "newer";
-      if (!isGone) unreadable.set(name, fault instanceof Error ? fault.message : String(fault));
+      if (!isGone) unreadable.set(name, messageOf(fault));
       return null;
     }
   }

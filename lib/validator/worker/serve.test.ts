@@ -1,5 +1,6 @@
 /** What a page is told when its seat does not open. */
 import { expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import type { FromNode } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -28,7 +29,7 @@ test.each<readonly [StorageError["code"], string]>([
   served.receive({ type: "open", roomCode: "R00MC0DE", networkId: null, wish, mesh: port1 });
   await expect.poll(() => told).toMatchObject([{ type: "failed", code: reported }]);
   served.receive({ type: "close" });
-  await new Promise((resolve) => setTimeout(resolve));
+  await sleep(0);
   expect(told).toHaveLength(1);
   port2.close();
 });

@@ -3,6 +3,7 @@
  * for it, or recovery from lost memory has become possible (P16, P17). A pause and injected faults outlast a restart.
  */
 
+import { messageOf } from "@/lib/base/messageOf";
 import { createSerialQueue, type SerialQueue } from "@/lib/base/serialQueue";
 import type { ExecutionProgress } from "@/lib/port/execution";
 import type { FromNode, Keep } from "@/lib/port/port";
@@ -279,5 +280,4 @@ function traceOf(stop: Stop): TraceFact {
   return { type: "mode", mode: { type: "stopped", code, detail: detailOf(stop) } };
 }
 
-const detailOf = ({ error }: Exclude<Stop, { type: "halt" | "wrongChain" }>): string =>
-  error instanceof Error ? error.message : String(error);
+const detailOf = ({ error }: Exclude<Stop, { type: "halt" | "wrongChain" }>): string => messageOf(error);

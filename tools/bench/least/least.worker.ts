@@ -5,6 +5,7 @@
  */
 import { assert, present } from "@/lib/base/assert";
 import { type Bytes, concatBytes } from "@/lib/base/bytes";
+import { sleep } from "@/lib/base/sleep";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { mayBeCollected } from "@/lib/protocol/chain/traffic";
@@ -75,7 +76,7 @@ async function meet(keys: readonly Keys[]): Promise<undefined> {
   signers = keys.map(({ signing }) => new Uint8Array(signing));
   vrfKeys = keys.map((each) => new Uint8Array(each.vrf));
   while (channels.size < seats - 1 || [...channels.values()].some(({ readyState }) => readyState !== "open"))
-    await new Promise((look) => setTimeout(look, 20));
+    await sleep(20);
   for (const channel of channels.values()) {
     channel.binaryType = "arraybuffer";
     channel.onmessage = ({ data }: MessageEvent<ArrayBuffer>) => void receive(new Uint8Array(data));

@@ -5,6 +5,7 @@
 // biome-ignore lint/style/noRestrictedImports: tools/layers/layers.ts has no place for a package that only tests use.
 import * as loaded from "@roamhq/wrtc";
 import { assert } from "@/lib/base/assert";
+import { sleep } from "@/lib/base/sleep";
 import { createDataPath } from "@/lib/network/links/dataPath";
 import { createLinkFactory, type WebRtc } from "@/lib/network/links/link";
 import type { LinkFactory } from "@/lib/network/links/ports";
@@ -95,7 +96,7 @@ function createStage(): Stage & { end(): void } {
 }
 
 async function until(isDone: () => boolean, deadlineMs: number): Promise<boolean> {
-  while (!isDone() && performance.now() < deadlineMs) await new Promise((again) => setTimeout(again, 2));
+  while (!isDone() && performance.now() < deadlineMs) await sleep(2);
   return isDone();
 }
 

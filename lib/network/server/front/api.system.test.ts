@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import type { Endpoint } from "@/lib/network/server/costs";
 import { createRoutes, type Methods } from "@/lib/network/server/routes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
@@ -76,7 +77,7 @@ test("a response stream obeys backpressure, and is cancelled when the client dis
   const reader = response.body?.getReader();
   await reader?.read();
   // Until the buffers between the two are full.
-  for (let before = -1; before < made; await new Promise((resolve) => setTimeout(resolve, 100))) before = made;
+  for (let before = -1; before < made; await sleep(100)) before = made;
   expect(made).toBeLessThan(1_000);
   await reader?.cancel();
   await ended;

@@ -3,6 +3,7 @@
  * It starts from the signed genesis, whose n signatures it verifies first (P25).
  */
 
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 import type { Tab } from "@/lib/page/state/tab";
@@ -107,7 +108,7 @@ async function compareWithOwn(session: Tab["session"], header: InclusionBundle["
       ? holds(`block ${height} matches this tab's chain`)
       : fails(`got block ${blockId} of height ${height}, want ${block.blockId}: former validators may have signed it`);
   } catch (error) {
-    return fails(`got no block ${height} to compare with: ${error instanceof Error ? error.message : String(error)}`);
+    return fails(`got no block ${height} to compare with: ${messageOf(error)}`);
   }
 }
 
@@ -126,7 +127,7 @@ export async function askReceipt({ session }: Tab, txId: string): Promise<Result
   } catch (error) {
     if (error instanceof NodeError && error.code === "pruned")
       return err("This tab has pruned the transaction's block. A gateway with a full archive can create the proof.");
-    return err(error instanceof Error ? error.message : String(error));
+    return err(messageOf(error));
   }
 }
 
@@ -138,6 +139,6 @@ export async function askGrowth({ session }: Tab, older: BlockDetail, second: nu
     const { proof } = await node.ask({ type: "consistency", first: older.header.height, second });
     return newer === null ? err(`Your validator does not have block ${second}.`) : ok({ older, newer, proof });
   } catch (error) {
-    return err(error instanceof Error ? error.message : String(error));
+    return err(messageOf(error));
   }
 }

@@ -3,6 +3,7 @@
  * key is in the URL fragment, which browsers do not send to the server.
  */
 import { type Bytes, concatBytes, fromHex, toHex } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { momentKeyIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { parse } from "@/lib/network/signaling/fields";
@@ -73,7 +74,7 @@ async function store(fetch: typeof globalThis.fetch, body: Bytes): Promise<Resul
       problem.ok ? momentFault(problem.value.code, problem.value.detail) : unreachable(`got status ${response.status}`),
     );
   } catch (cause) {
-    return err(unreachable(cause instanceof Error ? cause.message : String(cause)));
+    return err(unreachable(messageOf(cause)));
   }
 }
 
@@ -99,7 +100,7 @@ export async function openMoment(
     if (packed === null) return err(momentFault("wrong-key", "got another moment's key"));
     return ok(await decompress(packed));
   } catch (cause) {
-    return err(unreachable(cause instanceof Error ? cause.message : String(cause)));
+    return err(unreachable(messageOf(cause)));
   }
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import { eventLine } from "@/lib/page/selectors/eventWords";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createSandboxClient } from "@/lib/page/state/sandbox/sandboxClient";
@@ -31,7 +32,7 @@ test("before the validator's worker starts, fetching missed events fails silentl
   const reach = (seq: number) => store.setState(({ view }) => ({ view: { ...view, seq } }));
   expect(() => reach(5)).not.toThrow();
   // The request is repeated with the next view, when a worker may exist.
-  await new Promise((resolve) => setTimeout(resolve));
+  await sleep(0);
   reach(6);
   expect(asked).toBe(2);
   timeTravel.close();

@@ -1,4 +1,5 @@
 /** Creates a table on the server. */
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { PRACTICE_L1 } from "@/lib/bridge/format/view";
 import { parse } from "@/lib/network/signaling/fields";
@@ -106,5 +107,4 @@ export function requestOf(form: TableForm): Readonly<Record<string, unknown>> {
   };
 }
 
-const unreachable = (cause: unknown): UserError =>
-  userErrorOf("unreachable", cause instanceof Error ? cause.message : String(cause));
+const unreachable = (cause: unknown): UserError => userErrorOf("unreachable", messageOf(cause));

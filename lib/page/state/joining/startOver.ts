@@ -1,4 +1,5 @@
 /** Creates a new table with the settings of this one, and offers it to the other members. The old table does not change. */
+import { messageOf } from "@/lib/base/messageOf";
 import { ROOM_SEATS_MAX } from "@/lib/network/signaling/fields";
 import { isMarkedOpen } from "@/lib/network/signaling/listedTable";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
@@ -22,7 +23,7 @@ export async function startOver(browser: Browser, session: Session): Promise<str
   const { code, starter } = created.value;
   rememberStarter(code, starter);
   await exchangeOffers(browser, session.store, await session.signOffer?.(code)).catch((cause: unknown) => {
-    throw new Error(`The server did not take the offer: ${cause instanceof Error ? cause.message : cause}`);
+    throw new Error(`The server did not take the offer: ${messageOf(cause)}`);
   });
   return session.store.getState().offer?.code ?? code;
 }

@@ -4,6 +4,7 @@
  * the end, however a scenario ends.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { messageOf } from "@/lib/base/messageOf";
 import { scenarioOf } from "@/lib/lab/scenarios/all";
 import { abort, advance, beginPlay, type Play, type Sight, withResult } from "@/lib/lab/scenarios/play";
 import { type Act, type Scenario, type Sent, unmet } from "@/lib/lab/scenarios/scenario";
@@ -96,7 +97,7 @@ export function createLab(stage: Stage, after: (delayMs: number, run: () => void
       const { play } = store.getState();
       if (!isOver(of) && play !== null && result !== null) store.setState({ play: withResult(play, result) });
     } catch (error) {
-      if (!isOver(of)) stop(error instanceof Error ? error.message : String(error));
+      if (!isOver(of)) stop(messageOf(error));
     }
   }
 

@@ -1,5 +1,6 @@
 /** A lesson: what one press of the presenter's button does, and what the phone shows. */
 import { expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import type { Sight } from "@/lib/lab/scenarios/play";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { tabAt } from "@/lib/page/state/testing/testTab";
@@ -23,7 +24,7 @@ function createStage() {
   });
   const look = async () => {
     run?.();
-    await new Promise((resolve) => setTimeout(resolve));
+    await sleep(0);
   };
   return { lab, facts, look };
 }

@@ -1,5 +1,6 @@
 /** Tests the phone's state when the screen responds, ends the presentation, or disappears. */
 import { expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import type { Screen } from "@/lib/network/signaling/remote";
 import { ENDED } from "./lesson";
 import { openPhone, type PhoneState } from "./phone";
@@ -31,7 +32,7 @@ function openPairing() {
     "id",
     (state) => states.push(state),
   );
-  const settle = () => new Promise((resolve) => setTimeout(resolve));
+  const settle = () => sleep(0);
   return {
     phone,
     taps,

@@ -1,8 +1,9 @@
 /** One side of a pairing: each message arrives once, and requests are retried while the server is unreachable. */
 import { expect, test } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import { openRemote } from "./remote";
 
-const nextTurn = () => new Promise((resolve) => setTimeout(resolve));
+const nextTurn = () => sleep(0);
 
 test("after a server outage, the remote sends only its latest message, once, and receives again", async () => {
   const said: string[] = [];

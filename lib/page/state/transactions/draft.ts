@@ -1,5 +1,6 @@
 /** A transaction while it is typed: text, JSON or bytes, with its future id. */
 import { fromHex } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { encodedTxBytes, TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
@@ -27,7 +28,7 @@ export function payloadOf(format: Format, typed: string): Result<Transaction["pa
       try {
         JSON.parse(typed);
       } catch (error) {
-        return err(`This is not JSON: ${error instanceof Error ? error.message : String(error)}.`);
+        return err(`This is not JSON: ${messageOf(error)}.`);
       }
       return ok(new TextEncoder().encode(typed));
     case "hex": {

@@ -11,6 +11,7 @@ import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import Sqlite from "libsql/promise";
 import type { Bytes } from "@/lib/base/bytes";
+import { messageOf } from "@/lib/base/messageOf";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { makeFile } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
@@ -265,7 +266,7 @@ async function detach(database: Connection): Promise<void> {
 export function explain(fault: unknown): StorageError {
   if (fault instanceof StorageError) return fault;
   const code = codeOf(fault);
-  const detail = fault instanceof Error ? fault.message : String(fault);
+  const detail = messageOf(fault);
   if (code === "SQLITE_FULL" || code === "ENOSPC" || code === "EDQUOT")
     return new StorageError("quota", "the disk is full", { cause: fault });
   if (code?.startsWith("SQLITE_BUSY"))

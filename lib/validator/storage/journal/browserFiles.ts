@@ -3,6 +3,7 @@
  * there and wait for the disk; elsewhere a seat has no journal.
  */
 import { assert } from "@/lib/base/assert";
+import { sleep } from "@/lib/base/sleep";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { JournalFile, JournalFiles } from "./journal";
 
@@ -98,7 +99,7 @@ async function untilFree<T>(name: string, act: () => Promise<T>): Promise<T> {
     } catch (fault) {
       if (!STILL_OPEN.includes(nameOf(fault))) throw fault;
       if (performance.now() > endMs) throw new StorageError("blocked", `${name} is open elsewhere`, { cause: fault });
-      await new Promise((resolve) => setTimeout(resolve, ASK_MS));
+      await sleep(ASK_MS);
     }
   }
 }

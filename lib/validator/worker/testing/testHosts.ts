@@ -5,6 +5,7 @@
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import { sleep } from "@/lib/base/sleep";
 import type { MeshPort } from "@/lib/port/mesh";
 import type { FromNode, NodeResponse, Question, ToNode } from "@/lib/port/port";
 import { type Genesis, genesisVersionOf } from "@/lib/protocol/chain/genesis";
@@ -277,4 +278,4 @@ function first<A extends { readonly atMs: number }>(alarms: Iterable<A>, until: 
 }
 
 /** All promises that can be kept without time passing have been. */
-const settled = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 0));
+const settled = (): Promise<void> => sleep(0);

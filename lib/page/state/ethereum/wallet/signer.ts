@@ -2,6 +2,7 @@
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import * as z from "zod/mini";
+import { messageOf } from "@/lib/base/messageOf";
 import { typedDataHash, typedDataSchema } from "@/lib/evm/signing/typedData";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
@@ -82,7 +83,7 @@ function ofTypedData<T>(step: () => T): T {
   try {
     return step();
   } catch (fault) {
-    throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${fault instanceof Error ? fault.message : fault}`);
+    throw new ProviderError(INVALID_PARAMS, `invalid typed data: ${messageOf(fault)}`);
   }
 }
 

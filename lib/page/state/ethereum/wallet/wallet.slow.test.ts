@@ -3,6 +3,7 @@ import { BrowserProvider, verifyTypedData } from "ethers";
 import solc from "solc";
 import { createWalletClient, custom, pad, parseEther, toEventSelector, verifyMessage } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { sleep } from "@/lib/base/sleep";
 import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
 import { createProvider } from "@/lib/page/state/ethereum/provider";
 import { type LockRequests, removeKeys } from "@/lib/page/state/ethereum/storedKeys";
@@ -78,7 +79,7 @@ test("each tab has its own key, which survives a reload and is reused after the 
   expect(ben.own.address).not.toBe(ada.own.address);
   ada.close();
   ben.close();
-  await new Promise((resolve) => setTimeout(resolve));
+  await sleep(0);
   expect((await openKeyring(second, "table", "Ben")).own.address).toBe(ben.own.address);
   expect((await openKeyring(openTab(), "table", "Dee")).own.address).toBe(ada.own.address);
   expect((await openKeyring(openTab(), "another", "Ada")).others()).toEqual([]);
@@ -143,7 +144,7 @@ test("payments stay pending while the table orders nothing, also across a reload
   await Promise.all([1n, 2n, 3n].map((value) => wallet.send(`Send ${value}`, { to: BOB, value })));
   const before = BigInt(await server.call("eth_getBalance", BOB, "latest"));
   keyring.close();
-  await new Promise((resolve) => setTimeout(resolve));
+  await sleep(0);
   const { state } = await open(platform);
   const stages = () => state().sent.map(({ stage }) => stage.type);
   await expect.poll(stages).toEqual(["pending", "pending", "pending"]);
@@ -170,7 +171,7 @@ test("forgetting a table deletes its keys, except a key that a tab is using", as
   const [closed, used, other] = [await open("table"), await open("table"), await open("another")];
   closed.close();
   other.close();
-  await new Promise((resolve) => setTimeout(resolve));
+  await sleep(0);
   await removeKeys(local, openTab().locks, "table");
   expect(closed.others().map(({ address }) => address)).toEqual([used.own.address]);
   expect(local.length).toBe(2);
