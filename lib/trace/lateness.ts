@@ -3,6 +3,7 @@
  * transactions, which it can then reorder. A slow link or a slow device has the same symptom, so lateness proves nothing.
  * lib/lab/simulator/lateness.slow.test.ts checks the thresholds.
  */
+import { upperMedian } from "@/lib/base/statistics";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { View } from "./view";
 
@@ -29,16 +30,12 @@ const LATE_SHARE = 1 / 4;
 /** Seats are compared with each other, because a slow link of this node delays the proposals of all seats. */
 export function seatDelays({ seats, table }: Pick<View, "seats" | "table">): readonly SeatDelay[] {
   const marginMs = LATE_SHARE * (table?.params.roundMs ?? 0);
-  const all = seats.map(({ delaysMs }, seat) => ({ seat, samples: delaysMs.length, medianMs: median(delaysMs) }));
+  const all = seats.map(({ delaysMs }, seat) => ({ seat, samples: delaysMs.length, medianMs: upperMedian(delaysMs) }));
   return all.map(({ seat, samples, medianMs }) => {
     const others = all.filter((it) => it.seat !== seat && it.samples >= USUAL_SAMPLES_MIN);
-    const usualMs = median(others.flatMap((it) => it.medianMs ?? []));
+    const usualMs = upperMedian(others.flatMap((it) => it.medianMs ?? []));
     const isLate =
       samples >= LATE_SAMPLES_MIN && medianMs !== null && usualMs !== null && medianMs > usualMs + marginMs;
     return { seat, samples, medianMs, usualMs, isLate };
   });
 }
-
-/** Of an even number of values, the larger of the two in the middle. */
-const median = (values: readonly number[]): number | null =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? null;

@@ -1,5 +1,6 @@
 /** Runs a microbenchmark: warms up, measures several times, and reports the median. */
 import { present } from "@/lib/base/assert";
+import { median } from "@/lib/base/statistics";
 
 export interface Bench {
   readonly name: string;
@@ -38,7 +39,7 @@ export async function measure(bench: Bench, repetitions: number): Promise<Measur
   return {
     name,
     unit,
-    median: round(medianOf(figures)),
+    median: round(median(figures)),
     min: round(present(figures[0], "a figure")),
     max: round(present(figures.at(-1), "a figure")),
     repetitions,

@@ -1,12 +1,15 @@
-/** Percentiles of samples. */
+/** Percentiles as the benchmarks store them. */
+import { present } from "@/lib/base/assert";
+import { nearestRank } from "@/lib/base/statistics";
 
 /** The p-th percentile (0 … 100) by the nearest-rank method, rounded to 0.1; null without samples. */
 export function percentile(samples: readonly number[], p: number): number | null {
-  if (samples.length === 0) return null;
-  const sorted = [...samples].sort((a, b) => a - b);
-  const rank = Math.max(1, Math.ceil((p / 100) * sorted.length));
-  return Math.round((sorted[rank - 1] as number) * 10) / 10;
+  const sample = nearestRank(samples, p);
+  return sample === null ? null : Math.round(sample * 10) / 10;
 }
+
+/** @throws without samples */
+export const p50 = (samples: readonly number[]): number => present(percentile(samples, 50), "a sample");
 
 export const percentiles = <P extends number>(
   samples: readonly number[],

@@ -5,7 +5,7 @@ import { requestOf } from "@/lib/page/state/joining/createTable";
 import { emptyForm } from "@/lib/page/state/joining/tableForm";
 import { findBrowser } from "@/tools/browser/browser";
 import { startOwnBrowser } from "@/tools/browser/ownBrowser";
-import { percentile } from "./statistics";
+import { p50 } from "./statistics";
 import { cpuShares, tabShares } from "./uiCost";
 import { type BenchTable, openBenchTable } from "./uiTabs";
 
@@ -44,12 +44,10 @@ export async function compareTabs(
       }
   }
   return Object.entries(samples).map(([row, runs]) => {
-    const [here, beside] = [median(runs.here), median(runs.beside)];
+    const [here, beside] = [p50(runs.here), p50(runs.beside)];
     return { row, here, beside, ratio: Number((here / beside).toFixed(2)), runs };
   });
 }
-
-const median = (runs: readonly number[]): number => present(percentile(runs, 50), "a run");
 
 async function tiles(url: string, options: Comparison): Promise<Shares[]> {
   const browser = await chromium.launch(await findBrowser());

@@ -1,14 +1,13 @@
 /** `npm run bench:bridge`: measures deposits and withdrawals with viem, on a devnet with the practice L1. */
 import { setTimeout as pause } from "node:timers/promises";
 import { parseEther } from "viem";
-import { present } from "@/lib/base/assert";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { bridgeTable, meetsTargets } from "@/tools/bench/bridge";
 import { withDevnet } from "@/tools/bench/evm/nodes";
 import { commandNow, originNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import { percentile } from "@/tools/bench/statistics";
+import { p50 } from "@/tools/bench/statistics";
 import { bridgeUser } from "@/tools/harness/bridgeUser";
 import { runWith } from "@/tools/help";
 
@@ -49,5 +48,5 @@ async function timeOf(run: () => Promise<unknown>): Promise<number> {
 }
 
 function summaryOf(samples: readonly number[]) {
-  return { p50: present(percentile(samples, 50), "a sample"), max: Math.max(...samples) };
+  return { p50: p50(samples), max: Math.max(...samples) };
 }

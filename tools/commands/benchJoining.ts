@@ -7,7 +7,7 @@ import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ageTable, measureJoin } from "@/tools/bench/joining/measure";
 import { type JoiningRun, joiningTable } from "@/tools/bench/joining/results";
 import { commandNow, originNow } from "@/tools/bench/origin";
-import { percentile } from "@/tools/bench/statistics";
+import { p50 } from "@/tools/bench/statistics";
 import { writeFigures } from "@/tools/bench/stored";
 import { runWith } from "@/tools/help";
 
@@ -50,14 +50,13 @@ async function measureAges(folder: string, window: number, times: number): Promi
       console.error(`… ${age} windows: ${measured.voteMs.toFixed(0)} ms`);
       if (time >= 0) joins.push({ age, ...measured });
     }
-  const median = (figures: readonly number[]): number => present(percentile(figures, 50), "a median");
   return AGES.map((age) => {
     const own = joins.filter((it) => it.age === age);
     return {
       age,
       transactions: age * window,
-      voteMs: Math.round(median(own.map(({ voteMs }) => voteMs))),
-      receivedMb: median(own.map(({ receivedBytes }) => receivedBytes / 2 ** 20)),
+      voteMs: Math.round(p50(own.map(({ voteMs }) => voteMs))),
+      receivedMb: p50(own.map(({ receivedBytes }) => receivedBytes / 2 ** 20)),
     };
   });
 }

@@ -1,8 +1,8 @@
 /** `npm run bench:pruning`: compares a pruning validator after ten times its window with one after two times. */
 
 import { join } from "node:path";
+import { median } from "@/lib/base/statistics";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { medianOf } from "@/tools/bench/measure";
 import { commandNow, originNow } from "@/tools/bench/origin";
 import { measureAged, measureMemory, measureRestart, prepareTable } from "@/tools/bench/pruning/measure";
 import { type PruningRun, pruningTable } from "@/tools/bench/pruning/results";
@@ -57,15 +57,15 @@ async function benchPruning({ window, runs, restarts, json, save }: Options<type
 }
 
 function mediansOf({ age, sizes, memory, restarts }: Samples): PruningRun {
-  const median = (figures: readonly number[]) => Number(medianOf(figures.toSorted((a, b) => a - b)).toPrecision(3));
-  const mega = (bytes: readonly number[]) => median(bytes.map((each) => each / 2 ** 20));
+  const roundedMedian = (figures: readonly number[]) => Number(median(figures).toPrecision(3));
+  const mega = (bytes: readonly number[]) => roundedMedian(bytes.map((each) => each / 2 ** 20));
   return {
     age,
     diskMb: mega(sizes.map(({ disk }) => disk)),
     grownHeapMb: mega(sizes.map(({ grownHeap }) => grownHeap)),
     heapMb: mega(memory.map(({ heap }) => heap)),
     residentMb: mega(memory.map(({ resident }) => resident)),
-    restartMs: median(restarts),
+    restartMs: roundedMedian(restarts),
   };
 }
 

@@ -6,6 +6,7 @@ import type { StdioOptions } from "node:child_process";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
+import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
@@ -121,13 +122,9 @@ function rowsOf(suite: Suite): Row[] {
 }
 
 function wordsOf({ id, passed, times, ms, overMs }: Row): string {
-  const plays = `${id.padEnd(18)} ${passed} of ${times}, ${median(ms)} ms`;
+  const plays = `${id.padEnd(18)} ${passed} of ${times}, ${upperMedian(ms) ?? 0} ms`;
   if (overMs.length === 0) return plays;
   const late = overMs.filter((over) => over > ROUND_SLACK_MS).length;
   const most = Math.max(...overMs);
-  return `${plays}; ${countOf(overMs.length, "failed round")}, nullified ${median(overMs)} ms after the deadline (median; maximum ${most} ms; ${late} over ${ROUND_SLACK_MS} ms)`;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
+  return `${plays}; ${countOf(overMs.length, "failed round")}, nullified ${upperMedian(overMs)} ms after the deadline (median; maximum ${most} ms; ${late} over ${ROUND_SLACK_MS} ms)`;
 }

@@ -4,6 +4,7 @@
  * arguments.
  */
 import { availableParallelism } from "node:os";
+import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { type Failure, type Part, runPart } from "@/lib/lab/simulator/campaigns/campaign";
@@ -42,8 +43,8 @@ async function hunt({ chosen, json }: Hunt): Promise<number> {
     }
   };
   await Promise.all(Array.from({ length: Math.min(chosen.length, availableParallelism()) }, work));
-  const seeds = found.flatMap((result) => (result.seeds === null ? [] : [result.seeds])).sort((a, b) => a - b);
-  const median = seeds[seeds.length >> 1] ?? null;
+  const seeds = found.flatMap((result) => (result.seeds === null ? [] : [result.seeds]));
+  const median = upperMedian(seeds);
   if (json)
     console.log(JSON.stringify({ planted: chosen.length, found: seeds.length, median, mutants: found }, null, 1));
   else

@@ -1,4 +1,5 @@
 /** How long the phases of decided rounds took, as this tab saw them. */
+import { upperMedian } from "@/lib/base/statistics";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 export const TIMED_PHASES = ["commit", "propose", "attest", "finalize"] as const;
@@ -44,7 +45,9 @@ export function phaseTimes(events: readonly TraceEvent[], untilSeq: number): Pha
       courses.clear();
     }
   }
-  const medianMs = Object.fromEntries(TIMED_PHASES.map((phase) => [phase, median(took[phase].slice(-ROUNDS_MAX))]));
+  const medianMs = Object.fromEntries(
+    TIMED_PHASES.map((phase) => [phase, upperMedian(took[phase].slice(-ROUNDS_MAX))]),
+  );
   return { medianMs: medianMs as PhaseTimes["medianMs"], rounds: Math.min(ROUNDS_MAX, took.commit.length) };
 }
 
@@ -59,9 +62,4 @@ function add(took: Readonly<Record<TimedPhase, number[]>>, course: Course | unde
     took[phase].push(to - from);
     from = to;
   }
-}
-
-function median(values: readonly number[]): number | null {
-  const sorted = values.toSorted((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)] ?? null;
 }

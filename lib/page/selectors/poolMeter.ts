@@ -3,6 +3,7 @@
  * hidden page received no events are gaps, not zeros.
  */
 import { dropOldest } from "@/lib/base/recent";
+import { nearestRank } from "@/lib/base/statistics";
 import type { TraceEvent } from "@/lib/trace/trace";
 
 export interface PoolMeter {
@@ -94,12 +95,6 @@ export function createPoolMeter(): PoolMeter {
 
 function secondOf(at: number, bin: Bin | undefined): Second {
   if (bin === undefined) return { at, submitted: null, final: null, depth: null, p50: null, p95: null };
-  const sorted = bin.latencies.toSorted((a, b) => a - b);
-  const { submitted, final, depth } = bin;
-  return { at, submitted, final, depth, p50: percentile(sorted, 0.5), p95: percentile(sorted, 0.95) };
-}
-
-/** Nearest rank. @param sorted ascending */
-function percentile(sorted: readonly number[], share: number): number | null {
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? null;
+  const { submitted, final, depth, latencies } = bin;
+  return { at, submitted, final, depth, p50: nearestRank(latencies, 50), p95: nearestRank(latencies, 95) };
 }

@@ -1,6 +1,6 @@
 /** The results of `npm run bench:api`, and their table. */
 import { unreachable } from "@/lib/base/assert";
-import { medianOf } from "@/tools/bench/measure";
+import { median } from "@/lib/base/statistics";
 import type { Machine, Source } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { CatchUpFigures, OverloadFigures } from "./capacity";
@@ -120,6 +120,5 @@ function ratioRow(what: string, of: readonly ApiFigures[], baseline: readonly Ap
 
 const latencyMs = (runs: readonly ApiFigures[]): number =>
   Math.round(median(runs.map(({ finalityMs }) => finalityMs.p50 ?? Number.POSITIVE_INFINITY)));
-const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));
 const sum = (runs: readonly Counts[], name: keyof Counts): number =>
   runs.reduce((total, run) => total + (run[name] ?? 0), 0);

@@ -1,7 +1,6 @@
 /** Measures `eth_sendRawTransactionSync` at a low rate, beside the same table's HTTP API and beside anvil. */
 import { setTimeout as pause } from "node:timers/promises";
-import { present } from "@/lib/base/assert";
-import { percentile } from "@/tools/bench/statistics";
+import { p50 } from "@/tools/bench/statistics";
 import { post, type RpcClient } from "./client";
 import { withAnvil, withDevnet } from "./nodes";
 import type { Signed } from "./signer";
@@ -23,11 +22,11 @@ export async function measureLatency(seconds: number): Promise<LatencyFigures> {
     const transfers = signTransfers(chainId, 0, (WARM_UP_SECONDS + seconds) * LATENCY_RATE);
     // The same bytes in namespace 0, which the Ethereum chain does not read.
     const submit: Send = ({ raw }) => post(`${api}/transactions?wait=final`, { payload: raw.slice(2) });
-    const [devnetMs, apiMs] = await measureInTurns(client, chainId, transfers, [submit]);
-    return { chainId, transfers, devnet: median(devnetMs), api: median(apiMs) };
+    const [devnetMs = [], apiMs = []] = await measureInTurns(client, chainId, transfers, [submit]);
+    return { chainId, transfers, devnet: p50(devnetMs), api: p50(apiMs) };
   });
-  const [anvilMs] = await withAnvil(chainId, 0, (client) => measureInTurns(client, chainId, transfers, []));
-  return { ...own, anvil: median(anvilMs) };
+  const [anvilMs = []] = await withAnvil(chainId, 0, (client) => measureInTurns(client, chainId, transfers, []));
+  return { ...own, anvil: p50(anvilMs) };
 }
 
 /**
@@ -58,5 +57,3 @@ const timeAtRate = (transfers: readonly Signed[], send: Send): Promise<number[]>
       return performance.now() - startMs;
     }),
   );
-
-const median = (latencies: readonly number[] = []): number => present(percentile(latencies, 50), "a latency");

@@ -1,6 +1,6 @@
 /** The results of `npm run bench:evm`, and their table. */
 import { unreachable } from "@/lib/base/assert";
-import { medianOf } from "@/tools/bench/measure";
+import { median } from "@/lib/base/statistics";
 import type { Origin } from "@/tools/bench/origin";
 import { figure, markdownTable } from "@/tools/bench/table";
 import type { DiskFigures } from "./disk";
@@ -36,10 +36,10 @@ function rowsOf(measured: Measurement): string[][] {
   switch (measured.part) {
     case "transfers": {
       const { turns } = measured;
-      const tps = (of: (turn: TransferFigures) => number): string => `${figure(Math.round(median(turns, of)))} tx/s`;
+      const tps = (of: (turn: TransferFigures) => number): string => `${figure(Math.round(medianBy(turns, of)))} tx/s`;
       const modes = turns[0]?.anvil ?? [];
-      const best = Math.max(...modes.map((_, at) => median(turns, ({ anvil }) => anvil[at]?.tps ?? 0)));
-      const ratio = median(turns, ({ devnet }) => devnet) / best;
+      const best = Math.max(...modes.map((_, at) => medianBy(turns, ({ anvil }) => anvil[at]?.tps ?? 0)));
+      const ratio = medianBy(turns, ({ devnet }) => devnet) / best;
       return [
         ...modes.map(({ blockSeconds }, at) => [
           `transfers: anvil, a block every ${blockSeconds} s`,
@@ -51,7 +51,7 @@ function rowsOf(measured: Measurement): string[][] {
     }
     case "latency": {
       const { turns, rate } = measured;
-      const ms = (name: keyof LatencyFigures): number => Math.round(median(turns, (turn) => turn[name]));
+      const ms = (name: keyof LatencyFigures): number => Math.round(medianBy(turns, (turn) => turn[name]));
       const p50 = (name: keyof LatencyFigures): string => `p50 ${ms(name)} ms`;
       const extraMs = ms("devnet") - ms("api");
       const extra = `API ${extraMs < 0 ? "−" : "+"} ${Math.abs(extraMs)} ms`;
@@ -65,9 +65,9 @@ function rowsOf(measured: Measurement): string[][] {
       const { turns, transfers } = measured;
       const cells = (name: keyof RestartFigures): string[] => [
         `restart after ${figure(transfers[name])} transfers`,
-        `${(median(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s`,
+        `${(medianBy(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s`,
       ];
-      const ratio = median(turns, ({ long }) => long) / median(turns, ({ short }) => short);
+      const ratio = medianBy(turns, ({ long }) => long) / medianBy(turns, ({ short }) => short);
       return [
         [...cells("short"), ""],
         [...cells("long"), `${ratio.toFixed(2)} × the row above`],
@@ -77,10 +77,10 @@ function rowsOf(measured: Measurement): string[][] {
       const { turns, accounts } = measured;
       const row = (name: keyof SnapshotFigures, what: string): string[] => [
         `${figure(accounts)} accounts: ${what}`,
-        `${(median(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s of CPU`,
+        `${(medianBy(turns, (turn) => turn[name]) / 1_000).toFixed(2)} s of CPU`,
         name === "replay"
           ? ""
-          : `${(median(turns, (turn) => turn[name]) / median(turns, ({ replay }) => replay)).toFixed(2)} × the replay`,
+          : `${(medianBy(turns, (turn) => turn[name]) / medianBy(turns, ({ replay }) => replay)).toFixed(2)} × the replay`,
       ];
       return [row("replay", "replay"), row("loading", "loading a snapshot"), row("serving", "serving that snapshot")];
     }
@@ -88,8 +88,8 @@ function rowsOf(measured: Measurement): string[][] {
       const { turns, window } = measured;
       const row = (name: keyof DiskFigures["old"], what: string): string[] => [
         `${what}, 10 windows of ${figure(window)}`,
-        `${(median(turns, ({ old }) => old[name]) / 2 ** 20).toFixed(1)} MiB`,
-        `${(median(turns, ({ old }) => old[name]) / median(turns, ({ young }) => young[name])).toFixed(2)} × after 2 windows`,
+        `${(medianBy(turns, ({ old }) => old[name]) / 2 ** 20).toFixed(1)} MiB`,
+        `${(medianBy(turns, ({ old }) => old[name]) / medianBy(turns, ({ young }) => young[name])).toFixed(2)} × after 2 windows`,
       ];
       return [row("all", "disk: a pruning validator"), row("chain", "disk: only its Ethereum chain")];
     }
@@ -98,5 +98,4 @@ function rowsOf(measured: Measurement): string[][] {
   }
 }
 
-const median = <T>(turns: readonly T[], of: (turn: T) => number): number =>
-  medianOf(turns.map(of).sort((a, b) => a - b));
+const medianBy = <T>(turns: readonly T[], of: (turn: T) => number): number => median(turns.map(of));

@@ -1,5 +1,5 @@
 /** The results of `npm run bench:least`, and their table. */
-import { medianOf } from "@/tools/bench/measure";
+import { median } from "@/lib/base/statistics";
 import type { Origin } from "@/tools/bench/origin";
 import { type ProcessorTime, THREAD_KINDS } from "@/tools/bench/processorTime";
 import { markdownTable } from "@/tools/bench/table";
@@ -40,13 +40,13 @@ const withSeats = <Run extends LeastRun>(runs: readonly Run[], seats: number): r
   runs.filter((run) => run.seats === seats);
 
 const costsOf = (runs: readonly LeastRun[]): string[] => [
-  median(runs, ({ msPerBlock }) => msPerBlock),
-  median(runs, ({ processorMsPerBlock }) => processorMsPerBlock),
-  ...THREAD_KINDS.map((kind) => median(runs, ({ threads }) => threads[kind])),
+  medianCell(runs, ({ msPerBlock }) => msPerBlock),
+  medianCell(runs, ({ processorMsPerBlock }) => processorMsPerBlock),
+  ...THREAD_KINDS.map((kind) => medianCell(runs, ({ threads }) => threads[kind])),
 ];
 
 /** Returns an empty cell if nothing was measured. CPU time per thread is only available on Linux. */
-function median<Run>(runs: readonly Run[], of: (run: Run) => number | undefined): string {
+function medianCell<Run>(runs: readonly Run[], of: (run: Run) => number | undefined): string {
   const figures = runs.map(of).filter((figure) => figure !== undefined);
-  return figures.length === 0 ? "" : medianOf(figures.sort((a, b) => a - b)).toFixed(0);
+  return figures.length === 0 ? "" : median(figures).toFixed(0);
 }

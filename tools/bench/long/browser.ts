@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright";
-import { medianOf } from "@/tools/bench/measure";
+import { median } from "@/lib/base/statistics";
 import type { BrowserLaunch } from "@/tools/browser/browser";
 import { bundleForPage } from "@/tools/browser/pageBundle";
 import { freePort } from "@/tools/harness/ports";
@@ -97,13 +97,13 @@ async function measure(context: BrowserContext, page: Page, address: string, blo
     version,
     blocks,
     storeMb: rounded(used / 2 ** 20),
-    openMs: median(openMs),
-    usableMs: median(taken.usableMs),
+    openMs: rounded(median(openMs)),
+    usableMs: rounded(median(taken.usableMs)),
     workerMb: rounded(taken.workerMb),
     pageMb: rounded(taken.pageMb),
-    findMs: median(taken.findMs),
-    proveMs: median(taken.proveMs),
-    scrollMs: median(taken.scrollMs),
+    findMs: rounded(median(taken.findMs)),
+    proveMs: rounded(median(taken.proveMs)),
+    scrollMs: rounded(median(taken.scrollMs)),
     exportMs: rounded(taken.exportMs),
     searchMs: rounded(taken.searchMs),
     newestMs: rounded(newestMs),
@@ -113,4 +113,3 @@ async function measure(context: BrowserContext, page: Page, address: string, blo
 }
 
 const rounded = (figure: number): number => Number(figure.toPrecision(3));
-const median = (figures: readonly number[]): number => rounded(medianOf([...figures].sort((a, b) => a - b)));

@@ -4,6 +4,7 @@ import { stat } from "node:fs/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { present } from "@/lib/base/assert";
+import { median } from "@/lib/base/statistics";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
 import { bootNode } from "@/lib/validator/machine/boot";
@@ -14,7 +15,6 @@ import { receiptOf } from "@/lib/validator/runtime/receipt";
 import { realClock } from "@/lib/validator/runtime/testing/testNetwork";
 import { catchUp, OBSERVER } from "@/tools/bench/chain/followers";
 import type { World } from "@/tools/bench/chain/signedChain";
-import { medianOf } from "@/tools/bench/measure";
 import type { LongRun } from "./results";
 
 /** Enough runs for the JIT compiler to optimize the measured code. */
@@ -111,6 +111,5 @@ function memoryInUse(): number {
   return heapUsed + arrayBuffers;
 }
 
-const median = (figures: readonly number[]): number => medianOf([...figures].sort((a, b) => a - b));
 const rounded = (figure: number): number => Number(figure.toPrecision(3));
 const mega = (bytes: number): number => rounded(bytes / 2 ** 20);
