@@ -9,9 +9,9 @@ import { dirname, join, resolve } from "node:path";
 import Sqlite from "libsql";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { syncFolder } from "@/lib/files/durable";
 import { FILE_MODE, makeFile, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
-import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { STORE_FILE } from "./releaseReserve";
 import { tablesIn } from "./tableFolder";
 

@@ -2,10 +2,11 @@
  * Decides when a deserted table expires. The gateway counts its own hourly checks and never reads the date, because after an
  * outage, a restore or a jump of the clock every table would look old.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "@hono/zod-openapi";
 import { fileFault } from "@/lib/base/fileFault";
+import { writeDurablySync } from "@/lib/files/durable";
 import type { Inventory } from "./archive/inventory";
 import type { Catalog } from "./catalog";
 import type { Directory } from "./directory";
@@ -51,7 +52,7 @@ export function createExpiry(deps: ExpiryDeps, days: number): () => Promise<void
     }
     counts = next;
     try {
-      writeFileSync(path, JSON.stringify(counts));
+      writeDurablySync(path, JSON.stringify(counts));
     } catch (fault) {
       tell("expiry", { event: "warning", code: "folder", detail: `${path} cannot be written: ${fileFault(fault)}` });
     }

@@ -2,10 +2,11 @@
  * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the signed genesis, so
  * that the gateway knows the table without server or archive, and the reason why the table is halted.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
+import { writeDurablySync } from "@/lib/files/durable";
 import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -45,8 +46,7 @@ export function tableFolder(root: string, name: string, complain: (detail: strin
     if (read(note) === text) return;
     change(() => {
       makeFolder(path);
-      writeFileSync(join(path, `${note}.new`), text);
-      renameSync(join(path, `${note}.new`), join(path, note));
+      writeDurablySync(join(path, note), text);
     });
   }
 

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";
+import { writeDurablySync } from "@/lib/files/durable";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import type { ApiResults } from "@/tools/bench/api/results";
 import type { EvmResults } from "@/tools/bench/evm/results";
@@ -17,7 +18,6 @@ import { type CampaignResults, type DemoResults, isOutdated } from "./results";
 import { BENCHMARKS, type Benchmark } from "./suite";
 import { markdownTable } from "./table";
 import type { ThinResults } from "./thin";
-import { writeAtomically } from "./writeAtomically";
 
 /** The content of each committed file in bench/, by the file's name without `.json`. */
 export interface Stored {
@@ -45,7 +45,7 @@ export const readFigures = <K extends keyof Stored>(name: K): Stored[K] =>
   JSON.parse(readFileSync(pathOf(name), "utf8")) as Stored[K];
 
 export function writeFigures(name: keyof Stored | Local, figures: object): void {
-  writeAtomically(pathOf(name), `${JSON.stringify(figures, null, 2)}\n`);
+  writeDurablySync(pathOf(name), `${JSON.stringify(figures, null, 2)}\n`);
 }
 
 /** A file whose runs are saved one at a time has a source in each run. */

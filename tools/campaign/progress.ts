@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { writeAtomically } from "@/tools/bench/writeAtomically";
+import { writeDurablySync } from "@/lib/files/durable";
 import type { Outcome } from "./campaign";
 import type { Step } from "./plan";
 
@@ -19,7 +19,7 @@ export function openProgress(folder: string) {
         return null;
       }
     },
-    save: (step: Step, outcome: Outcome): void => writeAtomically(pathOf(step), JSON.stringify(outcome)),
+    save: (step: Step, outcome: Outcome): void => writeDurablySync(pathOf(step), JSON.stringify(outcome)),
     forget: (step: Step): void => rmSync(pathOf(step), { force: true }),
   };
 }

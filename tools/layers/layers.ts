@@ -13,6 +13,7 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
+  "lib/files": { what: "durable writes of whole files", program: "page", folders: [], packages: ["node:*"] },
   "lib/evm/settlement": {
     what: "the types in which a chain reports its bridge",
     program: "worker",
@@ -91,7 +92,7 @@ export const LAYERS = {
   "lib/network/server": {
     what: "the web server: its front, the signaling API behind the routes, event streams, limits",
     program: "page",
-    folders: ["base", "protocol/chain", "network/signaling", "network/http", "network/postgres"],
+    folders: ["base", "files", "protocol/chain", "network/signaling", "network/http", "network/postgres"],
     packages: ["zod", "kysely", "pg", "ws", "node:*"],
     tests: ["network/testing"],
   },
@@ -225,6 +226,7 @@ export const LAYERS = {
       "bridge/format",
       "bridge/l1",
       "base",
+      "files",
       "protocol/crypto",
       "protocol/merkle",
       "protocol/chain",

@@ -148,6 +148,7 @@ export const VALIDATOR_LAYERS = {
     program: "page",
     folders: [
       "base",
+      "files",
       "protocol/crypto",
       "protocol/chain",
       "protocol/lightClient",

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
-import { writeAtomically } from "@/tools/bench/writeAtomically";
+import { writeDurablySync } from "@/lib/files/durable";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
 const FILE = resolve(ROOT, "bench/mutantSeeds.json");
@@ -19,5 +19,5 @@ export function rememberSeed(name: string, seed: number): void {
   const seeds = knownSeeds();
   if (seed === (seeds[name] ?? 0)) return;
   const sorted = Object.entries({ ...seeds, [name]: seed }).sort(([a], [b]) => (a < b ? -1 : 1));
-  writeAtomically(FILE, `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`);
+  writeDurablySync(FILE, `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`);
 }

@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ROOT } from "@/lib/cli/tools";
+import { writeDurablySync } from "@/lib/files/durable";
 import { addTally, type Part, type Tally } from "@/lib/lab/simulator/campaigns/campaign";
-import { writeAtomically } from "@/tools/bench/writeAtomically";
 import { runParts } from "./pool";
 
 /** The campaign does not count this folder as code, so a new seed does not stop it. */
@@ -37,7 +37,7 @@ export async function reachSituations(
       left.delete(situation);
       seeds[situation] = { kind, seed };
     }
-    if (found.length > 0) writeAtomically(file, `${JSON.stringify(seeds, null, 2)}\n`);
+    if (found.length > 0) writeDurablySync(file, `${JSON.stringify(seeds, null, 2)}\n`);
   }
 
   const replayed = new Map<Part, Tally>();

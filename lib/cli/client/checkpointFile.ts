@@ -4,6 +4,7 @@ import { basename, dirname, join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createWhole } from "@/lib/cli/snapshot/wholeFile";
+import { createFlushed } from "@/lib/files/durable";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { headerForm } from "@/lib/protocol/lightClient/chainForms";
 import type { CheckpointStore } from "@/lib/sdk/api";
@@ -11,7 +12,7 @@ import { checkpointOf } from "@/lib/sdk/arguments";
 import { RoundtableError } from "@/lib/sdk/error";
 import { read } from "@/lib/sdk/responses";
 import type { Checkpoint } from "@/lib/sdk/values";
-import { createDocument, readJsonFile, replaceDocument } from "@/lib/validator/headless/keys/document";
+import { documentText, readJsonFile, replaceDocument } from "@/lib/validator/headless/keys/document";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 
 export class CheckpointFileError extends Error {}
@@ -82,11 +83,8 @@ async function write(path: string, point: Checkpoint): Promise<Result<null, stri
   // Another process may have put a file there since the start.
   if (existsSync(path)) return replaceDocument(path, point, async () => readCheckpoint(path, point.networkId));
   try {
-    return await createWhole(path, async (partial) => {
-      const created = await createDocument(partial, point, FILE_MODE);
-      if (!created.ok) throw new Error(created.error);
-      return created;
-    });
+    await createWhole(path, (partial) => createFlushed(partial, documentText(point), FILE_MODE));
+    return ok(null);
   } catch (fault) {
     return existsSync(path) ? write(path, point) : err(fileFault(fault));
   }

@@ -2,12 +2,13 @@
  * The folder of a devnet: a lock, `devnet.json`, and subfolders for the validators, the gateway and shared moments.
  * `devnet.json` is written once the table has started. A folder without that file gets a new table.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
+import { writeDurablySync } from "@/lib/files/durable";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { FILE_MODE, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -54,10 +55,7 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
     await lock.release();
     return kept;
   }
-  function keep(table: KeptTable): void {
-    writeFileSync(`${file}.new`, keptText(table), { mode: FILE_MODE, flush: true });
-    renameSync(`${file}.new`, file);
-  }
+  const keep = (table: KeptTable): void => writeDurablySync(file, keptText(table), FILE_MODE);
   if (kept.value !== null && needsLaterVersion(readFileSync(file, "utf8"), kept.value)) keep(kept.value);
   if (kept.value !== null) forgetPeers(path);
   return ok({

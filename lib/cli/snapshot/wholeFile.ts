@@ -1,7 +1,7 @@
 /** Makes a file under another name first, so that an interrupted command leaves nothing that looks complete. */
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { syncFolder } from "@/lib/validator/headless/syncFolder";
+import { syncFolder } from "@/lib/files/durable";
 import { SnapshotError } from "./error";
 
 /** @param fill creates the file that it is given, and makes its content durable */

@@ -2,9 +2,10 @@
  * The data folder of a headless validator: a lock for one process at a time, a file for each seat, and the file that
  * stands for a tab's session storage.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { toHex } from "@/lib/base/bytes";
+import { writeDurablySync } from "@/lib/files/durable";
 import type { TabMemory } from "@/lib/validator/session/platform";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
@@ -142,10 +143,7 @@ function createSeats(
 /** A tab's session storage, in a file: small, read once, replaced whole. */
 function createMemory(path: string): TabMemory {
   const kept = new Map(readMemory(path));
-  function save(): void {
-    writeFileSync(`${path}.new`, JSON.stringify([...kept]), { mode: FILE_MODE });
-    renameSync(`${path}.new`, path);
-  }
+  const save = (): void => writeDurablySync(path, JSON.stringify([...kept]), FILE_MODE);
   return {
     getItem: (key) => kept.get(key) ?? null,
     setItem(key, value) {

@@ -2,12 +2,13 @@
  * `peers.json` in the data folder: the port at which this process last listened, and the addresses that validators
  * announced on authenticated links. The file is only a hint, so a fault in it never stops the process.
  */
-import { readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isHex } from "@/lib/base/bytes";
 import { fileFault } from "@/lib/base/fileFault";
 import { remember } from "@/lib/base/recent";
 import { err, ok, type Result } from "@/lib/base/result";
+import { writeDurablySync } from "@/lib/files/durable";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
 import { ADDRESSES_MAX, PORT_MIN, parseAddress } from "./addresses";
@@ -51,8 +52,7 @@ export function openPeersFile(folder: string, warn: Warn): PeersFile {
     const json = { version: PEERS_FILE_VERSION, port, validators: Object.fromEntries(validators) };
     isSaved = false;
     try {
-      writeFileSync(`${path}.new`, `${JSON.stringify(json, null, 2)}\n`, { mode: FILE_MODE, flush: true });
-      renameSync(`${path}.new`, path);
+      writeDurablySync(path, `${JSON.stringify(json, null, 2)}\n`, FILE_MODE);
       isSaved = true;
     } catch (fault) {
       if (!hasFailed) warn("peers-file", `the addresses of peers cannot be saved in ${path}: ${fileFault(fault)}`);

@@ -1,6 +1,7 @@
 /** Stores each shared moment in its own file. The file's modification time is the time at which it was stored. */
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { writeDurably } from "@/lib/files/durable";
 import type { MomentStore } from "./moments";
 
 const FILE = /^[0-9a-z]{16}$/;
@@ -20,8 +21,7 @@ export function momentFiles(folder: string): MomentStore {
     },
     async write(id, bytes) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      await writeFile(`${pathOf(id)}.new`, bytes, { mode: 0o600 });
-      await rename(`${pathOf(id)}.new`, pathOf(id));
+      await writeDurably(pathOf(id), bytes, { mode: 0o600 });
     },
     async read(id) {
       const [file, bytes] = await Promise.all([dateOf(id), readFile(pathOf(id)).catch(() => null)]);

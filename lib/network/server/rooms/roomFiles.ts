@@ -4,19 +4,10 @@
  * Older releases do not know the `state` field. For them, the file of a table that has not started also contains the
  * fields that they read. The file of a started table has a different name, which they ignore.
  */
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
+import { writeAndFlushLater } from "@/lib/files/durable";
 import {
   attemptField,
   networkField,
@@ -68,8 +59,7 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   function write(path: string, content: unknown): void {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     // Readable by its owner only: it contains the starter's secret.
-    writeFileSync(`${path}.new`, JSON.stringify(content), { mode: 0o600 });
-    renameSync(`${path}.new`, path);
+    writeAndFlushLater(path, JSON.stringify(content), 0o600);
   }
 
   function forget(code: RoomCode): void {

@@ -3,20 +3,20 @@
  * so the folder must never be opened with another key, or without one.
  */
 import { existsSync, readdirSync } from "node:fs";
-import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
+import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { writeDurably } from "@/lib/files/durable";
 import { networkField, parse, roomField } from "@/lib/network/signaling/fields";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { SeatFolder } from "@/lib/validator/headless/folder";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
-import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { rememberedSeat } from "@/lib/validator/session/seatMemory";
 import { StorageError } from "@/lib/validator/storage/store";
 import type { Seats } from "@/lib/validator/worker/seats";
-import { BINDING_FORMAT, createDocument, readDocument } from "./document";
+import { BINDING_FORMAT, documentText, readDocument } from "./document";
 import type { KeyPair } from "./keyFile";
 
 export interface FolderUse {
@@ -82,10 +82,8 @@ function unboundFault({ memory }: SeatFolder, { folder, roomCode, identity }: Fo
 /** The file gets its name only when it is complete, so a crash cannot leave half a binding. */
 async function bind({ folder, roomCode, networkId }: FolderUse, identity: KeyPair): Promise<void> {
   const path = pathIn(folder);
-  await rm(`${path}.new`, { force: true });
   const binding = { format: BINDING_FORMAT, identity: identityLine(identity), roomCode, networkId };
-  const created = await createDocument(`${path}.new`, binding, FILE_MODE);
-  if (!created.ok) throw new StorageError("failed", `${path} cannot be written: ${created.error}`);
-  await rename(`${path}.new`, path);
-  await syncFolder(folder);
+  await writeDurably(path, documentText(binding), { mode: FILE_MODE }).catch((fault: unknown) => {
+    throw new StorageError("failed", `${path} cannot be written: ${fileFault(fault)}`);
+  });
 }

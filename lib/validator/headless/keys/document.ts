@@ -1,14 +1,14 @@
 /** Reads, creates and replaces the JSON files of this folder: key files, genesis files and bindings. */
 import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
-import { chmod, chown, open, realpath, rename, rm, stat } from "node:fs/promises";
+import { chmod, chown, realpath, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { createFlushed, syncFolder, writeDurably } from "@/lib/files/durable";
 import { parseSaved, textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
-import { syncFolder } from "@/lib/validator/headless/syncFolder";
 
 export const KEY_FORMAT = "roundtable-key/1";
 export const GENESIS_FORMAT = "roundtable-genesis/3";
@@ -74,18 +74,14 @@ export function readBounded(path: string): Result<{ bytes: Uint8Array; stats: St
   }
 }
 
+export const documentText = (json: object): string => `${JSON.stringify(json, null, 2)}\n`;
+
 /** Creates a file durably. An existing file is never overwritten, and a failed write leaves no file behind. */
 export async function createDocument(path: string, json: object, mode: number): Promise<Result<null, string>> {
   let isCreated = false;
   try {
-    const file = await open(path, "wx", mode);
+    await createFlushed(path, documentText(json), mode);
     isCreated = true;
-    try {
-      await file.writeFile(`${JSON.stringify(json, null, 2)}\n`);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
     await syncFolder(dirname(path));
     return ok(null);
   } catch (fault) {
@@ -103,24 +99,19 @@ export async function replaceDocument(
   json: object,
   check: (draft: string) => Promise<Result<unknown, string>>,
 ): Promise<Result<null, string>> {
-  let draft: string | undefined;
   try {
     const target = await realpath(path);
     const { uid, gid, mode } = await stat(target);
-    const name = `${target}.${randomUUID()}.new`;
-    const created = await createDocument(name, json, FILE_MODE);
-    if (!created.ok) return created;
-    draft = name;
-    const checked = await check(draft);
-    if (!checked.ok) return checked;
-    await chown(draft, uid, gid);
-    await chmod(draft, mode & 0o777);
-    await rename(draft, target);
-    await syncFolder(dirname(target));
+    const beforeRename = async (draft: string): Promise<void> => {
+      const checked = await check(draft);
+      if (!checked.ok) throw new Error(checked.error);
+      await chown(draft, uid, gid);
+      await chmod(draft, mode & 0o777);
+    };
+    const draft = `${target}.${randomUUID()}.new`;
+    await writeDurably(target, documentText(json), { mode: FILE_MODE, draft, beforeRename });
     return ok(null);
   } catch (fault) {
     return err(fileFault(fault));
-  } finally {
-    if (draft !== undefined) await rm(draft, { force: true });
   }
 }

@@ -5,8 +5,8 @@
 import { existsSync } from "node:fs";
 import * as fs from "node:fs/promises";
 import { dirname } from "node:path";
+import { syncFolder } from "@/lib/files/durable";
 import { makeFile } from "@/lib/validator/headless/privateFiles";
-import { syncFolder } from "@/lib/validator/headless/syncFolder";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
 import type { Birth } from "@/lib/validator/storage/boot";
 import { unflip } from "@/lib/validator/storage/checksum";
