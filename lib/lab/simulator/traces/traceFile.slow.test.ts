@@ -88,7 +88,7 @@ test("rerunning a simulation from an event log whose seed was changed reports a 
   const [header, ...rest] = lines as [TraceHeader, ...TraceLine[]];
   const other = [{ ...header, seed: SEED + 1 }, ...rest].map((line) => JSON.stringify(line)).join("\n");
   const replayed = replay(other);
-  expect(replayed.ok && replayed.value.equal).toBe(false);
+  expect(replayed).toMatchObject({ ok: true, value: { equal: false } });
 });
 
 test.each([
