@@ -46,6 +46,9 @@ const PREFERENCES = {
   "media.peerconnection.ice.obfuscate_host_addresses": false,
 };
 
+/** On the default screen, a window is almost low enough for the layout of a tile. */
+const SCREEN = { MOZ_HEADLESS_WIDTH: "1440", MOZ_HEADLESS_HEIGHT: "900" };
+
 /** @throws Error if it ends before it can be spoken to. */
 export async function startFirefox(executable: string): Promise<FirefoxBrowser> {
   const profile = await mkdtemp(join(tmpdir(), "roundtable-firefox-"));
@@ -53,7 +56,7 @@ export async function startFirefox(executable: string): Promise<FirefoxBrowser> 
   await writeFile(join(profile, "user.js"), lines.join("\n"));
   const child = spawn(executable, ["--headless", "--no-remote", "--remote-debugging-port=0", "--profile", profile], {
     // Firefox refuses to run as root in the home of somebody else.
-    env: { ...process.env, HOME: profile },
+    env: { ...process.env, HOME: profile, ...SCREEN },
     stdio: ["ignore", "ignore", "pipe"],
   });
   endWithUs(child, "SIGKILL");
