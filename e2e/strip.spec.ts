@@ -29,7 +29,7 @@ test("the row of newest blocks stops updating while hovered, resumes afterwards,
   await dock.getByRole("group", { name: "Newest blocks" }).getByRole("button").last().focus();
   await page.keyboard.press("ArrowLeft");
   await expect(blocks.last()).toBeFocused();
-  await expect(page).not.toHaveURL(/at=/);
+  await expect(page).not.toHaveURL(/[?&]at=/);
   await page.keyboard.press("Enter");
   await expect(blocks.last()).toHaveAttribute("aria-pressed", "true");
 });

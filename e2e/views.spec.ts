@@ -222,7 +222,7 @@ test("the browser's Back button returns to the previous view, and the URL matche
   await page.getByRole("button", { name: "Go live" }).click();
   await page.goForward();
   await expect(view("Lab")).toBeVisible();
-  await expect(page).not.toHaveURL(/at=/);
+  await expect(page).not.toHaveURL(/[?&]at=/);
   await page.goBack();
   await page.goBack();
   await expect(view("Live")).toBeVisible();

@@ -64,7 +64,7 @@ test("a user rewinds the view to a failed round, exports the tab's event history
   await open(page, "Live");
   await page.keyboard.press("[");
   await expect(page.getByText("View frozen")).toBeVisible();
-  await expect(page).toHaveURL(/at=\d+/);
+  await expect(page).toHaveURL(/[?&]at=\d+/);
   await page.keyboard.press("ArrowLeft");
   // Its time was up here, or two others' was before (P10).
   await expect(page.getByRole("main").getByText(/have voted to skip round \d+/)).toBeVisible();
