@@ -33,6 +33,12 @@ export async function runCommand<T>(command: Command<T>, args = process.argv.sli
   return code;
 }
 
+/** Prints why a command cannot go on, and returns the exit code. */
+export function giveUp(reason: string, exitCode = 1): number {
+  console.error(reason);
+  return exitCode;
+}
+
 async function runOnce<T>({ usage, read, run }: Command<T>, args: readonly string[]): Promise<number> {
   if (args.includes("--help") || args.includes("-h")) {
     console.log(usage);

@@ -1,6 +1,6 @@
 /** `npm run bench:api`: measures the HTTP API and the SDK on a table of four headless validators and a gateway. */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { EXIT_USAGE } from "@/lib/cli/command";
+import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
 import { STREAMS_MAX } from "@/lib/gateway/server/limits";
 import { LARGE_BYTES, measureCatchUp, measureLarge, measureOverload } from "@/tools/bench/api/capacity";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
@@ -93,9 +93,4 @@ async function* measure(
       console.error(`… ${part}`);
       return yield { part, ...(await measureOverload(folder, options["overload-seconds"])) };
   }
-}
-
-function giveUp(reason: string, exitCode: number): number {
-  console.error(reason);
-  return exitCode;
 }

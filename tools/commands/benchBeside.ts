@@ -4,7 +4,7 @@
  * Roundtable's results next to those of CometBFT.
  */
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { EXIT_USAGE } from "@/lib/cli/command";
+import { EXIT_USAGE, giveUp } from "@/lib/cli/command";
 import { parseNames, parseRates } from "@/tools/bench/api/options";
 import { findPackage, PACKAGE_OPTION } from "@/tools/bench/api/package";
 import { measurePath, TX_BYTES } from "@/tools/bench/api/paths";
@@ -193,9 +193,4 @@ function summaryOf(
     ([name, count]) => (count === undefined ? [] : [`${count} ${name}`]),
   );
   return `p50 ${finalityMs.p50} ms, p99 ${finalityMs.p99} ms, ${tps} tx/s, ${faults.join(", ")}`;
-}
-
-function giveUp(reason: string, exitCode: number): number {
-  console.error(reason);
-  return exitCode;
 }

@@ -10,7 +10,7 @@ import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, optionRows, parseOptions } from "@/lib/cli/arguments";
 import { awaitingSpace } from "@/lib/cli/awaitSpace";
-import { EXIT_USAGE, onUnread, runCommand } from "@/lib/cli/command";
+import { EXIT_USAGE, giveUp, onUnread, runCommand } from "@/lib/cli/command";
 import { receiveLinks, SHARED_VARIABLE } from "@/lib/cli/devnet/sharedExecutor";
 import { devnetFaults } from "@/lib/cli/gateway/devnetFaults";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
@@ -293,9 +293,4 @@ function untilEnd(): { readonly ended: Promise<number>; readonly end: (code: num
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end(0));
   onUnread(() => end(0));
   return { ended, end: (code) => end(code) };
-}
-
-function giveUp(reason: string): number {
-  console.error(reason);
-  return 1;
 }

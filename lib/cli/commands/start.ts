@@ -10,7 +10,7 @@ import { fileFault } from "@/lib/base/fileFault";
 import { messageOf } from "@/lib/base/messageOf";
 import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
-import { runCommand } from "@/lib/cli/command";
+import { giveUp, runCommand } from "@/lib/cli/command";
 import { type GatewayFolder, takeGatewayFolder, takeRestoredChains } from "@/lib/cli/gateway/gatewayFolder";
 import { readGatewayKey } from "@/lib/cli/gateway/gatewayKey";
 import { keepGateway } from "@/lib/cli/gateway/keepGateway";
@@ -141,9 +141,4 @@ async function gatewayFolder(chosen: string, port: number, log: Log): Promise<Ga
     warn(`A restored Ethereum chain cannot be moved to ${folder.path}: ${fileFault(fault)}`);
   }
   return folder;
-}
-
-function giveUp(reason: string): number {
-  console.error(reason);
-  return 1;
 }

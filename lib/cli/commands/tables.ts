@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
-import { runCommand } from "@/lib/cli/command";
+import { giveUp, runCommand } from "@/lib/cli/command";
 import { confirm } from "@/lib/cli/control/client";
 import { isServerFolder, serverFoldersIn } from "@/lib/cli/gateway/gatewayFolder";
 import { listingLines, readListing } from "@/lib/cli/gateway/tableListing";
@@ -168,9 +168,4 @@ async function erase(stores: Stores, table: NamedTable): Promise<boolean> {
       await sleep(NOTICE_MS);
     }
   }
-}
-
-function giveUp(reason: string): number {
-  console.error(reason);
-  return 1;
 }

@@ -12,7 +12,7 @@ import { isLoopback } from "@/lib/base/loopback";
 import { messageOf } from "@/lib/base/messageOf";
 import { OWNED_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
-import { onUnread, print } from "@/lib/cli/command";
+import { giveUp, onUnread, print } from "@/lib/cli/command";
 import { type GatewayKeeper, keepGateway, type Launch, NO_RESPONSE } from "@/lib/cli/gateway/keepGateway";
 import type { Log } from "@/lib/cli/log";
 import { type Listening, listen } from "@/lib/cli/server/listen";
@@ -301,8 +301,3 @@ const untilStopped = (log: Log): Promise<number> =>
       stop(0);
     });
   });
-
-function giveUp(reason: string): number {
-  console.error(reason);
-  return 1;
-}

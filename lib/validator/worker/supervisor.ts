@@ -220,7 +220,7 @@ async function onStopped(supervisor: Supervisor, stop: Stop, from: Height): Prom
   if (stop.type === "halt") return;
   if (stop.type === "wrongChain")
     return post({ type: "refused", what: "genesis", code: stop.rejection.code, detail: stop.rejection.detail });
-  if (stop.type === "assertion") return post({ type: "failed", code: "crash", detail: detailOf(stop) });
+  if (stop.type === "assertion") return post({ type: "failed", code: "crash", detail: messageOf(stop.error) });
   if ((supervisor.running?.runner.node.core.tip.height ?? from) > from) supervisor.restarts = 0;
   if (stop.error.code === "quota") awaitRoom(supervisor, stop.error);
   else if (supervisor.restarts++ < RESTARTS_MAX) await restart(supervisor);
@@ -277,7 +277,5 @@ function traceOf(stop: Stop): TraceFact {
   if (stop.type === "wrongChain")
     return { type: "mode", mode: { type: "stopped", code: stop.rejection.code, detail: stop.rejection.detail } };
   const code = stop.type === "assertion" ? "crash" : `storage-${stop.error.code}`;
-  return { type: "mode", mode: { type: "stopped", code, detail: detailOf(stop) } };
+  return { type: "mode", mode: { type: "stopped", code, detail: messageOf(stop.error) } };
 }
-
-const detailOf = ({ error }: Exclude<Stop, { type: "halt" | "wrongChain" }>): string => messageOf(error);
