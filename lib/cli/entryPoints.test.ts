@@ -3,12 +3,10 @@
  * add a line to the table of its kind. The query of the events has one entry point: see eventQuery.test.ts.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { identityIn, momentIdIn, momentKeyIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { hashParam, heightParam, tableParam } from "@/lib/gateway/server/parameters";
 import type { Endpoint } from "@/lib/network/server/costs";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
@@ -27,8 +25,7 @@ import { parseHeight, parseKey, parseNamespace, parseTxId } from "@/lib/validato
 import { parseOptions } from "./arguments";
 import { readWanted } from "./validator/options";
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-entry-points-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 const server = startServer({ moments: folder });
 
 /** Returns the value that the entry point made of the text. */

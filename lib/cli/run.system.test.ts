@@ -1,21 +1,13 @@
 /** The launcher of all commands, in a small folder of its own: what it keeps, and when it does not trust that. */
 import { execFile } from "node:child_process";
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { programArgs, ROOT } from "./tools";
 
-const root = mkdtempSync(join(tmpdir(), "roundtable-run-"));
+const root = suiteFolder();
 const kept = join(root, ".cache");
 const write = (path: string, text: string): void => writeFileSync(join(root, path), text);
 
@@ -43,7 +35,6 @@ beforeAll(() => {
   write("lib/program.ts", PROGRAM);
   write("lib/word.ts", 'export const WORD: string = "one";\n');
 });
-afterAll(() => rmSync(root, { recursive: true }));
 
 interface Ended {
   readonly code: number | null;

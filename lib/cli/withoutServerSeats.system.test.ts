@@ -1,9 +1,8 @@
 /** A newcomer gets a seat without the server, and the changed table restarts without it. Real sessions, folders and TCP. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { type Headless, type HeadlessOptions, openHeadless } from "@/lib/validator/headless/headless";
 import { openPeersFile } from "@/lib/validator/headless/peersFile";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
@@ -11,14 +10,13 @@ import { serveSignaling } from "./testing/signalingServer";
 
 const PATIENCE = { timeout: 60_000 };
 const authorization = `Basic ${btoa("ada:lemons")}`;
-const home = mkdtempSync(join(tmpdir(), "roundtable-changed-set-"));
+const home = suiteFolder();
 const server = await serveSignaling(authorization);
 const running: Headless[] = [];
 const closeAll = () => Promise.all(running.splice(0).map(({ close }) => close()));
 afterAll(async () => {
   await closeAll();
   server.stop();
-  rmSync(home, { recursive: true, force: true, maxRetries: 5 });
 });
 
 const fileOf = (name: string) => openPeersFile(join(home, name), () => undefined);

@@ -1,18 +1,17 @@
 import * as fs from "node:fs";
 import { open } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { writeAndFlushLater, writeDurably, writeDurablySync } from "./durable";
+import { testFolder } from "./testing/folders";
 
 let folder: string;
 let path: string;
 const read = () => fs.readFileSync(path, "utf8");
 beforeEach(() => {
-  folder = fs.mkdtempSync(join(tmpdir(), "roundtable-durable-"));
+  folder = testFolder();
   path = join(folder, "data");
   fs.writeFileSync(path, "old", { mode: 0o600 });
-  return () => fs.rmSync(folder, { recursive: true });
 });
 
 test("a write flushes once before the rename, and once after it where folders can be flushed", async () => {

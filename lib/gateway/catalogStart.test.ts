@@ -1,10 +1,8 @@
 /** A gateway that starts with several tables answers for each one as soon as that table's archive is open. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { err } from "@/lib/base/result";
+import { testFolder } from "@/lib/files/testing/folders";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { PRESETS } from "@/lib/protocol/chain/params";
@@ -31,7 +29,7 @@ const depsOf = (folder: string): Omit<CatalogDeps, "archive"> => ({
 });
 
 test("a table whose archive opens slowly holds up no request for another table", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
+  const folder = testFolder();
   const founder = await createPerson("Ada");
   for (const code of [SLOW, QUICK]) {
     const { record } = await foundTable(code, { params: PRESETS.live, genesisTimeMs: Date.now() }, [founder]);
@@ -55,7 +53,6 @@ test("a table whose archive opens slowly holds up no request for another table",
   onTestFinished(async () => {
     await catalog.close();
     await archive.close();
-    rmSync(folder, { recursive: true });
   });
   const opened = () => catalog.all().flatMap((table) => (table.archive === null ? [] : [table.room]));
   const resumed = catalog.resume();
@@ -66,9 +63,9 @@ test("a table whose archive opens slowly holds up no request for another table",
 });
 
 test("a standalone gateway refuses the code of a table that has been deleted and erased", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-catalog-"));
+  const folder = testFolder();
   const archive = await openArchive(folder, undefined);
-  onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+  onTestFinished(() => archive.close());
   const networkId = "ab".repeat(32) as NetworkId;
   await archive.inventory.markDeleted({ room: QUICK, networkId });
   const catalog = createCatalog({ ...depsOf(folder), archive, deleted: new Set([networkId]), isStandalone: true });

@@ -1,9 +1,7 @@
 /** P22: an archive that lacks certificates gets them later, so that its blocks can be proven. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { newDatabase, POSTGRES_FOLDER, startPostgres, urlAt } from "@/lib/network/testing/postgres";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { wireOf } from "@/lib/protocol/wire/codec";
@@ -20,8 +18,7 @@ test.for(["SQLite", "Postgres"])(
   "an archive in %s that lacks finality certificates fetches them until every block can be proven",
   async (kind, { skip }) => {
     skip(kind === "Postgres" && POSTGRES_FOLDER === undefined);
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-certifier-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     const postgres = kind === "Postgres" ? await startPostgres({ fsync: "off" }) : undefined;
     onTestFinished(() => postgres?.remove());
     const archives = await openArchive(folder, postgres && urlAt(postgres.port, await newDatabase(postgres)));

@@ -1,9 +1,9 @@
 /** What a gateway keeps for a table that visitors have left. */
-import { mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { err } from "@/lib/base/result";
+import { testFolder } from "@/lib/files/testing/folders";
 import { createPerson, foundTable } from "@/lib/network/signaling/testing/fixtures";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { openSqliteEngine } from "@/lib/validator/headless/seats/sqliteEngine";
@@ -22,7 +22,7 @@ const MIB = 2 ** 20;
 test.each(["INCREMENTAL", "NONE"])(
   "a deserted table loses its observer, metrics and reserve, and keeps its records (auto_vacuum %s)",
   async (mode) => {
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-deserted-"));
+    const folder = testFolder();
     const about = { params: PRESETS.live, genesisTimeMs: Date.now() - ALONE_MAX_MS };
     tableFolder(folder, CODE, expect.unreachable).keepGenesis(
       (await foundTable(CODE, about, [await createPerson("Ada")])).record,
@@ -54,7 +54,6 @@ test.each(["INCREMENTAL", "NONE"])(
     onTestFinished(async () => {
       await catalog.close();
       await archive.close();
-      rmSync(folder, { recursive: true });
     });
     const metrics = createMetrics(catalog, () => 0, 0);
     await catalog.resume();

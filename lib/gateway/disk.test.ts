@@ -1,8 +1,8 @@
 /** Only root can mount a small or read-only disk, so these tests replace the system's responses. */
-import { accessSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statfsSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { accessSync, mkdirSync, readdirSync, statfsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { diskState } from "./disk";
 import type { GatewayTable } from "./table";
 
@@ -11,8 +11,7 @@ vi.mock("node:fs", async (original) => {
   return { ...fs, accessSync: vi.fn(fs.accessSync), statfsSync: vi.fn(fs.statfsSync) };
 });
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-disk-"));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = suiteFolder();
 
 test.each([
   ["a tenth of its space left", "full", { blocks: 1_000, bavail: 100 }],

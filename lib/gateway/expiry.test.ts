@@ -1,8 +1,8 @@
 /** When a table expires. Its last block is from 1970 here, as after a long outage or a jump of the clock. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { createExpiry, type ExpiryDeps } from "./expiry";
 import type { GatewayTable } from "./table";
@@ -21,8 +21,7 @@ const DESERTED = {
 
 /** Returns a function that starts a gateway, runs it for some hours, and tells whether the table has expired. */
 function setUp(stored?: string) {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-expiry-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   if (stored !== undefined) writeFileSync(join(folder, "expiry.json"), stored);
   return async (hours: number, change: Partial<typeof DESERTED> = {}): Promise<boolean> => {
     const { days, height, hasSeat, isRefilling, isStandalone, ...facts } = { ...DESERTED, ...change };

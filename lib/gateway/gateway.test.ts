@@ -1,15 +1,14 @@
 /** What a gateway leaves behind when it has no table (any more). */
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { openArchive } from "./archive/archive";
 import { openGateway } from "./gateway";
 import { readSettings } from "./settings";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-folders-"));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = suiteFolder();
 
 /** Whether the folder is there after a gateway has been opened in it and closed. */
 async function staysAfterUse(folder: string, isFolderOwn: boolean): Promise<boolean> {

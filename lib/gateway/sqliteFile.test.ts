@@ -1,14 +1,13 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { sqliteFileAt } from "./sqliteFile";
 
 const NAME = "José's file.db";
 
 function newFolder() {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-sqlite-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   function open() {
     const file = sqliteFileAt(join(folder, NAME), 0);
     onTestFinished(file.close);

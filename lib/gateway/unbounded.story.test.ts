@@ -1,9 +1,7 @@
 /** The gateway on genesis version 3: IDs that are ordered twice, duplicates below the window, and anchors. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { type GrowingChain, lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { final } from "@/lib/trace/testing/fixtures";
@@ -132,9 +130,9 @@ test("a block archive that starts mid-chain verifies its first block, and shows 
   await chain.replace(0);
   await chain.replace(1);
   const last = await chain.add(manyOf("after", 3));
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-anchor-"));
+  const folder = testFolder();
   const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
-  onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+  onTestFinished(() => archive.close());
   const [one, other] = [await archive.open(chain.signedGenesis), await archive.open(chain.signedGenesis)];
   const start = startOf(chain, 11);
   const changed = start.tiles.map((tile) => ({ ...tile, bytes: tile.bytes.map((byte) => byte ^ 1) }));

@@ -3,12 +3,12 @@
  * reports it.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { LAYERS } from "@/tools/layers/layers";
 import type { Layer } from "@/tools/layers/protocolLayers";
 import { FENCES_FILE } from "./fences";
@@ -90,11 +90,10 @@ const PLANTS: readonly (readonly [string, string, string | undefined])[] = [
   ["lib/cli/f3.system.test.ts", importing("node:net"), undefined],
 ];
 
-let tree: string;
+const tree = suiteFolder();
 let refused: ReadonlyMap<string, readonly string[]>;
 
 beforeAll(() => {
-  tree = mkdtempSync(join(tmpdir(), "roundtable-fences-"));
   for (const name of ["biome.json", FENCES_FILE, "tools/testing/inProcess.grit", "package.json", "tsconfig.json"])
     copyTree(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
@@ -103,7 +102,6 @@ beforeAll(() => {
   }
   refused = lint(tree);
 });
-afterAll(() => rmSync(tree, { recursive: true }));
 
 describe("the Biome configuration", () => {
   test.each(PLANTS.map((plant) => [plant[2] ?? "no error", ...plant] as const))(

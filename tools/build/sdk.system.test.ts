@@ -3,8 +3,7 @@
  * tested in lib/sdk; a real gateway answers it in e2e/package.
  */
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
@@ -12,6 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { copyTree } from "@/lib/cli/copyTree";
 import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -20,7 +20,7 @@ import { addAnswered, sealingChain } from "@/lib/sdk/testing/sealingChain";
 import { blocksIn } from "@/tools/checks/markdown";
 
 const run = promisify(execFile);
-const home = mkdtempSync(join(tmpdir(), "roundtable-sdk-test-"));
+const home = suiteFolder();
 const chain = await growingChain();
 const gateway = createTestGateway(chain);
 // Whatever is accepted is final in the next block.
@@ -56,10 +56,7 @@ beforeAll(async () => {
     await run("npm", args, { cwd: join(home, name, "ledger"), shell: process.platform === "win32" });
   }
 });
-afterAll(() => {
-  stop();
-  rmSync(home, { recursive: true });
-});
+afterAll(() => stop());
 
 /** What the example prints, by name. */
 async function ledger(name: string, ...args: readonly string[]): Promise<Readonly<Record<string, string>>> {

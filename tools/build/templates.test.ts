@@ -1,13 +1,13 @@
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import { writeTemplates } from "./templates";
 
 test("the package has every deployment template, and its Dockerfile copies only the tarball, not the sources", () => {
-  const folder = temporaryFolder();
+  const folder = testFolder();
   expect(writeTemplates(ROOT, folder), "update HASHES in tools/build/templates.ts").toEqual([]);
   const read = (name: string): string => readFileSync(join(folder, "compose", name), "utf8");
   expect(read("compose.yaml")).not.toMatch(/\.\.\/|examples\//);
@@ -18,7 +18,7 @@ test("the package has every deployment template, and its Dockerfile copies only 
 });
 
 test("no Dockerfile declares a volume or needs BuildKit, which some hosts refuse", () => {
-  const folder = temporaryFolder();
+  const folder = testFolder();
   writeTemplates(ROOT, folder);
   for (const path of [join(ROOT, "Dockerfile"), join(folder, "compose/Dockerfile")])
     expect(readFileSync(path, "utf8")).not.toMatch(
@@ -32,7 +32,7 @@ test.each(["Dockerfile", "examples/compose/compose.yaml"])("%s starts a health c
 });
 
 test("the package omits a locally edited deployment template, and an operator's own files such as .env", () => {
-  const [root, folder] = [temporaryFolder(), temporaryFolder()];
+  const [root, folder] = [testFolder(), testFolder()];
   for (const path of ["Dockerfile", "examples/compose", "examples/systemd"])
     copyTree(join(ROOT, path), join(root, path));
   for (const name of [".env", "compose.override.yaml", "compose.yaml"])
@@ -40,9 +40,3 @@ test("the package omits a locally edited deployment template, and an operator's 
   expect(writeTemplates(root, folder)).toEqual([expect.stringContaining("omits examples/compose/compose.yaml")]);
   expect(readdirSync(join(folder, "compose")).toSorted()).toEqual(["Dockerfile", "createTable.mjs"]);
 });
-
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-templates-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  return folder;
-}

@@ -3,11 +3,11 @@
  * is broken once, with the real configurations and the real compiler.
  */
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { LAYERS } from "@/tools/layers/layers";
 import type { Layer } from "@/tools/layers/protocolLayers";
 
@@ -29,11 +29,10 @@ const PLANTS: readonly (readonly [string, string, boolean])[] = [
   ["lib/validator/runtime/b9.ts", "export const x = document.title;", true],
 ];
 
-let tree: string;
+const tree = suiteFolder();
 let refused: ReadonlySet<string>;
 
 beforeAll(() => {
-  tree = mkdtempSync(join(tmpdir(), "roundtable-programs-"));
   for (const name of Object.values(PROGRAMS)) copyFileSync(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
     mkdirSync(dirname(join(tree, path)), { recursive: true });
@@ -41,7 +40,6 @@ beforeAll(() => {
   }
   refused = new Set([...compile(PROGRAMS.core), ...compile(PROGRAMS.worker)]);
 });
-afterAll(() => rmSync(tree, { recursive: true }));
 
 test.each(PLANTS.map((plant) => [plant[2] ? "rejects" : "accepts", ...plant] as const))(
   "the type checker %s a file %s with the code `%s`",

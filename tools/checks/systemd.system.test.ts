@@ -1,10 +1,10 @@
 /** The systemd units are valid, and use real options. */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 
 const FOLDER = join(ROOT, "examples/systemd");
 const hasSystemd = spawnSync("systemd-analyze", ["--version"]).status === 0;
@@ -20,8 +20,7 @@ describe.each(readdirSync(FOLDER))("%s", (name) => {
   });
 
   test.runIf(hasSystemd)("passes systemd-analyze verify without a warning", () => {
-    const home = mkdtempSync(join(tmpdir(), "roundtable-systemd-"));
-    onTestFinished(() => rmSync(home, { recursive: true }));
+    const home = testFolder();
     // The check needs an executable, and the command is not installed here.
     writeFileSync(join(home, name), unit.replace("ExecStart=roundtable", `ExecStart=${process.execPath}`));
     const { status, stderr } = spawnSync("systemd-analyze", ["verify", join(home, name)], { encoding: "utf8" });

@@ -13,7 +13,7 @@ import { VALIDATOR_LAYERS } from "./validatorLayers";
 /** Keyed by folder, lowest first. */
 export const LAYERS = {
   ...PROTOCOL_LAYERS,
-  "lib/files": { what: "durable writes of whole files", program: "page", folders: [], packages: ["node:*"] },
+  "lib/files": { what: "durable writes of whole files", program: "page", folders: [], packages: ["node:*", "vitest"] },
   "lib/evm/settlement": {
     what: "the types in which a chain reports its bridge",
     program: "worker",

@@ -1,12 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { countsIn, openStepLog } from "./stepLog";
 
 test("a test step's log has the stdout and stderr of all its programs, and its summary has only the test counts", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-log-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const log = openStepLog("stories", join(folder, "stories.log"));
   const codes = [
     await log.node(["-p", String.raw`"WARN 3 passed by\n\x1b[2m Tests \x1b[22m 7 passed (7)"`]),

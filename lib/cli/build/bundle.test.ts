@@ -1,20 +1,19 @@
 /** When a build counts as stale. */
-import { mkdirSync, mkdtempSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { sourcesFingerprint } from "./bundle";
 
 let root: string;
 const write = (name: string, text: string): void => writeFileSync(join(root, name), text);
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), "roundtable-bundle-"));
+  root = testFolder();
   mkdirSync(join(root, "lib/base"), { recursive: true });
   write("lib/base/bytes.ts", "one");
   write("next.config.ts", "config");
 });
-afterEach(() => rmSync(root, { recursive: true }));
 
 const CHANGES: readonly (readonly [string, () => void])[] = [
   ["an edited source", () => write("lib/base/bytes.ts", "two")],

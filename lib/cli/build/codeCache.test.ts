@@ -1,12 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { compile } from "./codeCache";
 
 function afterFirstStart() {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-code-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const [source, cache] = [join(folder, "program.js"), join(folder, "cache", "program")];
   function start(cacheFile = cache) {
     const { script, save } = compile(source, cacheFile);

@@ -4,20 +4,20 @@
  */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Parser } from "tar";
 import { afterAll, expect, test } from "vitest";
 import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/network/server/front/packages";
 import { type Contents, LIST, readOffers } from "./offers";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
+const home = suiteFolder();
 const folder = join(home, "package");
 const logged: string[] = [];
 let answer = offerPackages(null, () => undefined);
@@ -27,7 +27,6 @@ const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 afterAll(() => {
   server.close();
   Reflect.deleteProperty(globalThis, "roundtableOffers");
-  rmSync(home, { recursive: true });
 });
 
 const FILES = ["package.json", LIST, "dist/cli.mjs", "dist/sdk.tgz"];

@@ -1,15 +1,14 @@
 /** Pages of earlier builds find their parts after a build. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { addEarlierParts, BUILDS_MAX, keepParts, ownParts } from "./parts";
 
 let next: string;
 beforeEach(() => {
-  next = mkdtempSync(join(tmpdir(), "roundtable-parts-"));
+  next = testFolder();
 });
-afterEach(() => rmSync(next, { recursive: true }));
 
 /** As Next does it: everything but its cache is deleted first. */
 function build(id: string): void {

@@ -1,11 +1,10 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { exportSandbox, SANDBOX_MARK, SINGLE_FILE } from "./sandboxExport";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-export-"));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = suiteFolder();
 
 function built(name: string): string {
   mkdirSync(join(home, name, `sandbox-${name}`), { recursive: true });

@@ -1,7 +1,7 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { Checkpoint } from "@/lib/sdk/values";
 import { CheckpointFileError, openCheckpointFile } from "./checkpointFile";
 
@@ -14,10 +14,9 @@ let folder: string;
 let path: string;
 const open = () => openCheckpointFile(path, POINT.networkId);
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "roundtable-checkpoint-"));
+  folder = testFolder();
   path = join(folder, "point");
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 test.each([
   ["as the command wrote it", TEXT],

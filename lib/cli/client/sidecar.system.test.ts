@@ -1,13 +1,13 @@
 /** `follow --blocks --checkpoint` as a program sees it: its lines, where it resumes, and its exit codes. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
 import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { GrowingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { createTestGateway } from "@/lib/sdk/testing/gateway";
@@ -19,11 +19,8 @@ async function table(texts: readonly string[], given?: GrowingChain) {
   for (const each of texts) await chain.add([txOf(each, 7)]);
   const gateway = createTestGateway(chain);
   const served = await serveGateway(gateway);
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-sidecar-"));
-  onTestFinished(() => {
-    served.stop();
-    rmSync(folder, { recursive: true });
-  });
+  const folder = testFolder();
+  onTestFinished(() => void served.stop());
   async function follow(...args: readonly string[]) {
     const link = `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`;
     const all = [...programArgs("lib/cli/commands/follow.ts"), "--room", link, "--namespace", "7", ...args];

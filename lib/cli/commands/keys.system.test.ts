@@ -1,13 +1,12 @@
 /** `roundtable keys` as a process, with passphrases from files and variables. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { suiteFolder } from "@/lib/files/testing/folders";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-keys-command-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = suiteFolder();
 
 function keys(line: string, env: Readonly<Record<string, string>> = {}) {
   const args = [...programArgs("lib/cli/commands/keys.ts"), ...line.split(" ")];

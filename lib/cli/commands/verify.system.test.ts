@@ -1,12 +1,12 @@
 /** What the command says and how it ends; what a proof must have is tested beside lib/protocol/lightClient. */
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { serveGateway } from "@/lib/cli/testing/gatewayServer";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { bundleToText } from "@/lib/protocol/lightClient/bundle";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
@@ -17,12 +17,11 @@ import { createTestGateway } from "@/lib/sdk/testing/gateway";
 
 const { block, bundles, table } = await realChain();
 const proof = bundleToText(present(bundles[2], "a third transaction"));
-const folder = mkdtempSync(join(tmpdir(), "roundtable-verify-"));
+const folder = suiteFolder();
 const file = (name: string, text: string): string => {
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 };
-afterAll(() => rmSync(folder, { recursive: true }));
 
 const good = file("proof.json", proof);
 // A bit of a signature: the last byte of the file's proof.

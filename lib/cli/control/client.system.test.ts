@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { move } from "./client";
 import { serveControl } from "./socket";
 
@@ -30,13 +28,10 @@ test.each([
     1,
   ],
 ])("P41: `amend --wait`, when asked to keep the current parameter values, %s", async (_, states, exitCode) => {
-  const folder = mkdtempSync(join(tmpdir(), "control-"));
+  const folder = testFolder();
   const unread = [...states];
   const close = await serveControl(folder, async () => unread.shift());
-  onTestFinished(() => {
-    close();
-    rmSync(folder, { recursive: true });
-  });
+  onTestFinished(() => void close());
   const request = { action: "amend", changes: { params: { maxBlockTxs: "900" } } } as const;
   expect(await move({ folder, json: true, mustAsk: false }, request, true)).toBe(exitCode);
   expect(unread).toEqual([]);

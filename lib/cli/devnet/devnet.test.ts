@@ -1,11 +1,12 @@
 /** The parts of a devnet that need no processes. e2e/devnet.spec.ts runs the command. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { controlIn } from "@/lib/base/pasted";
 import type { Result } from "@/lib/base/result";
 import { readTable } from "@/lib/cli/tableOptions";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { destinationOf } from "@/lib/page/state/joining/roomCode";
 import { tableOf } from "@/lib/sdk/arguments";
 import { announcementOf, exposureWarning } from "./announcement";
@@ -20,8 +21,7 @@ const VERSION_2 = readFileSync(join(import.meta.dirname, "testing", "devnetVersi
 const L1_URL = ["--evm", "--l1-url=http://127.0.0.1:8545"];
 const table = taken(readKept(KEPT));
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-devnet-test-"));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = suiteFolder();
 
 function folderWith(text: string, validators = table.seats): string {
   const folder = mkdtempSync(join(home, "data-"));

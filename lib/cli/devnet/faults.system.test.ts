@@ -1,8 +1,6 @@
 /** A devnet that starts with `--faults`. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import {
   call,
   client,
@@ -19,11 +17,8 @@ import {
   USER,
 } from "@/tools/harness/devnetApp";
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-faults-"));
-afterAll(async () => {
-  await stop();
-  rmSync(folder, { recursive: true });
-});
+const folder = suiteFolder();
+afterAll(() => stop());
 
 describe("a devnet", { timeout: 180_000 }, () => {
   test("that restarts with a transaction delay in --faults keeps earlier transactions pending, and still produces blocks", async () => {

@@ -17,11 +17,12 @@ import {
   parseEther,
 } from "viem";
 import { generatePrivateKey, privateKeyToAddress } from "viem/accounts";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { testFolder } from "@/lib/files/testing/folders";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installFoundry } from "@/tools/harness/foundry";
 import type { Announcement } from "./announcement";
@@ -151,8 +152,7 @@ describe("Foundry", { tags: "long", timeout: TIMEOUT_MS }, () => {
 });
 
 test("B5: the bridge's L1 contract passes its Foundry tests", { tags: "long", timeout: 4 * TIMEOUT_MS }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-portal-test-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const cwd = join(folder, "contracts");
   copyTree(join(ROOT, "lib/bridge/portal/contracts"), cwd);
   const remapping = `@openzeppelin/=${join(ROOT, "node_modules/@openzeppelin")}/`;

@@ -1,15 +1,14 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { isServerFolder, takeGatewayFolder } from "./gatewayFolder";
 
 const TABLE = "7QK4MZ2X";
 
 function rootWith(...names: readonly string[]) {
-  const root = mkdtempSync(join(tmpdir(), "roundtable-folder-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = testFolder();
   for (const name of names) mkdirSync(join(root, name, TABLE), { recursive: true });
   const warnings: string[] = [];
   const moves: string[] = [];

@@ -1,11 +1,11 @@
 /** The real gateway in a process of its own: when it has crashed it comes back, to the tables that it served before. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test, vi } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { keepGateway } from "./keepGateway";
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-keeper-"));
+const folder = suiteFolder();
 // An observer was here.
 mkdirSync(join(folder, "7QK4MZ2X"));
 /** Its server is away, for as long as the test takes. */
@@ -18,7 +18,6 @@ const keeper = keepGateway(
 afterAll(async () => {
   await keeper.end();
   await vi.waitFor(() => expect(keeper.pid).toBe(null), { timeout: PATIENCE_MS });
-  rmSync(folder, { recursive: true });
 });
 
 /** Starting a process takes a second, or many where others do the same. */

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { allocIn, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
@@ -14,8 +14,7 @@ const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
 const [A, B] = [`0x${"aa".repeat(20)}`, `0x${"bb".repeat(20)}`];
 const word = (digits: string) => digits.padStart(64, "0");
-const folder = mkdtempSync(join(tmpdir(), "roundtable-alloc-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 
 function read(content: object | string, options = "--evm") {
   const path = join(folder, "geth.json");

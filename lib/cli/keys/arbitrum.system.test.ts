@@ -1,15 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { EXIT_USAGE } from "@/lib/cli/command";
 import { programArgs } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import sample from "@/lib/validator/headless/keys/samples/settledGenesis.json";
 
 test("genesis refuses Arbitrum as the L1, and writes no file", () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-genesis-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const options = ["--evm", "--l1-chain-id", "421614", "--validator", `Ada=${sample.validators[0]?.identity}`];
   const args = [...programArgs("lib/cli/commands/genesis.ts"), join(folder, "table.json"), ...options];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });

@@ -1,12 +1,12 @@
 /** `genesis --alloc` with the dumps of anvil and geth, and what the command warns of. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { keccak256 } from "ox/Hash";
 import type { Hex } from "ox/Hex";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { lateChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { readWanted } from "./genesisOptions";
@@ -39,8 +39,7 @@ const withContract = (change: object) =>
 
 const { validators } = (await lateChain(0, 0)).table.genesis;
 const FOUNDERS = validators.flatMap((each) => ["--validator", `${each.name}=${identityLine(each)}`]);
-const folder = mkdtempSync(join(tmpdir(), "roundtable-dumps-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 
 function read(content: object | string, ...options: readonly string[]) {
   const path = join(folder, "dump");

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
 import { PRESET_NAMES } from "@/lib/protocol/chain/params";
@@ -45,8 +44,7 @@ test("the genesis file and its summary list the --fund accounts, sorted by addre
     ["Account", `${LOW} 0.5 ETH`],
     ["Account", `${CHECKED} 1000 ETH`],
   ]);
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-genesis-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   await createGenesisFile(join(folder, "table.json"), pinned);
   expect(readGenesisFile(join(folder, "table.json"))).toEqual({ ok: true, value: pinned });
 });

@@ -1,13 +1,13 @@
 /** Prometheus evaluates the shipped alert rules on the metrics of a relayer. Skipped if promtool is not installed. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import type { BridgeView } from "@/lib/bridge/format/view";
 import type { PortalStatus } from "@/lib/bridge/l1/read";
 import type { RelayerStatus } from "@/lib/bridge/relay/relayer";
 import { ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import { createRelayerMetrics } from "./monitor";
 
 const DAY_SECONDS = 86_400;
@@ -51,8 +51,7 @@ async function unitTestOf([status, alerts, replaced = {}]: (typeof STATES)[numbe
 test.skipIf(spawnSync("promtool", ["--version"]).error)(
   "each fault of a bridge fires its alerts, and no others",
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-alerts-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     const [path, rules] = [join(folder, "tests.yml"), join(ROOT, "docs/monitoring/relayer-alerts.yml")];
     writeFileSync(path, JSON.stringify({ rule_files: [rules], tests: await Promise.all(STATES.map(unitTestOf)) }));
     const { status, stdout, stderr } = spawnSync("promtool", ["test", "rules", path], { encoding: "utf8" });

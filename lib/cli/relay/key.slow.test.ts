@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { encryptKeystoreJson, Wallet } from "ethers";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { readKey, unlock } from "./key";
 import KEYSTORES from "./testing/keystores.json";
 
 function keyFile(content: unknown) {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-relayer-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, "key"), JSON.stringify(content));
   return readKey(join(folder, "key"));
 }

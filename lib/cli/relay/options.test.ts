@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { readWanted } from "./options";
 
 const KEY = "5e".repeat(32);
@@ -34,8 +34,7 @@ test("`relay` reads the L1's URL and a key without 0x from environment variables
 });
 
 test("`relay` refuses a UTF-16 key file from PowerShell, and asks for UTF-8", () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-relayer-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const file = join(folder, "relayer.hex");
   writeFileSync(file, `\uFEFF${KEY}\r\n`, "utf16le");
   const error = expect.stringContaining("save the file as UTF-8");

@@ -1,15 +1,15 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { hostname, tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { hostname } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { Environment } from "@/lib/settings/read";
 import { readEnvFiles } from "./envFiles";
 import { readServerSettings } from "./settings";
 
 /** @param files null stands for a folder */
 function read(env: Environment, files: Record<string, string | Buffer | null> = {}, args = "") {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-settings-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   for (const [name, content] of Object.entries(files))
     if (content === null) mkdirSync(join(folder, name));
     else writeFileSync(join(folder, name), content);

@@ -6,17 +6,16 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  rmSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { concatBytes } from "@/lib/base/bytes";
 import { takeRestoredChains } from "@/lib/cli/gateway/gatewayFolder";
 import type { Certificate } from "@/lib/evm/certificates/format";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { openChainFile } from "@/lib/gateway/evm/chainFile";
 import { readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { openFolder } from "@/lib/validator/headless/folder";
@@ -29,8 +28,7 @@ import { verifySnapshot } from "./verify";
 const SAMPLE = join(import.meta.dirname, "testing/version1.snapshot");
 const NETWORK = "aad9753f5c9c58b8b8374e140a5e7a80fc17003ba09c3401048846cd0c68e80d";
 const bytes = new Uint8Array(readFileSync(SAMPLE));
-const folder = mkdtempSync(join(tmpdir(), "roundtable-snapshot-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 
 function saved(content: Uint8Array): string {
   writeFileSync(join(folder, "changed"), content);

@@ -1,10 +1,10 @@
 /** Prometheus evaluates the shipped alert rules on the metrics of a validator. Skipped if promtool is not installed. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import { block, tableOf } from "@/lib/trace/testing/samples";
 import { EMPTY_SEAT } from "@/lib/trace/view";
 import { createValidatorMetrics } from "./metrics";
@@ -77,8 +77,7 @@ async function unitTestOf([vitals, alerts, replaced = {}]: (typeof STATES)[numbe
 test.skipIf(spawnSync("promtool", ["--version"]).error)(
   "each fault of a validator or gateway fires its Prometheus alerts, and no others",
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-alerts-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     const rules = ["validator-alerts.yml", "alerts.yml"].map((name) => resolve(ROOT, "docs/monitoring", name));
     const path = join(folder, "tests.yml");
     writeFileSync(path, JSON.stringify({ rule_files: rules, tests: await Promise.all(STATES.map(unitTestOf)) }));

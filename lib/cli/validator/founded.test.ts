@@ -1,11 +1,11 @@
 /** P36: which files keep a founder from signing its genesis again. */
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { assert } from "@/lib/base/assert";
 import { copyTree } from "@/lib/cli/copyTree";
 import { readWanted } from "@/lib/cli/keys/genesisOptions";
+import { testFolder } from "@/lib/files/testing/folders";
 import { chainFileIn } from "@/lib/gateway/evm/plan";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
@@ -19,8 +19,7 @@ const identity = generateKeyPair();
 const PLACES = ["keys", "etc", "data"];
 
 function createSite() {
-  const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
-  onTestFinished(() => rmSync(home, { recursive: true }));
+  const home = testFolder();
   const [keyPath, genesisPath, folder] = [join(home, "keys/key"), join(home, "etc/table.json"), join(home, "data")];
   /** Leaves only the key file and the genesis file in these folders. */
   function reset(places: readonly string[]): void {

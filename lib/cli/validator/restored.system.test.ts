@@ -1,11 +1,11 @@
 /** P36: founders that have lost their data folders. Real sessions, folders and TCP. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
 import { readWanted } from "@/lib/cli/keys/genesisOptions";
 import { serveSignaling } from "@/lib/cli/testing/signalingServer";
+import { testFolder } from "@/lib/files/testing/folders";
 import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine } from "@/lib/protocol/chain/identityLine";
@@ -20,13 +20,12 @@ const PATIENCE = { timeout: 60_000 };
 const authorization = `Basic ${btoa("ada:lemons")}`;
 
 test("a restored validator votes again without a restart and without a server", async () => {
-  const home = mkdtempSync(join(tmpdir(), "roundtable-restored-"));
+  const home = testFolder();
   const server = await serveSignaling(authorization);
   const endings = new Map<string, () => Promise<unknown>>();
   onTestFinished(async () => {
     await Promise.all([...endings.values()].map((end) => end()));
     server.stop();
-    rmSync(home, { recursive: true, force: true, maxRetries: 5 });
   });
   const keys = { ada: generateKeyPair(), ben: generateKeyPair(), cleo: generateKeyPair(), dan: generateKeyPair() };
   const founders = (["ada", "ben", "cleo"] as const).map((name) => `--validator=${name}=${identityLine(keys[name])}`);
@@ -78,8 +77,7 @@ test(
   "after a validator and the server have lost their data, the validator signs the same genesis again only with --found-again",
   PATIENCE,
   async () => {
-    const home = mkdtempSync(join(tmpdir(), "roundtable-founded-"));
-    onTestFinished(() => rmSync(home, { recursive: true, force: true, maxRetries: 5 }));
+    const home = testFolder();
     const [identity, genesisPath] = [generateKeyPair(), join(home, "table.json")];
     const asked = readWanted([genesisPath, "--preset=fast", `--validator=ada=${identityLine(identity)}`]);
     assert(asked.ok && asked.value.pinned !== null, "the options describe a genesis");

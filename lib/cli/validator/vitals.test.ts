@@ -1,7 +1,5 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 import { lineOf } from "./lines";
@@ -12,12 +10,9 @@ import { watchVitals } from "./vitals";
 let folder = "";
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance", "Date"] });
-  folder = mkdtempSync(join(tmpdir(), "roundtable-vitals-"));
+  folder = testFolder();
 });
-afterEach(() => {
-  vi.useRealTimers();
-  rmSync(folder, { recursive: true });
-});
+afterEach(() => vi.useRealTimers());
 
 function watched(execution: Vitals["execution"] = null) {
   const state: { view: View } = { view: vitalsAfter([]).view };

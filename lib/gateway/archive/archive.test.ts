@@ -1,9 +1,7 @@
 /** What is written is what is read, after opening again too; and one height has one block. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import type { NetworkId, TxId } from "@/lib/protocol/chain/ids";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -28,8 +26,7 @@ beforeAll(async () => {
   blocks = made;
 });
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-archive-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 let archive: Archive;
 /** With all blocks of the chain so far. */
 const filled = async (): Promise<TableArchive> => {

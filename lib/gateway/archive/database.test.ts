@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { TIMING } from "@/lib/network/postgres/postgres";
 import { type Database, openSqlite, query } from "./database";
 import { createInventory } from "./inventory";
 
 test("an archive of a later format is refused, and stays unchanged", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-archive-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const path = join(folder, "archive.db");
   const file = new Sqlite(path);
   file.exec("pragma user_version = 1");

@@ -1,14 +1,12 @@
 /** One namespace is read as if it were alone, with what proves that nothing of it is missing. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { namespaceEntries } from "@/lib/protocol/chain/namespaces";
 import { type GrowingChain, growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { type Archive, openArchive, type TableArchive } from "./archive";
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-namespaces-"));
+const folder = suiteFolder();
 /** A block in which namespace 1 has one transaction, the others nearly a megabyte, and one without namespace 1. */
 const OTHERS = Array.from({ length: 15 }, (_, i) => txOf(`${i}`.repeat(30_000), 2 + (i % 3)));
 let archive: Archive;
@@ -23,10 +21,7 @@ beforeAll(async () => {
   table = await archive.open(chain.signedGenesis);
   for (const block of chain.blocks) await table.append({ ...block, body: block.body });
 });
-afterAll(async () => {
-  await archive.close();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => archive.close());
 
 const wanted = (namespace: number) =>
   chain.blocks.map(({ header, blockId, certificate, txIds, body }) => ({

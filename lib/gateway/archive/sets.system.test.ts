@@ -1,8 +1,6 @@
 /** P30: what the gateway says of a table whose validators have changed, checked as a light client does. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { receiptOf } from "@/lib/gateway/receipt";
 import { startOf } from "@/lib/gateway/testing/lateGateway";
 import { PATIENT } from "@/lib/network/testing/postgres";
@@ -22,7 +20,7 @@ test("an archive keeps every validator set change across a restart, and receipts
   for (const seat of [0, 1, 3]) await chain.replace(seat);
   const last = await chain.add([txOf("after")]);
 
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-sets-"));
+  const folder = testFolder();
   const first = await openArchive(folder, undefined);
   const written = await first.open(chain.signedGenesis);
   for (const block of chain.blocks) await written.append(block);
@@ -43,7 +41,6 @@ test("an archive keeps every validator set change across a restart, and receipts
     expect(holds, `a receipt of block ${read.value.height}`).toBe(true);
   }
   await second.close();
-  rmSync(folder, { recursive: true });
 });
 
 test.each([1, 3, 4])(
@@ -56,9 +53,9 @@ test.each([1, 3, 4])(
     await chain.amend({ sealedMax: 8 });
     await chain.add([txOf("after")]);
 
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-sets-"));
+    const folder = testFolder();
     const archive = await openArchive(folder, process.env.ROUNDTABLE_POSTGRES);
-    onTestFinished(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+    onTestFinished(() => archive.close());
     const written = await archive.open(chain.signedGenesis);
     if (first > 1) await written.startAt(startOf(chain, first));
     for (const block of chain.blocks.slice(written.tip.height)) await written.append(block);

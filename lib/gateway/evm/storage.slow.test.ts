@@ -1,6 +1,5 @@
 /** The storage of lib/evm/host on both of its databases. The test is here because lib/evm cannot import the gateway's. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { sqlDatabaseOf } from "@/lib/evm/browser/sqlite";
@@ -10,6 +9,7 @@ import { ACCOUNTS, createTestChain, GENESIS_TIME_MS, sign } from "@/lib/evm/chai
 import { STORAGE_TABLES, type Storage } from "@/lib/evm/chain/types";
 import { openSqlStorage, type SqlDatabase } from "@/lib/evm/host/sqlStorage";
 import { openPoolRows } from "@/lib/evm/rpc/poolRows";
+import { testFolder } from "@/lib/files/testing/folders";
 import { openChainFile } from "./chainFile";
 import { setAside } from "./damage";
 
@@ -29,13 +29,10 @@ const rowsOf = (storage: Storage) => STORAGE_TABLES.map((table) => storage.entri
 const fixture = (name: string) => readFileSync(new URL(`../../evm/host/testing/${name}.sql`, import.meta.url), "utf8");
 
 function gatewayFile() {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-evm-"));
+  const folder = testFolder();
   const path = join(folder, "evm.db");
   const file = openChainFile(path);
-  onTestFinished(() => {
-    file.close();
-    rmSync(folder, { recursive: true, maxRetries: 3 });
-  });
+  onTestFinished(() => void file.close());
   return { ...file, path };
 }
 

@@ -1,23 +1,16 @@
 /** The route of the Layer 1, with the real worker. */
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { openGateway } from "@/lib/gateway/gateway";
 import { readSettings } from "@/lib/gateway/settings";
 
 const ALICE = `0x${"a1".repeat(20)}`;
 
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-l1-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
-
-async function open(env: Record<string, string> = {}, folder = newFolder()) {
+async function open(env: Record<string, string> = {}, folder = testFolder()) {
   const settings = readSettings(env, 0);
   if (!settings.ok) throw new Error(settings.error);
   const quiet = { directory: async () => [], tell() {}, report() {} };

@@ -1,18 +1,16 @@
 /** A gateway waits for a locked archive as it waits for a full disk, which only root could arrange. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Sqlite from "libsql";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { assert } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { ARCHIVE_FILE } from "@/lib/gateway/archive/archive";
 import { openGateway } from "@/lib/gateway/gateway";
 import { readSettings } from "@/lib/gateway/settings";
 import { freePorts } from "@/lib/network/testing/freePorts";
 
 test("a gateway that cannot open its archive yet is live but not ready, and then serves on the same port", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-standby-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const [port] = await freePorts(1);
   const get = (path: string) => fetch(`http://127.0.0.1:${port}${path}`);
   const health = async () => (await get("/api/v1/health")).json();

@@ -1,9 +1,9 @@
 /** A node that starts on a full disk. Only root can fill a real one, so writes fail here as they do there. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { ok } from "@/lib/base/result";
+import { testFolder } from "@/lib/files/testing/folders";
 import { openHeadless } from "./headless";
 
 const disk = vi.hoisted(() => ({ isFull: true }));
@@ -19,8 +19,7 @@ vi.mock("node:fs/promises", async (original) => {
 
 function open(awaitSpace?: () => Promise<boolean>) {
   disk.isFull = true;
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-full-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, "lock"), "");
   const table = { origin: "http://127.0.0.1:1", roomCode: "7QK4MZ2X", networkId: null };
   const own = { folder, name: "ada", watch: false, addresses: { isTcpOnly: true }, awaitSpace };

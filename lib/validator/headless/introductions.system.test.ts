@@ -1,12 +1,12 @@
 /** Introductions over real TCP on loopback: the links of a session, with a server that never answers. */
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { createDispatch } from "@/lib/network/links/dispatch";
 import { encodeFrame } from "@/lib/network/links/frames";
 import { INCOMING_MAX, INTRODUCTION_MS } from "@/lib/network/links/introductions";
@@ -28,7 +28,7 @@ const ROOM = "7QK4MZ2X";
 const NETWORK = "11".repeat(32) as NetworkId;
 const PATIENCE = { timeout: 20_000, interval: 10 };
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-introductions-"));
+const home = suiteFolder();
 const checks = createSignalChecks(crypto.subtle);
 const randomBytes = (length: number) => crypto.getRandomValues(new Uint8Array(length));
 const newKey = () => generateSigningKey(crypto.subtle);
@@ -39,7 +39,6 @@ const ends: (() => void)[] = [];
 afterEach(() => {
   for (const end of ends.splice(0)) end();
 });
-afterAll(() => rmSync(home, { recursive: true }));
 
 async function identify(seat: SigningKey | null, networkId = NETWORK) {
   const key = await newKey();

@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { openPeersFile, VALIDATORS_MAX } from "./peersFile";
 
 const FIXTURE = readFileSync(new URL("./testing/peers.json", import.meta.url), "utf8");
 const KEY = "ab".repeat(32) as PublicKey;
-const home = mkdtempSync(join(tmpdir(), "roundtable-peers-"));
-afterAll(() => rmSync(home, { recursive: true }));
+const home = suiteFolder();
 
 function folderWith(text?: string) {
   const folder = mkdtempSync(join(home, "data-"));

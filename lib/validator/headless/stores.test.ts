@@ -1,9 +1,8 @@
 /** Which store a process opens when one in its folder is locked, damaged, or left behind. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readdirSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { toHex } from "@/lib/base/bytes";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { StorageWarning, Wish } from "@/lib/port/port";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { WriteBatch } from "@/lib/validator/records/writes";
@@ -28,14 +27,11 @@ let path: string;
 let folder: SeatFolder;
 let warnings: (StorageWarning["code"] | null)[];
 beforeEach(async () => {
-  path = mkdtempSync(join(tmpdir(), "roundtable-stores-"));
+  path = testFolder();
   folder = await openFolder(path);
   warnings = [];
 });
-afterEach(async () => {
-  await folder.release();
-  rmSync(path, { recursive: true });
-});
+afterEach(() => folder.release());
 
 /** Resolves to the file of a closed observer's store. */
 async function leaveStore(name: string, batch: WriteBatch): Promise<string> {

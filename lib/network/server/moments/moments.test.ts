@@ -1,8 +1,8 @@
 /** Shared moments: what was stored comes back, also after a restart, and nobody can fill the disk. The files are real. */
-import { chmodSync, mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { START_MS, startServer } from "@/lib/network/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
 import { MOMENT_BYTES_MAX, MOMENT_KEPT_MS, sharedMomentSchema } from "@/lib/network/signaling/moment";
@@ -14,9 +14,8 @@ const BYTES = new Uint8Array(100 * KIB).map((_, at) => at);
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "moments-"));
+  folder = testFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 const server = () => startServer({ moments: join(folder, "kept") });
 const codeOf = async (response: Response) => [response.status, (await response.json()).code];

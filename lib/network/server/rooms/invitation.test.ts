@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import hostedLobby from "@/lib/network/server/testing/hostedLobby.json";
 import roomWithOffer from "@/lib/network/server/testing/roomWithOffer.json";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
@@ -12,8 +12,7 @@ import { keyOf } from "./entry";
 import { createRoomFiles } from "./roomFiles";
 import { inputFromJson, inputToJson } from "./storedRoom";
 
-const folder = mkdtempSync(join(tmpdir(), "roundtable-invitation-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = suiteFolder();
 const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
 
 test("admitting a validator's key needs the table creator's secret, and the admission survives a server restart", async () => {

@@ -1,10 +1,10 @@
 /** A room keeps its validators' offers of a new table for later visitors. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { heldRoomOf, stateRowOf } from "@/lib/network/server/shared/heldRoom";
 import type { RoomLog } from "@/lib/network/server/shared/roomLog";
 import { createWriter, type WriterDeps } from "@/lib/network/server/shared/writer";
@@ -23,8 +23,7 @@ const [code, NEXT] = ["7QK4MZ2X", "N3XT0000"];
 const STEP_MS = 400;
 
 async function startedTable() {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) });
   const server = restarted();
   const ada = await createPerson("Ada");
@@ -108,8 +107,7 @@ test("an offer to move to a new table is saved in a full room snapshot, for comp
 });
 
 test("an offer to move to a new table loads from a stored file, and its signature still verifies", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-offers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, `3000-${code}.sealed.json`), JSON.stringify(roomWithOffer));
   const offers = createRoomFiles(folder, 3000, expect.fail).load(0)[0]?.room.offers ?? [];
   const checked = await Promise.all(offers.map(createSignalChecks(crypto.subtle).offer));

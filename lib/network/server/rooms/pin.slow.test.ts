@@ -1,10 +1,8 @@
 /** P36: the room of a genesis file. */
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
+import { testFolder } from "@/lib/files/testing/folders";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import { ROOM_IDLE_MS } from "@/lib/network/signaling/members";
@@ -115,8 +113,7 @@ test.each([
 ])(
   "P36: the genesis from which a room code is derived permanently takes that code from another table that %s",
   async (_, phase) => {
-    const folder = mkdtempSync(join(tmpdir(), "roundtable-pin-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     const restarted = () => startServer({ roomFiles: createRoomFiles(folder, 3000, expect.fail) }).hub;
     const own = { genesis: await withOwnCode(genesis), api: true };
     const { roomCode: room } = own.genesis;

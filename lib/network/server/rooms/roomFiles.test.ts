@@ -1,8 +1,8 @@
 /** Tables over restarts of a server that is alone: the files are real, the people sign. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { type Server, startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
 import type { Created, Draft, RoomSnapshot, SignalMessage, SignalResponse } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
@@ -14,10 +14,9 @@ const STREAM = streamId(1);
 let folder: string;
 let complaints: string[];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "rooms-"));
+  folder = testFolder();
   complaints = [];
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Knows what its former life has left in the folder, and nothing else. */
 const start = (port = 3000): Server =>

@@ -1,8 +1,8 @@
 /** P16, P17: seats that earlier versions kept in folders go on in a file, whole and as one signer. */
 import * as fs from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import { openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { differs, sampleHistory } from "@/lib/validator/storage/testing/sampleHistory";
@@ -44,11 +44,10 @@ vi.mock("./segments", async (original) => {
 
 let home: string;
 let seat: string;
-beforeEach(async () => {
-  home = await fs.mkdtemp(join(tmpdir(), "roundtable-import-"));
+beforeEach(() => {
+  home = testFolder();
   seat = join(home, "data", "seat");
 });
-afterEach(() => fs.rm(home, { recursive: true }));
 
 async function restore(files: Readonly<Record<string, string>>): Promise<void> {
   for (const [name, content] of Object.entries(files)) {

@@ -3,18 +3,16 @@ import {
   chmodSync,
   lstatSync,
   mkdirSync,
-  mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { err, ok, type Result } from "@/lib/base/result";
+import { suiteFolder } from "@/lib/files/testing/folders";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
@@ -26,8 +24,7 @@ import { replaceDocument } from "./document";
 import { createGenesisFile, readGenesisFile } from "./genesisFile";
 import { createKeyFile, encryptKeyFile, generateKeyPair, readKeyFile, readPublicIdentity } from "./keyFile";
 
-const home = mkdtempSync(join(tmpdir(), "roundtable-keys-"));
-afterAll(() => rmSync(home, { recursive: true, force: true }));
+const home = suiteFolder();
 const IS_WINDOWS = process.platform === "win32";
 
 let files = 0;

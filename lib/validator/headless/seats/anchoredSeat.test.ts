@@ -1,9 +1,9 @@
 /** The records of a version 3 store that has adopted an anchor beyond log position 2³². Later releases must read them. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
+import { testFolder } from "@/lib/files/testing/folders";
 import { TABLES, type TableName } from "@/lib/validator/storage/engine";
 import { samplePoolEntry } from "@/lib/validator/storage/testing/samples";
 import { openSqliteEngine } from "./sqliteEngine";
@@ -14,8 +14,7 @@ const RECORDS: readonly (readonly [table: TableName, key: string, hex: string])[
 );
 
 test("the store of a node that skipped old blocks opens with its validator set change, Merkle tree, and pending and expired transactions", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-anchored-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const path = join(folder, "seat.db");
   const engine = await openSqliteEngine(path);
   const changes = RECORDS.map(([table, key, hex]) => ({ type: "put", table, key, value: fromHex(hex) }) as const);

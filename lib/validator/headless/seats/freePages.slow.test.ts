@@ -1,9 +1,9 @@
 /** A seat's file shrinks after records were removed, on a real disk. */
-import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import Sqlite from "libsql";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 import { isWalDamaged } from "./walDamage";
@@ -15,8 +15,7 @@ const RECORDS = Array.from({ length: 160 }, (_, index) => ({
 }));
 
 function newPath(): string {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-shrink-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   return join(folder, "seat.db");
 }
 

@@ -1,8 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
+import { testFolder } from "@/lib/files/testing/folders";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { foundingSet } from "@/lib/validator/machine/boot";
 import { seatSteps } from "@/lib/validator/runtime/proofs";
@@ -11,8 +10,7 @@ import { foundTable, keysOf } from "@/lib/validator/runtime/testing/testNetwork"
 import { createSqliteSeat, openSqliteSeat } from "./sqliteSeat";
 
 test("P22: a node that skipped old blocks keeps a validator set change from those blocks across a restart, and can serve it", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "roundtable-steps-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const keys = await Promise.all([0, 1, 2, 3, 4].map(keysOf));
   const { table, signedGenesis } = await foundTable(keys.slice(0, 4), unboundedParams(PRESETS.fast));
   const chain = createAgedChain(table, keys);

@@ -1,8 +1,8 @@
 /** The engine's reads on the calling thread, on SQLite files of a real disk. */
 import * as fs from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { testFolder } from "@/lib/files/testing/folders";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 
@@ -10,8 +10,7 @@ const PAGE_BYTES = 4_096;
 const ALL = { from: "", until: "~" };
 
 async function newPath(): Promise<string> {
-  const folder = await fs.mkdtemp(join(tmpdir(), "roundtable-engine-"));
-  onTestFinished(() => fs.rm(folder, { recursive: true }));
+  const folder = testFolder();
   return join(folder, "seat.db");
 }
 
