@@ -1,11 +1,11 @@
 "use client";
+/** The place of a transaction in the order, between those before and after it in its block. */
 import { Section } from "@/components/inspect/rows";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { shortHash } from "@/lib/page/selectors/hashes";
 import type { ChainPage } from "@/lib/page/state/chain/chainPage";
 import type { BlockDetail } from "@/lib/page/state/chain/checking";
-/** The place of a transaction in the order, between those before and after it in its block. */
 import { ContentLine } from "./content";
 
 export interface NeighboursProps {

@@ -1,8 +1,8 @@
 "use client";
+/** Copies the address of a block or a transaction, for somebody else. */
 import { useForOthers } from "@/components/shell/origins";
 import { CopyButton } from "@/components/ui/copyButton";
 import type { Place } from "@/lib/page/state/chain/tableAddress";
-/** Copies the address of a block or a transaction, for somebody else. */
 import { usePlaceUrl } from "./chainAddress";
 
 export function PlaceLink({ place }: { readonly place: Place }) {

@@ -1,6 +1,6 @@
 "use client";
-import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 /** The content of the ring as a table. */
+import { type DataColumn, DataGrid } from "@/components/dataGrid/dataGrid";
 import { Glyph } from "@/components/glyphs/glyph";
 import { useSelection } from "@/components/shell/address";
 import { REASON_WORDS } from "@/lib/page/selectors/eventWords";

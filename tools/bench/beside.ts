@@ -1,8 +1,9 @@
 /** The results of `npm run bench:beside`, and their table: Roundtable's figures next to those of CometBFT. */
+
+import { median } from "@/lib/base/statistics";
 import type { Figures } from "@/tools/demo/figures";
 import type { ApiFigures } from "./api/ledger";
 import type { LoadFigures } from "./cometbftLoad";
-import { medianOf } from "./measure";
 import type { Machine, Source } from "./origin";
 import { FAR_DELAY_MS, SITE_DELAY_MS } from "./sites";
 import { figure, markdownTable } from "./table";
@@ -113,5 +114,3 @@ export function compare(alike: readonly Pair[], of: Of) {
   const [ours, theirs] = [medianAt("ours"), medianAt("theirs")];
   return { ours, theirs, ratio: ours / theirs };
 }
-
-const median = (values: readonly number[]): number => medianOf(values.toSorted((a, b) => a - b));

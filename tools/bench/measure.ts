@@ -48,12 +48,6 @@ export async function measure(bench: Bench, repetitions: number): Promise<Measur
   };
 }
 
-/** The median of a sorted list. For an even length, this is the mean of the two middle values. */
-export function medianOf(sorted: readonly number[]): number {
-  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
-  return (present(low, "a figure") + present(high, "a figure")) / 2;
-}
-
 export const isMoreBetter = (unit: Unit): boolean => unit.includes("/");
 
 export function reaches({ median, unit }: Pick<Measured, "median" | "unit">, bound: number | null): boolean {

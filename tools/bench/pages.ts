@@ -7,6 +7,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { assert } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { writeDurablySync } from "@/lib/files/durable";
 import { apiTable } from "@/tools/bench/api/results";
 import { evmTable } from "@/tools/bench/evm/results";
 import { relayTable } from "@/tools/bench/relay/results";
@@ -19,7 +20,6 @@ import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
 import { type ThinResults, thinTable } from "./thin";
-import { writeAtomically } from "./writeAtomically";
 
 /** Stores a result and regenerates the tables. */
 export function keepFigures<K extends keyof Stored>(name: K, figures: Stored[K]): void {
@@ -90,10 +90,10 @@ const releasesOf = (results: Captioned): readonly string[] =>
   "release" in results ? [results.release] : [...new Set(results.runs.map(({ release }) => release))];
 
 export function writePages(): void {
-  writeAtomically(resolve(ROOT, CHART_PATH), storedChart());
+  writeDurablySync(resolve(ROOT, CHART_PATH), storedChart());
   for (const [path, tables] of Object.entries(tablesOfPages())) {
     const file = resolve(ROOT, path);
-    writeAtomically(file, withTables(readFileSync(file, "utf8"), tables));
+    writeDurablySync(file, withTables(readFileSync(file, "utf8"), tables));
   }
 }
 

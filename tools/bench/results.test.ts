@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Measured, measure, medianOf, reaches } from "./measure";
+import { type Measured, measure, reaches } from "./measure";
 import { missed, type PartResults, partsTable } from "./results";
 
 const line = (change: Partial<Measured>): Measured => ({
@@ -49,5 +49,4 @@ test("a benchmark's result is the median of its repetitions, excluding the warm-
     prepare: async () => () => figures.shift() ?? 0,
   } as const;
   expect(await measure(bench, 3)).toMatchObject({ median: 3, min: 1, max: 5, repetitions: 3 });
-  expect(medianOf([1, 2, 4, 9])).toBe(3);
 });

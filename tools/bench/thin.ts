@@ -1,7 +1,7 @@
 /** The loads and results of `npm run bench:beside -- --ways thin`, and their table. */
 import { err, ok, type Result } from "@/lib/base/result";
+import { median } from "@/lib/base/statistics";
 import type { LoadFigures } from "./cometbftLoad";
-import { medianOf } from "./measure";
 import type { Machine, Source } from "./origin";
 import { figure, markdownTable } from "./table";
 
@@ -73,7 +73,7 @@ const COLUMNS: readonly Column[] = [
 
 function cell(runs: readonly ThinRun[], { of, decimals = 0, grows }: Column): string {
   function medianAt(side: "ours" | "theirs") {
-    const value = medianOf(runs.map((run) => of(run[side], run) ?? Number.POSITIVE_INFINITY).sort((a, b) => a - b));
+    const value = median(runs.map((run) => of(run[side], run) ?? Number.POSITIVE_INFINITY));
     const isBound = grows && runs.some((run) => run[side].lost > 0);
     const digits = decimals === 0 ? figure(Math.round(value)) : value.toFixed(decimals);
     return { value, isBound, text: Number.isFinite(value) ? `${isBound ? "≥ " : ""}${digits}` : "–" };

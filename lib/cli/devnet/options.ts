@@ -1,8 +1,8 @@
 /** The options and environment variables of `roundtable devnet`. */
 import { hostname as machineName } from "node:os";
+import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
-import { messageOf } from "@/lib/evm/rpc/errors";
 import { type Faults, parseFaults } from "@/lib/gateway/devnet/faults";
 import { readSettings, type Settings } from "@/lib/gateway/settings";
 import { listenAddress } from "@/lib/network/http/reach";

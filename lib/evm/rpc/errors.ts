@@ -36,5 +36,3 @@ export const overLimit = (message: string): RpcError => new RpcError(CODES.limit
 export const unavailable = (message: string): RpcError => new RpcError(CODES.timeout, message);
 export const pruned = (): RpcError => new RpcError(CODES.pruned, "pruned history unavailable");
 export const timedOut = (): RpcError => unavailable("request timed out");
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
