@@ -35,7 +35,7 @@ test("a reader searches the manual, copies a command, and turns the page on a ph
   page.on("console", (message) => message.type() === "error" && complaints.push(message.text()));
   page.on("pageerror", (error) => complaints.push(error.message));
   await page.getByRole("link", { name: "Manual", exact: true }).click();
-  await page.getByRole("searchbox").fill("install CHECKOUT");
+  await page.getByRole("searchbox").fill("installing CHECKOUT");
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "Run a server from a checkout" }).click();
   await page.waitForURL(/install#/);

@@ -4,6 +4,7 @@ import { createElement, Fragment, type ReactNode } from "react";
 import { CopyButton } from "@/components/ui/copyButton";
 import { targetOf } from "@/lib/page/manual/addresses";
 import { diagramOf } from "@/lib/page/manual/diagram";
+import { highlight } from "@/lib/page/manual/highlight";
 import { known, type Page } from "@/lib/page/manual/manual";
 import { Drawing } from "./drawing";
 
@@ -93,13 +94,18 @@ const Wide = ({ children }: { readonly children: ReactNode }) => (
   </div>
 );
 
+const COLOURS = { keyword: "text-attest", string: "text-final", comment: "text-muted" } as const;
+
 function drawCode({ lang, text }: Tokens.Code): ReactNode {
   const diagram = lang === "mermaid" ? diagramOf(text) : null;
   if (diagram !== null) return <Drawing {...diagram} />;
+  const runs = highlight(text, lang).map((run) =>
+    run.kind === undefined ? run.text : createElement("span", { className: COLOURS[run.kind] }, run.text),
+  );
   return (
     <div className="flex items-start rounded-md border border-line bg-panel p-1">
       <Wide>
-        <pre className="px-2 py-1.5 font-mono text-sm">{text}</pre>
+        <pre className="px-2 py-1.5 font-mono text-sm">{together(runs)}</pre>
       </Wide>
       <CopyButton variant="ghost" size="icon" label="Copy the code" text={text} className="print:hidden" />
     </div>

@@ -1,16 +1,15 @@
 /** The results of a search in the manual. */
 import { countOf } from "@/lib/base/words";
-import type { Found, Match } from "@/lib/page/manual/search";
+import { MATCHES_MAX, type Match } from "@/lib/page/manual/search";
 
-export function Matches({ definitions, inHeadings, inText }: Found) {
-  const count = definitions.length + inHeadings.length + inText.length;
+export function Matches({ matches }: { readonly matches: readonly Match[] }) {
+  const count = matches.length;
   return (
     <>
-      <h1>{countOf(count, "section")} found</h1>
-      {count === 0 && <p>Try fewer or shorter words.</p>}
-      <Group name="Definitions" matches={definitions} />
-      <Group name="In headings" matches={inHeadings} />
-      <Group name="In the text" matches={inText} />
+      <h1>{count === MATCHES_MAX ? `The best ${count} matches` : `${countOf(count, "section")} found`}</h1>
+      {count === 0 && <p>Try fewer or other words.</p>}
+      <Group name="Definitions" matches={matches.filter((match) => match.isDefinition)} />
+      <Group name="Sections" matches={matches.filter((match) => !match.isDefinition)} />
     </>
   );
 }

@@ -71,6 +71,6 @@ export const PAGE_LAYERS = {
     what: "reads the manual's Markdown files on the server: pages, links, search, diagrams",
     program: "page",
     folders: ["base"],
-    packages: ["marked", "@dagrejs/dagre", "node:*"],
+    packages: ["marked", "@dagrejs/dagre", "minisearch", "stemmer", "sugar-high", "node:*"],
   },
 } as const satisfies Readonly<Record<string, Layer>>;

@@ -5,7 +5,7 @@ import { Markdown } from "@/components/manual/markdown";
 import { Matches } from "@/components/manual/matches";
 import { HOME } from "@/lib/page/manual/addresses";
 import { type Page, servedManual } from "@/lib/page/manual/manual";
-import { search } from "@/lib/page/manual/search";
+import { servedSearch } from "@/lib/page/manual/search";
 import "./manual.css";
 
 interface Props {
@@ -26,11 +26,10 @@ export async function generateMetadata(props: Props): Promise<Metadata> {
 
 export default async function ManualPage(props: Props) {
   const { query, page } = await requested(props);
-  const manual = servedManual();
   const text = page === undefined ? <Missing /> : <Markdown page={page} />;
   return (
-    <Frame chapters={manual.chapters} page={page} query={query}>
-      {query === "" ? text : <Matches {...search(manual, query)} />}
+    <Frame chapters={servedManual().chapters} page={page} query={query}>
+      {query === "" ? text : <Matches matches={(await servedSearch())(query)} />}
     </Frame>
   );
 }

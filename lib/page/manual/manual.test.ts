@@ -5,8 +5,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { targetOf } from "./addresses";
 import { diagramOf } from "./diagram";
 import { isMissingFromManual, readManualFiles, ruleAt } from "./files";
+import { highlight } from "./highlight";
 import { parseManual, servedManual } from "./manual";
-import { search } from "./search";
+import { createSearch, MATCHES_MAX, servedSearch } from "./search";
+
+const search = await servedSearch();
 
 test.each([
   ["../README.md", { href: "/docs" }],
@@ -19,46 +22,60 @@ test.each([
 });
 
 test.each([
-  [
-    "lists matches in headings separately from matches in the text",
-    "KEY backup",
-    ["/docs/saving#keys", "/docs/saving#keys-1"],
-    ["/docs/saving#disks"],
-  ],
-  ["ignores quotation marks and punctuation", "“saving disks”?", ["/docs/saving#disks"], []],
-  ["finds a variable name in the text", "DATA_DIR", [], ["/docs/saving#disks"]],
-  ["finds nothing for a lone question mark", "?", [], []],
-])("a search of the manual %s", (_, query, ...wanted) => {
-  const files = {
-    "docs/README.md": "# Home\n## Keys",
-    "docs/saving.md": "# Backups\n## `keys`\n## Keys\n## Disks\nkeys in `DATA_DIR`",
-  };
-  const { inHeadings, inText } = search(parseManual(new Map(Object.entries(files))), query);
-  expect([inHeadings, inText].map((matches) => matches.map(({ href }) => href))).toEqual(wanted);
+  ["pausing a tab", "pause"],
+  ["deployment", "operating/deploy"],
+  ["deploying NGINX", "operating/deploy"],
+  ["“backing up”", "backups"],
+  ["replacing a validator", /replace|changing-validators/],
+  ["How do I upgrade?", "upgrading"],
+  ["promethues", /monitoring|metrics/],
+  ["getLogs", "json-rpc"],
+])("the first five matches for %s include %s", (query, page) => {
+  const hrefs = search(query).map(({ href }) => href);
+  expect(hrefs.slice(0, 5).join(" ")).toMatch(page);
 });
 
 test.each([
-  ["quorum", "/docs/concepts/glossary#consensus", "n, f, q: the number of validators"],
-  ["Finality votes", "/docs/concepts/glossary#consensus", "Finality vote (precommit): a vote"],
-  ["not-starter", "/docs/reference/errors#", "not-starter · 403"],
-  ["P1", "/docs/specification/chain#p1-genesis", ""],
+  ["quorum", "concepts/glossary", ""],
+  ["Finality votes", "concepts/glossary", /^Finality vote/],
+  ["not-starter", "reference/errors", /^not-starter/],
+  ["STUN_PORT", "reference/configuration", /^STUN_PORT/],
+  ["--data", "reference/commands", /^--data /],
+  ["P1", "specification/chain#p1-", ""],
 ])("a search for %s begins with its definition", (query, href, excerpt) => {
-  const { definitions, inHeadings } = search(servedManual(), query);
-  const [first] = [...definitions, ...inHeadings];
-  expect(first?.href).toContain(href);
-  expect(first?.excerpt.join("")).toContain(excerpt);
+  const [first] = search(query);
+  expect(first).toMatchObject({ isDefinition: true, href: expect.stringContaining(href) });
+  expect(first?.excerpt.join("")).toMatch(excerpt);
 });
 
-test("an excerpt is the plain text around the words, from the passage that has most of them", () => {
-  const text = `# Home\nA disk.\n\n${"before ".repeat(50)}a [full](x.md)\n**Disk** ${"after ".repeat(50)}`;
-  const [match] = search(parseManual(new Map([["docs/README.md", text]])), "disk full").inText;
-  expect(match?.excerpt).toEqual([
-    expect.stringMatching(/^… (before ){5,12}a $/),
-    "full",
-    " ",
-    "Disk",
-    expect.stringMatching(/^( after){20,30} …$/),
-  ]);
+test("a search ignores punctuation and the end of a long query, and limits its matches", () => {
+  expect(search("?")).toEqual([]);
+  expect(search(`table${" ".repeat(200)}xyzzy`)).toHaveLength(MATCHES_MAX);
+});
+
+test("an excerpt marks other forms of the words, in the passage that has most of them", async () => {
+  const text = `# Home\nA disk.\n\n${"before ".repeat(50)}a [filled](x.md)\n**Disk** ${"after ".repeat(50)}`;
+  const [match] = (await createSearch(parseManual(new Map([["docs/README.md", text]]))))("filling disks");
+  expect(match?.excerpt.join("|")).toMatch(/^… (before ){5,12}a \|filled\| \|Disk\|( after){20,30} …$/);
+});
+
+test.each([
+  ["sh", "open /t/a#key --local # why", ["# why"]],
+  ["js", 'await f("a")', ["await", '"a"']],
+  ["json", '{ "a": "b" }', ['"b"']],
+  ["yaml", "a: true", ["true"]],
+  ["python", "import os", ["import"]],
+  ["text", '# "a"', []],
+])("in the %s block %s, highlighting colours %j", (language, code, coloured) => {
+  expect(highlight(code, language).flatMap(({ kind, text }) => (kind ? [text] : []))).toEqual(coloured);
+});
+
+const blocks = () =>
+  [...servedManual().pages.values()].flatMap(({ tokens }) => tokens.filter((it) => it.type === "code"));
+
+test("highlighting keeps the text of every code block", () => {
+  for (const { text, lang } of blocks())
+    expect(highlight(text, lang).reduce((all, run) => all + run.text, "")).toBe(text);
 });
 
 test("each rule's ID leads to the rule's heading, and an unknown ID is a missing page", () => {
@@ -91,9 +108,7 @@ test("keys and dependencies in an example's folder are not published", () => {
 });
 
 test("every diagram of the manual can be drawn", () => {
-  const sources = [...servedManual().pages.values()]
-    .flatMap(({ tokens }) => tokens)
-    .flatMap((token) => (token.type === "code" && token.lang === "mermaid" ? [token.text] : []));
+  const sources = blocks().flatMap(({ lang, text }) => (lang === "mermaid" ? [text] : []));
   expect(sources).not.toEqual([]);
   expect(sources.filter((source) => diagramOf(source) === null)).toEqual([]);
   expect(diagramOf("flowchart LR\nA{Choice} ==> B")).toBeNull();

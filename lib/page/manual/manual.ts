@@ -1,4 +1,5 @@
 /** The parsed manual: its pages and its table of contents. Only the server runs this. */
+import { extname } from "node:path";
 import { lexer, type MarkedToken, type Token, type Tokens } from "marked";
 import { present } from "@/lib/base/assert";
 import { anchorOf, HOME, placeOf, targetOf } from "./addresses";
@@ -51,7 +52,7 @@ export function parseManual(files: ReadonlyMap<string, string>): Manual {
     if (section === undefined) pages.set(address, pageOf(address, path, lexer(text)));
     else {
       const before = pages.get(address) ?? { path, tokens: lexer(`# ${path.slice(0, -section.length - 1)}`) };
-      const code: Tokens.Code = { type: "code", raw: text, text: text.trimEnd() };
+      const code: Tokens.Code = { type: "code", raw: text, text: text.trimEnd(), lang: extname(path).slice(1) };
       pages.set(address, pageOf(address, before.path, [...before.tokens, ...lexer(`## \`${section}\``), code]));
     }
   }
@@ -101,7 +102,8 @@ function passagesOf(token: MarkedToken, path: string): readonly Passage[] {
     const cells = row.map(({ tokens }) => known(tokens));
     const first = path.startsWith("docs/reference/") ? (cells[0] ?? []) : [];
     const texts = cells.map((cell) => cell.map(textOf).join("")).filter((text) => text !== "");
-    return { text: texts.join(" · "), terms: first.flatMap((part) => textsOf("codespan", part)) };
+    const terms = first.flatMap((part) => textsOf("codespan", part)).map((name) => name.replace(/ <.*/, ""));
+    return { text: texts.join(" · "), terms };
   });
 }
 

@@ -1,76 +1,95 @@
-/** Searches the manual: first the definitions of the query, then the headings that match it, then the other sections. */
-import type { Entry, Heading, Manual, Passage } from "./manual";
+/** Searches the manual's sections with MiniSearch, and lists the definitions of the query first. */
+import MiniSearch from "minisearch";
+import { stemmer } from "stemmer";
+import { present } from "@/lib/base/assert";
+import { fromFiles } from "./files";
+import { type Heading, type Manual, servedManual } from "./manual";
 
-export interface Match extends Entry {
-  readonly depth: number;
-  readonly pageTitle: string;
-  /** Plain text and words of the query in turn, beginning with plain text. */
+type Section = Heading & { readonly pageTitle: string };
+
+export interface Match extends Section {
+  readonly isDefinition: boolean;
+  /** Plain text and matching words in turn, beginning with plain text. */
   readonly excerpt: readonly string[];
 }
 
-export interface Found {
-  /** These sections define the query as a term. */
-  readonly definitions: readonly Match[];
-  /** These headings contain one of the words, and together with their page's title and address all of them. */
-  readonly inHeadings: readonly Match[];
-  /** The other sections with all words. */
-  readonly inText: readonly Match[];
+/** Enough for a pasted error message. */
+const QUERY_LETTERS_MAX = 120;
+/** Each match costs an excerpt. */
+export const MATCHES_MAX = 40;
+
+/** A name such as `STUN_PORT`, `--data` or `127.0.0.1` is one word. */
+const WORD = /(?:--)?[\p{L}\p{N}]+(?:(?:[_-]|\.(?=\d))[\p{L}\p{N}]+)*/gu;
+const STOP_WORD = /^(an?|and|the|that|it|of|to|is|are|do|does|can|i|my|how|what|why)$/i;
+
+const wordsOf = (text: string): string[] => text.match(WORD)?.filter((word) => !STOP_WORD.test(word)) ?? [];
+const partsOf = (word: string): string[] => word.split(/[_-]|(?<=[a-z])(?=[A-Z])/).filter(Boolean);
+/** A name is also found by its parts: `eth_getLogs` by "getLogs" and by "logs". */
+const formsOf = (word: string): string[] =>
+  /^.[a-z]*$/.test(word) ? [word] : [...new Set([word, ...word.split(/[_-]/), ...partsOf(word)])];
+/** Porter's algorithm alone gives "deploi" for "deploy", but "deploy" for "deployment". */
+const stemOf = (word: string): string => stemmer(word).replace(/y$/, "i");
+
+export const servedSearch = fromFiles(() => createSearch(servedManual()));
+
+/** Builds the index in small steps, because the same process relays messages between validators. */
+export async function createSearch({ pages }: Manual): Promise<(query: string) => readonly Match[]> {
+  const sections = [...pages.values()].flatMap(({ title, headings }) =>
+    Array.from(headings.values(), (heading) => ({ ...heading, pageTitle: title })),
+  );
+  const index = new MiniSearch({
+    fields: ["title", "pageTitle", "text"],
+    tokenize: (text) => wordsOf(text).flatMap(formsOf),
+    processTerm: stemOf,
+    searchOptions: { combineWith: "AND", boost: { title: 3 }, prefix: (stem) => stem.length > 2 },
+  });
+  await index.addAllAsync(
+    sections.map((it, id) => ({ ...it, id, text: it.passages.map(({ text }) => text).join(" ") })),
+  );
+  return (query) => {
+    const words = wordsOf(query.slice(0, QUERY_LETTERS_MAX));
+    let hits = index.search("", { tokenize: () => [...new Set(words)] });
+    if (hits.length === 0)
+      hits = index.search("", { tokenize: () => [...new Set(words.flatMap(partsOf))], fuzzy: 0.2 });
+    return hits
+      .map(({ id, terms }) => {
+        const section = present(sections[id], "an indexed section");
+        return { section, stems: new Set(terms), definition: definitionIn(section, words) };
+      })
+      .sort((a, b) => Number(b.definition !== undefined) - Number(a.definition !== undefined))
+      .slice(0, MATCHES_MAX)
+      .map(({ section, stems, definition }) => {
+        const texts = (definition === undefined ? section.passages : [definition]).map(({ text }) => text);
+        return { ...section, isDefinition: definition !== undefined, excerpt: excerptOf(texts, stems) };
+      });
+  };
 }
 
-/** Each word costs a pass over the manual. */
-const WORDS_MAX = 16;
+/** Equal for a term and its plural. Stems would confuse terms such as "proposer" and "proposal". */
+const keyOf = (words: readonly string[]): string => words.join(" ").toLowerCase().replace(/s$/, "");
 
-const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}_-]+(\.\w+)*/gu) ?? [];
-
-/** Equal for a term and its plural. */
-const keyOf = (term: string): string => wordsOf(term).join(" ").replace(/s$/, "");
-
-export function search({ pages }: Manual, query: string): Found {
-  const words = [...new Set(wordsOf(query))].slice(0, WORDS_MAX);
-  const definitions: Match[] = [];
-  const inHeadings: Match[] = [];
-  const inText: Match[] = [];
-  const key = keyOf(query);
-  for (const { title: pageTitle, href, headings } of words.length === 0 ? [] : pages.values()) {
-    const page = `${pageTitle} ${href}`.toLowerCase();
-    const matches = (text: string): boolean =>
-      words.every((word) => page.includes(word) || text.includes(word)) && words.some((word) => text.includes(word));
-    for (const heading of headings.values()) {
-      const { title, depth, passages } = heading;
-      const definition = passages.find(({ terms }) => terms.some((term) => keyOf(term) === key));
-      const match = (): Match => {
-        const excerpt = excerptOf((definition ?? bestOf(heading, words))?.text ?? "", words);
-        return { title, href: heading.href, depth, pageTitle, excerpt };
-      };
-      if (definition !== undefined) definitions.push(match());
-      else if (matches(title.toLowerCase())) inHeadings.push(match());
-      else if (matches([title, ...passages.map(({ text }) => text)].join(" ").toLowerCase())) inText.push(match());
-    }
-  }
-  // The heading of a rule, such as "P1 Genesis", defines both its ID and its name.
-  const isNamed = ({ title }: Match): boolean => title.split(/(?<=^[A-Z]\d+) /).some((part) => keyOf(part) === key);
-  inHeadings.sort((a, b) => Number(isNamed(b)) - Number(isNamed(a)) || a.depth - b.depth);
-  return { definitions, inHeadings, inText };
-}
-
-/** The first of the passages with the most words. */
-function bestOf({ passages }: Heading, words: readonly string[]): Passage | undefined {
-  const counts = passages.map(({ text }) => words.filter((word) => text.toLowerCase().includes(word)).length);
-  return passages[counts.indexOf(Math.max(...counts))];
+/** The heading of a rule, such as "P1 Genesis", defines both its ID and its name. */
+function definitionIn({ title, passages }: Section, words: readonly string[]) {
+  const isQuery = (term: string): boolean => keyOf(wordsOf(term)) === keyOf(words);
+  const rule = /^([A-Z]\d+) (.+)/.exec(title);
+  return rule?.some(isQuery) ? passages[0] : passages.find(({ terms }) => terms.some(isQuery));
 }
 
 /** About two lines. */
 const EXCERPT_LETTERS = 220;
 const LEAD_LETTERS = 60;
 
-/** Cuts a passage between words, around the first word of the query. */
-function excerptOf(passage: string, words: readonly string[]): readonly string[] {
-  const text = passage.replace(/\s+/g, " ").trim();
-  // Of the characters of a word, only the dot is special in a pattern.
-  const escaped = words.toSorted((a, b) => b.length - a.length).map((word) => word.replaceAll(".", "\\."));
-  const pattern = new RegExp(`(${escaped.join("|")})`, "i");
-  const first = text.search(pattern);
+/** Cuts the text with the most stems between words, around its first match. */
+function excerptOf(texts: readonly string[], stems: ReadonlySet<string>): readonly string[] {
+  const stemsIn = (word: string) =>
+    formsOf(word)
+      .map(stemOf)
+      .filter((stem) => stems.has(stem));
+  const mark = (text: string) => text.replace(WORD, (word) => (stemsIn(word).length > 0 ? `\0${word}\0` : word));
+  const counts = texts.map((text) => new Set([...new Set(wordsOf(text))].flatMap(stemsIn)).size);
+  const text = mark(texts[counts.indexOf(Math.max(...counts))] ?? "").replace(/\s+/g, " ");
+  const first = text.indexOf("\0");
   const from = first < EXCERPT_LETTERS - LEAD_LETTERS ? 0 : text.lastIndexOf(" ", first - LEAD_LETTERS) + 1;
   const until = text.indexOf(" ", from + EXCERPT_LETTERS);
-  return `${from > 0 ? "… " : ""}${until < 0 ? text.slice(from) : `${text.slice(from, until)} …`}`.split(pattern);
+  return `${from > 0 ? "… " : ""}${until < 0 ? text.slice(from) : `${text.slice(from, until)} …`}`.split("\0");
 }
