@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
 import type { FromEthereum } from "@/lib/evm/browser/messages";
 import { type Actor, createNetwork, expectGuest, expectRole, JOIN_MS, openView, test } from "./actors";
-import { EVM, headOf, paymentsOn, type Rpc, rpcOf } from "./ethereumNodes";
+import { EVM, headOf, overHttp, paymentsOn, rpcOf } from "./ethereumNodes";
 import { test as withBrowsers } from "./ownBrowsers";
 import { plainOf, SWITCHES } from "./plainHttp";
 import { startGateway } from "./processes";
@@ -218,13 +218,3 @@ async function damageStores(): Promise<number> {
     if (entry instanceof FileSystemDirectoryHandle && entry.name.startsWith("ethereum-")) await damage(entry);
   return flips;
 }
-
-const overHttp =
-  (url: string): Rpc =>
-  async (method, params = []) => {
-    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const response = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
-    const { result, error } = (await response.json()) as { result?: unknown; error?: unknown };
-    if (result === undefined) throw new Error(`${url} answered ${response.status}: ${JSON.stringify(error)}`);
-    return result;
-  };

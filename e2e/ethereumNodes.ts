@@ -61,3 +61,14 @@ export async function headOf(node: Rpc) {
   const { number, hash, stateRoot } = block as Readonly<Record<"number" | "hash" | "stateRoot", string>>;
   return { number: Number(number), hash, stateRoot };
 }
+
+/** JSON-RPC at a URL. A failure carries the fields of the error in the response. */
+export const overHttp =
+  (url: string): Rpc =>
+  async (method, params = []) => {
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    const response = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const { result, error } = await response.json();
+    if (result === undefined) throw Object.assign(new Error(`${method}: ${url} answered ${response.status}`), error);
+    return result;
+  };

@@ -3,6 +3,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { expect, type Page } from "@playwright/test";
 import { type Actor, expectBlocks, test } from "@/e2e/actors";
 import { expectAccessible } from "@/e2e/axe";
+import { replay } from "@/e2e/replay";
 
 /** Rounds need committer and drawn proposer, and with one of four away 7 of 16 rounds lack one of them (P7). */
 const FAILED_ROUND_MS = 60_000;
@@ -32,11 +33,6 @@ async function exported(page: Page, path: string): Promise<string> {
   ]);
   await download.saveAs(path);
   return readFile(path, "utf8");
-}
-
-async function replay(page: Page, path: string): Promise<void> {
-  await page.goto("/replay");
-  await page.getByLabel("Trace file").setInputFiles(path);
 }
 
 test("a user rewinds the view to a failed round, exports the tab's event history, and replays that file on another page", async ({
@@ -91,7 +87,7 @@ test("a user rewinds the view to a failed round, exports the tab's event history
   const text = await exported(page, path);
   const digest = /"digest":"([0-9a-f]+)"/.exec(text.trimEnd().split("\n").at(-2) ?? "")?.[1] ?? "nothing recorded";
   const other = await network.context.newPage();
-  await replay(other, path);
+  await replay(other, "/replay", path);
   const bar = other.getByRole("region", { name: "Replay" });
   await expect(bar).toContainText("the results match", { timeout: PROOF_MS });
   await expect(bar).toContainText(digest);
@@ -102,7 +98,7 @@ test("a user rewinds the view to a failed round, exports the tab's event history
 
   // What would decide does not come: that says nothing of the file.
   await other.route(/turbopack-worker/, (route) => route.abort());
-  await replay(other, path);
+  await replay(other, "/replay", path);
   await expect(bar).toContainText("? The trace could not be verified: the verifier did not load.");
   await other.unrouteAll();
 
@@ -113,10 +109,10 @@ test("a user rewinds the view to a failed round, exports the tab's event history
     path,
     lines.map((line, i) => (i === step ? line.replace('"wallMs":', '"wallMs":9') : line)).join("\n"),
   );
-  await replay(other, path);
+  await replay(other, "/replay", path);
   await expect(bar).toContainText(`first at line ${step + 1}`, { timeout: PROOF_MS });
   await writeFile(path, lines.map((line, i) => (i === 20 ? "nonsense" : line)).join("\n"));
-  await replay(other, path);
+  await replay(other, "/replay", path);
   await expect(other.getByText("trace.ndjson, line 21")).toBeVisible();
   await expectAccessible(other, "replay");
 });

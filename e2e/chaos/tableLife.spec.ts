@@ -6,13 +6,14 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
+import { overHttp } from "@/e2e/ethereumNodes";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { responds } from "@/tools/harness/process";
 import { releasesFrom, releasesOf } from "./olderRelease";
 import { type Commands, type Installation, install, type Service } from "./operators";
-import { PAYEE, rpcOf, startTraffic, type Traffic } from "./traffic";
+import { PAYEE, startTraffic, type Traffic } from "./traffic";
 
 const expect = expectBriefly.configure({ timeout: 120_000 });
 const older = releasesOf("1.1.0")[0]?.checkout ?? "";
@@ -224,7 +225,7 @@ async function verifyReceipts(): Promise<void> {
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
 const at = (folder: string): Running => present(current.get(folder), `a process in ${folder}`);
 const ready = ({ until, origin }: Running) => until(`${origin}/ready`, () => responds(`${origin}/ready`));
-const rpc = (name: string) => rpcOf(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${genesis().roomCode}/rpc`);
+const rpc = (name: string) => overHttp(`http://127.0.0.1:${ports.get(name)}/api/v1/tables/${genesis().roomCode}/rpc`);
 
 const genesis = (): Record<"roomCode" | "networkId", string> => JSON.parse(read(installed.home, "table.json"));
 const linkPath = (): string => `/r/${genesis().roomCode}#${genesis().networkId}`;

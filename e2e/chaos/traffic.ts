@@ -78,13 +78,3 @@ export function startTraffic(
     },
   };
 }
-
-export const rpcOf =
-  (url: string): Rpc =>
-  async (method, params = []) => {
-    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const response = await fetch(url, { method: "POST", headers: { "content-type": "application/json" }, body });
-    const { result, error } = await response.json();
-    if (result === undefined) throw Object.assign(new Error(`${method} has failed`), error);
-    return result;
-  };

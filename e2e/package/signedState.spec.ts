@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
 import { createNetwork } from "@/e2e/actors";
-import { type Rpc, rpcOf } from "@/e2e/ethereumNodes";
+import { overHttp, type Rpc, rpcOf } from "@/e2e/ethereumNodes";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { responds, textOf } from "@/tools/harness/process";
@@ -133,16 +133,7 @@ function say(count: number): void {
   for (let line = 0; line < count; line++) seats[0]?.say(`line ${lines++}`);
 }
 
-const rpc: Rpc = async (method, params = []) => {
-  const response = await fetch(`${gateway.origin}/api/v1/tables/${table.roomCode}/rpc`, {
-    method: "POST",
-    headers: { "content-type": "application/json" },
-    body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
-  });
-  const { result, error } = await response.json();
-  if (result === undefined) throw Object.assign(new Error(`${method} has failed`), error);
-  return result;
-};
+const rpc: Rpc = (method, params) => overHttp(`${gateway.origin}/api/v1/tables/${table.roomCode}/rpc`)(method, params);
 
 /** Resolves to the number of the payment's block. */
 async function pay(): Promise<string> {

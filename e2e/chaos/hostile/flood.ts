@@ -4,7 +4,8 @@ import { constants, setPriority } from "node:os";
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
-import { TRANSACTION_VERSION, type Transaction } from "@/lib/protocol/chain/transaction";
+import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Unsigned, Vote } from "@/lib/protocol/chain/votes";
 import type { WireMessage } from "@/lib/protocol/wire/message";
 import { type Liar, nobodysBlock, signed } from "./liar";
@@ -89,9 +90,4 @@ function randomIds(): TxId[] {
   return Array.from({ length: IDS }, (_, i) => hex.slice(64 * i, 64 * (i + 1)) as TxId);
 }
 
-const randomTransaction = (): Transaction => ({
-  version: TRANSACTION_VERSION,
-  namespace: 0,
-  salt: new Uint8Array(0),
-  payload: Uint8Array.from(randomBytes(64)),
-});
+const randomTransaction = (): Transaction => unsaltedTx(Uint8Array.from(randomBytes(64)));

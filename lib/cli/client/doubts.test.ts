@@ -1,12 +1,7 @@
 import { expect, test } from "vitest";
+import { collected } from "@/lib/base/testing/collected";
 import { linesOf } from "@/lib/cli/lines";
 import { withDoubts } from "./doubts";
-
-async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
-  const all: T[] = [];
-  for await (const item of items) all.push(item);
-  return all;
-}
 
 test("input lines with invalid UTF-8 or carriage returns are sent unchanged, with one warning for each kind", async () => {
   const told: string[] = [];

@@ -1,15 +1,10 @@
 import { expect, test } from "vitest";
+import { collected } from "@/lib/base/testing/collected";
 import type { Line } from "@/lib/cli/lines";
 import { submitAll } from "./submitAll";
 
 async function* linesOf(...texts: readonly string[]): AsyncGenerator<Line> {
   for (const text of texts) yield { bytes: new TextEncoder().encode(text), length: text.length };
-}
-
-async function collected<T>(items: AsyncIterable<T>): Promise<readonly T[]> {
-  const all: T[] = [];
-  for await (const item of items) all.push(item);
-  return all;
 }
 
 test("an empty line is refused with its line number, but empty lines at the end of the input are ignored", async () => {

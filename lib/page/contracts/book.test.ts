@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { contractPrefix, removeContracts } from "@/lib/page/state/ethereum/storedKeys";
 import { type Book, CONTRACTS_MAX, contractAt, hasRoom, isDeployed, openBook } from "./book";
 import { abiOf } from "./testing/abis";
@@ -8,17 +9,8 @@ const HASH = `0x${"ab".repeat(32)}` as const;
 const abi = abiOf("function f((uint8 a, string b)[] list) view returns (bool)", "event E(address indexed a)");
 
 function browser() {
-  const items = new Map<string, string>();
   let nowMs = 0;
-  const local = {
-    getItem: (key: string) => items.get(key) ?? null,
-    setItem: (key: string, value: string) => void items.set(key, value),
-    removeItem: (key: string) => void items.delete(key),
-    key: (at: number) => [...items.keys()][at] ?? null,
-    get length() {
-      return items.size;
-    },
-  };
+  const local = memoryStorage();
   return { local, open: (table = "table") => openBook(local, table, () => nowMs++) };
 }
 

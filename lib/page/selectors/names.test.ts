@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { nameFault } from "@/lib/protocol/chain/names";
 import {
   atStart,
@@ -12,14 +13,6 @@ import {
   rememberName,
 } from "./names";
 
-const memory = () => {
-  const kept = new Map<string, string>();
-  return {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value),
-  };
-};
-
 describe("validator names", () => {
   test("a generated name is valid in a genesis", () => {
     fc.assert(
@@ -30,7 +23,7 @@ describe("validator names", () => {
   });
 
   test("a user's name is stored and reused", () => {
-    const remembers = memory();
+    const remembers = memoryStorage();
     const first = ownName(remembers, () => 0.3);
     expect(ownName(remembers, () => 0.9)).toBe(first);
     rememberName(remembers, "Grace");
@@ -43,7 +36,7 @@ describe("validator names", () => {
     expect(nameFaultWords("Ada (practice)")).toMatch(/practice validators/);
     expect(nameFaultWords("Ada")).toBeUndefined();
     expect(nameFaultWords("\u3164")).toMatch(/visible character/);
-    const remembers = memory();
+    const remembers = memoryStorage();
     rememberName(remembers, "Ada (practice)");
     expect(ownName(remembers, () => 0)).toBe("Amber Badger");
     expect(practiceName(["Ada", "Ben (practice)"])).toBe("Cai (practice)");
@@ -68,7 +61,7 @@ describe("validator names", () => {
   });
 
   test("an invalid stored name is replaced with a generated name", () => {
-    const remembers = memory();
+    const remembers = memoryStorage();
     rememberName(remembers, "‮");
     expect(ownName(remembers, () => 0)).toBe("Amber Badger");
   });

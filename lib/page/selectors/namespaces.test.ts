@@ -1,14 +1,10 @@
 import { expect, test } from "vitest";
+import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { namespacesOf } from "./namespaces";
 
 test("a block's transactions are counted by namespace, the fullest first", () => {
-  const tx = (namespace: number, bytes: number): Transaction => ({
-    version: 1,
-    namespace,
-    salt: new Uint8Array(0),
-    payload: new Uint8Array(bytes),
-  });
+  const tx = (namespace: number, bytes: number): Transaction => unsaltedTx(new Uint8Array(bytes), namespace);
   const body = [tx(7, 10), tx(0, 5), tx(7, 20), tx(3, 5)];
   const bytesOf = (...of: number[]) => of.reduce((sum, at) => sum + encodedTxBytes(body[at] as Transaction), 0);
   expect(namespacesOf(body)).toEqual([

@@ -5,15 +5,11 @@ import { toHex } from "@/lib/base/bytes";
 import type { NetworkId } from "./ids";
 import { type NamespaceProof, namespaceProofFault, proveNamespace } from "./namespaceProof";
 import { entryHash, namespaceEntries, namespacesOf } from "./namespaces";
-import { TRANSACTION_VERSION, type Transaction, txIdOf } from "./transaction";
+import { unsaltedTx } from "./testing/samples";
+import { type Transaction, txIdOf } from "./transaction";
 
 const NETWORK = "00".repeat(32) as NetworkId;
-const txOf = (namespace: number, text: string): Transaction => ({
-  version: TRANSACTION_VERSION,
-  namespace,
-  salt: new Uint8Array(0),
-  payload: new TextEncoder().encode(text),
-});
+const txOf = (namespace: number, text: string): Transaction => unsaltedTx(new TextEncoder().encode(text), namespace);
 const idOf = (tx: Transaction) => txIdOf(NETWORK, tx);
 
 describe("P27: the namespaces of a block", () => {

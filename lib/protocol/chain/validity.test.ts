@@ -3,7 +3,7 @@ import type { Header } from "./header";
 import type { BlockId, LogRoot, TxId } from "./ids";
 import { extensionOf } from "./namespaces";
 import { BETA_BYTES, nextSeed } from "./seed";
-import { hashOf, sampleBytes, sampleTable, seededDraw } from "./testing/samples";
+import { hashOf, sampleBytes, sampleTable, seededDraw, unsaltedTx } from "./testing/samples";
 import { encodedTxBytes, type Transaction, transactionCodec, transactionFault, txIdOf } from "./transaction";
 import { bodyFault, drawFault, genesisTip, headerFault, idsFault, tipOf } from "./validity";
 
@@ -14,12 +14,7 @@ const parent = { ...genesisTip(table), height: 6, logSize: 2 };
 const beta = sampleBytes(draw, BETA_BYTES);
 beta[BETA_BYTES - 1] = 2;
 
-const txOf = (payload: string): Transaction => ({
-  version: 1,
-  namespace: 0,
-  salt: new Uint8Array(0),
-  payload: Uint8Array.from(Buffer.from(payload)),
-});
+const txOf = (payload: string): Transaction => unsaltedTx(Uint8Array.from(Buffer.from(payload)));
 const BODY = [txOf("first"), txOf("second")];
 const IDS = BODY.map((tx) => txIdOf(networkId, tx));
 

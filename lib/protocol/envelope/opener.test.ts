@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
 import { concatBytes } from "@/lib/base/bytes";
 import { ANSWER_HEIGHTS_MAX, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { answerIn, splitEntries } from "./answer";
@@ -12,12 +13,7 @@ import { blockIdAt, named, SEALING, sealedTable } from "./testing/sealedTable";
 
 const p = await loadPrimitives();
 const t = sealedTable(p, 4);
-const plainTx = (text: string): Transaction => ({
-  version: 1,
-  namespace: 7,
-  salt: new Uint8Array(0),
-  payload: ascii(text),
-});
+const plainTx = (text: string): Transaction => unsaltedTx(ascii(text), 7);
 const sealed = (text: string) => seal(p, t.table, plainTx(text), named(text));
 const [A, B] = [sealed("a"), sealed("b")];
 const entry = (seat: number, tx: Transaction) => present(t.entryOf(seat, tx), "an entry");

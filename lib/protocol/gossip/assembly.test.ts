@@ -2,19 +2,14 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Header } from "@/lib/protocol/chain/header";
 import type { BlockId, TxId } from "@/lib/protocol/chain/ids";
-import { hashOf, sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
+import { hashOf, sampleHeader, seededDraw, unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Assembly, assembled, begin, bodyIn, createAssembly, supply } from "./assembly";
 
 const HEADER: Header = sampleHeader(seededDraw(1));
 const blockId = (name: string): BlockId => hashOf<BlockId>(`block ${name}`);
 const idOf = (name: string): TxId => hashOf<TxId>(name);
-const txOf = (name: string): Transaction => ({
-  version: 1,
-  namespace: 0,
-  salt: new Uint8Array(0),
-  payload: Uint8Array.from(Buffer.from(name)),
-});
+const txOf = (name: string): Transaction => unsaltedTx(Uint8Array.from(Buffer.from(name)));
 const content = (names: string) => ({ header: HEADER, txIds: [...names].map(idOf) });
 const nothing = () => undefined;
 const knows = (names: string) => (id: TxId) =>

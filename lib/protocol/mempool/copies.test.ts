@@ -1,14 +1,10 @@
 import { expect, test } from "vitest";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { addToPool, createPool, LANE_LIMITS, removeFromPool, roomIn } from "./pool";
 
-const txOf = (bytes: number): Transaction => ({
-  version: 1,
-  namespace: 0,
-  salt: new Uint8Array(),
-  payload: new Uint8Array(bytes),
-});
+const txOf = (bytes: number): Transaction => unsaltedTx(new Uint8Array(bytes));
 
 /** An observer has filled its lane, and seat 1 has forwarded all of it. */
 function forwardedBacklog(tx: Transaction) {

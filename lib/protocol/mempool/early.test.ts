@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { type Early, heldTx, offer, release, resolve, takeGaps, takeOrphans } from "./early";
 import {
@@ -19,12 +20,7 @@ import {
 } from "./pool";
 import { takeFromPool } from "./selection";
 
-const txOf = (bytes = 1): Transaction => ({
-  version: 1,
-  namespace: 0,
-  salt: new Uint8Array(0),
-  payload: new Uint8Array(bytes),
-});
+const txOf = (bytes = 1): Transaction => unsaltedTx(new Uint8Array(bytes));
 const PEERS: readonly LaneId[] = ["seat 1", "seat 2", "guest 0", "guest 1"];
 
 /** A proposer whose peers are named after their lanes. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { PublicKey, TxId } from "@/lib/protocol/chain/ids";
-import { hashOf } from "@/lib/protocol/chain/testing/samples";
+import { hashOf, unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import { encodedTxBytes, type Transaction } from "@/lib/protocol/chain/transaction";
 import {
   addToPool,
@@ -26,12 +26,7 @@ import { type Naive, naiveAdd, naiveTake } from "./testing/naivePool";
 
 const idOf = (name: string): TxId => hashOf<TxId>(name);
 /** A transaction that takes exactly so many bytes. */
-const txOf = (bytes: number): Transaction => ({
-  version: 1,
-  namespace: 0,
-  salt: new Uint8Array(0),
-  payload: new Uint8Array(bytes - 13),
-});
+const txOf = (bytes: number): Transaction => unsaltedTx(new Uint8Array(bytes - 13));
 const SMALL = txOf(100);
 const ALL = { txs: 1_000, bytes: 10 ** 9 };
 

@@ -4,11 +4,10 @@
  */
 import { expect, test } from "vitest";
 import type { PeerId } from "@/lib/base/peer";
-import { sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { RANGE_BYTES } from "@/lib/protocol/wire/limits";
-import type { Range } from "@/lib/protocol/wire/message";
 import { countIn } from "./gaps";
 import { arrive, createSync, nextRange, noteHead, requestsDue, type Sync } from "./sync";
+import { rangeOf } from "./testing/neighbours";
 
 const TARGET = 1_000;
 /** So large are the blocks that no more of them make a range. */
@@ -18,7 +17,6 @@ const LACKING_BYTES = (TARGET / RANGE_BLOCKS) * RANGE_BYTES;
 const QUEUE_BYTES = 9 * 1024 * 1024;
 const STEP_MS = 250;
 
-const header = sampleHeader(seededDraw(1));
 const body = [
   { version: 1, namespace: 0, salt: new Uint8Array(0), payload: new Uint8Array(RANGE_BYTES / RANGE_BLOCKS - 13) },
 ] as const;
@@ -57,7 +55,7 @@ function catchUp(peers: number, bytesPerMs: number, isShared = true) {
     const busy = [...lines].filter(([, line]) => line.length > 0);
     for (const [peer, line] of busy)
       for (const sent of carried(line, (STEP_MS * bytesPerMs) / (isShared ? busy.length : 1)))
-        arrive(sync, peer, rangeOf(sent), nowMs + STEP_MS);
+        arrive(sync, peer, rangeOf(sent.from, sent.count, body), nowMs + STEP_MS);
   }
   return { tookMs: nowMs, bytes };
 }
@@ -87,14 +85,3 @@ function carried(line: Sending[], bytes: number): Sending[] {
   }
   return done;
 }
-
-const rangeOf = ({ from, count }: Sending): Range => ({
-  type: "range",
-  from,
-  blocks: Array.from({ length: count }, (_, i) => ({
-    header: { ...header, height: from + i },
-    body,
-    certificate: null,
-  })),
-  prunedBelow: 0,
-});

@@ -27,6 +27,7 @@ import {
   sampleTxIds,
   sampleVote,
   seededDraw,
+  unsaltedTx,
 } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { createWire, WIRE_VERSION } from "./codec";
@@ -233,12 +234,7 @@ describe("P23: the message size limits", () => {
   /** All seats sign, every list is full. */
   const most: Draw = (max) => max;
   const ids = (count: number): TxId[] => Array.from({ length: count }, () => hashOf<TxId>("id"));
-  const txOf = (bytes: number): Transaction => ({
-    version: 1,
-    namespace: 0,
-    salt: new Uint8Array(0),
-    payload: new Uint8Array(bytes - 13),
-  });
+  const txOf = (bytes: number): Transaction => unsaltedTx(new Uint8Array(bytes - 13));
   const attestation = sampleAttested(most, n);
   const nullifications = Array.from({ length: BUNDLED_NULLIFICATIONS_MAX }, () => sampleNullified(most, n));
   const certificate = sampleFinalized(most, n);

@@ -8,11 +8,11 @@ import { peerOf } from "@/lib/protocol/consensus/testing/testMessages";
 import { wireOf } from "@/lib/protocol/wire/codec";
 import type { Range, RangeBlock } from "@/lib/protocol/wire/message";
 import { chainOf, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode } from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, emptyDisk } from "@/lib/validator/machine/testing/testNode";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { runAsync } from "@/lib/validator/storage/procedure";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
-import { emptyTables, type MemoryTables, writeTo } from "@/lib/validator/storage/tables";
+import { type MemoryTables, writeTo } from "@/lib/validator/storage/tables";
 import type { MessageVerifier } from "./messageVerifier";
 import { createRunner } from "./runner";
 import { rangeFor } from "./serve";
@@ -27,15 +27,6 @@ const ALL = CHAIN.map(({ grown: _, tip: __, ...block }) => block);
 const [BLOCKS, LATER] = [ALL.slice(0, 600), ALL.slice(600)];
 const [FIRST, LAST] = [3, 579];
 
-const emptyDisk = (): MemoryTables =>
-  emptyTables({
-    roomCode: "SAMP1E00",
-    vrfSecret: new Uint8Array(32),
-    purpose: "observer",
-    createdAtMs: 0,
-    signingKey: { type: "raw", secretKey: new Uint8Array(32) },
-  });
-
 const logOf = (blocks: typeof ALL): LogPart => ({
   filled: blocks.flatMap(({ header }) => (header.txCount === 0 ? [] : [{ height: header.height, count: 1 }])),
   ids: blocks.flatMap(({ txIds }) => txIds),
@@ -48,7 +39,7 @@ function withoutPast(
   neighbours: readonly Alter[] = [(range) => range],
   disk: (store: Store) => Partial<Store> = () => ({}),
 ) {
-  const [own, others] = [emptyDisk(), emptyDisk()];
+  const [own, others] = [emptyDisk("observer"), emptyDisk("observer")];
   writeTo(others, { final: { blocks: BLOCKS, tiles: [] } });
   writeTo(own, { final: { blocks: BLOCKS.slice(0, FIRST - 1), tiles: [] } });
   const tiles = CHAIN.slice(0, BLOCKS.length).flatMap(({ grown }) => grown.tiles);

@@ -7,21 +7,14 @@ import { vrfAlpha } from "@/lib/protocol/chain/seed";
 import { createSharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { signedBytes } from "@/lib/protocol/chain/votes";
-import { vrfKey, vrfProve } from "@/lib/protocol/crypto/ecvrf";
-import { openSigningKey } from "@/lib/protocol/crypto/signer";
+import { vrfProve } from "@/lib/protocol/crypto/ecvrf";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
 import { createMessageVerifier, proveAndSign, type SeatKeys } from "./messageVerifier";
+import { keysOf } from "./testing/testNetwork";
 
 const NETWORK = hashOf<NetworkId>("network");
 const SEED = hashOf<Seed>("seed");
-
-async function keysOf(fill: number): Promise<SeatKeys> {
-  const signing = await openSigningKey({ type: "raw", secretKey: new Uint8Array(32).fill(fill) });
-  if (!signing.ok) throw new Error(signing.error.detail);
-  const vrfSecret = new Uint8Array(32).fill(fill + 100);
-  return { signing: signing.value, vrf: vrfKey(vrfSecret), vrfSecret };
-}
 
 const messageVerifier = createMessageVerifier(createVerifier(globalThis.crypto.subtle));
 
@@ -50,14 +43,14 @@ async function commitmentOf(
 
 describe("P5: a VRF commitment", () => {
   test("that a validator has proved and signed is accepted, and the verifier derives the VRF output from the proof", async () => {
-    const { checks, beta, mint } = await commitmentOf(await keysOf(1));
+    const { checks, beta, mint } = await commitmentOf(await keysOf(0));
     const checked = await messageVerifier.check(checks);
     expect(checked?.beta).toEqual(beta);
     expect(mint(checked?.beta ?? null)).toMatchObject({ commitment: { beta } });
   });
 
   test("P5: is deterministic for the same key and round", async () => {
-    const keys = await keysOf(1);
+    const keys = await keysOf(0);
     expect((await commitmentOf(keys)).checks).toEqual((await commitmentOf(keys)).checks);
   });
 
@@ -76,14 +69,14 @@ describe("P5: a VRF commitment", () => {
       }),
     ],
   ])("with %s is rejected", async (_, change) => {
-    const { checks } = await commitmentOf(await keysOf(1));
+    const { checks } = await commitmentOf(await keysOf(0));
     expect(await messageVerifier.check(change(checks))).toBeNull();
   });
 
   test("with a proof made by another validator's key is rejected", async () => {
-    const [mine, theirs] = [await commitmentOf(await keysOf(1)), await commitmentOf(await keysOf(2))];
+    const [mine, theirs] = [await commitmentOf(await keysOf(0)), await commitmentOf(await keysOf(1))];
     expect(await messageVerifier.check({ ...mine.checks, vrf: theirs.checks.vrf })).not.toBeNull();
-    const proof = vrfProve((await keysOf(2)).vrf, mine.checks.vrf?.alpha ?? new Uint8Array(0));
+    const proof = vrfProve((await keysOf(1)).vrf, mine.checks.vrf?.alpha ?? new Uint8Array(0));
     expect(
       await messageVerifier.check({ ...mine.checks, vrf: mine.checks.vrf && { ...mine.checks.vrf, proof } }),
     ).toBeNull();
@@ -125,7 +118,7 @@ describe("P23: to limit the CPU cost of forged messages,", () => {
 
   test("a VRF proof is not verified if the message's signature is forged", async () => {
     const { messageVerifier } = counting();
-    const { checks } = await commitmentOf(await keysOf(1));
+    const { checks } = await commitmentOf(await keysOf(0));
     const forgedChecks = { ...checks, signatures: checks.signatures.map((check) => ({ ...check, signature: forged })) };
     const vrf = new Proxy({} as VrfCheck, { get: () => expect.unreachable("a proof that was looked at") });
     expect(await messageVerifier.check({ ...forgedChecks, vrf })).toBeNull();
@@ -133,7 +126,7 @@ describe("P23: to limit the CPU cost of forged messages,", () => {
 });
 
 test("P16: a validator's signature verifies under its own key, and not under another validator's key", async () => {
-  const [ada, ben] = [await keysOf(1), await keysOf(2)];
+  const [ada, ben] = [await keysOf(0), await keysOf(1)];
   const bytes = signedBytes(NETWORK, { type: "nullify", height: 1, round: 0, seat: 0, reason: 1 });
   const signature = await ada.signing.sign(bytes);
   expect(await messageVerifier.verifyAll([{ key: ada.signing.publicKey, bytes, signature }])).toBe(true);
@@ -144,7 +137,7 @@ test.each([1, 4, 5, 11, 65, 70])(
   "with WebAssembly, a batch of %i signatures is rejected if any one of them is invalid",
   async (count) => {
     const curve = present(await loadWasmCurve(), "WebAssembly");
-    const { signing } = await keysOf(1);
+    const { signing } = await keysOf(0);
     const bytes = Uint8Array.of(1);
     const good = { key: signing.publicKey, bytes, signature: await signing.sign(bytes) };
     const checks = Array.from({ length: count }, () => good);

@@ -7,11 +7,18 @@ import type { Outline } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG, growLog } from "@/lib/validator/machine/state/log";
 import { chainOf, idIn, nextBlock, rangeBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import { createTestNode, effectsOf, notesOf, sentTo, type TestNode } from "@/lib/validator/machine/testing/testNode";
+import {
+  createTestNode,
+  effectsOf,
+  emptyDisk,
+  notesOf,
+  sentTo,
+  type TestNode,
+} from "@/lib/validator/machine/testing/testNode";
 import { createMemoryStore } from "@/lib/validator/storage/memory";
 import { runAsync } from "@/lib/validator/storage/procedure";
 import type { Store } from "@/lib/validator/storage/store";
-import { emptyTables, writeTo } from "@/lib/validator/storage/tables";
+import { writeTo } from "@/lib/validator/storage/tables";
 import type { MessageVerifier } from "./messageVerifier";
 import { outlineFor } from "./outline";
 
@@ -112,13 +119,7 @@ describe("P22: an outline (the transaction IDs of many blocks) that a node serve
   /** Only certificates that were checked before count. */
   const NOBODY = { verifyAll: async () => false } as unknown as MessageVerifier;
   const serve = (from: number, count: number, uncertified: readonly number[] = [], wrap = (store: Store) => store) => {
-    const tables = emptyTables({
-      roomCode: "SAMP1E00",
-      vrfSecret: new Uint8Array(32),
-      purpose: "observer",
-      createdAtMs: 0,
-      signingKey: { type: "raw", secretKey: new Uint8Array(32) },
-    });
+    const tables = emptyDisk("observer");
     const blocks = CHAIN.map(({ grown: _, tip: __, ...block }) => {
       const isBare = uncertified.includes(block.header.height);
       return { ...block, certified: !isBare, certificate: isBare ? null : block.certificate };

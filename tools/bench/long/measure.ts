@@ -6,7 +6,8 @@ import { runInNewContext } from "node:vm";
 import { present } from "@/lib/base/assert";
 import { median } from "@/lib/base/statistics";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
-import { createSqliteSeat, openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
+import { createSqliteSeat, openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
+import { end } from "@/lib/validator/headless/testing/end";
 import { bootNode } from "@/lib/validator/machine/boot";
 import { historyOf } from "@/lib/validator/recording/describe";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
@@ -94,11 +95,6 @@ async function memoryWhileOpen(world: World, path: string): Promise<number> {
   const bytes = memoryInUse();
   await end(store);
   return bytes;
-}
-
-async function end(store: SqliteStore): Promise<void> {
-  store.close();
-  await store.closed();
 }
 
 setFlagsFromString("--expose-gc");

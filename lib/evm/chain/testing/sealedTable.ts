@@ -11,8 +11,8 @@ import { loadEngine } from "@/lib/evm/engine/engine";
 import type { EvmParams } from "@/lib/protocol/chain/evmParams";
 import { withSet } from "@/lib/protocol/chain/genesis";
 import type { BlockId, PublicKey, Seed } from "@/lib/protocol/chain/ids";
-import { sampleHeader, sampleTable, seededDraw } from "@/lib/protocol/chain/testing/samples";
-import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { sampleHeader, sampleTable, seededDraw, unsaltedTx } from "@/lib/protocol/chain/testing/samples";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { ascii, taggedHash } from "@/lib/protocol/crypto/hash";
 import { answerBytes, answerTo, answerTransaction } from "@/lib/protocol/envelope/answer";
 import { seal } from "@/lib/protocol/envelope/envelope";
@@ -40,12 +40,7 @@ export async function createSealedTable(params: Partial<EvmParams> = {}) {
   let set = setFrom(1);
   let secrets = 0;
   const blocks: FedBlock[] = [];
-  const plain = (payload: Bytes, namespace = genesis.params.namespace): Transaction => ({
-    version: TRANSACTION_VERSION,
-    namespace,
-    salt: new Uint8Array(0),
-    payload,
-  });
+  const plain = (payload: Bytes, namespace = genesis.params.namespace): Transaction => unsaltedTx(payload, namespace);
 
   /** Adds a block with the height, ID, time and seed of `source`. Returns a function that gives a seat's answer to it. */
   function add({ height, blockId: id, timestampMs, seed, isEmpty }: TableBlock, body: readonly Transaction[]) {

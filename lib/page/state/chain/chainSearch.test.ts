@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { collected } from "@/lib/base/testing/collected";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
-import { heightIn, type SearchResult } from "@/lib/page/selectors/finds";
+import { heightIn } from "@/lib/page/selectors/finds";
 import { ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import type { StoredBlock } from "@/lib/protocol/chain/proof";
@@ -65,8 +66,7 @@ test("chain search skips the ciphertext of a sealed transaction, and labels a ma
 
 async function search(text: string) {
   const { asked, source } = chainOf();
-  const found: SearchResult[] = [];
-  for await (const it of searchChain(text, source, () => true)) found.push(it);
+  const found = await collected(searchChain(text, source, () => true));
   return { found, asked };
 }
 
@@ -117,8 +117,7 @@ describe("chain search", () => {
     const { asked, source } = chainOf();
     for await (const _ of searchChain("limes", source, () => true));
     expect(asked).toHaveLength(TIP);
-    const found: SearchResult[] = [];
-    for await (const it of searchChain("lemons", source, () => true)) found.push(it);
+    const found = await collected(searchChain("lemons", source, () => true));
     expect(found).toEqual([transaction(7, payloadOf(7))]);
     expect(asked.slice(TIP), "only the one that is shown").toEqual([7]);
   });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { createNamesHere, type NameLocks } from "./nameHere";
 
 /** The Web Locks of one browser. The code under test requests a lock only if it is available immediately. */
@@ -13,20 +14,12 @@ function browserLocks(): NameLocks {
   return { request: request as NameLocks["request"] };
 }
 
-const tabMemory = () => {
-  const kept = new Map<string, string>();
-  return {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value),
-  };
-};
-
 let dice = 0;
 const random = () => (dice = (dice + 0.137) % 1);
 
 test("four tabs at one table get distinct names, and a tab at another table may reuse a name", async () => {
   const locks = browserLocks();
-  const open = (room: string) => createNamesHere(room, locks, tabMemory(), random).take("Ada");
+  const open = (room: string) => createNamesHere(room, locks, memoryStorage(), random).take("Ada");
   const names = await Promise.all(Array.from({ length: 4 }, () => open("7QK4MZ2X")));
   expect(names[0]).toBe("Ada");
   expect(new Set(names).size).toBe(4);
@@ -34,8 +27,8 @@ test("four tabs at one table get distinct names, and a tab at another table may 
 });
 
 test("a reload brings the tab's own name back, and a copy of the tab gets another", async () => {
-  const [locks, memory] = [browserLocks(), tabMemory()];
-  await createNamesHere("7QK4MZ2X", locks, tabMemory(), random).take("Ada");
+  const [locks, memory] = [browserLocks(), memoryStorage()];
+  await createNamesHere("7QK4MZ2X", locks, memoryStorage(), random).take("Ada");
   const tab = createNamesHere("7QK4MZ2X", locks, memory, random);
   const name = await tab.take("Ada");
   expect(await createNamesHere("7QK4MZ2X", locks, memory, random).take("Ada")).not.toBe(name);

@@ -1,13 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { forgetTable, type RecentTable, recentTables, rememberTable } from "./recentTables";
 
-function memory(text?: string) {
-  const kept = new Map<string, string>(text === undefined ? [] : [["roundtable/tables", text]]);
-  return {
-    getItem: (key: string) => kept.get(key) ?? null,
-    setItem: (key: string, value: string) => void kept.set(key, value),
-  };
-}
+const memory = (text?: string) => memoryStorage(new Map(text === undefined ? [] : [["roundtable/tables", text]]));
 const CODES = [..."0123456789"].map((digit) => digit.repeat(8));
 const table = (code: string, seenAtMs = 0): RecentTable => ({ code, name: `Table ${code}`, networkId: null, seenAtMs });
 

@@ -225,3 +225,10 @@ export const STARTED_MS = 1_700_000_000_000;
 
 export const hexId = (byte: number): string => byte.toString(16).padStart(2, "0").repeat(32);
 export const keyOf = (seat: number): PublicKey => hexId(0xa0 + seat) as PublicKey;
+
+export const unsaltedTx = (payload: Bytes, namespace = 0): Transaction => ({
+  version: TRANSACTION_VERSION,
+  namespace,
+  salt: new Uint8Array(0),
+  payload,
+});

@@ -10,8 +10,8 @@ import type { Params } from "@/lib/protocol/chain/params";
 import type { BlockDetail, InclusionBundle } from "@/lib/protocol/chain/proof";
 import { nextSeed, vrfAlpha } from "@/lib/protocol/chain/seed";
 import { acknowledgementBytes, type SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import { sampleTable } from "@/lib/protocol/chain/testing/samples";
-import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
+import { sampleTable, unsaltedTx } from "@/lib/protocol/chain/testing/samples";
+import { type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { genesisTip, type Tip } from "@/lib/protocol/chain/validity";
 import { signedBytes } from "@/lib/protocol/chain/votes";
 import { type VrfKey, vrfKey, vrfKeygen, vrfProofToHash, vrfProve } from "@/lib/protocol/crypto/ecvrf";
@@ -53,12 +53,7 @@ export async function realChain(forged: Partial<Header> = {}, texts = ["a", "b",
   return { table, signedGenesis, block, bundles };
 }
 
-export const txOf = (text: string, namespace = 0): Transaction => ({
-  version: TRANSACTION_VERSION,
-  namespace,
-  salt: new Uint8Array(0),
-  payload: new TextEncoder().encode(text),
-});
+export const txOf = (text: string, namespace = 0): Transaction => unsaltedTx(new TextEncoder().encode(text), namespace);
 
 /** A started table of four, and the keys of its seats. */
 export interface RealTable extends Pick<RealChain, "table" | "signedGenesis"> {

@@ -3,19 +3,19 @@ import type { PeerId } from "@/lib/base/peer";
 import type { Height } from "@/lib/protocol/chain/ids";
 import { sampleHeader, seededDraw } from "@/lib/protocol/chain/testing/samples";
 import { createSync, type Due, noteHead, requestsDue, type Sync } from "@/lib/protocol/sync/sync";
-import type { Range } from "@/lib/protocol/wire/message";
+import type { Range, RangeBlock } from "@/lib/protocol/wire/message";
 
 const header = sampleHeader(seededDraw(1));
 
 export const peer = (name: string): PeerId => name as PeerId;
 
-/** Empty blocks from this height on. */
-export const rangeOf = (from: Height, count: number): Range => ({
+/** Blocks from this height on, each with this body. */
+export const rangeOf = (from: Height, count: number, body: RangeBlock["body"] = []): Range => ({
   type: "range",
   from,
   blocks: Array.from({ length: count }, (_, i) => ({
     header: { ...header, height: from + i },
-    body: [],
+    body,
     certificate: null,
   })),
   prunedBelow: 0,

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
 import { openSqliteSeat, type SqliteStore } from "@/lib/validator/headless/seats/sqliteSeat";
+import { end } from "@/lib/validator/headless/testing/end";
 import type { WriteBatch } from "@/lib/validator/records/writes";
 import { differs, sampleHistory } from "@/lib/validator/storage/testing/sampleHistory";
 import { attestation } from "@/lib/validator/storage/testing/samples";
@@ -57,10 +58,6 @@ async function restore(files: Readonly<Record<string, string>>): Promise<void> {
 }
 
 const open = (path = seat): Promise<SqliteStore> => openSqliteSeat(`${path}.db`, { shape: SHAPE });
-async function end(store: SqliteStore): Promise<void> {
-  store.close();
-  await store.closed();
-}
 
 describe.each(FOLDERS)("a store in the old folder format %s", (_which, files) => {
   test("is imported into SQLite with all its data, refuses a conflicting vote, and accepts new writes", async () => {

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import Sqlite from "libsql";
 import { expect, test, vi } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
+import { end } from "@/lib/validator/headless/testing/end";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 import { isWalDamaged } from "./walDamage";
@@ -39,11 +40,6 @@ const fill = (engine: SqliteEngine) =>
 /** Removes the oldest records, so the pages of the others must move. */
 const prune = (engine: SqliteEngine) =>
   write(engine, [{ type: "remove", table: "slots", range: { from: "", until: "152" } }]);
-
-async function end(engine: SqliteEngine): Promise<void> {
-  engine.close();
-  await engine.closed();
-}
 
 async function expectShrunk(engine: SqliteEngine, path: string): Promise<void> {
   await vi.waitFor(() => expect(statSync(path).size).toBeLessThan(6 * MIB), { timeout: 60_000 });

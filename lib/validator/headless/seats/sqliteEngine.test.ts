@@ -3,6 +3,7 @@ import * as fs from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
+import { end } from "@/lib/validator/headless/testing/end";
 import type { Change } from "@/lib/validator/storage/engine";
 import { openSqliteEngine, type SqliteEngine } from "./sqliteEngine";
 
@@ -17,11 +18,6 @@ async function newPath(): Promise<string> {
 const put = (key: string, value: Uint8Array<ArrayBuffer>): Change => ({ type: "put", table: "slots", key, value });
 const write = (engine: SqliteEngine, changes: readonly Change[]) =>
   engine.write(["slots"], "strict", async () => ({ changes, value: null }));
-
-async function end(engine: SqliteEngine): Promise<void> {
-  engine.close();
-  await engine.closed();
-}
 
 test("a damaged page fails only the reads of its own records", async () => {
   const path = await newPath();

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Sqlite from "libsql";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { end } from "@/lib/validator/headless/testing/end";
 import { sqliteSubject } from "@/lib/validator/headless/testing/sqliteSubject";
 import { needsFormat, STORE_FORMAT } from "@/lib/validator/storage/format";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -43,11 +44,6 @@ async function isFull(store: SqliteStore): Promise<boolean> {
   await store.usage();
   const { usedBytes, quotaBytes } = await store.usage();
   return usedBytes === quotaBytes;
-}
-
-async function end(store: SqliteStore): Promise<void> {
-  store.close();
-  await store.closed();
 }
 
 describe("a store in a SQLite file", () => {

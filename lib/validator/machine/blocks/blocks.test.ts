@@ -21,6 +21,7 @@ import { chainOf, idIn, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/
 import {
   createTestNode,
   effectsOf,
+  linked,
   notesOf,
   sentTo,
   type TestNode,
@@ -31,16 +32,6 @@ const { table } = createTestNode();
 const AT_GENESIS = { tip: genesisTip(table), log: EMPTY_LOG };
 const BODY = [txOf("first"), txOf("second"), txOf("third")];
 const BLOCK = nextBlock(table, AT_GENESIS, BODY);
-
-/**
- * Creates a validator in seat 2, connected to all other validators. In these tests, other validators send the VRF
- * commitments and the proposals.
- */
-function linked(options: TestNodeOptions = {}): TestNode {
-  const node = createTestNode({ seat: 2, ...options });
-  for (const other of [0, 1, 3]) node.link(other);
-  return node;
-}
 
 const propose = (node: TestNode, block: TestBlock, from = PROPOSER, ids = block.txIds): NodeEffect[] =>
   node.hear(

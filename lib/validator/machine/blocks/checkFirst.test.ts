@@ -11,27 +11,11 @@ import { FETCH_RETRY_MS } from "@/lib/protocol/gossip/fetcher";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
 import { chainOf, nextBlock, PROPOSER, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
-import {
-  createTestNode,
-  effectsOf,
-  notesOf,
-  type TestNode,
-  type TestNodeOptions,
-} from "@/lib/validator/machine/testing/testNode";
+import { createTestNode, effectsOf, linked, notesOf, type TestNode } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
 const AT_GENESIS = { tip: genesisTip(table), log: EMPTY_LOG };
 const RETRY = { type: "timer", timer: { type: "retry" }, lateMs: 0 } as const;
-
-/**
- * Creates a validator in seat 2, connected to all other validators. In these tests, other validators send the VRF
- * commitments and the proposals.
- */
-function linked(options: TestNodeOptions = {}): TestNode {
-  const node = createTestNode({ seat: 2, ...options });
-  for (const other of [0, 1, 3]) node.link(other);
-  return node;
-}
 
 const all = (node: TestNode, effects: NodeEffect[]): NodeEffect[] => [...effects, ...node.settle(effects)];
 const propose = (node: TestNode, block: TestBlock): NodeEffect[] =>

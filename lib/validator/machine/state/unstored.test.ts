@@ -5,6 +5,7 @@ import {
   answerTo,
   createTestNode,
   firstOf,
+  linked,
   notesOf,
   sentTo,
   type TestNode,
@@ -14,12 +15,6 @@ import { UNSTORED_MAX } from "./unstored";
 
 const { table } = createTestNode();
 const CHAIN = chainOf(table, [["a"], ["b"], ["c"], ["d"], ["e"], ["f"]]);
-
-function linked(): TestNode {
-  const node = createTestNode({ seat: 2 });
-  for (const other of [0, 1, 3]) node.link(other);
-  return node;
-}
 
 /** Makes the other validators finalize this block while the local disk is busy. Returns the pending writes. */
 function decide(node: TestNode, block: TestBlock): NodeEffect[] {

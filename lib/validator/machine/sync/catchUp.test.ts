@@ -12,6 +12,7 @@ import {
   nextBlock,
   PROPOSER,
   rangeBlock,
+  rangeOf,
   type TestBlock,
   txOf,
 } from "@/lib/validator/machine/testing/testChain";
@@ -31,12 +32,6 @@ const CHAIN = chainOf(table, [["a"], ["b", "c"], [], ["d"], ["e"]]);
 const TIP = CHAIN.at(-1) as TestBlock;
 const at = (height: number): TestBlock => CHAIN[height - 1] as TestBlock;
 
-const rangeOf = (from: number, blocks: readonly RangeBlock[]): Range => ({
-  type: "range",
-  from,
-  blocks,
-  prunedBelow: 0,
-});
 const RANGE = rangeOf(1, CHAIN.map(rangeBlock));
 
 /** Creates a validator in seat 1 whose peers have told it that the chain is five blocks long. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { genesisTip } from "@/lib/protocol/chain/validity";
-import type { Range, RangeBlock } from "@/lib/protocol/wire/message";
+import type { RangeBlock } from "@/lib/protocol/wire/message";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
 import { EMPTY_LOG } from "@/lib/validator/machine/state/log";
-import { nextBlock, rangeBlock, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
+import { nextBlock, rangeBlock, rangeOf, type TestBlock, txOf } from "@/lib/validator/machine/testing/testChain";
 import {
   createTestNode,
   effectsOf,
@@ -14,12 +14,6 @@ import {
 } from "@/lib/validator/machine/testing/testNode";
 
 const { table } = createTestNode();
-const rangeOf = (from: number, blocks: readonly RangeBlock[]): Range => ({
-  type: "range",
-  from,
-  blocks,
-  prunedBelow: 0,
-});
 
 describe("P22: a validator that is far behind", () => {
   /** The newest blocks of a chain that is 100,000 blocks long. */

@@ -9,7 +9,7 @@ import { nextSeed } from "@/lib/protocol/chain/seed";
 import { TRANSACTION_VERSION, type Transaction, txIdOf } from "@/lib/protocol/chain/transaction";
 import { genesisTip, type Tip, tipOf } from "@/lib/protocol/chain/validity";
 import { betaOf, finalized, proofOf } from "@/lib/protocol/consensus/testing/testMessages";
-import type { RangeBlock } from "@/lib/protocol/wire/message";
+import type { Range, RangeBlock } from "@/lib/protocol/wire/message";
 import { EMPTY_LOG, type Grown, growLog, type Log } from "@/lib/validator/machine/state/log";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 
@@ -81,3 +81,10 @@ export function chainOf(table: ChainConfig, bodies: readonly (readonly string[])
 }
 
 export const rangeBlock = ({ header, body, certificate }: TestBlock): RangeBlock => ({ header, body, certificate });
+
+export const rangeOf = (from: number, blocks: readonly RangeBlock[]): Range => ({
+  type: "range",
+  from,
+  blocks,
+  prunedBelow: 0,
+});

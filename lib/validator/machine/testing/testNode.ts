@@ -131,12 +131,12 @@ export const contextAt = (node: NodeState, monotonicMs: number): Context => ({
   features: FEATURES,
 });
 
-const emptyDisk = (): MemoryTables =>
+export const emptyDisk = (purpose: "seat" | "observer" = "seat"): MemoryTables =>
   emptyTables({
     roomCode: "SAMP1E00",
     signingKey: { type: "raw", secretKey: new Uint8Array(32) },
     vrfSecret: new Uint8Array(32),
-    purpose: "seat",
+    purpose,
     createdAtMs: 0,
   });
 
@@ -193,3 +193,10 @@ export const sentTo = (effects: readonly NodeEffect[], to: Seat | PeerId): WireM
 /** The trace events of the given type among these effects. */
 export const notesOf = (effects: readonly NodeEffect[], type: string): unknown[] =>
   effectsOf(effects, "trace").flatMap(({ note }) => (note.type === type ? [note] : []));
+
+/** A validator in seat 2, connected to all other validators, which send the VRF commitments and the proposals. */
+export function linked(options: TestNodeOptions = {}): TestNode {
+  const node = createTestNode({ seat: 2, ...options });
+  for (const other of [0, 1, 3]) node.link(other);
+  return node;
+}

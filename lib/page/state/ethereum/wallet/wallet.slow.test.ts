@@ -4,6 +4,7 @@ import solc from "solc";
 import { createWalletClient, custom, pad, parseEther, toEventSelector, verifyMessage } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sleep } from "@/lib/base/sleep";
+import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
 import { createProvider } from "@/lib/page/state/ethereum/provider";
 import { type LockRequests, removeKeys } from "@/lib/page/state/ethereum/storedKeys";
@@ -16,21 +17,8 @@ import { createWallet } from "./wallet";
 
 const BOB = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
 
-function memory() {
-  const items = new Map<string, string>();
-  return {
-    getItem: (key: string) => items.get(key) ?? null,
-    setItem: (key: string, value: string) => void items.set(key, value),
-    removeItem: (key: string) => void items.delete(key),
-    key: (at: number) => [...items.keys()][at] ?? null,
-    get length() {
-      return items.size;
-    },
-  };
-}
-
 /** Returns a function that opens a tab of one browser. */
-function browser(local = memory()): () => KeyringPlatform {
+function browser(local = memoryStorage()): () => KeyringPlatform {
   const held = new Set<string>();
   const locks: LockRequests = {
     async request(name, _options, onLock) {
@@ -40,7 +28,7 @@ function browser(local = memory()): () => KeyringPlatform {
       held.delete(name);
     },
   };
-  return () => ({ local, locks, session: memory() });
+  return () => ({ local, locks, session: memoryStorage() });
 }
 
 async function fundedWallet() {
@@ -96,7 +84,7 @@ test("a tab keeps its account even if another page is using that account, until 
 });
 
 test("a new tab picks the stored account that has the user's name, even if the account's payment history is corrupt", async () => {
-  const local = memory();
+  const local = memoryStorage();
   for (const [at, name] of ["Ada", "Ben", "Cai"].entries())
     local.setItem(
       `roundtable/ethereum/table/${at}`,
@@ -129,7 +117,7 @@ test("a wallet lists the other accounts with their balances, and sends nothing o
 });
 
 test("the wallet ignores a stored account with an invalid key, and works without browser storage", async () => {
-  const local = memory();
+  const local = memoryStorage();
   local.setItem(
     "roundtable/ethereum/table/x",
     JSON.stringify({ privateKey: `0x${"0".repeat(64)}`, name: "", sent: [] }),
@@ -165,7 +153,7 @@ test("the recipient of the sample token finds it, and reads its balance", async 
 });
 
 test("forgetting a table deletes its keys, except a key that a tab is using", async () => {
-  const local = memory();
+  const local = memoryStorage();
   const openTab = browser(local);
   const open = (table: string) => openKeyring(openTab(), table, "Ada");
   const [closed, used, other] = [await open("table"), await open("table"), await open("another")];
