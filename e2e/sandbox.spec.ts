@@ -1,8 +1,7 @@
 /** The sandbox in a real browser: a play to its end, and a moment that its link makes again somewhere else. */
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { expect, type Page } from "@playwright/test";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { test } from "./actors";
 
 /** A page that is compiled, a worker that starts, and a machine that does other things as well. */
@@ -101,8 +100,8 @@ test("a table without transactions shows idle mode, and a button ends idle mode"
 
 async function openSlides(page: Page, html: readonly string[]): Promise<void> {
   const slides = createServer((_, response) => response.setHeader("content-type", "text/html").end(html.join("")));
-  await once(slides.listen(0, "127.0.0.1"), "listening");
-  await page.goto(`http://127.0.0.1:${(slides.address() as AddressInfo).port}/`);
+  const port = await listenLocally(slides);
+  await page.goto(`http://127.0.0.1:${port}/`);
   slides.close().closeAllConnections();
 }
 

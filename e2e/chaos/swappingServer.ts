@@ -1,7 +1,6 @@
 /** The real server behind one that changes the fingerprints in the dial messages it carries, in one direction or the other. */
-import { once } from "node:events";
 import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 
 export interface Swap {
   readonly kind: "offer" | "answer";
@@ -21,21 +20,16 @@ export interface SwappingServer {
 export async function startSwappingServer(behind: string): Promise<SwappingServer> {
   const state: State = { behind: new URL(behind), swap: null, swapped: 0 };
   const server = createServer((incoming, response) => void forward(state, incoming, response));
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
+  const port = await listenLocally(server);
   return {
-    origin: `http://localhost:${(server.address() as AddressInfo).port}`,
+    origin: `http://localhost:${port}`,
     swap(next) {
       state.swap = next;
     },
     get swapped() {
       return state.swapped;
     },
-    async close() {
-      server.closeAllConnections();
-      server.close();
-      await once(server, "close");
-    },
+    close: () => closeServer(server),
   };
 }
 

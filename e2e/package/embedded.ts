@@ -1,12 +1,11 @@
 /** The exported sandbox in slides: on file servers, in a frame without an origin, and from a disk. */
-import { once } from "node:events";
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { type BrowserContext, expect, type Page } from "@playwright/test";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { must, type Shell } from "./people";
 
 const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
@@ -42,9 +41,8 @@ export async function expectEmbeddedSandbox(shell: Shell, context: BrowserContex
     if (!existsSync(path)) return response.writeHead(404).end();
     sizes.set(path, gzipSync(readFileSync(path)).length);
     response.setHeader("content-type", TYPES[extname(path)] ?? "application/octet-stream").end(readFileSync(path));
-  }).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
+  });
+  const port = await listenLocally(server);
   const site = `http://127.0.0.1:${port}/week%203`;
   const slides = `http://localhost:${port}/blog`;
   try {

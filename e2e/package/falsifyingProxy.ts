@@ -1,8 +1,7 @@
 /** A proxy before a gateway that changes every balance in the gateway's JSON-RPC responses. */
-import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
-import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
+import { listenLocally } from "@/lib/network/testing/loopback";
 
 export const FALSE_BALANCE = 0xbadn;
 
@@ -13,9 +12,9 @@ export async function openFalsifyingProxy(gateway: string) {
       () => response.destroy(),
     ),
   );
-  await once(server.listen(0, "127.0.0.1"), "listening");
+  const port = await listenLocally(server);
   return {
-    origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    origin: `http://127.0.0.1:${port}`,
     close: () => server.close().closeAllConnections(),
   };
 }

@@ -1,10 +1,9 @@
 /** A page of another site that uses the package roundtable-sdk as it is installed. */
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import type { Client } from "@/lib/sdk/api";
 
 export interface ForeignSite {
@@ -21,9 +20,8 @@ export async function openForeignSite(folder: string): Promise<ForeignSite> {
     const isModule = url === "/sdk.mjs";
     response.setHeader("content-type", isModule ? "text/javascript" : "text/html");
     response.end(isModule ? module : "<!doctype html><title>A rollup</title>");
-  }).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  });
+  const origin = `http://127.0.0.1:${await listenLocally(server)}`;
   return {
     origin,
     async headIn(context, link) {

@@ -3,7 +3,6 @@
  * need the validators' keys are in lib/sdk/verifying.
  */
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
@@ -24,6 +23,7 @@ import { ROOT } from "@/lib/cli/tools";
 import { type Certificate, certificateCodec } from "@/lib/evm/certificates/format";
 import { bytesOf, hexOf } from "@/lib/evm/rpc/params";
 import { STORE_ABI as abi, STORE_CODE } from "@/lib/evm/rpc/testing/testServer";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import type { TestResponse } from "@/lib/sdk/testing/responses";
 import type * as Sdk from "@/lib/sdk/viem";
 import { findBrowser } from "@/tools/browser/browser";
@@ -93,7 +93,7 @@ describe("the verifying transport", { tags: ["long"] }, () => {
     await extract({ file: join(folder, "sdk.tgz"), cwd: installed(), strip: 1 });
     symlinkSync(join(ROOT, "node_modules/viem"), join(folder, "node_modules/viem"), "junction");
     sdk = await import(pathToFileURL(installed("viem.mjs")).href);
-    [devnet] = await Promise.all([child.ready, once(proxy.listen(0, "127.0.0.1"), "listening")]);
+    [devnet] = await Promise.all([child.ready, listenLocally(proxy)]);
     const client = await clientOf();
     const receipt = await client.waitForTransactionReceipt({
       hash: await client.deployContract({ abi, bytecode: STORE_CODE }),

@@ -1,9 +1,9 @@
 /** Tests the load generator's HTTP client against a Node.js server. */
-import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { listen, post } from "./wire";
 
 const ADDRESS = "2001:db8:1:2::1";
@@ -12,14 +12,9 @@ const server = createServer((request, response) => answer(request, response));
 const portOf = (): number => (server.address() as AddressInfo).port;
 
 beforeEach(async () => {
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
+  await listenLocally(server);
 });
-afterEach(async () => {
-  server.closeAllConnections();
-  server.close();
-  await once(server, "close");
-});
+afterEach(() => closeServer(server));
 
 const say = (body: string) => post({ port: portOf(), path: "/api/alive", address: ADDRESS }, body);
 

@@ -6,7 +6,6 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Parser } from "tar";
@@ -15,15 +14,15 @@ import { installCommands, npxCommand } from "@/lib/base/npmCommands";
 import { launcherOf } from "@/lib/cli/launcher";
 import { suiteFolder } from "@/lib/files/testing/folders";
 import { type Offers, offerPackages, type PackageName, packagePath } from "@/lib/network/server/front/packages";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { type Contents, LIST, readOffers } from "./offers";
 
 const home = suiteFolder();
 const folder = join(home, "package");
 const logged: string[] = [];
 let answer = offerPackages(null, () => undefined);
-const server = createServer((request, response) => answer(request, response)).listen(0, "127.0.0.1");
-await once(server, "listening");
-const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+const server = createServer((request, response) => answer(request, response));
+const origin = `http://127.0.0.1:${await listenLocally(server)}`;
 afterAll(() => {
   server.close();
   Reflect.deleteProperty(globalThis, "roundtableOffers");

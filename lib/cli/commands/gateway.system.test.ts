@@ -1,12 +1,12 @@
 /** What a gateway that cannot start says, and how it ends. */
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { listenLocally } from "@/lib/network/testing/loopback";
 
 /** Loading the program takes a second, or many where others do the same. */
 const START_MS = 60_000;
@@ -14,9 +14,8 @@ const START_MS = 60_000;
 const folder = mkdtempSync(join(tmpdir(), "roundtable-gateway-command-"));
 const file = join(folder, "file");
 writeFileSync(file, "");
-const holder = createServer().listen(0, "127.0.0.1");
-await once(holder, "listening");
-const taken = (holder.address() as AddressInfo).port;
+const holder = createServer();
+const taken = await listenLocally(holder);
 afterAll(() => {
   holder.close();
   rmSync(folder, { recursive: true });

@@ -1,16 +1,16 @@
 /** The messages of a server that cannot start. Every e2e test covers the working case. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { withVariable } from "@/lib/cli/shellHints";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { listenLocally } from "@/lib/network/testing/loopback";
 
 test("if its port is in use, the server exits with 1 and suggests another port", async () => {
-  const holder = createServer().listen(0, "127.0.0.1");
-  await once(holder, "listening");
-  const { port } = holder.address() as AddressInfo;
+  const holder = createServer();
+  const port = await listenLocally(holder);
   expect(await start({ PORT: String(port), HOSTNAME: "127.0.0.1" })).toEqual({
     code: 1,
     complaint: `Port ${port} is already in use. Choose another:${withVariable("PORT", port + 1, "npm start")}\n`,
@@ -35,9 +35,8 @@ test("if ICE_SERVERS has a TURN server without credentials, the server exits wit
 });
 
 test("if DATABASE_URL does not lead to a database, the server exits with 1 and names the variable", async () => {
-  const other = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
-  await once(other, "listening");
-  const { port } = other.address() as AddressInfo;
+  const other = createServer((socket) => socket.destroy());
+  const port = await listenLocally(other);
   const { code, complaint } = await start({ PORT: "0", DATABASE_URL: `postgres://127.0.0.1:${port}/roundtable` });
   expect(code).toBe(1);
   expect(complaint).toMatch(/^DATABASE_URL: .+\n$/);

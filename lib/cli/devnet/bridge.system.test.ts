@@ -1,9 +1,7 @@
 /** Unmodified viem uses the bridge of `roundtable devnet --evm --l1`, on the practice L1, on anvil and on geth. */
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
@@ -12,6 +10,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { httpCall } from "@/lib/bridge/l1/call";
 import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { installAnvil, withAnvil } from "@/tools/bench/evm/nodes";
 import { findGeth, startDevGeth } from "@/tools/checks/geth/node";
 import { portalGas } from "@/tools/checks/geth/portalGas";
@@ -92,9 +91,9 @@ describe("the bridge of a devnet", () => {
     const node = createServer(async (request, response) =>
       response.end(JSON.stringify({ result: results[JSON.parse(await text(request)).method] })),
     );
-    await once(node.listen(0, "127.0.0.1"), "listening");
+    const port = await listenLocally(node);
     onTestFinished(() => void node.close());
-    const args = ["--evm", "--no-webrtc", "--l1-url", `http://127.0.0.1:${(node.address() as AddressInfo).port}`];
+    const args = ["--evm", "--no-webrtc", "--l1-url", `http://127.0.0.1:${port}`];
     const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), ...args];
     const run = () =>
       promisify(execFile)(process.execPath, program, { env: { ...process.env, PORT: "0", HOSTNAME: "127.0.0.1" } });

@@ -1,6 +1,5 @@
 /** Unmodified viem sends sealed transactions to `roundtable devnet --evm`, through a proxy that records every request. */
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer, request as forward } from "node:http";
 import { tmpdir } from "node:os";
@@ -28,6 +27,7 @@ import { jsonRpc } from "viem/nonce";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { createClient } from "@/lib/sdk/index";
 import { getChain, type SealedOptions, sealedTransport } from "@/lib/sdk/viem";
@@ -69,7 +69,7 @@ describe("with viem's sealedTransport", { tags: ["long"] }, () => {
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), "roundtable-sealed-evm-test-"));
-    await Promise.all([start("--evm", "--seats", "4"), once(proxy.listen(0, "127.0.0.1"), "listening")]);
+    await Promise.all([start("--evm", "--seats", "4"), listenLocally(proxy)]);
   });
   afterAll(async () => {
     proxy.close().closeAllConnections();

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
-import { type AddressInfo, connect, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -12,6 +12,7 @@ import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { createFront } from "@/lib/network/server/front/front";
 import { CALLS_BEFORE_LOAN } from "@/lib/network/server/front/lender";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { type GatewayKeeper, keepGateway } from "./keepGateway";
 
 const PATIENCE = { timeout: 60_000, interval: 5 };
@@ -84,8 +85,7 @@ describe.skipIf(process.platform === "win32")("a client's connection to the web 
     );
     web.on("request", (request, response) => void receive(request, response));
     web.on("connection", (socket) => accepted.set(socket.remotePort, socket));
-    await once(web.listen(0, "127.0.0.1"), "listening");
-    port = (web.address() as AddressInfo).port;
+    port = await listenLocally(web);
     const env = { ...process.env, GATEWAY_PORT: "0", DATABASE_URL: "", API_KEYS: `app=${KEY}`, LOG_LEVEL: "warn" };
     const settings = { keys: new Map([[KEY, "app"]]) };
     keeper = keepGateway(`http://127.0.0.1:${port}`, folder, settings, async () => [], { env, output: process.stdout });

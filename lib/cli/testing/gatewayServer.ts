@@ -1,11 +1,10 @@
 /** Test support: the gateway to a made chain (lib/sdk/testing) on a port, for commands that run as processes. */
-import { once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import type { TestGateway } from "@/lib/sdk/testing/gateway";
 
 export async function serveGateway(gateway: TestGateway): Promise<{ readonly url: string; stop(): void }> {
@@ -19,13 +18,12 @@ export async function serveGateway(gateway: TestGateway): Promise<{ readonly url
     // Whoever follows a stream leaves it in the middle.
     await pipeline(Readable.fromWeb(reply.body as ReadableStream), response).catch(() => undefined);
   });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
+  const port = await listenLocally(server);
   const stop = (): void => {
     server.close();
     server.closeAllConnections();
   };
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, stop };
+  return { url: `http://127.0.0.1:${port}`, stop };
 }
 
 /** The standard error without the notices of a slow server, which a busy test machine may or may not cause. */

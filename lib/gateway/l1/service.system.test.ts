@@ -1,12 +1,11 @@
 /** The route of the Layer 1, with the real worker. */
-import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { testFolder } from "@/lib/files/testing/folders";
 import { openGateway } from "@/lib/gateway/gateway";
 import { readSettings } from "@/lib/gateway/settings";
+import { listenLocally } from "@/lib/network/testing/loopback";
 
 const ALICE = `0x${"a1".repeat(20)}`;
 
@@ -76,19 +75,19 @@ test("with L1_URL, the gateway forwards only read calls to that endpoint, and no
   expect((await ask("eth_chainId")).error.message).toBe("the server's L1 endpoint does not answer");
 
   const talkative = createServer(({ url }, response) => response.end(JSON.stringify({ error: { message: url } })));
-  await once(talkative.listen(0, "127.0.0.1"), "listening");
+  const port = await listenLocally(talkative);
   onTestFinished(() => void talkative.close());
-  const other = await open({ L1_URL: `http://127.0.0.1:${(talkative.address() as AddressInfo).port}/secret` });
+  const other = await open({ L1_URL: `http://127.0.0.1:${port}/secret` });
   expect((await other.ask("eth_chainId")).error.message).toBe("the server's L1 endpoint has refused the call");
 });
 
 test("with L1_URL, at most 16 calls of one client are forwarded at once, and another client is still served", async () => {
   const held: ServerResponse[] = [];
   const slow = createServer((_, response) => void held.push(response));
-  await once(slow.listen(0, "127.0.0.1"), "listening");
+  const port = await listenLocally(slow);
   onTestFinished(() => void slow.close());
   const key = "k".repeat(16);
-  const L1_URL = `http://127.0.0.1:${(slow.address() as AddressInfo).port}`;
+  const L1_URL = `http://127.0.0.1:${port}`;
   const { url, ask } = await open({ L1_URL, API_KEYS: `a=${key}` });
   const batch = Array.from({ length: 40 }, (_, id) => ({ jsonrpc: "2.0", id, method: "eth_chainId" }));
   const many = fetch(url, { method: "POST", body: JSON.stringify(batch) });

@@ -1,8 +1,7 @@
 /** The gateway behind the web server: real sockets, the real front, and the client's own address. */
-import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:http";
-import { type AddressInfo, connect } from "node:net";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -12,6 +11,7 @@ import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { API_BUCKET } from "@/lib/network/server/costs";
 import { createFront } from "@/lib/network/server/front/front";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { ADDRESS_RATE } from "./limits";
 import type { GatewayServer } from "./server";
 
@@ -35,9 +35,7 @@ beforeAll(async () => {
   // Behind a proxy, as the test's clients have addresses of their own.
   const receive = createFront(web, { hub, trustsProxy: true })(async (_request, response) => void response.end("page"));
   web.on("request", (request, response) => void receive(request, response));
-  web.listen(0, "127.0.0.1");
-  await once(web, "listening");
-  at = `http://127.0.0.1:${(web.address() as AddressInfo).port}/api/v1`;
+  at = `http://127.0.0.1:${await listenLocally(web)}/api/v1`;
 });
 afterAll(async () => {
   web.closeAllConnections();

@@ -1,7 +1,6 @@
 /** Test support: a test gateway on a real socket, with the web server's real front before it. */
-import { once } from "node:events";
 import { createServer } from "node:http";
-import { type AddressInfo, connect, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { createLimits } from "@/lib/gateway/server/limits";
 import { createMemory, MEMORY_LIMITS, type Memory } from "@/lib/gateway/server/memory";
 import { listen } from "@/lib/gateway/server/server";
@@ -11,6 +10,7 @@ import { answerApi } from "@/lib/network/server/front/api";
 import { createFront } from "@/lib/network/server/front/front";
 import { createRoutes } from "@/lib/network/server/routes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import type { TestGateway } from "./testGateway";
 
 export const WAYS = ["gateway", "web server"] as const;
@@ -40,9 +40,9 @@ export async function serveOverSockets({ deps }: TestGateway, memoryLimits = MEM
     answerApi(routes, request, response),
   );
   web.on("request", (request, response) => void receive(request, response));
-  await once(web.listen(0, "127.0.0.1"), "listening");
+  const port = await listenLocally(web);
   return {
-    ports: { gateway: gateway.port, "web server": (web.address() as AddressInfo).port },
+    ports: { gateway: gateway.port, "web server": port },
     memory: limits.memory,
     openStreams: () => limits.open,
     close() {

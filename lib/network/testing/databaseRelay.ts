@@ -1,6 +1,6 @@
 /** A TCP relay on loopback in front of a test's Postgres, which fails as networks and connection poolers do. */
-import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
+import { listenLocally } from "./loopback";
 
 export interface DatabaseRelay {
   readonly port: number;
@@ -29,10 +29,10 @@ export async function startRelay(to: number): Promise<DatabaseRelay> {
     far.on("data", byMessage(response));
     for (const event of ["error", "end", "close"]) near.on(event, () => far.destroy());
     far.on("error", () => undefined).on("close", () => silenced.has(near) || near.end());
-  }).listen(0, "127.0.0.1");
-  await once(server, "listening");
+  });
+  const port = await listenLocally(server);
   return {
-    port: (server.address() as AddressInfo).port,
+    port,
     set(next) {
       mode = next;
       if (next === "silent") for (const client of clients) silenced.add(client);

@@ -2,11 +2,11 @@
  * An HTTP tunnel on loopback for tests, with the habits of the services by which people share a server. Like them, it adds
  * the X-Forwarded headers and passes WebSockets on.
  */
-import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, request, type ServerResponse } from "node:http";
-import { type AddressInfo, connect } from "node:net";
+import { connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { listenLocally } from "./loopback";
 
 export interface TunnelOptions {
   /** The body of a response to GET is passed on only when it is complete, as by a Cloudflare quick tunnel. */
@@ -68,8 +68,7 @@ export async function openTunnel(target: string, options: TunnelOptions = {}): P
 
   const server = createServer(pass).on("upgrade", passSocket);
   server.on("connection", (socket) => sockets.add(socket.on("close", () => sockets.delete(socket))));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as AddressInfo;
+  const port = await listenLocally(server);
   return {
     port,
     origin: `http://127.0.0.1:${port}`,

@@ -1,5 +1,4 @@
 /** The API without Next: the same paths lead to the same routes, and streams go at their reader's pace. */
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -8,6 +7,7 @@ import { sleep } from "@/lib/base/sleep";
 import type { Endpoint } from "@/lib/network/server/costs";
 import { createRoutes, type Methods } from "@/lib/network/server/routes";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { answerApi } from "./api";
 
 let asked: string[];
@@ -26,14 +26,9 @@ const url = (path: string): string => `http://127.0.0.1:${(server.address() as A
 
 beforeEach(async () => {
   [asked, answer] = [[], () => new Response("{}")];
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
+  await listenLocally(server);
 });
-afterEach(async () => {
-  server.closeAllConnections();
-  server.close();
-  await once(server, "close");
-});
+afterEach(() => closeServer(server));
 
 test.each([
   ["/api/rooms", "rooms ", "rooms"],

@@ -1,7 +1,6 @@
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { Agent, createServer, get, type IncomingMessage, request, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -9,6 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FILE_POLICY } from "@/lib/network/http/policy";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { createFiles } from "./files";
 import { createFront } from "./front";
 
@@ -30,9 +30,7 @@ beforeAll(async () => {
   const front = createFront(server, { hub: startServer().hub, trustsProxy: false, answerFile });
   const receive = front(async (_request, response) => void response.writeHead(404).end());
   server.on("request", (request, response) => void receive(request, response));
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  origin = `http://127.0.0.1:${await listenLocally(server)}`;
 });
 afterAll(() => server.close());
 

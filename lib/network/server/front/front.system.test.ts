@@ -9,7 +9,7 @@ import {
   type ServerResponse,
   request as send,
 } from "node:http";
-import { type AddressInfo, connect, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -20,6 +20,7 @@ import { RAW_REQUESTS } from "@/lib/network/server/testing/rawRequests";
 import { startServer } from "@/lib/network/server/testing/serverFixtures";
 import { parse } from "@/lib/network/signaling/fields";
 import { problemSchema } from "@/lib/network/signaling/problem";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { createFront, type FrontDeps, type Handle } from "./front";
 
 interface Running {
@@ -55,9 +56,7 @@ async function startFront(options: ServerOptions = {}, deps: Partial<FrontDeps> 
   const server = createServer({ ...FRONT_OPTIONS, ...options });
   const receive = createFront(server, { hub, trustsProxy: false, ...deps })(handle);
   server.on("request", (request, response) => void receive(request, response));
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
+  const port = await listenLocally(server);
   const open = async (): Promise<Socket> => {
     const socket = connect(port, "127.0.0.1").on("error", () => undefined);
     await once(socket, "connect");
@@ -78,9 +77,7 @@ async function startFront(options: ServerOptions = {}, deps: Partial<FrontDeps> 
       return heard(socket);
     },
     async stop() {
-      server.close();
-      server.closeAllConnections();
-      await once(server, "close");
+      await closeServer(server);
     },
   };
 }

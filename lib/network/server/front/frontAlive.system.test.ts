@@ -1,12 +1,11 @@
 /** Browsers that say that they are there: the front answers them itself, and they need not wait for others. */
-import { once } from "node:events";
 import { createServer, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { FRONT_OPTIONS } from "@/lib/network/http/serverOptions";
 import { API_BUCKET } from "@/lib/network/server/costs";
 import { createRoutes } from "@/lib/network/server/routes";
 import { startServer, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { closeServer, listenLocally } from "@/lib/network/testing/loopback";
 import { answerApi } from "./api";
 import { createFront } from "./front";
 
@@ -31,15 +30,9 @@ beforeEach(async () => {
     passed.push(url);
   });
   server.on("request", (request, response) => void receive(request, response));
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  origin = `http://127.0.0.1:${await listenLocally(server)}`;
 });
-afterEach(async () => {
-  server.closeAllConnections();
-  server.close();
-  await once(server, "close");
-});
+afterEach(() => closeServer(server));
 
 const say = (body: BodyInit, headers: Record<string, string> = {}) =>
   fetch(`${origin}/api/alive`, { method: "POST", body, headers });
@@ -68,9 +61,7 @@ test.each([
   const direct = createServer((request, response) => {
     request.once("readable", () => void answerApi(routes, request, response));
   });
-  direct.listen(0, "127.0.0.1");
-  await once(direct, "listening");
-  const { port } = direct.address() as AddressInfo;
+  const port = await listenLocally(direct);
   const read = async (response: Response) => {
     const told = Array.from(response.headers).filter(([name]) => !FRAMING.includes(name));
     return { status: response.status, told, text: (await response.text()).replaceAll(String(port), "PORT") };

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { closeServer } from "@/lib/network/testing/loopback";
 import { boundSockets, NEW_AT_ONCE } from "./sockets";
 
 const HOST = "127.0.0.1";
@@ -31,9 +32,7 @@ async function open(newMs?: number): Promise<void> {
 
 async function close(): Promise<void> {
   for (const socket of sockets) socket.destroy();
-  server.close();
-  server.closeAllConnections();
-  await once(server, "close");
+  await closeServer(server);
 }
 
 async function ask(localAddress: string): Promise<void> {

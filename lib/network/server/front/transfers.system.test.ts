@@ -1,7 +1,6 @@
-import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { createTransfers } from "./transfers";
 
 test("an IP address downloads at most 32 shared event logs at once, and another address does not wait", async () => {
@@ -12,8 +11,8 @@ test("an IP address downloads at most 32 shared event logs at once, and another 
     arrived++;
     if (await transfers.reserveMoment(request.url ?? "", request, response)) sending.push(response);
   });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const ask = (address: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${address}`);
+  const port = await listenLocally(server);
+  const ask = (address: string) => fetch(`http://127.0.0.1:${port}/${address}`);
   const expectCounts = (...counts: number[]) =>
     expect.poll(() => [arrived, sending.length], { timeout: 15_000 }).toEqual(counts);
   const responses = Array.from({ length: 33 }, () => ask("ada"));

@@ -1,7 +1,6 @@
 /** The front and the routes behind tunnels that rewrite headers or hold responses back. */
 import { once } from "node:events";
 import { createServer, request } from "node:http";
-import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
@@ -11,6 +10,7 @@ import { startServer, streamId } from "@/lib/network/server/testing/serverFixtur
 import { GENESIS_HEADER } from "@/lib/network/signaling/presence";
 import { relayPath } from "@/lib/network/signaling/relayPacket";
 import { createPerson } from "@/lib/network/signaling/testing/fixtures";
+import { listenLocally } from "@/lib/network/testing/loopback";
 import { openTunnel, type TunnelOptions } from "@/lib/network/testing/tunnel";
 import { answerApi } from "./api";
 import { createFront } from "./front";
@@ -31,8 +31,7 @@ async function serve(trustsProxy: boolean, options: TunnelOptions) {
   const server = createServer(FRONT_OPTIONS);
   const receive = createFront(server, { hub, trustsProxy })((asked, response) => answerApi(routes, asked, response));
   server.on("request", (asked, response) => void receive(asked, response));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const local = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const local = `http://127.0.0.1:${await listenLocally(server)}`;
   const tunnel = await openTunnel(local, { scheme: "https", ...options });
   onTestFinished(async () => {
     await tunnel.close();
