@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { constants, setPriority } from "node:os";
 import { present } from "@/lib/base/assert";
 import type { PeerId } from "@/lib/base/peer";
+import { sleep } from "@/lib/base/sleep";
 import type { Seat, TxId } from "@/lib/protocol/chain/ids";
 import { unsaltedTx } from "@/lib/protocol/chain/testing/samples";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -54,7 +55,7 @@ async function pour({ tap, sight }: Liar, seat: Seat, votes: readonly Uint8Array
     tap.sayBytes(to, burst.slice(0, BURST / 2), "blocks");
     tap.sayBytes(to, burst.slice(BURST / 2), "sync");
     under.set(seat, sent + BURST * to.length);
-    await new Promise((later) => setTimeout(later, PAUSE_MS));
+    await sleep(PAUSE_MS);
   }
 }
 
