@@ -1,8 +1,8 @@
 /** `submit` and `follow` as they are used in a pipe: what they print and how they end. */
-import { execFile } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { serveGateway, withoutWaits } from "@/lib/cli/testing/gatewayServer";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { runNode } from "@/lib/cli/testing/runNode";
+import { programArgs } from "@/lib/cli/tools";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
@@ -21,23 +21,10 @@ beforeAll(async () => {
 });
 afterAll(() => served.stop());
 
-interface Ended {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-function run(command: string, args: readonly string[], input = ""): Promise<Ended> {
-  return new Promise((done) => {
-    const own = args.includes("--room") ? [] : ["--room", `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`];
-    const child = execFile(
-      process.execPath,
-      [...programArgs(`lib/cli/commands/${command}.ts`), ...own, ...args],
-      { cwd: ROOT },
-      (_failure, out, err) => done({ code: child.exitCode ?? 1, out, err: withoutWaits(err) }),
-    );
-    child.stdin?.end(input);
-  });
+async function run(command: string, args: readonly string[], input = "") {
+  const own = args.includes("--room") ? [] : ["--room", `${served.url}/r/7QK4MZ2X#${chain.table.networkId}`];
+  const ended = await runNode([...programArgs(`lib/cli/commands/${command}.ts`), ...own, ...args], { input });
+  return { ...ended, err: withoutWaits(ended.err) };
 }
 
 test.concurrent("submit prints a transaction ID for each accepted line, and the reason for a refused line", async () => {

@@ -1,9 +1,9 @@
 /** A log that starts just below 2^32 entries and crosses it, through the archive, the HTTP server, the SDK and commands. */
-import { execFile } from "node:child_process";
 import { afterAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { fromHex } from "@/lib/base/bytes";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { runNode } from "@/lib/cli/testing/runNode";
+import { programArgs } from "@/lib/cli/tools";
 import { startLateGateway } from "@/lib/gateway/testing/lateGateway";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
@@ -68,15 +68,8 @@ const last = await add(300);
 await gateway.table.archived(last.header.height);
 const blocks = chain.blocks.slice(1).map(({ header, blockId, txIds, body }) => ({ header, blockId, txIds, body }));
 
-function run(command: string, args: readonly string[], input = "") {
-  return new Promise<{ code: unknown; out: string; err: string }>((resolve) => {
-    const all = [...programArgs(`lib/cli/commands/${command}.ts`), ...args];
-    const child = execFile(process.execPath, all, { cwd: ROOT }, (fault, out, err) =>
-      resolve({ code: fault?.code ?? 0, out, err }),
-    );
-    child.stdin?.end(input);
-  });
-}
+const run = (command: string, args: readonly string[], input = "") =>
+  runNode([...programArgs(`lib/cli/commands/${command}.ts`), ...args], { input });
 
 test("the client verifies fetched and streamed blocks before and after the chain reaches 2^32 transactions", async () => {
   expect([before.header.logSize, crossing.header.logSize]).toEqual([2 ** 32 - 6, 2 ** 32 + 4]);

@@ -1,12 +1,12 @@
 /** The Lab's sandwich on the Ethereum chain, and what it rests on: the contracts, the derivation and the replay of a run. */
-import { readFileSync } from "node:fs";
-import solc from "solc";
+
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { openChain } from "@/lib/evm/chain/chain";
 import { createMemoryStorage } from "@/lib/evm/chain/memoryStorage";
 import { loadOpening } from "@/lib/evm/chain/opening";
 import { tableBlockOf } from "@/lib/evm/chain/tableBlock";
+import { compiled } from "@/lib/evm/chain/testing/solidity";
 import { loadEngine } from "@/lib/evm/engine/engine";
 import { createSandbox, perform, poolOf } from "@/lib/lab/sandbox/table";
 import { playScenario } from "@/lib/lab/sandbox/testing/playScenario";
@@ -81,17 +81,6 @@ test("a sandbox URL reproduces the sandwich attack, also after a rewind", async 
 });
 
 test("bytecode.json equals the output of solc for examples/dapp/src", () => {
-  const names = ["Token", "Pool"];
-  const sourceOf = (name: string) => ({ content: readFileSync(`examples/dapp/src/${name}.sol`, "utf8") });
-  const sources = Object.fromEntries(names.map((name) => [`${name}.sol`, sourceOf(name)]));
-  const settings = {
-    optimizer: { enabled: true },
-    evmVersion: "cancun",
-    // Without the source's hash, a changed comment does not change the bytecode.
-    metadata: { appendCBOR: false },
-    outputSelection: { "*": { "*": ["evm.bytecode.object"] } },
-  };
-  const { contracts } = JSON.parse(solc.compile(JSON.stringify({ language: "Solidity", sources, settings })));
-  const compiled = names.map((name) => [name, contracts[`${name}.sol`][name].evm.bytecode.object]);
-  expect(BYTECODE).toEqual(Object.fromEntries(compiled));
+  const [Token, Pool] = ["Token", "Pool"].map((name) => compiled(`examples/dapp/src/${name}.sol`).code);
+  expect(BYTECODE).toEqual({ Token, Pool });
 });
