@@ -6,7 +6,7 @@ import * as js from "sugar-high/lang/typescript";
 import * as yaml from "sugar-high/lang/yaml";
 
 /** A `#` inside a word, as in a table's link, starts no comment. */
-const onCommentStart: ParseOptions["onCommentStart"] = (char, _, at, code) => char === "#" && !code[at - 1]?.trim();
+const onCommentStart = (char: string, _: string, at: number, code: string) => char === "#" && !code[at - 1]?.trim();
 /** The shell's keywords are left out, because the library also finds them in flags and paths. */
 const sh = { onCommentStart, onCommentEnd: yaml.onCommentEnd };
 const LANGUAGES = new Map(Object.entries<ParseOptions>({ sh, js, mjs: js, ts: js, json, python, yaml, yml: yaml }));

@@ -54,9 +54,11 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
     return hits
       .map(({ id, terms }) => {
         const section = present(sections[id], "an indexed section");
-        return { section, stems: new Set(terms), definition: definitionIn(section, words) };
+        const definition = definitionIn(section, words);
+        // Definitions keep the order of the files, in which the glossary precedes the reference and the rules.
+        return { section, definition, stems: new Set(terms), order: definition === undefined ? sections.length : id };
       })
-      .sort((a, b) => Number(b.definition !== undefined) - Number(a.definition !== undefined))
+      .sort((a, b) => a.order - b.order)
       .slice(0, MATCHES_MAX)
       .map(({ section, stems, definition }) => {
         const texts = (definition === undefined ? section.passages : [definition]).map(({ text }) => text);
