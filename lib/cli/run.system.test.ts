@@ -1,10 +1,10 @@
 /** The launcher of all commands, in a small folder of its own: what it keeps, and when it does not trust that. */
-import { execFile } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { suiteFolder } from "@/lib/files/testing/folders";
+import { runNode } from "./testing/runNode";
 import { programArgs, ROOT } from "./tools";
 
 const root = suiteFolder();
@@ -36,21 +36,8 @@ beforeAll(() => {
   write("lib/word.ts", 'export const WORD: string = "one";\n');
 });
 
-interface Ended {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-const run = (...args: readonly string[]): Promise<Ended> =>
-  new Promise((done) => {
-    const child = execFile(
-      process.execPath,
-      [...programArgs("lib/program.ts", root), ...args],
-      { cwd: tmpdir() },
-      (_failure, out, err) => done({ code: child.exitCode, out, err }),
-    );
-  });
+const run = (...args: readonly string[]) =>
+  runNode([...programArgs("lib/program.ts", root), ...args], { cwd: tmpdir() });
 
 test("the launcher passes on a program's arguments and exit code, also if two launches run at once", async () => {
   const both = await Promise.all([run("a", "--b"), run("a", "--b")]);

@@ -1,11 +1,11 @@
 /** What a gateway that cannot start says, and how it ends. */
-import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { programArgs, ROOT } from "@/lib/cli/tools";
+import { runNode } from "@/lib/cli/testing/runNode";
+import { programArgs } from "@/lib/cli/tools";
 import { listenLocally } from "@/lib/network/testing/loopback";
 
 /** Loading the program takes a second, or many where others do the same. */
@@ -41,12 +41,8 @@ test.skipIf(!existsSync("/proc/self"))(
   START_MS,
 );
 
-const gateway = (args: readonly string[], port: number): Promise<[number, string]> =>
-  new Promise((done) => {
-    const child = execFile(
-      process.execPath,
-      [...programArgs("lib/cli/commands/gateway.ts"), ...args],
-      { cwd: ROOT, env: { ...process.env, GATEWAY_PORT: `${port}`, DATABASE_URL: "" } },
-      (_failure, _out, err) => done([child.exitCode ?? -1, err]),
-    );
-  });
+async function gateway(args: readonly string[], port: number): Promise<[number, string]> {
+  const env = { GATEWAY_PORT: `${port}`, DATABASE_URL: "" };
+  const { code, err } = await runNode([...programArgs("lib/cli/commands/gateway.ts"), ...args], { env });
+  return [code, err];
+}

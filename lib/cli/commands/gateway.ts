@@ -44,7 +44,7 @@ import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { readVariables, variableRows } from "@/lib/settings/read";
 import { GATEWAY, LOG, SERVER, SUPERVISE, WEBRTC } from "@/lib/settings/variables";
 import type { PeerAddresses } from "@/lib/validator/headless/addresses";
-import type { HeadlessEvent } from "@/lib/validator/headless/events";
+import { type HeadlessEvent, REFUSED } from "@/lib/validator/headless/events";
 import { codeOf } from "@/lib/validator/headless/processes";
 import { createServerFetch } from "@/lib/validator/headless/serverFetch";
 
@@ -84,18 +84,6 @@ const TOLD: readonly HeadlessEvent["event"][] = [
   "certificates-resumed",
   "warning",
   "failed",
-];
-
-/**
- * Failures that end a single-table gateway, because the server will not admit its observer. All others are recoverable.
- */
-const REFUSED: readonly string[] = [
-  "unknown-room",
-  "room-closed",
-  "wrong-version",
-  "malformed",
-  "bad-key",
-  "clock-off",
 ];
 
 /** Timeout for the web server's list of tables, for which it may have to query its database. */

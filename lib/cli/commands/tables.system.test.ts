@@ -1,9 +1,9 @@
 /** Listing, deleting and expiring tables, with the real command, gateways, validators and databases. */
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { fromHex } from "@/lib/base/bytes";
+import { runNode } from "@/lib/cli/testing/runNode";
 import { programArgs } from "@/lib/cli/tools";
 import { openArchive } from "@/lib/gateway/archive/archive";
 import { openShared, openSqlite, query } from "@/lib/gateway/archive/database";
@@ -66,13 +66,11 @@ async function setUp(kind: string, params = {}) {
     const { rows } = await query<{ name: string }>(storage.database, text, [fromHex(networkId)]);
     return [...rows.map(({ name }) => name), ...readdirSync(data).filter((name) => name === room)];
   }
-  const command = (args: readonly string[], input = "") =>
-    new Promise<{ code: unknown; text: string }>((done) => {
-      const all = [...programArgs("lib/cli/commands/tables.ts"), ...args, "--data", data];
-      execFile(process.execPath, all, { env: { ...process.env, DATABASE_URL: url ?? "" } }, (fault, out, errors) =>
-        done({ code: fault?.code ?? 0, text: out + errors }),
-      ).stdin?.end(input);
-    });
+  async function command(args: readonly string[], input = "") {
+    const all = [...programArgs("lib/cli/commands/tables.ts"), ...args, "--data", data];
+    const { code, out, err } = await runNode(all, { input, env: { DATABASE_URL: url ?? "" } });
+    return { code, text: out + err };
+  }
   const [gone, kept] = await Promise.all([start({ params }), start()]);
   return { site, url, data, gateway, archive, storage, gone, kept, remains, command, passHour };
 }

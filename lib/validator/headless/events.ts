@@ -219,7 +219,8 @@ const isFatal = ({ networkId }: TabState, { code }: UserError): boolean =>
   BROKEN.includes(code) || (networkId === null && REFUSED.includes(code));
 
 const BROKEN: readonly string[] = ["crash", "no-worker", "storage", "seat-lost"];
-const REFUSED: readonly string[] = [
+/** The failures by which a server refuses a node for good. */
+export const REFUSED: readonly string[] = [
   "unknown-room",
   "room-closed",
   "wrong-version",
