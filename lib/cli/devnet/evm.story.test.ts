@@ -26,10 +26,10 @@ import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
-import { compiled } from "@/lib/evm/chain/testing/solidity";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
+import { compiled } from "@/tools/testing/solidity";
 import type { Announcement } from "./announcement";
 
 const SOURCE = `contract Counter {

@@ -19,11 +19,11 @@ import {
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
-import { compiled } from "@/lib/evm/chain/testing/solidity";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { walletChain } from "@/lib/page/selectors/walletChain";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installTools, toolsFolder } from "@/tools/harness/installTools";
+import { compiled } from "@/tools/testing/solidity";
 import type { Announcement } from "./announcement";
 import type { FromWallet, WalletRequest, WalletSetup } from "./testing/metamaskWallet";
 

@@ -3,10 +3,10 @@ import { createWalletClient, custom, pad, parseEther, toEventSelector, verifyMes
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sleep } from "@/lib/base/sleep";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
-import { compiled } from "@/lib/evm/chain/testing/solidity";
 import { createTestServer } from "@/lib/evm/rpc/testing/testServer";
 import { createProvider } from "@/lib/page/state/ethereum/provider";
 import { type LockRequests, removeKeys } from "@/lib/page/state/ethereum/storedKeys";
+import { compiled } from "@/tools/testing/solidity";
 import { type AccountChoice, type KeyringPlatform, openKeyring } from "./keyring";
 import { assetOf, readAmount, readRecipient, refusalWords } from "./payment";
 import SAMPLE from "./sampleToken.json";
