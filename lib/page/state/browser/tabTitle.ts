@@ -6,13 +6,13 @@ import type { TabState } from "@/lib/validator/session/state";
 /** A tab strip shows about this many characters, so the name is shortened to leave room for the height. */
 const SHOWN_CHARS = 20;
 
-export function tabTitle({ view, left, name, room, roomCode }: TabState): string {
-  const { table, seat, mode, tip } = view;
+export function tabTitle({ view, left, name, room, roomCode }: TabState, height: number = view.tip.height): string {
+  const { table, seat, mode } = view;
   const isOver = left || mode.type === "halted" || mode.type === "stopped";
   const mark = isOver ? "⏹ " : mode.type === "paused" ? "⏸ " : "";
   const isWatching = mode.type === "observing" || (table !== null && seat === null);
   const who = isWatching ? "Watching" : table === null || seat === null ? name : seatName(view, seat);
-  const where = table === null ? " · lobby" : ` #${tip.height}`;
+  const where = table === null ? " · lobby" : ` #${height}`;
   const short = shortened(who, SHOWN_CHARS - mark.length - where.length);
   return `${mark}${short}${where} · ${table?.name ?? room?.name ?? roomCode}`;
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { PRESETS } from "@/lib/protocol/chain/params";
 import { entered, viewOf } from "@/lib/trace/testing/samples";
 import type { View } from "@/lib/trace/view";
 import { initialState, type TabState } from "@/lib/validator/session/state";
@@ -8,10 +9,10 @@ import { watchTitle } from "./title";
 
 const LOBBY = initialState("7QK4MZ2X", "Fair Badger", null);
 
-function at(height: number, changes: Partial<View> = {}, name = "Ada"): TabState {
+function at(height: number, changes: Partial<View> = {}, name = "Ada", params = PRESETS.live): TabState {
   const view = viewOf([entered()]);
   const validators = view.table?.validators.map((it, seat) => (seat === 0 ? { ...it, name } : it)) ?? [];
-  const table = view.table && { ...view.table, name: "Demo", validators };
+  const table = view.table && { ...view.table, name: "Demo", validators, params };
   return { ...LOBBY, view: { ...view, table, tip: { ...view.tip, height }, ...changes } as View };
 }
 
@@ -47,4 +48,13 @@ test("the title changes at most once a second, does not wait for a late timer, a
   timers.pop()?.();
   expect(titles).toEqual([0, 4, 8, 10].map((height) => `Ada #${height} · Demo`));
   expect(timers).toEqual([]);
+});
+
+test("at the Fast pace, the title shows a new height every five seconds, but a pause after one second", () => {
+  const store = createTabStore(at(0));
+  const titles: string[] = [];
+  let second = 0;
+  watchTitle(store, { nowMs: () => 1_000 * second, after: () => () => undefined }, (title) => titles.push(title));
+  while (++second <= 6) store.setState(at(second, second < 6 ? {} : { mode: { type: "paused" } }, "Ada", PRESETS.fast));
+  expect(titles).toEqual(["Ada #0 · Demo", "Ada #5 · Demo", "⏸ Ada #6 · Demo"]);
 });

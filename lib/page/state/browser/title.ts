@@ -9,6 +9,8 @@ import { pageTimers, type Timers } from "./timers";
 
 /** Each change makes the browser redraw its tab strip. */
 const CHANGE_INTERVAL_MS = 1_000;
+/** For a new height at the Fast pace, where validators need the CPU: a change each second took about 5% of four tabs' CPU time. */
+const FAST_INTERVAL_MS = 5_000;
 
 /** Returns a function that stops, and restores the page's own title. */
 export function keepTitle(page: Document, store: TabStore): () => void {
@@ -40,22 +42,25 @@ export function watchTitle(
   clock: Timers & { nowMs(): number },
   write: (title: string) => void,
 ): () => void {
-  let last = { title: "", atMs: Number.NEGATIVE_INFINITY };
+  let last = { title: "", height: 0, atMs: Number.NEGATIVE_INFINITY };
   let cancel: (() => void) | undefined;
 
   // A hidden tab's timer may be a minute late, so an update of the store does not wait for a pending timer.
   function update(): void {
-    const waitMs = last.atMs + CHANGE_INTERVAL_MS - clock.nowMs();
+    const state = store.getState();
+    const title = tabTitle(state);
+    if (title === last.title) return;
+    const { view } = state;
+    const isFastHeight = view.table?.params.clearingMs === 0 && tabTitle(state, last.height) === last.title;
+    const waitMs = last.atMs + (isFastHeight ? FAST_INTERVAL_MS : CHANGE_INTERVAL_MS) - clock.nowMs();
     if (waitMs > 0) {
-      cancel ??= clock.after(waitMs, () => {
+      cancel ??= clock.after(Math.min(waitMs, CHANGE_INTERVAL_MS), () => {
         cancel = undefined;
         update();
       });
       return;
     }
-    const title = tabTitle(store.getState());
-    if (title === last.title) return;
-    last = { title, atMs: clock.nowMs() };
+    last = { title, height: view.tip.height, atMs: clock.nowMs() };
     write(title);
   }
 
