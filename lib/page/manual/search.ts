@@ -41,7 +41,8 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
     fields: ["title", "pageTitle", "text"],
     tokenize: (text) => wordsOf(text).flatMap(formsOf),
     processTerm: stemOf,
-    searchOptions: { combineWith: "AND", boost: { title: 3 }, prefix: (stem) => stem.length > 2 },
+    // As a prefix, "tab" would find every "table".
+    searchOptions: { combineWith: "AND", boost: { title: 3 }, prefix: (stem) => stem.length > 3 },
   });
   await index.addAllAsync(
     sections.map((it, id) => ({ ...it, id, text: it.passages.map(({ text }) => text).join(" ") })),
