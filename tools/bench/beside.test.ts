@@ -55,7 +55,7 @@ test("the CometBFT comparison lists a run under 'browser tabs' by default, and s
 
 test("the README's chart shows throughput at the highest rate and latency at the next, each as ahead or behind", () => {
   const runs = [run(50, 1, 1), run(500, 30, 40), run(500, 900, 40, true), run(4_000, 700, 9_000)];
-  const bars = headlineChart(runs, []).matchAll(/<g class="(\w+)">.*?width="(\d+)".*>(.+)<\/text>/g);
+  const bars = headlineChart(runs, []).matchAll(/<g class="(\w+)".*?width="(\d+)".*>(.+)<\/text>/g);
   expect([...bars].map((bar) => bar.slice(1))).toEqual([
     ["ahead", "13", "30 / 40"],
     ["behind", "18", "60 / 40"],

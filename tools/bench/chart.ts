@@ -11,12 +11,10 @@ const [MARGIN, COLUMN_WIDTH, HEAD_HEIGHT, ROW_HEIGHT] = [12, 168, 58, 46];
 /** The bar of this ratio fills its half of a column. The scale is logarithmic. */
 const RATIO_MAX = 6;
 
+/** The light colours are attributes, because the server's content security policy can block the style sheet. */
+const PAINT = { ahead: 'class="ahead" fill="#0a62c9"', behind: 'class="behind" fill="#b54708"' };
 /** The chart has its own background, because a page's theme can differ from the system's. */
-const STYLE = `svg { font: 13px system-ui, sans-serif; fill: #1f2328 } .card { fill: #fff } path { stroke: #8b949e }
-.ahead { fill: #0a62c9 } .behind { fill: #b54708 } .setup { font-weight: 600 } .figures { font-size: 12px }
-@media (prefers-color-scheme: dark) {
-  svg { fill: #e6edf3 } .card { fill: #14171c } .ahead { fill: #62adff } .behind { fill: #ffa657 }
-}`;
+const DARK = "svg { fill: #e6edf3 } .card { fill: #14171c } .ahead { fill: #62adff } .behind { fill: #ffa657 }";
 
 export function headlineChart(beside: readonly BesideRun[], thin: readonly ThinRun[]): string {
   const ofWay = (name: string): Runs => beside.filter(({ way = "tabs", visible }) => way === name && !visible);
@@ -31,13 +29,13 @@ export function headlineChart(beside: readonly BesideRun[], thin: readonly ThinR
   ];
   const rows = setups.flatMap(([name, runs]) => drawRow(name, runs) ?? []);
   const [width, height] = [2 * MARGIN + COLUMNS.length * COLUMN_WIDTH, HEAD_HEIGHT + rows.length * ROW_HEIGHT + 6];
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="system-ui, sans-serif" font-size="13">
 <!-- Generated from bench/*.json by tools/bench/chart.ts. -->
 <title>Roundtable beside CometBFT</title>
-<style>${STYLE}</style>
-<rect class="card" width="100%" height="100%" rx="8"/>
-<text class="setup" x="${MARGIN}" y="22">Roundtable / CometBFT</text>
-<text x="${width - MARGIN}" y="22" text-anchor="end"><tspan class="behind">← behind</tspan> | <tspan class="ahead">ahead →</tspan> (ratio, log scale)</text>
+<style>@media (prefers-color-scheme: dark) { ${DARK} }</style>
+<rect class="card" fill="#fff" width="100%" height="100%" rx="8"/>
+<text font-weight="600" x="${MARGIN}" y="22">Roundtable / CometBFT</text>
+<text x="${width - MARGIN}" y="22" text-anchor="end"><tspan ${PAINT.behind}>← behind</tspan> | <tspan ${PAINT.ahead}>ahead →</tspan> (ratio, log scale)</text>
 ${COLUMNS.map((name, i) => `<text x="${axisOf(i)}" y="48" text-anchor="middle">${name}</text>`).join("\n")}
 ${rows.map((row, i) => `<g transform="translate(0 ${HEAD_HEIGHT + i * ROW_HEIGHT})">\n${row}\n</g>`).join("\n")}
 </svg>
@@ -53,17 +51,19 @@ function drawRow(name: string, runs: Runs): string | null {
     const { ours, theirs, ratio } = compare(alike, of);
     return drawBar(axisOf(column), of === tps ? ratio : 1 / ratio, `${figure(ours)} / ${figure(theirs)}`);
   });
-  const label = `<text x="${MARGIN}" y="16"><tspan class="setup">${name}</tspan>, ${figure(load)} tx/s</text>`;
-  return [`<path d="M${MARGIN} 0h${COLUMNS.length * COLUMN_WIDTH}" opacity=".3"/>`, label, ...bars].join("\n");
+  const label = `<text x="${MARGIN}" y="16"><tspan font-weight="600">${name}</tspan>, ${figure(load)} tx/s</text>`;
+  return [`<path stroke="gray" d="M${MARGIN} 0h${COLUMNS.length * COLUMN_WIDTH}" opacity=".3"/>`, label, ...bars].join(
+    "\n",
+  );
 }
 
 /** @param advantage above 1 if Roundtable is ahead */
 function drawBar(axis: number, advantage: number, text: string): string {
   const length = Math.round(Math.min(1, Math.abs(Math.log(advantage)) / Math.log(RATIO_MAX)) * (COLUMN_WIDTH / 2 - 6));
-  const [side, x, textX, anchor] =
-    advantage >= 1 ? ["ahead", axis, axis - 5, "end"] : ["behind", axis - length, axis + 5, "start"];
-  const bar = `<rect x="${x}" y="25" width="${length}" height="14"/><path d="M${axis} 22v20"/>`;
-  return `<g class="${side}">${bar}<text class="figures" x="${textX}" y="36" text-anchor="${anchor}">${text}</text></g>`;
+  const [paint, x, textX, anchor] =
+    advantage >= 1 ? [PAINT.ahead, axis, axis - 5, "end"] : [PAINT.behind, axis - length, axis + 5, "start"];
+  const bar = `<rect x="${x}" y="25" width="${length}" height="14"/><path stroke="gray" d="M${axis} 22v20"/>`;
+  return `<g ${paint}>${bar}<text font-size="12" x="${textX}" y="36" text-anchor="${anchor}">${text}</text></g>`;
 }
 
 const axisOf = (column: number): number => MARGIN + (column + 0.5) * COLUMN_WIDTH;
