@@ -29,6 +29,8 @@ test.each([
   ["replacing a validator", /replace|changing-validators/],
   ["How do I upgrade?", "upgrading"],
   ["promethues", /monitoring|metrics/],
+  ["can't connect", "troubleshooting"],
+  ["where’s the log?", "monitoring"],
   ["getLogs", "json-rpc"],
 ])("the first five matches for %s include %s", (query, page) => {
   const hrefs = search(query).map(({ href }) => href);
@@ -48,9 +50,10 @@ test.each([
   expect(first?.excerpt.join("")).toMatch(excerpt);
 });
 
-test("a search ignores punctuation and the end of a long query, and limits its matches", () => {
+test("a search ignores punctuation and the end of a long query, and limits its matches and their excerpts", () => {
   expect(search("?")).toEqual([]);
   expect(search(`table${" ".repeat(200)}xyzzy`)).toHaveLength(MATCHES_MAX);
+  for (const { excerpt } of search("genesis.json")) expect(excerpt.join("").length).toBeLessThan(300);
 });
 
 test("an excerpt marks other forms of the words, in the passage that has most of them", async () => {

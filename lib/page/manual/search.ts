@@ -20,7 +20,8 @@ export const MATCHES_MAX = 40;
 
 /** A name such as `STUN_PORT`, `--data` or `127.0.0.1` is one word. */
 const WORD = /(?:--)?[\p{L}\p{N}]+(?:(?:[_-]|\.(?=\d))[\p{L}\p{N}]+)*/gu;
-const STOP_WORD = /^(an?|and|the|that|it|of|to|is|are|do|does|can|i|my|how|what|why)$/i;
+const STOP_WORD = /^(an?|and|the|that|it|of|to|is|are|do|does|can|i|my|how|what|where|why)$/i;
+const CONTRACTION = /\w+n['’]t\b|\b['’](s|m|re|ve)\b/gi;
 
 const wordsOf = (text: string): string[] => text.match(WORD)?.filter((word) => !STOP_WORD.test(word)) ?? [];
 const partsOf = (word: string): string[] => word.split(/[_-]|(?<=[a-z])(?=[A-Z])/).filter(Boolean);
@@ -48,7 +49,7 @@ export async function createSearch({ pages }: Manual): Promise<(query: string) =
     sections.map((it, id) => ({ ...it, id, text: it.passages.map(({ text }) => text).join(" ") })),
   );
   return (query) => {
-    const words = wordsOf(query.slice(0, QUERY_LETTERS_MAX));
+    const words = wordsOf(query.slice(0, QUERY_LETTERS_MAX).replace(CONTRACTION, ""));
     let hits = index.search("", { tokenize: () => [...new Set(words)] });
     if (hits.length === 0)
       hits = index.search("", { tokenize: () => [...new Set(words.flatMap(partsOf))], fuzzy: 0.2 });
@@ -81,6 +82,7 @@ function definitionIn({ title, passages }: Section, words: readonly string[]) {
 /** About two lines. */
 const EXCERPT_LETTERS = 220;
 const LEAD_LETTERS = 60;
+const EXCERPT = new RegExp(`.{0,${EXCERPT_LETTERS}}\\S{0,40}`);
 
 /** Cuts the text with the most stems between words, around its first match. */
 function excerptOf(texts: readonly string[], stems: ReadonlySet<string>): readonly string[] {
@@ -93,6 +95,6 @@ function excerptOf(texts: readonly string[], stems: ReadonlySet<string>): readon
   const text = mark(texts[counts.indexOf(Math.max(...counts))] ?? "").replace(/\s+/g, " ");
   const first = text.indexOf("\0");
   const from = first < EXCERPT_LETTERS - LEAD_LETTERS ? 0 : text.lastIndexOf(" ", first - LEAD_LETTERS) + 1;
-  const until = text.indexOf(" ", from + EXCERPT_LETTERS);
-  return `${from > 0 ? "… " : ""}${until < 0 ? text.slice(from) : `${text.slice(from, until)} …`}`.split("\0");
+  const [kept = ""] = EXCERPT.exec(text.slice(from)) ?? [];
+  return `${from > 0 ? "… " : ""}${kept}${from + kept.length < text.length ? " …" : ""}`.split("\0");
 }
