@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Contract, ContractFactory, JsonRpcProvider, Wallet, WebSocketProvider } from "ethers";
 import Sqlite from "libsql";
+import solc from "solc";
 import {
   createPublicClient,
   createTestClient,
@@ -29,7 +30,6 @@ import { ROOT } from "@/lib/cli/tools";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
-import { compiled } from "@/tools/testing/solidity";
 import type { Announcement } from "./announcement";
 
 const SOURCE = `contract Counter {
@@ -44,6 +44,12 @@ const SIGNATURES = [
 ] as const;
 const abi = parseAbi(SIGNATURES);
 const PATIENCE = { timeout: 120_000 };
+
+function compile(): Hex {
+  const settings = { outputSelection: { "*": { "*": ["evm.bytecode.object"] } } };
+  const input = { language: "Solidity", sources: { counter: { content: SOURCE } }, settings };
+  return `0x${JSON.parse(solc.compile(JSON.stringify(input))).contracts.counter.Counter.evm.bytecode.object}`;
+}
 
 const run = promisify(execFile);
 
@@ -69,7 +75,7 @@ describe("a devnet with --evm", () => {
   async function create(): Promise<void> {
     folder = mkdtempSync(join(tmpdir(), "roundtable-evm-test-"));
     const starting = start("--evm", "--seats", "2");
-    bytecode = `0x${compiled("Counter.sol", SOURCE).code}`;
+    bytecode = compile();
     await starting;
   }
 

@@ -1,9 +1,10 @@
 /** MetaMask's own controllers against `roundtable devnet --evm` (testing/metamaskWallet.ts). */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import solc from "solc";
 import {
   concat,
   createWalletClient,
@@ -18,12 +19,11 @@ import {
 } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { programArgs } from "@/lib/cli/tools";
+import { programArgs, ROOT } from "@/lib/cli/tools";
 import { DEVELOPMENT_ACCOUNTS } from "@/lib/evm/development/keys";
 import { walletChain } from "@/lib/page/selectors/walletChain";
 import { type EvmDevnet, startEvmDevnet } from "@/tools/harness/devnet";
 import { installTools, toolsFolder } from "@/tools/harness/installTools";
-import { compiled } from "@/tools/testing/solidity";
 import type { Announcement } from "./announcement";
 import type { FromWallet, WalletRequest, WalletSetup } from "./testing/metamaskWallet";
 
@@ -41,6 +41,13 @@ const TIMEOUT_MS = 120_000;
 const [owner, other] = DEVELOPMENT_ACCOUNTS;
 const from = owner.address;
 const to = `0x${"ab".repeat(20)}` as const;
+
+function compileToken(): Hex {
+  const content = readFileSync(join(ROOT, "examples/dapp/src/Token.sol"), "utf8");
+  const settings = { outputSelection: { "*": { "*": ["evm.bytecode.object"] } } };
+  const output = solc.compile(JSON.stringify({ language: "Solidity", sources: { token: { content } }, settings }));
+  return `0x${JSON.parse(output).contracts.token.Token.evm.bytecode.object}`;
+}
 
 const transferOf = (amount: bigint) =>
   encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [to, amount] });
@@ -92,10 +99,7 @@ describe("MetaMask", { tags: "long", timeout: TIMEOUT_MS }, () => {
     wallet.on("exit", (code) => respond({ type: "response", error: `the wallet has exited with code ${code}` }));
     expect(await nextResponse()).toEqual({ type: "response" });
     token = getContractAddress({ from, nonce: 0n });
-    const deployed = await ask("send", {
-      from,
-      data: concat([`0x${compiled("examples/dapp/src/Token.sol").code}`, toHex(1000, { size: 32 })]),
-    });
+    const deployed = await ask("send", { from, data: concat([compileToken(), toHex(1000, { size: 32 })]) });
     expect(deployed).toMatchObject({ status: "confirmed", txReceipt: { contractAddress: token.toLowerCase() } });
   }, TIMEOUT_MS);
   afterEach(() => expect(refused).toEqual([]));
