@@ -1,6 +1,11 @@
-/** A devnet that starts with `--faults`. */
+/** A devnet that starts with `--faults`, and one whose validators crash during a fault. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { controlIn } from "@/lib/base/pasted";
 import { suiteFolder } from "@/lib/files/testing/folders";
+import { CONTROL_PATH, type Order, type Outcome } from "@/lib/network/signaling/devnet";
+import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import {
   call,
   client,
@@ -9,6 +14,7 @@ import {
   net,
   PATIENCE,
   pay,
+  post,
   SHOP,
   start,
   stateOf,
@@ -16,9 +22,16 @@ import {
   submit,
   USER,
 } from "@/tools/harness/devnetApp";
+import { validatorFolder } from "./folder";
 
 const folder = suiteFolder();
+const crashingFolder = suiteFolder();
 afterAll(() => stop());
+
+async function order(given: Order): Promise<Outcome> {
+  const secret = controlIn(new URL(net().link).hash.slice(1));
+  return (await post(net().url + CONTROL_PATH, { secret, order: given })).json();
+}
 
 describe("a devnet", { timeout: 180_000 }, () => {
   test("that restarts with a transaction delay in --faults keeps earlier transactions pending, and still produces blocks", async () => {
@@ -40,6 +53,36 @@ describe("a devnet", { timeout: 180_000 }, () => {
     await expect(call("roundtable_censor", { from: USER })).rejects.toThrow("--evm");
     await call("roundtable_heal");
     const id = await submit("healed");
+    await expect.poll(() => stateOf(id), PATIENCE).toBe("final");
+  });
+
+  test("keeps its validators' faults, with their IDs and ends, when the validators' process crashes", async () => {
+    await start("--preset=fast", "--data", crashingFolder);
+    const pause = (seat: number) => order({ type: "inject", seat, fault: { type: "pause" }, forMs: FAULT_MS_MAX });
+    const pausedSeats = async () =>
+      (await order({ type: "list", views: true })).views?.flatMap(([seat, view]) => view.faults.map(() => seat));
+    await pause(1);
+    await order({ type: "heal", seat: 1, id: 1 });
+    await pause(1);
+    const { faults } = await pause(2);
+    expect(faults).toMatchObject([
+      { seat: 1, id: 2 },
+      { seat: 2, id: 1 },
+    ]);
+
+    // The lock of a folder starts with the ID of its process.
+    const pidNow = () => Number.parseInt(readFileSync(join(validatorFolder(crashingFolder, 0), "lock"), "utf8"), 10);
+    const crashed = pidNow();
+    process.kill(crashed, "SIGKILL");
+    await expect.poll(pidNow, PATIENCE).not.toBe(crashed);
+    await expect.poll(pausedSeats, PATIENCE).toEqual([1, 2]);
+    expect((await order({ type: "list" })).faults).toEqual(faults);
+
+    const { injected } = await pause(1);
+    expect((await order({ type: "heal", seat: 1, id: 2 })).faults).toEqual([faults[1], injected]);
+    await order({ type: "heal", seat: 2, id: 1 });
+    await expect.poll(pausedSeats, PATIENCE).toEqual([1]);
+    const id = await submit("three of four");
     await expect.poll(() => stateOf(id), PATIENCE).toBe("final");
   });
 });

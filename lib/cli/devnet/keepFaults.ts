@@ -27,7 +27,7 @@ export interface FaultKeeper extends Pick<Validators, "ask"> {
 /** Marks the devnet's own requests to its gateway. */
 export const SPARED_QUERY = `?devnet=${randomUUID()}`;
 
-/** A validator's faults expire, and end with its process. */
+/** A validator's faults expire. */
 const LOOK_MS = 1_000;
 
 export function keepFaults(first: Faults, ask: Validators["ask"], tell: (condition: Condition) => void): FaultKeeper {

@@ -36,6 +36,8 @@ export function keepValidators(
 ): Validators {
   const requests = createTimedCalls<Outcome | null>(RESPONSE_MS, null);
   let known: NetworkId | null = null;
+  /** As last reported. While there are faults, the devnet asks for the list every second (keepFaults.ts). */
+  let faults: Outcome["faults"] = [];
   let settle = (_networkId: NetworkId | null): void => undefined;
   const final = new Promise<NetworkId | null>((resolve) => {
     settle = resolve;
@@ -49,9 +51,12 @@ export function keepValidators(
       spawn(process.execPath, commandArgs("devnet"), {
         env: { ...process.env, [PLAN_VARIABLE]: JSON.stringify({ ...plan, networkId: known ?? plan.networkId }) },
         stdio: ["ignore", output, "inherit", "ipc"],
-      }),
+      }).once("spawn", () => void child.send({ type: "earlierFaults", faults })),
     onMessage(message) {
-      if (message.type === "outcome") return requests.settle(message.id, message.outcome);
+      if (message.type === "outcome") {
+        faults = message.outcome.faults;
+        return requests.settle(message.id, message.outcome);
+      }
       if (message.type === "executor") return tellExecutor(message.message);
       known = message.networkId;
       settle(known);

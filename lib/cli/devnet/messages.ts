@@ -20,6 +20,8 @@ export interface Plan {
 }
 
 export type ToValidators =
+  /** The first message to each process: the faults that were active when the last process crashed. */
+  | { readonly type: "earlierFaults"; readonly faults: Outcome["faults"] }
   | { readonly type: "mine"; readonly seat: number }
   | { readonly type: "executor"; readonly message: FromExecutor }
   | { readonly type: "order"; readonly id: number; readonly order: Order };

@@ -1,25 +1,22 @@
-/** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
+/** Carries out a page's orders in the validators of a devnet. */
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
-import type { ActiveFault } from "@/lib/trace/fault";
 import { parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
+import { type ListedFault, openActiveFaults } from "./activeFaults";
 
-type Listed = Outcome["faults"][number];
-
-export function createOrders([first, ...others]: readonly Session[]): (order: Order) => Promise<Outcome> {
+/** @param earlier the faults that were active when the last process crashed */
+export async function openOrders(
+  sessions: readonly Session[],
+  earlier: readonly ListedFault[],
+): Promise<(order: Order) => Promise<Outcome>> {
+  const [first, ...others] = sessions;
   if (first === undefined) return async () => ({ seats: [], faults: [] });
   const own = createOwnSeats(first, () => others);
   const faults = createFaults(first, own);
-  /** A session's view is updated in batches, too late for the response to an order. */
-  let active: readonly Listed[] = [];
-  function forget({ seat, id }: Pick<ActiveFault, "seat" | "id">): void {
-    active = active.filter((fault) => fault.seat !== seat || fault.id !== id);
-  }
-  for (const session of [first, ...others])
-    session.onEvent("healed", (event) => event.type === "healed" && forget(event));
+  const active = await openActiveFaults(sessions, faults, earlier);
 
   async function perform(order: Order): Promise<Partial<Outcome>> {
     switch (order.type) {
@@ -47,24 +44,19 @@ export function createOrders([first, ...others]: readonly Session[]): (order: Or
         const node = own.sessionOf(order.seat).node();
         return { blockId: (await node.ask({ type: "block", height: order.height })).block?.blockId ?? null };
       }
-      case "inject": {
-        const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };
-        active = [...active, injected];
-        return { injected };
-      }
+      case "inject":
+        return { injected: await active.inject(order.fault, order.seat, order.forMs) };
       case "heal":
-        await faults.heal(order);
-        forget(order);
+        await active.heal(order);
         return {};
       case "healAll":
-        active = [];
-        return { healed: await faults.healAll() };
+        return { healed: await active.healAll() };
     }
   }
 
   return async (order) => {
     const result = await perform(order).catch((fault: unknown) => ({ refused: refusalOf(fault) }));
-    return { ...result, seats: [...faults.seats()], faults: [...active] };
+    return { ...result, seats: [...faults.seats()], faults: active.list() };
   };
 }
 

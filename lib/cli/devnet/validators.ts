@@ -13,15 +13,18 @@ import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { PROCESSES } from "@/lib/validator/headless/processes";
 import { reportWaits } from "@/lib/validator/headless/waiting";
+import type { ListedFault } from "./activeFaults";
 import { removeFolder, validatorFolder } from "./folder";
 import type { FromValidators, Plan, ToValidators } from "./messages";
-import { createOrders } from "./orders";
+import { openOrders } from "./orders";
 import { mineAt } from "./regularBlocks";
 import { offerLinks } from "./sharedExecutor";
 
 const NAMES = "Alfa Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliett Kilo Lima Mike November Oscar Papa".split(
   " ",
 );
+
+type Request = Exclude<ToValidators, { type: "earlierFaults" }>;
 
 /** Resolves to the exit code. */
 export async function runValidators(plan: Plan, log: Log): Promise<number> {
@@ -32,9 +35,11 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => end(0));
   onUnread(() => end(0));
   /** The parent's messages wait until all validators are open. */
-  const early: ToValidators[] = [];
-  let takeMessage = (message: ToValidators): void => void early.push(message);
-  parent.onMessage((message) => takeMessage(message));
+  const early: Request[] = [];
+  let takeMessage = (message: Request): void => void early.push(message);
+  const earlierFaults = new Promise<readonly ListedFault[]>((resolve) =>
+    parent.onMessage((said) => (said.type === "earlierFaults" ? resolve(said.faults) : takeMessage(said))),
+  );
 
   const validators: Headless[] = [];
   const unfinalized = new Set(NAMES.slice(0, plan.seats));
@@ -78,13 +83,15 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     reportWaits(session.store, (event) => take(name, opened.value, event));
     await Promise.race([session.start(), ended]);
   }
-  const obey = createOrders(validators.map(({ session }) => session));
-  const links = plan.hasEvm ? validators.map(({ session }) => sessionLinkOf(session)) : [];
+  const sessions = validators.map(({ session }) => session);
+  const orders = earlierFaults.then((earlier) => openOrders(sessions, earlier));
+  const links = plan.hasEvm ? sessions.map((session) => sessionLinkOf(session)) : [];
   const fromExecutor = offerLinks(links, (message) => void parent.send({ type: "executor", message }));
   takeMessage = (said) => {
     if (said.type === "executor") void fromExecutor(said.message);
     else if (said.type === "mine") mineAt(validators[said.seat]?.session).catch(() => undefined);
-    else void obey(said.order).then((outcome) => parent.send({ type: "outcome", id: said.id, outcome }));
+    else
+      void orders.then(async (obey) => parent.send({ type: "outcome", id: said.id, outcome: await obey(said.order) }));
   };
   for (const message of early.splice(0)) takeMessage(message);
 
