@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { controlIn } from "@/lib/base/pasted";
+import { CRASHES_MAX } from "@/lib/cli/keepChild";
 import { suiteFolder } from "@/lib/files/testing/folders";
 import { CONTROL_PATH, type Order, type Outcome } from "@/lib/network/signaling/devnet";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
@@ -55,34 +56,66 @@ describe("a devnet", { timeout: 180_000 }, () => {
     const id = await submit("healed");
     await expect.poll(() => stateOf(id), PATIENCE).toBe("final");
   });
+});
 
-  test("keeps its validators' faults, with their IDs and ends, when the validators' process crashes", async () => {
-    await start("--preset=fast", "--data", crashingFolder);
-    const pause = (seat: number) => order({ type: "inject", seat, fault: { type: "pause" }, forMs: FAULT_MS_MAX });
-    const pausedSeats = async () =>
-      (await order({ type: "list", views: true })).views?.flatMap(([seat, view]) => view.faults.map(() => seat));
-    await pause(1);
-    await order({ type: "heal", seat: 1, id: 1 });
-    await pause(1);
-    const { faults } = await pause(2);
-    expect(faults).toMatchObject([
-      { seat: 1, id: 2 },
-      { seat: 2, id: 1 },
-    ]);
+describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () => {
+  const pause = (seat: number, forMs = FAULT_MS_MAX) =>
+    order({ type: "inject", seat, fault: { type: "pause" }, forMs });
+  const views = async () => (await order({ type: "list", views: true })).views?.map(([, view]) => view) ?? [];
+  const faultsInViews = async () => (await views()).flatMap((view) => view.faults);
+  let data: string;
 
+  async function startWith(seats: number): Promise<void> {
+    data = join(crashingFolder, crypto.randomUUID());
+    await start("--preset=fast", `--seats=${seats}`, "--data", data);
+  }
+
+  /** Resolves when the validators of the next process have their seats. */
+  async function crash(whileDown = async () => {}): Promise<void> {
+    const { seats } = await order({ type: "list" });
     // The lock of a folder starts with the ID of its process.
-    const pidNow = () => Number.parseInt(readFileSync(join(validatorFolder(crashingFolder, 0), "lock"), "utf8"), 10);
+    const pidNow = () => Number.parseInt(readFileSync(join(validatorFolder(data, 0), "lock"), "utf8"), 10);
     const crashed = pidNow();
     process.kill(crashed, "SIGKILL");
+    await whileDown();
     await expect.poll(pidNow, PATIENCE).not.toBe(crashed);
-    await expect.poll(pausedSeats, PATIENCE).toEqual([1, 2]);
+    await expect.poll(() => order({ type: "list" }), PATIENCE).toMatchObject({ seats });
+  }
+
+  // With seven seats, the first five validators are a quorum while the others still start.
+  test("keeps each fault with its ID and its end, and finalizes nothing without a quorum", async () => {
+    await startWith(7);
+    await pause(0);
+    await order({ type: "heal", seat: 0, id: 1 });
+    for (const seat of [0, 1, 2]) await pause(seat);
+    const { faults, sent } = await order({ type: "submit", seat: 3, text: "needs five of seven" });
+    const state = async () => (await order({ type: "transaction", seat: 3, id: sent?.id ?? "" })).transaction?.type;
+    expect(faults.map(({ id }) => id)).toEqual([2, 1, 1]);
+
+    await crash();
+    expect((await order({ type: "list" })).faults).toEqual(faults);
+    await expect.poll(faultsInViews, PATIENCE).toMatchObject(faults);
+    expect((await views()).map(({ mode }) => mode.type === "paused")).toEqual(
+      [0, 1, 2, 3, 4, 5, 6].map((it) => it < 3),
+    );
+    expect(await state()).not.toBe("final");
+
+    expect((await pause(0)).injected?.id).toBe(3);
+    await order({ type: "heal", seat: 1, id: 1 });
+    await expect.poll(state, PATIENCE).toBe("final");
+  });
+
+  test("goes on after many crashes with a paused validator, and forgets the faults that were healed meanwhile", async () => {
+    await startWith(4);
+    const { faults } = await pause(3);
+    for (let i = 0; i < CRASHES_MAX; i++) await crash();
     expect((await order({ type: "list" })).faults).toEqual(faults);
 
-    const { injected } = await pause(1);
-    expect((await order({ type: "heal", seat: 1, id: 2 })).faults).toEqual([faults[1], injected]);
-    await order({ type: "heal", seat: 2, id: 1 });
-    await expect.poll(pausedSeats, PATIENCE).toEqual([1]);
-    const id = await submit("three of four");
-    await expect.poll(() => stateOf(id), PATIENCE).toBe("final");
+    await call("roundtable_stall");
+    await crash(async () => {
+      await expect.poll(() => order({ type: "list" }), PATIENCE).toMatchObject({ code: "unreachable" });
+      await order({ type: "healAll" });
+    });
+    expect([await call("roundtable_faults"), (await order({ type: "list" })).faults]).toEqual([{}, []]);
   });
 });

@@ -27,7 +27,7 @@ export interface FaultKeeper extends Pick<Validators, "ask"> {
 /** Marks the devnet's own requests to its gateway. */
 export const SPARED_QUERY = `?devnet=${randomUUID()}`;
 
-/** A validator's faults expire. */
+/** How often the devnet lists the validators' faults, which expire without notice. */
 const LOOK_MS = 1_000;
 
 export function keepFaults(first: Faults, ask: Validators["ask"], tell: (condition: Condition) => void): FaultKeeper {

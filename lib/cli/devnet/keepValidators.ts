@@ -36,7 +36,7 @@ export function keepValidators(
 ): Validators {
   const requests = createTimedCalls<Outcome | null>(RESPONSE_MS, null);
   let known: NetworkId | null = null;
-  /** As last reported. While there are faults, the devnet asks for the list every second (keepFaults.ts). */
+  /** The faults in the last outcome, with which the next process starts. */
   let faults: Outcome["faults"] = [];
   let settle = (_networkId: NetworkId | null): void => undefined;
   const final = new Promise<NetworkId | null>((resolve) => {
@@ -77,7 +77,11 @@ export function keepValidators(
   return {
     final,
     failed,
-    ask: async (order) => (child.pid === null ? null : requests.ask((id) => child.send({ type: "order", id, order }))),
+    async ask(order) {
+      // Also between two processes, because the devnet then forgets its stall.
+      if (order.type === "healAll") faults = [];
+      return child.pid === null ? null : requests.ask((id) => child.send({ type: "order", id, order }));
+    },
     fromExecutor: (message) => void child.send({ type: "executor", message }),
     mine: (seat) => void child.send({ type: "mine", seat }),
     end: child.stop,

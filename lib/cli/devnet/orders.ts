@@ -1,22 +1,29 @@
-/** Carries out a page's orders in the validators of a devnet. */
+/** Carries out a page's orders in the validators of a devnet, and keeps the list of their active faults. */
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
+import type { ActiveFault } from "@/lib/trace/fault";
 import { parseTxId } from "@/lib/validator/session/arguments";
 import { createFaults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
-import { type ListedFault, openActiveFaults } from "./activeFaults";
 
-/** @param earlier the faults that were active when the last process crashed */
-export async function openOrders(
-  sessions: readonly Session[],
-  earlier: readonly ListedFault[],
-): Promise<(order: Order) => Promise<Outcome>> {
-  const [first, ...others] = sessions;
+type Listed = Outcome["faults"][number];
+
+/** @param earlier the faults with which the validators will start */
+export function createOrders(
+  [first, ...others]: readonly Session[],
+  earlier: readonly Listed[],
+): (order: Order) => Promise<Outcome> {
   if (first === undefined) return async () => ({ seats: [], faults: [] });
   const own = createOwnSeats(first, () => others);
   const faults = createFaults(first, own);
-  const active = await openActiveFaults(sessions, faults, earlier);
+  /** A session's view is updated in batches, too late for the response to an order. */
+  let active = earlier;
+  function forget({ seat, id }: Pick<ActiveFault, "seat" | "id">): void {
+    active = active.filter((fault) => fault.seat !== seat || fault.id !== id);
+  }
+  for (const session of [first, ...others])
+    session.onEvent("healed", (event) => event.type === "healed" && forget(event));
 
   async function perform(order: Order): Promise<Partial<Outcome>> {
     switch (order.type) {
@@ -44,19 +51,24 @@ export async function openOrders(
         const node = own.sessionOf(order.seat).node();
         return { blockId: (await node.ask({ type: "block", height: order.height })).block?.blockId ?? null };
       }
-      case "inject":
-        return { injected: await active.inject(order.fault, order.seat, order.forMs) };
+      case "inject": {
+        const injected = { ...(await faults.inject(order.fault, order.seat, order.forMs)), fault: order.fault };
+        active = [...active, injected];
+        return { injected };
+      }
       case "heal":
-        await active.heal(order);
+        await faults.heal(order);
+        forget(order);
         return {};
       case "healAll":
-        return { healed: await active.healAll() };
+        active = [];
+        return { healed: await faults.healAll() };
     }
   }
 
   return async (order) => {
     const result = await perform(order).catch((fault: unknown) => ({ refused: refusalOf(fault) }));
-    return { ...result, seats: [...faults.seats()], faults: active.list() };
+    return { ...result, seats: [...faults.seats()], faults: [...active] };
   };
 }
 

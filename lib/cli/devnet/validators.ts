@@ -9,14 +9,14 @@ import type { Log } from "@/lib/cli/log";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
 import { sessionLinkOf } from "@/lib/gateway/observerSession";
+import type { Outcome } from "@/lib/network/signaling/devnet";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { PROCESSES } from "@/lib/validator/headless/processes";
 import { reportWaits } from "@/lib/validator/headless/waiting";
-import type { ListedFault } from "./activeFaults";
 import { removeFolder, validatorFolder } from "./folder";
 import type { FromValidators, Plan, ToValidators } from "./messages";
-import { openOrders } from "./orders";
+import { createOrders } from "./orders";
 import { mineAt } from "./regularBlocks";
 import { offerLinks } from "./sharedExecutor";
 
@@ -24,7 +24,7 @@ const NAMES = "Alfa Bravo Charlie Delta Echo Foxtrot Golf Hotel India Juliett Ki
   " ",
 );
 
-type Request = Exclude<ToValidators, { type: "earlierFaults" }>;
+type Task = Exclude<ToValidators, { type: "earlierFaults" }>;
 
 /** Resolves to the exit code. */
 export async function runValidators(plan: Plan, log: Log): Promise<number> {
@@ -35,11 +35,12 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => end(0));
   onUnread(() => end(0));
   /** The parent's messages wait until all validators are open. */
-  const early: Request[] = [];
-  let takeMessage = (message: Request): void => void early.push(message);
-  const earlierFaults = new Promise<readonly ListedFault[]>((resolve) =>
-    parent.onMessage((said) => (said.type === "earlierFaults" ? resolve(said.faults) : takeMessage(said))),
-  );
+  const early: Task[] = [];
+  let takeMessage = (message: Task): void => void early.push(message);
+  const earlierFaults = await new Promise<Outcome["faults"]>((resolve) => {
+    parent.onMessage((said) => (said.type === "earlierFaults" ? resolve(said.faults) : takeMessage(said)));
+    void ended.then(() => resolve([]));
+  });
 
   const validators: Headless[] = [];
   const unfinalized = new Set(NAMES.slice(0, plan.seats));
@@ -57,7 +58,6 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     }
   }
 
-  // One after another, so that the seats have the order of the names.
   for (const [index, name] of [...unfinalized].entries()) {
     if (stopping.signal.aborted) break;
     const { origin, code: roomCode, networkId, isTcpOnly } = plan;
@@ -70,6 +70,7 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
       name,
       watch: false,
       isDevnet: true,
+      earlierFaults,
       addresses: { isTcpOnly },
     });
     if (!opened.ok) {
@@ -81,17 +82,19 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     validators.push(opened.value);
     report(session, (event) => take(name, opened.value, event));
     reportWaits(session.store, (event) => take(name, opened.value, event));
-    await Promise.race([session.start(), ended]);
   }
   const sessions = validators.map(({ session }) => session);
-  const orders = earlierFaults.then((earlier) => openOrders(sessions, earlier));
+  const obey = createOrders(sessions, earlierFaults);
+  // One after another, so that the seats have the order of the names.
+  for (const session of sessions) if (!stopping.signal.aborted) await Promise.race([session.start(), ended]);
+  // Faults can keep validators from finalizing, and the parent gives up on a process that crashes without progress.
+  if (earlierFaults.length > 0) parent.progressed();
   const links = plan.hasEvm ? sessions.map((session) => sessionLinkOf(session)) : [];
   const fromExecutor = offerLinks(links, (message) => void parent.send({ type: "executor", message }));
   takeMessage = (said) => {
     if (said.type === "executor") void fromExecutor(said.message);
     else if (said.type === "mine") mineAt(validators[said.seat]?.session).catch(() => undefined);
-    else
-      void orders.then(async (obey) => parent.send({ type: "outcome", id: said.id, outcome: await obey(said.order) }));
+    else void obey(said.order).then((outcome) => parent.send({ type: "outcome", id: said.id, outcome }));
   };
   for (const message of early.splice(0)) takeMessage(message);
 

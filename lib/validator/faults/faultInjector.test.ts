@@ -1,10 +1,10 @@
 /** Which validators get which faults, and for how long. */
 import { expect, test } from "vitest";
-import { FAULT_MS_MAX, FAULTS_MAX, type Fault, type FaultFact } from "@/lib/trace/fault";
+import { type ActiveFault, FAULT_MS_MAX, FAULTS_MAX, type Fault, type FaultFact } from "@/lib/trace/fault";
 import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { createFaultInjector } from "./faultInjector";
 
-function conducted(seat: number | null = 1) {
+function conducted(seat: number | null = 1, earlierFaults: readonly ActiveFault[] = []) {
   const { node, table } = createTestNode({ seat });
   const facts: FaultFact[] = [];
   const pauses: boolean[] = [];
@@ -24,6 +24,7 @@ function conducted(seat: number | null = 1) {
     record: (fact) => facts.push(fact),
     pause: (paused) => pauses.push(paused),
     exitIdle: () => roused.push(nowMs),
+    earlierFaults,
   });
   injector.of({ node, networkId: table.networkId, seat, keys: null });
   return {
@@ -98,4 +99,15 @@ test("the injector refuses a new fault while the maximum number of faults is act
   expect(injector.inject({ type: "loss", percent: 1 }, 300).ok).toBe(false);
   expect(injector.heal(null)).toBe(FAULTS_MAX);
   expect(due).toEqual([]);
+});
+
+test("a validator starts with the earlier faults of its seat, which end at their original time", () => {
+  const own: ActiveFault = { id: 4, seat: 1, fault: { type: "pause" }, sinceMs: -500, untilMs: 1_000 };
+  const { injector, facts, pauses, pass } = conducted(1, [{ ...own, seat: 2 }, own]);
+  expect([facts, pauses]).toEqual([[{ type: "fault", ...own }], [true]]);
+  expect(injector.inject({ type: "loss", percent: 5 }, 9_000)).toMatchObject({ value: { id: 5 } });
+  pass(999);
+  expect(pauses).toEqual([true]);
+  pass(1);
+  expect([facts.at(-1), pauses]).toEqual([{ type: "healed", id: 4, seat: 1, why: "expired" }, [true, false]]);
 });

@@ -44,6 +44,8 @@ export interface FaultInjectorDeps {
   /** Leaves idle mode (P14). */
   readonly exitIdle: () => void;
   readonly delay?: Delay | undefined;
+  /** The faults of a devnet's crashed process, oldest first. Those of this validator's seat are in force before it handles any input. */
+  readonly earlierFaults?: readonly ActiveFault[] | undefined;
 }
 
 /** The validator that gets the faults. `keys`: null unless they may sign twice. */
@@ -69,11 +71,27 @@ export interface FaultInjector {
   close(): void;
 }
 
-export function createFaultInjector({ clock, unit, record, pause, exitIdle, delay }: FaultInjectorDeps): FaultInjector {
+export function createFaultInjector(deps: FaultInjectorDeps): FaultInjector {
+  const { clock, unit, record, pause, exitIdle, delay, earlierFaults = [] } = deps;
   const tampering = createTampering();
   const expiries = new Map<number, () => void>();
   const carry = createCarrier({ clock, unit }, tampering, (done) => tell(done, "done"));
   let target: Target | null = null;
+
+  function begin(active: ActiveFault, forMs: number): void {
+    const { id, seat, fault, sinceMs, untilMs } = active;
+    tampering.nextId = id;
+    addFault(tampering, seat, fault, sinceMs, untilMs);
+    expiries.set(
+      id,
+      clock.schedule(forMs, () => {
+        end(id, "expired");
+        exitIdle(); // So that the healed seat takes part at once.
+      }),
+    );
+    record({ type: "fault", ...active });
+    if (fault.type === "pause") pause(true);
+  }
 
   function end(id: number | null, why: HealedWhy): number {
     const wasPaused = isPaused(tampering);
@@ -93,6 +111,9 @@ export function createFaultInjector({ clock, unit, record, pause, exitIdle, dela
 
   return {
     of(next) {
+      if (target === null)
+        for (const earlier of earlierFaults.filter(({ seat }) => seat === next.seat))
+          begin(earlier, Math.max(0, earlier.untilMs - clock.now().wallMs));
       target = next;
       return {
         // After a forged signature the wrapped validator may receive that signature at any time.
@@ -107,18 +128,8 @@ export function createFaultInjector({ clock, unit, record, pause, exitIdle, dela
       const refused = refusal(fault, forMs, target, tampering.active.length);
       if (refused !== null || target?.seat == null) return err(refused ?? NO_SEAT);
       const { wallMs } = clock.now();
-      const working = addFault(tampering, target.seat, fault, wallMs, wallMs + forMs);
-      const { id, seat, sinceMs, untilMs } = working;
-      const active = { id, seat, fault, sinceMs, untilMs };
-      expiries.set(
-        id,
-        clock.schedule(forMs, () => {
-          end(id, "expired");
-          exitIdle(); // So that the healed seat takes part at once.
-        }),
-      );
-      record({ type: "fault", ...active });
-      if (fault.type === "pause") pause(true);
+      const active = { id: tampering.nextId, seat: target.seat, fault, sinceMs: wallMs, untilMs: wallMs + forMs };
+      begin(active, forMs);
       return ok(active);
     },
     heal: (id) => end(id, "asked"),

@@ -10,7 +10,7 @@ import type { Keep } from "@/lib/port/port";
 import type { Checkpoint } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
-import type { Delay } from "@/lib/trace/fault";
+import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import { createApi, type SessionApi } from "@/lib/validator/session/api";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { StorageError, type Store } from "@/lib/validator/storage/store";
@@ -65,6 +65,8 @@ export interface HeadlessOptions extends Pick<WireOptions, "addresses" | "warn">
   /** A devnet's validator accepts faults of the type `lie`, and skips silent leaders only where a tab would (P44). */
   readonly isDevnet?: boolean;
   readonly delay?: Delay | undefined;
+  /** The faults that a devnet's validators had when their process crashed. */
+  readonly earlierFaults?: readonly ActiveFault[];
 }
 
 export interface Headless {
@@ -111,8 +113,7 @@ export async function openHeadless(
   );
   const { roomCode, networkId, checkpoint = null, name, watch, inOrder = false, isDevnet, delay } = options;
   const session = createSession({
-    platform:
-      isDevnet || delay ? { ...platform, spawn: () => spawnHere(folder.value.seats, isDevnet, delay) } : platform,
+    platform: isDevnet || delay ? { ...platform, spawn: () => spawnHere(folder.value.seats, options) } : platform,
     roomCode,
     networkId,
     checkpoint,

@@ -3,8 +3,8 @@
  * two sides share messages only. A thread would gain nothing, as there is no page to keep responsive.
  */
 import { createSharedChecks, UNSHARED } from "@/lib/protocol/chain/sharedChecks";
-import type { Delay } from "@/lib/trace/fault";
 import type { WorkerLike } from "@/lib/validator/session/node";
+import type { Platform } from "@/lib/validator/worker/host";
 import type { Seats } from "@/lib/validator/worker/seats";
 import { serveHost } from "@/lib/validator/worker/serve";
 import { createNodeVerifier, withNodeSigning } from "./ed25519";
@@ -13,7 +13,9 @@ import { sodium } from "./sodium";
 
 const DEVNET_CHECKS = createSharedChecks();
 
-export function spawnHere(seats: Seats, isDevnet = false, delay?: Delay): WorkerLike {
+type DevnetOptions = Pick<Platform, "isDevnet" | "delay" | "earlierFaults">;
+
+export function spawnHere(seats: Seats, { isDevnet = false, delay, earlierFaults }: DevnetOptions = {}): WorkerLike {
   const { port1: page, port2: here } = openLocalChannel();
   const sharedChecks = isDevnet ? DEVNET_CHECKS : UNSHARED;
   const served = serveHost({
@@ -25,6 +27,7 @@ export function spawnHere(seats: Seats, isDevnet = false, delay?: Delay): Worker
     isHeadless: true,
     isDevnet,
     delay,
+    earlierFaults,
     // Node runs these callbacks after the promises of the present task, without a turn of the event loop.
     defer: (run) => void Promise.resolve(run).then(process.nextTick),
     post: (message) => here.postMessage(message, []),

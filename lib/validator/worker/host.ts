@@ -16,7 +16,7 @@ import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import { ascii } from "@/lib/protocol/crypto/hash";
 import { createVerifier, type Verifier } from "@/lib/protocol/crypto/verifier";
 import { loadWasmCurve } from "@/lib/protocol/crypto/wasm/wasmCurve";
-import type { Delay } from "@/lib/trace/fault";
+import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import { emptyView } from "@/lib/trace/reduce";
 import { createTracer, type Tracer } from "@/lib/validator/recording/tracer";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
@@ -44,6 +44,7 @@ export interface Platform extends Omit<IdentityPlatform, "warn" | "pause"> {
   /** True in a devnet, whose validators accept lies, and show failures as tabs do (P44). */
   readonly isDevnet?: boolean;
   readonly delay?: Delay | undefined;
+  readonly earlierFaults?: readonly ActiveFault[] | undefined;
 }
 
 interface Host {
@@ -107,6 +108,7 @@ export async function createHost(
       isRecorded: !platform.isHeadless,
       mayLie: platform.isDevnet ?? false,
       delay: platform.delay,
+      earlierFaults: platform.earlierFaults,
       alwaysSkips: platform.isHeadless === true && !platform.isDevnet,
       messageVerifier: createMessageVerifier(verifier, curve, platform.sharedChecks),
       clock,

@@ -12,7 +12,7 @@ import { type ChainConfig, isChanging, seatOf } from "@/lib/protocol/chain/genes
 import { genesisBlockId, type Height } from "@/lib/protocol/chain/ids";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
-import type { Delay } from "@/lib/trace/fault";
+import type { ActiveFault, Delay } from "@/lib/trace/fault";
 import type { Mode, TraceFact } from "@/lib/trace/trace";
 import { createFaultInjector, type FaultInjector } from "@/lib/validator/faults/faultInjector";
 import { foundingSet, presentTable } from "@/lib/validator/machine/boot";
@@ -41,6 +41,7 @@ export interface SupervisorDeps {
   /** The validator accepts lies although its key is no practice key. */
   readonly mayLie?: boolean;
   readonly delay?: Delay | undefined;
+  readonly earlierFaults?: readonly ActiveFault[] | undefined;
   readonly alwaysSkips?: boolean;
   readonly messageVerifier: MessageVerifier;
   readonly clock: Clock;
@@ -81,8 +82,13 @@ export function createSupervisor(deps: SupervisorDeps): Supervisor {
       clock: deps.clock,
       unit: Math.random,
       delay: deps.delay,
+      earlierFaults: deps.earlierFaults,
       record: deps.tracer.record,
-      pause: (paused) => setPaused(supervisor, paused),
+      pause(paused) {
+        // An earlier fault pauses a validator that has not started yet, which `setPaused` would ignore.
+        supervisor.isPaused = paused;
+        setPaused(supervisor, paused);
+      },
       exitIdle: () => supervisor.running?.runner.exitIdle(),
     }),
     running: null,
