@@ -38,16 +38,16 @@ export function failureOf(now: View, round: AnyRound): Failure {
   };
 }
 
-/** P44. */
+/** P44. The validator may be voting behind a broken link, so the words say only what has arrived. */
 export const skipWords = (view: View, { seat, height, round }: Silence): string =>
-  `Skipped: ${seatName(view, seat)} has not voted since round ${height}/${round}`;
+  `Skipped: no vote from ${seatName(view, seat)} since round ${height}/${round}`;
 
 const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failure => ({
   // The commitment of a skipped committer may still arrive.
   reason: drawn?.proposer === silence.seat ? REASON.noProposal : REASON.noCommitment,
   seat: silence.seat,
   words: skipWords(view, silence),
-  cause: `Nobody waited for ${seatName(view, silence.seat)}, which had not voted since #${silence.height}.`,
+  cause: `Nobody waited for ${seatName(view, silence.seat)}, from which no vote had arrived since #${silence.height}.`,
   topic: "silent",
 });
 
