@@ -17,7 +17,7 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { RoundFailed } from "@/lib/validator/headless/failedRounds";
 import type { TabState } from "@/lib/validator/session/state";
-import { hasCast, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
+import { hasCast, hasMissedTurn, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
 
 export type FalseClaim = readonly [rule: 1 | 2 | 3 | 4 | 5 | 6, what: string, detail: string];
 type Claims = Generator<FalseClaim>;
@@ -30,7 +30,10 @@ export interface Excerpt {
   readonly events: readonly TraceEvent[];
 }
 
-export function* falseClaims(world: World, state: TabState, recent: readonly Excerpt[]): Claims {
+/** By key: the greatest height of a vote that the node has received over a link with that key's host. */
+export type Heard = ReadonlyMap<number, number>;
+
+export function* falseClaims(world: World, state: TabState, recent: readonly Excerpt[], heard: Heard): Claims {
   const { view } = state;
   yield* accusations(world, view);
   // After a fork there is no single chain to compare with.
@@ -42,7 +45,7 @@ export function* falseClaims(world: World, state: TabState, recent: readonly Exc
     yield* cells(world, view, column);
     yield* cause(world, view, column);
   }
-  for (const row of rows) yield* standing(world, view, row);
+  for (const row of rows) yield* standing(world, view, row, heard);
   for (const lingers of [false, true]) yield* ring(world, state, columns, lingers);
   yield* voters(state, rows);
   yield* timeline(world, view, recent);
@@ -118,7 +121,7 @@ function* cause(world: World, view: View, { height, outcome, seen }: Column): Cl
 /** The last votes of a validator may be stored and never sent, or be on their way. */
 const SINCE_SLACK = 1;
 
-function* standing(world: World, view: View, { seat, since, lastVote, head }: GridRow): Claims {
+function* standing(world: World, view: View, { seat, since, lastVote, head, isSelf }: GridRow, heard: Heard): Claims {
   const key = shownKey(view, seat);
   if (isFaulty(world, key)) return;
   if (lastVote !== null && !hasVotedAt(world, key, lastVote))
@@ -127,6 +130,8 @@ function* standing(world: World, view: View, { seat, since, lastVote, head }: Gr
   if (block !== undefined && block.height > (lastVote ?? 0))
     yield [2, "a validator's head is a block that another key signed", `key ${key} at ${block.height}`];
   if (since === null) return;
+  // No node can tell a validator that has stopped from one that missed its turn, and whose later votes have not arrived.
+  if (!isSelf && hasMissedTurn(world, key, since) && (heard.get(key) ?? 0) <= since + SINCE_SLACK) return;
   for (let height = view.tip.height; height > since + SINCE_SLACK; height--)
     if (hasVotedAt(world, key, height))
       return yield [4, "a validator voted after it is said to have stopped", `key ${key}: ${since}, not ${height}`];

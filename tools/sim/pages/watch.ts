@@ -1,4 +1,5 @@
 /** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
+import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { follows } from "@/lib/lab/simulator/oracle/access";
 import { faultyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { advance, type Broken } from "@/lib/lab/simulator/run";
@@ -23,6 +24,7 @@ interface Page {
   readonly unread: TraceEvent[];
   recent: readonly Excerpt[];
   readonly log: Known;
+  readonly heard: Map<number, number>;
   /** By paused host, the seat at which this page saw the pause begin. */
   readonly pauses: Map<number, number>;
 }
@@ -40,7 +42,15 @@ const RARE: ReadonlySet<TraceEvent["type"]> = new Set(["seated", "halted", "accu
 /** The world must be recorded. Watching changes no event of the run. */
 export function watchPages(world: World): Watch {
   const pages = world.hosts.map(
-    (host): Page => ({ host, view: BEFORE_ALL, unread: [], recent: [], log: nothingKnown(), pauses: new Map() }),
+    (host): Page => ({
+      host,
+      view: BEFORE_ALL,
+      unread: [],
+      recent: [],
+      log: nothingKnown(),
+      heard: new Map(),
+      pauses: new Map(),
+    }),
   );
   const watch = { pages, found: new Map() };
   const lines = world.recording?.lines ?? [];
@@ -51,6 +61,7 @@ export function watchPages(world: World): Watch {
       const page = line.type === "host" && pages[line.host];
       if (!page || !isCorrect(page.host)) continue;
       checkLog(world, watch, page, line.event);
+      hear(world, page, line.event);
       if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || RARE.has(line.event.type))
         due.add(page);
     }
@@ -68,13 +79,19 @@ function check(world: World, watch: Watch, page: Page): void {
   if (page.host.node === null && world.oracle.judging) return;
   count(world, "pages checked");
   const state = stateOf(world, page);
-  for (const claim of falseClaims(world, state, page.recent)) note(world, watch, page, claim);
+  for (const claim of falseClaims(world, state, page.recent, page.heard)) note(world, watch, page, claim);
 }
 
 function checkLog(world: World, watch: Watch, page: Page, event: TraceEvent): void {
   const failed = event.type === "certified" && world.oracle.judging && failedRound(event.certificate, page.log);
   if (failed) for (const claim of falseLogs(world, failed)) note(world, watch, page, claim);
   learn(page.log, event);
+}
+
+function hear({ hosts }: World, { heard }: Page, event: TraceEvent): void {
+  if (event.type !== "message" || event.direction !== "in" || event.kind !== "vote") return;
+  const key = hosts[indexOfPeer(event.peer)]?.key ?? null;
+  if (key !== null) heard.set(key, Math.max(heard.get(key) ?? 0, event.height ?? 0));
 }
 
 function note({ nowMs }: World, { found }: Watch, { host }: Page, [rule, what, detail]: FalseClaim): void {

@@ -1,0 +1,20 @@
+/** The page oracle accepts "since #h" for a validator whose votes do not arrive, but still finds a wrong height. */
+import { expect, test, vi } from "vitest";
+import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
+import { missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
+import { runWithPages } from "./runs";
+
+vi.mock("@/lib/page/selectors/roundsGrid", { spy: true });
+
+test.each([
+  ["whose first vote after its return is on its way", "swarm", 446161161],
+  ["that votes behind a broken link", "envelope", 446161166],
+] as const)("the oracle accepts the height of the missed turn of a validator %s", (_, kind, seed) => {
+  expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
+});
+
+test("the oracle finds a page that takes the last counted vote for the height at which a validator stopped", () => {
+  vi.mocked(missedSince).mockImplementation(stoppedSince);
+  const seed = 446161166;
+  expect(runWithPages(seed, dialsFor("envelope", seed, null)).violation?.detail).toMatch(/page rule 4/);
+});
