@@ -128,8 +128,10 @@ function addTableGauges(registry: Registry, tables: Tables): void {
           this.set({ table: table.room, fault }, Number(isThere));
     },
   });
-  gauge("silent_seats", "Validators that have let a round time out, and have not voted since", ({ observer }) =>
-    silentSeats(observer.view()),
+  gauge(
+    "silent_seats",
+    "Validators that have let a round time out, and whose votes have not arrived in time since",
+    ({ observer }) => silentSeats(observer.view()),
   );
   gauge("mempool_transactions", "Pending transactions in the mempool", ({ observer }) => observer.view().pool.waiting);
   gauge("log_used_ratio", "Size of the log as a fraction of maxLogSize; absent in genesis version 3", ({ archive }) =>

@@ -113,7 +113,7 @@ export interface RoundView {
 
 export type LeaderMessage = "commitment" | "proposal";
 
-/** A leader that has not voted since it let this round time out. */
+/** A leader from which no vote has arrived in time since it let this round time out. */
 export interface Silence {
   readonly seat: Seat;
   readonly height: Height;

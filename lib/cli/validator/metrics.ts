@@ -36,7 +36,7 @@ const GAUGES: readonly (readonly [
   ["seats", "Size of the validator set", ({ table }) => table?.n],
   ["quorum", "Validators that form a quorum", ({ table }) => table?.q],
   ["connected_seats", "Connected validators, including this one", (view) => connectedSeats(view).size],
-  ["silent_seats", "Validators whose rounds this one skips, because they have stopped voting", silentSeats],
+  ["silent_seats", "Validators whose rounds this one skips, because their votes do not arrive in time", silentSeats],
   ["stuck", "1 while lost stores keep the table from a quorum", (_, vitals) => stuckIn(vitals) !== null],
   [
     "pending_motions",
@@ -112,7 +112,7 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
   ],
   [
     "seat_silent",
-    "1 if the validator with this `seat` and `name` has let a round time out, and has not voted since",
+    "1 if the validator with this `seat` and `name` has let a round time out, and no later vote has arrived in time",
     ["seat", "name"],
     (vitals) =>
       bySeat(

@@ -160,7 +160,7 @@ function otherWords(event: Other, name: (seat: number | null) => string): string
     case "silent":
       return `${name(event.seat)} let round ${event.height}/${event.round} time out, so its turns are skipped`;
     case "skipped":
-      return `Round ${event.height}/${event.round} is skipped, because ${name(event.seat)} is not voting`;
+      return `Round ${event.height}/${event.round} is skipped, because no vote from ${name(event.seat)} has arrived in time`;
     case "heardAgain":
       return `${name(event.seat)} takes part again, and gets its turns`;
     case "began":

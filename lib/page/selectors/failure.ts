@@ -38,16 +38,16 @@ export function failureOf(now: View, round: AnyRound): Failure {
   };
 }
 
-/** P44. The validator may be voting behind a broken link, so the words say only what has arrived. */
+/** P44. The validator may be voting late, or behind a broken link, so the words say only what has arrived in time. */
 export const skipWords = (view: View, { seat, height, round }: Silence): string =>
-  `Skipped: no vote from ${seatName(view, seat)} since round ${height}/${round}`;
+  `Skipped: no vote from ${seatName(view, seat)} in time since round ${height}/${round}`;
 
 const silentLeader = (view: View, { drawn }: RoundView, silence: Silence): Failure => ({
   // The commitment of a skipped committer may still arrive.
   reason: drawn?.proposer === silence.seat ? REASON.noProposal : REASON.noCommitment,
   seat: silence.seat,
   words: skipWords(view, silence),
-  cause: `Nobody waited for ${seatName(view, silence.seat)}, from which no vote had arrived since #${silence.height}.`,
+  cause: `This round was skipped at once, because no vote from ${seatName(view, silence.seat)} had arrived in time since #${silence.height}.`,
   topic: "silent",
 });
 

@@ -9,7 +9,7 @@ import { ghostBefore } from "./ghosts";
 import { gridColumns } from "./roundsGrid";
 import { failedWords, silencesOf } from "./silences";
 
-const SKIPPED = "Skipped: no vote from Cai since round 1/0";
+const SKIPPED = "Skipped: no vote from Cai in time since round 1/0";
 const failure: TraceFact[] = [
   entered(0),
   drawn(2),

@@ -122,7 +122,7 @@ function column(open: Open, event: TraceEvent, at: number): void {
   } else if (event.type === "silent") open.silentSince.set(event.seat, `round ${event.height}/${event.round}`);
   else if (event.type === "skipped") {
     const since = open.silentSince.get(event.seat) ?? "an earlier round";
-    const words = `Skipped: no vote from ${calledIn(table?.validators, event.seat)} since ${since}`;
+    const words = `Skipped: no vote from ${calledIn(table?.validators, event.seat)} in time since ${since}`;
     end(open, open.byRound.get(`${event.height}/${event.round}`) ?? -1, event.at, "skipped", words);
   } else if (event.type === "final" && last >= 0 && open.columns[last]?.height === event.block.height) {
     const { signers } = event.block;

@@ -37,11 +37,3 @@ export function hasVotedAt(world: World, key: number, height: number): boolean {
   const masks = world.oracle.heights.get(height)?.votes.values() ?? [];
   return seat >= 0 && [...masks].some((mask) => (mask >> seat) & 1);
 }
-
-/** Whether a round that this key led was nullified at this height. */
-export function hasMissedTurn(world: World, key: number, height: number): boolean {
-  const certified = [...(world.oracle.heights.get(height)?.certified.keys() ?? [])].map((it) => it.split("/"));
-  return certified.some(
-    ([kind, round]) => kind === "nullify" && Object.values(leadersOf(world, height, Number(round))).includes(key),
-  );
-}
