@@ -17,7 +17,8 @@ import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { RoundFailed } from "@/lib/validator/headless/failedRounds";
 import type { TabState } from "@/lib/validator/session/state";
-import { hasCast, hasMissedTurn, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
+import type { Heard } from "./heard";
+import { hasCast, hasVotedAt, isFaulty, keyOf, leadersOf, shownKey, type VoteKind } from "./truth";
 
 export type FalseClaim = readonly [rule: 1 | 2 | 3 | 4 | 5 | 6, what: string, detail: string];
 type Claims = Generator<FalseClaim>;
@@ -29,9 +30,6 @@ export interface Excerpt {
   readonly table: View["table"];
   readonly events: readonly TraceEvent[];
 }
-
-/** By key: the greatest height of a vote that the node has received over a link with that key's host. */
-export type Heard = ReadonlyMap<number, number>;
 
 export function* falseClaims(world: World, state: TabState, recent: readonly Excerpt[], heard: Heard): Claims {
   const { view } = state;
@@ -131,7 +129,8 @@ function* standing(world: World, view: View, { seat, since, lastVote, head, isSe
     yield [2, "a validator's head is a block that another key signed", `key ${key} at ${block.height}`];
   if (since === null) return;
   // No node can tell a validator that has stopped from one that missed its turn, and whose later votes have not arrived.
-  if (!isSelf && hasMissedTurn(world, key, since) && (heard.get(key) ?? 0) <= since + SINCE_SLACK) return;
+  if (heard.missedTurns.has(`${key}/${since}`) && !isSelf && (heard.votedAt.get(key) ?? 0) <= since + SINCE_SLACK)
+    return;
   for (let height = view.tip.height; height > since + SINCE_SLACK; height--)
     if (hasVotedAt(world, key, height))
       return yield [4, "a validator voted after it is said to have stopped", `key ${key}: ${since}, not ${height}`];

@@ -1,6 +1,7 @@
 /** The page oracle accepts "since #h" for a validator whose votes do not arrive, but still finds a wrong height. */
 import { expect, test, vi } from "vitest";
 import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
+import { failureOf } from "@/lib/page/selectors/failure";
 import { missedSince, stoppedSince } from "@/lib/page/selectors/roundsGrid";
 import { runWithPages } from "./runs";
 
@@ -13,8 +14,15 @@ test.each([
   expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
 });
 
-test("the oracle finds a page that takes the last counted vote for the height at which a validator stopped", () => {
-  vi.mocked(missedSince).mockImplementation(stoppedSince);
+const firstMissedTurn: typeof missedSince = (view, signingKey) =>
+  view.failed.find((round) => view.table?.validators[failureOf(view, round).seat ?? -1]?.signingKey === signingKey)
+    ?.height ?? null;
+
+test.each([
+  ["the height after the last counted vote", stoppedSince],
+  ["a missed turn after which votes have arrived", firstMissedTurn],
+])("the oracle finds a page that says that a validator stopped at %s", (_, planted) => {
+  vi.mocked(missedSince).mockImplementation(planted);
   const seed = 446161166;
-  expect(runWithPages(seed, dialsFor("envelope", seed, null)).violation?.detail).toMatch(/page rule 4/);
+  expect(runWithPages(seed, dialsFor("envelope", seed, null)).violation?.detail).toContain("page rule 4");
 });

@@ -1,5 +1,4 @@
 /** Keeps a page for every honest node of a run, and collects its false claims (claims.ts) and its lasting warnings. */
-import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { follows } from "@/lib/lab/simulator/oracle/access";
 import { faultyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { advance, type Broken } from "@/lib/lab/simulator/run";
@@ -15,6 +14,7 @@ import type { View } from "@/lib/trace/view";
 import { failedRound, type Known, learn, nothingKnown } from "@/lib/validator/headless/failedRounds";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { type Excerpt, type FalseClaim, falseClaims, falseLogs } from "./claims";
+import { type Heard, hear, nothingHeard } from "./heard";
 import { isFaulty, shownKey } from "./truth";
 
 interface Page {
@@ -24,7 +24,7 @@ interface Page {
   readonly unread: TraceEvent[];
   recent: readonly Excerpt[];
   readonly log: Known;
-  readonly heard: Map<number, number>;
+  readonly heard: Heard;
   /** By paused host, the seat at which this page saw the pause begin. */
   readonly pauses: Map<number, number>;
 }
@@ -48,7 +48,7 @@ export function watchPages(world: World): Watch {
       unread: [],
       recent: [],
       log: nothingKnown(),
-      heard: new Map(),
+      heard: nothingHeard(),
       pauses: new Map(),
     }),
   );
@@ -60,8 +60,8 @@ export function watchPages(world: World): Watch {
     for (const line of lines.slice(read)) {
       const page = line.type === "host" && pages[line.host];
       if (!page || !isCorrect(page.host)) continue;
+      if (world.oracle.judging) hear(world, page.heard, line.event, page.log.leader);
       checkLog(world, watch, page, line.event);
-      hear(world, page, line.event);
       if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || RARE.has(line.event.type))
         due.add(page);
     }
@@ -86,12 +86,6 @@ function checkLog(world: World, watch: Watch, page: Page, event: TraceEvent): vo
   const failed = event.type === "certified" && world.oracle.judging && failedRound(event.certificate, page.log);
   if (failed) for (const claim of falseLogs(world, failed)) note(world, watch, page, claim);
   learn(page.log, event);
-}
-
-function hear({ hosts }: World, { heard }: Page, event: TraceEvent): void {
-  if (event.type !== "message" || event.direction !== "in" || event.kind !== "vote") return;
-  const key = hosts[indexOfPeer(event.peer)]?.key ?? null;
-  if (key !== null) heard.set(key, Math.max(heard.get(key) ?? 0, event.height ?? 0));
 }
 
 function note({ nowMs }: World, { found }: Watch, { host }: Page, [rule, what, detail]: FalseClaim): void {

@@ -1,0 +1,31 @@
+/** What one node has received from each key. Rule 4 needs it to tell a false height from one that the node cannot know. */
+import { indexOfPeer } from "@/lib/lab/simulator/network/network";
+import { keyAt } from "@/lib/lab/simulator/oracle/setBooks";
+import type { World } from "@/lib/lab/simulator/world/world";
+import type { TraceEvent } from "@/lib/trace/trace";
+import type { Known } from "@/lib/validator/headless/failedRounds";
+
+export interface Heard {
+  /** By key: the greatest height at which the node has received its vote, counted or not. */
+  readonly votedAt: Map<number, number>;
+  /** "key/height" of each round that was nullified while the node waited for that key's commitment or proposal. */
+  readonly missedTurns: Set<string>;
+}
+
+export const nothingHeard = (): Heard => ({ votedAt: new Map(), missedTurns: new Set() });
+
+/** @param leader the validator for which the node was waiting before this event */
+export function hear(world: World, { votedAt, missedTurns }: Heard, event: TraceEvent, leader: Known["leader"]): void {
+  const voted = (key: number, height: number) => votedAt.set(key, Math.max(votedAt.get(key) ?? 0, height));
+  if (event.type === "message" && event.direction === "in" && event.kind === "vote")
+    voted(world.hosts[indexOfPeer(event.peer)]?.key ?? -1, event.height ?? 0);
+  else if (event.type === "counted") voted(keyAt(world, event.height, event.seat), event.height);
+  else if (event.type === "final") {
+    const { height, signers } = event.block;
+    for (const seat of signers ?? []) voted(keyAt(world, height, seat), height);
+  } else if (event.type === "certified" && event.certificate.type === "nullify") {
+    const { height, round } = event.certificate;
+    if (leader?.height === height && leader.round === round)
+      missedTurns.add(`${keyAt(world, height, leader.seat)}/${height}`);
+  }
+}
