@@ -57,7 +57,8 @@ test.describe("at a table whose validators all run in one page", () => {
     const chips = page.getByRole("region", { name: "Active faults" });
     await expect(chips.getByText("paused")).toBeVisible();
     await expect(play.getByText("Press Next when you are ready.")).toBeVisible({ timeout: PLAY_MS });
-    // Nothing goes on by itself: the seat stays away until the spectator has read.
+    // The validator stays paused until the visitor presses Next. The notice of the frozen view now comes first.
+    await page.getByRole("button", { name: "Details and other notices" }).click();
     await expect(chips.getByText("paused")).toBeVisible();
     await play.getByRole("button", { name: "Next" }).click();
     await expect(play.getByRole("status").filter({ hasText: "PASS" })).toBeVisible({ timeout: PLAY_MS });
