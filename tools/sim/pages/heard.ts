@@ -1,4 +1,5 @@
 /** What one node has received from each key. Rule 4 needs it to tell a false height from one that the node cannot know. */
+import type { PeerId } from "@/lib/base/peer";
 import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { keyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import type { World } from "@/lib/lab/simulator/world/world";
@@ -16,9 +17,11 @@ export const nothingHeard = (): Heard => ({ votedAt: new Map(), missedTurns: new
 
 /** @param leader the validator for which the node was waiting before this event */
 export function hear(world: World, { votedAt, missedTurns }: Heard, event: TraceEvent, leader: Known["leader"]): void {
-  const voted = (key: number, height: number) => votedAt.set(key, Math.max(votedAt.get(key) ?? 0, height));
+  function voted(key: number | null | undefined, height: number): void {
+    if (typeof key === "number") votedAt.set(key, Math.max(votedAt.get(key) ?? 0, height));
+  }
   if (event.type === "message" && event.direction === "in" && event.kind === "vote")
-    voted(world.hosts[indexOfPeer(event.peer)]?.key ?? -1, event.height ?? 0);
+    voted(world.hosts[indexOfPeer(event.peer as PeerId)]?.key, event.height ?? 0);
   else if (event.type === "counted") voted(keyAt(world, event.height, event.seat), event.height);
   else if (event.type === "final") {
     const { height, signers } = event.block;
