@@ -29,6 +29,8 @@ function hasMissedTurn(view: View, seat: number): boolean {
   const failed = [...view.failed, ...failedRounds(view).map((it) => ({ ...it, height: view.height }))];
   const missed = failed.findLast((it) => it.height >= from && failureOf(view, it).seat === seat);
   if (missed === undefined || (view.seats[seat]?.votedAt ?? 0) >= missed.height) return false;
+  // P44: a skipped validator's mark ends when the validator is heard again, even if its votes are too late to count.
+  if (missed.skipped !== undefined && view.seats[seat]?.silence === undefined) return false;
   const isSince = ({ height }: { readonly height: number }) => height >= missed.height;
   const hasCommitted = ({ committer, drawn }: RoundView) => committer === seat && drawn !== null;
   return (

@@ -6,6 +6,7 @@ import { counted, drawn, entered, viewOf } from "@/lib/trace/testing/samples";
 import type { TraceFact } from "@/lib/trace/trace";
 import { announcement, explain } from "./explain";
 import { ghostBefore } from "./ghosts";
+import { hasLapsed } from "./lapsed";
 import { gridColumns } from "./roundsGrid";
 import { failedWords, silencesOf } from "./silences";
 
@@ -50,4 +51,9 @@ test("a validator counts as silent until its next message arrives", () => {
   expect(
     [skipped, [...skipped, { type: "heardAgain", seat: 2 } as const]].map((it) => silentSeats(viewOf(it))),
   ).toEqual([1, 0]);
+});
+
+test("an observer stops calling a skipped validator not voting when that validator is heard again", () => {
+  const hasLapsedAfter = (facts: readonly TraceFact[]) => hasLapsed({ ...viewOf(facts), seat: null }, 2);
+  expect([skipped, [...skipped, { type: "heardAgain", seat: 2 } as const]].map(hasLapsedAfter)).toEqual([true, false]);
 });
