@@ -42,7 +42,7 @@ function truthsOf(act: Act): readonly RegExp[] {
   // The validator that is apart leads its rounds in the other half.
   if (act.type === "split")
     return [
-      new RegExp(`^Nobody waited for seat ${act.apart},`),
+      new RegExp(`^This round was skipped at once, because no vote from seat ${act.apart} had arrived`),
       ...(["commitment", "proposal"] as const).flatMap(
         (what) => trueOf(act.apart, { type: "withhold", what, rounds: null }) ?? [],
       ),
