@@ -1,4 +1,4 @@
-/** E16 to E20: runs about signed states that the oracle once judged wrongly. */
+/** E16 to E20: runs about signed states that once failed. */
 import { expect, test } from "vitest";
 import { runPart } from "@/lib/lab/simulator/campaigns/campaign";
 
@@ -12,6 +12,10 @@ test("S19: invariants hold if a node receives decryption shares before it learns
 
 test("L6: the invariant checker lets a non-voting node lack a block that was pruned before the node joined", async () => {
   expect((await runPart({ kind: "state", from: 419, count: 1, seats: null })).failures).toEqual([]);
+});
+
+test("L6: the only validator gives up skipped blocks that one observer has pruned and another has skipped too", async () => {
+  expect((await runPart({ kind: "state", from: 16, count: 1, seats: null })).failures).toEqual([]);
 });
 
 test("S26: invariants hold if a node loads an EVM state snapshot signed by more than f validators but fewer than a quorum", async () => {

@@ -243,11 +243,13 @@ describe("P22: blocks that a node skipped during sync", () => {
   });
 
   const empty: Alter = (range) => ({ ...range, blocks: [] });
+  const silent: Alter = (range) => ({ ...range, from: 1 });
 
   test.each([
-    ["reported as pruned once if more than f validators have pruned them", [580, 580, 0], empty, 1],
+    ["reported as pruned once if more than f validators have pruned them", [580, 580, 0], silent, 1],
     ["reported as pruned once if an observer's only peer has pruned them", [580], empty, 1],
-    ["not reported as pruned if only one of two validators has pruned them", [580, 0], empty, 0],
+    ["reported as pruned once if one of two validators has pruned them, and the other lacks them", [580, 0], empty, 1],
+    ["not reported as pruned if one of two validators has pruned them, and the other is silent", [580, 0], silent, 0],
     ["not reported as pruned if the validators still have one of them", [579, 579], empty, 0],
     ["not reported as pruned if a third peer serves them", [580, 580, 0], bare, 0],
     ["not reported as pruned if the node has no peer", [], empty, 0],
@@ -283,7 +285,6 @@ describe("P22: blocks that a node skipped during sync", () => {
   });
 
   test("are requested first from the peer that delivered the previous batch", async () => {
-    const silent: Alter = (range) => ({ ...range, from: 1 });
     const { runner, own, asked, wait } = withoutPast([silent, (range) => range]);
     runner.begin([]);
     await wait();

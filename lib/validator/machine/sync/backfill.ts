@@ -100,34 +100,36 @@ export function isStoredWhole(
 }
 
 /**
- * Runs after every peer has failed to serve both ends of the missing range. Reports the range as pruned if more than f
- * validators say so. A node without a seat may have fewer links, so the word of all its peers counts too.
+ * Runs after every peer has failed to serve both ends of the missing range. The blocks are lost if one peer has pruned them,
+ * and every other peer has pruned them too or has responded without them: two nodes that have skipped the same blocks must
+ * not wait for each other. A timeout does not count, because a thin link causes timeouts too.
  */
-function reportIfPruned(context: Context): void {
+function onMissingUnserved(context: Context, { asked, awaited }: Job): void {
   const { history, joining, table, core } = context.node;
-  const { missing, isReportedPruned } = history.backfill;
-  const peers = neighbours(context);
-  if (missing === null || isReportedPruned || peers.length === 0) return;
+  const { missing } = history.backfill;
+  if (missing === null) return;
   const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
-  if (seatedPeers(context).filter(hasPrunedAll).length > table.f || (core.seat === null && peers.every(hasPrunedAll))) {
+  const lacksThem = (peer: PeerId): boolean => hasPrunedAll(peer) || (asked.includes(peer) && !awaited.has(peer));
+  const [peers, validators] = [neighbours(context), seatedPeers(context)];
+  const isLost = peers.some(hasPrunedAll) && peers.every(lacksThem);
+  // More than f peers include an honest validator. The only validator of a table has no such peer.
+  const isConfirmed = isLost && (validators.length > table.f || (core.seat !== null && table.validators.length === 1));
+  // A node without a seat may have fewer links, so the word of its peers suffices for the report.
+  const isPruned = isConfirmed || (isLost && core.seat === null) || validators.filter(hasPrunedAll).length > table.f;
+  if (isPruned && !history.backfill.isReportedPruned) {
     history.backfill.isReportedPruned = true;
     trace(context, { type: "missing", blocks: sizeOf(missing), pruned: true });
   }
+  if (isConfirmed) pruneLostBlocks(context, missing);
 }
 
 /**
  * Plans the next step after a backfill job.
  * @param got the number of consecutive blocks that the job obtained; null if the store failed
  */
-export function onBackfilled(
-  context: Context,
-  { task, beganMs, candidates, blockBytes }: Job,
-  got: number | null,
-): void {
-  if (task.type === "oldest" && got === 0) {
-    reportIfPruned(context);
-    pruneLostBlocks(context);
-  }
+export function onBackfilled(context: Context, job: Job, got: number | null): void {
+  const { task, beganMs, candidates, blockBytes } = job;
+  if (task.type === "oldest" && got === 0) onMissingUnserved(context, job);
   const { node, now } = context;
   const { backfill } = node.history;
   const nowMs = now.monotonicMs;

@@ -6,10 +6,10 @@
 import type { Height } from "@/lib/protocol/chain/ids";
 import { windowStart } from "@/lib/protocol/chain/params";
 import { hasStateCertificates } from "@/lib/protocol/chain/stateBinding";
-import { hasPruned } from "@/lib/protocol/sync/anchoring";
-import { type Context, type Hold, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
+import { type Context, type Hold, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult } from "@/lib/validator/machine/state/historyState";
 import { KEEP_WINDOW, needsAllBlocks } from "@/lib/validator/machine/state/joinState";
+import type { Span } from "@/lib/validator/records/blocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
 
 /**
@@ -73,17 +73,14 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Runs after a backfill has failed. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks that
- * the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
+ * Runs when no peer has the missing blocks. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks
+ * that the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
  */
-export function pruneLostBlocks(context: Context): void {
-  const { retention, kept, joining, table, core, history } = context.node;
-  const { missing } = history.backfill;
-  if (!hasStateCertificates(table.params.evm) || !retention.maySkip || missing?.from !== kept.height + 1) return;
-  const from = missing.until;
-  const isLost = neighbours(context).every((peer) => hasPruned(joining, peer, from - 1));
-  if (!isLost || seatedPeers(context).length <= table.f || from > lowest(holdsOf(context, false))) return;
-  findAnchor(context, from, from + 1, windowStart(table.params, core.tip.logSize));
+export function pruneLostBlocks(context: Context, { from, until }: Span): void {
+  const { retention, kept, table, core } = context.node;
+  if (!hasStateCertificates(table.params.evm) || !retention.maySkip || from !== kept.height + 1) return;
+  if (until > lowest(holdsOf(context, false))) return;
+  findAnchor(context, until, until + 1, windowStart(table.params, core.tip.logSize));
 }
 
 /** Storage is short, so the node keeps only the window until it restarts. */
