@@ -7,7 +7,6 @@ import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { hashOf } from "@/lib/protocol/chain/testing/samples";
 import { finalized, peerOf, status } from "@/lib/protocol/consensus/testing/testMessages";
 import type { NodeEffect } from "@/lib/validator/machine/state/effect";
-import { RESPONSE_TIMEOUT_MS } from "@/lib/validator/machine/sync/historyJob";
 import { chainOf, rangeBlock } from "@/lib/validator/machine/testing/testChain";
 import {
   createTestNode,
@@ -198,37 +197,6 @@ describe("P22: after blocks were skipped during sync,", () => {
     pass(it, 2_000);
     const effects = it.dispatch({ type: "history", input: { type: "surveyed", links: [], nextParentId: null } });
     expect(ioOf(effects)).toMatchObject(givesUp ? [{ type: "findAnchor", from: 9, until: 10, logSizeMax: 576 }] : []);
-  });
-
-  test.each<[string, TestNodeOptions, Record<number, number | "silent">, boolean]>([
-    ["abandons the backfill if one peer has pruned those blocks and the other lacks them", {}, { 0: 9, 2: 0 }, true],
-    ["does not abandon the backfill if the other peer times out", {}, { 0: 9, 2: "silent" }, false],
-    ["does not abandon the backfill if no peer has pruned those blocks", {}, { 0: 0, 2: 0 }, false],
-    ["does not abandon the backfill on the word of f validators and an observer", {}, { 0: 9, 9: 9 }, false],
-    [
-      "abandons the backfill on the word of observers if it is the only validator",
-      { n: 1, seat: 0 },
-      { 8: 9, 9: 0 },
-      true,
-    ],
-    ["does not abandon the backfill while the second of two validators is away", { n: 2, seat: 0 }, { 9: 9 }, false],
-  ])("a validator %s", (_, options, responses, givesUp) => {
-    const it = start({ seat: 1, chain: chainOf(start(options).table, texts), ...options });
-    it.dispatch({ type: "history", input: { type: "missingRead", read: 0, missing: { from: 2, until: 9 } } });
-    it.node.retention = { entries: null, ageMs: 0, maySkip: true };
-    report(it, 9);
-    for (const peer of Object.keys(responses)) it.link(Number(peer));
-    it.node.history.backfill.upwardsUntilMs = Number.POSITIVE_INFINITY;
-    pass(it, 2_000);
-    it.dispatch({ type: "history", input: { type: "surveyed", links: [], nextParentId: null } });
-    const effects = Object.entries(responses).flatMap(([peer, prunedBelow]) =>
-      prunedBelow === "silent"
-        ? pass(it, RESPONSE_TIMEOUT_MS)
-        : it.hear(Number(peer), { type: "range", from: 2, blocks: [], prunedBelow }),
-    );
-    expect(it.node.history.job).toBeNull();
-    expect(ioOf(effects)).toMatchObject(givesUp ? [{ type: "findAnchor", from: 9, until: 10 }] : []);
-    expect(it.node.history.backfill.isReportedPruned).toBe(givesUp);
   });
 
   test("a node checks again what it can prune once some of those blocks are backfilled", () => {

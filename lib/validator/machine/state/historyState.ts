@@ -46,6 +46,10 @@ export interface Backfill {
   isReportedPruned: boolean;
   /** If no peer had the newest block of `missing`, the signing keys of the peers at that time. */
   lackedBy: readonly PublicKey[];
+  /** The peers that responded to that request, and did not merely time out. */
+  refusedBy: readonly PeerId[];
+  /** Since when every attempt has found that all peers lack the missing blocks; null if the last attempt has not. */
+  lackedSinceMs: number | null;
   /**
    * The sequence number of the latest store read that refreshes `missing`. A result that carries an older number is
    * ignored.
@@ -205,6 +209,8 @@ export const createHistory = (): History => ({
     isStale: false,
     isReportedPruned: false,
     lackedBy: [],
+    refusedBy: [],
+    lackedSinceMs: null,
     reads: 0,
     dueMs: null,
     count: FIRST_BACKFILL_BLOCKS,

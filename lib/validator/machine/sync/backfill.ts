@@ -4,15 +4,13 @@
  * next block, which is already stored. Voting does not depend on backfill, because catch-up sync has already supplied
  * the IDs of the skipped transactions.
  */
-import type { PeerId } from "@/lib/base/peer";
-import { hasPruned } from "@/lib/protocol/sync/anchoring";
 import { RANGE_BLOCKS_MAX, RANGE_BYTES } from "@/lib/protocol/wire/limits";
-import { type Context, neighbours, seatedPeers, trace } from "@/lib/validator/machine/state/context";
+import { type Context, trace } from "@/lib/validator/machine/state/context";
 import type { HistoryResult, Job, Task } from "@/lib/validator/machine/state/historyState";
 import { finalTableAt } from "@/lib/validator/machine/state/sets";
 import type { Span } from "@/lib/validator/records/blocks";
+import { onMissingUnserved } from "./lostBlocks";
 import { PROOF_BLOCKS_MAX } from "./proof";
-import { pruneLostBlocks } from "./prune";
 
 /**
  * The delay before backfill or a background certificate check starts. If the validator is still catching up when the
@@ -44,6 +42,8 @@ export function onMissingRead(context: Context, { read, missing }: HistoryResult
   if (sizeOf(missing) !== sizeOf(backfill.missing)) {
     backfill.isReportedPruned = false;
     backfill.lackedBy = [];
+    backfill.refusedBy = [];
+    backfill.lackedSinceMs = null;
     trace(context, { type: "missing", blocks: sizeOf(missing) });
   }
   // A skipped block cannot be the first kept block, so a pruning node may now be able to drop more.
@@ -100,30 +100,6 @@ export function isStoredWhole(
 }
 
 /**
- * Runs after every peer has failed to serve both ends of the missing range. The blocks are lost if one peer has pruned them,
- * and every other peer has pruned them too or has responded without them: two nodes that have skipped the same blocks must
- * not wait for each other. A timeout does not count, because a thin link causes timeouts too.
- */
-function onMissingUnserved(context: Context, { asked, awaited }: Job): void {
-  const { history, joining, table, core } = context.node;
-  const { missing } = history.backfill;
-  if (missing === null) return;
-  const hasPrunedAll = (peer: PeerId): boolean => hasPruned(joining, peer, missing.until - 1);
-  const lacksThem = (peer: PeerId): boolean => hasPrunedAll(peer) || (asked.includes(peer) && !awaited.has(peer));
-  const [peers, validators] = [neighbours(context), seatedPeers(context)];
-  const isLost = peers.some(hasPrunedAll) && peers.every(lacksThem);
-  // More than f peers include an honest validator. The only validator of a table has no such peer.
-  const isConfirmed = isLost && (validators.length > table.f || (core.seat !== null && table.validators.length === 1));
-  // A node without a seat may have fewer links, so the word of its peers suffices for the report.
-  const isPruned = isConfirmed || (isLost && core.seat === null) || validators.filter(hasPrunedAll).length > table.f;
-  if (isPruned && !history.backfill.isReportedPruned) {
-    history.backfill.isReportedPruned = true;
-    trace(context, { type: "missing", blocks: sizeOf(missing), pruned: true });
-  }
-  if (isConfirmed) pruneLostBlocks(context, missing);
-}
-
-/**
  * Plans the next step after a backfill job.
  * @param got the number of consecutive blocks that the job obtained; null if the store failed
  */
@@ -149,6 +125,7 @@ export function onBackfilled(context: Context, job: Job, got: number | null): vo
     else if (wanted > 1) backfill.count = 1;
     else {
       backfill.upwardsUntilMs = nowMs + RETRY_MS;
+      backfill.refusedBy = job.asked.filter((peer) => !job.awaited.has(peer));
       backfill.lackedBy = candidates.flatMap((peer) => node.peers.get(peer)?.key ?? []);
     }
   }

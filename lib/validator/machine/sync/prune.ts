@@ -73,7 +73,7 @@ export function whyNotPruning(context: Pick<Context, "node" | "features">): stri
 }
 
 /**
- * Runs when no peer has the missing blocks. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks
+ * Runs when the missing blocks are lost. An anchor at a peer's `keepFrom` has no slack, so the peers may prune the blocks
  * that the node has just skipped. The node then gives up its anchor too, and its history begins after the gap.
  */
 export function pruneLostBlocks(context: Context, { from, until }: Span): void {
