@@ -88,7 +88,7 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   // One after another, so that the seats have the order of the names.
   for (const session of sessions) if (!stopping.signal.aborted) await Promise.race([session.start(), ended]);
   // Faults can keep validators from finalizing, and the parent gives up on a process that crashes without progress.
-  if (earlierFaults.length > 0) parent.progressed();
+  if (earlierFaults.some(({ untilMs }) => untilMs > Date.now())) parent.progressed();
   const links = plan.hasEvm ? sessions.map((session) => sessionLinkOf(session)) : [];
   const fromExecutor = offerLinks(links, (message) => void parent.send({ type: "executor", message }));
   takeMessage = (said) => {
