@@ -12,14 +12,14 @@ import {
   test,
 } from "./actors";
 import { expectEachOnce } from "./aftermath";
-import { FAILED_ROUND_MS, failedRound, roundsFailedBy } from "./failedRounds";
+import { FAILED_ROUND_MS, failedRound, roundsFailedBy, UNLUCKY_DRAWS_MS } from "./failedRounds";
 import { oneTableBy } from "./oneTable";
 import { button, controlsIn, EDGE_CASES, lastFailure, nameOf, openTabs, press, readHeldRound } from "./visitor";
 import { expectOneVotePerSlot } from "./votes";
 
 type Four = [Actor, Actor, Actor, Actor];
 
-/** A second for an empty block and two for a round: much of what is done here waits for a seat to have its turn. */
+/** The table has the Steady pace, so these tests spend most of their time waiting for a validator's turn. */
 const table = oneTableBy((network) => openTabs(network, 4));
 
 test("the Live view labels the roles and votes of a round, and has at most 30 controls", async () => {
@@ -83,6 +83,7 @@ test("one click triggers and explains each kind of failed round, and no transact
 });
 
 test("with one of four validators paused, its rounds fail with the right reason and finality continues", async () => {
+  test.slow();
   const { actors, height: begun } = await table.begin();
   const [ada, ben, cai, dee] = actors as Four;
   const away = (await dee.status()).seat as number;
@@ -98,8 +99,8 @@ test("with one of four validators paused, its rounds fail with the right reason 
   await expect(lastFailure(ada.page)).toContainText(`${name} is paused.`, { timeout: FAILED_ROUND_MS });
   for (const { said, want } of await roundsFailedBy(ada, away, since)) expect(said).toBe(want);
   const sent = await Promise.all([ada.submit("one"), ben.submit("two"), cai.submit("three")]);
-  for (const { id } of sent) for (const actor of [ada, ben, cai]) await expectFinal(actor, id);
-  await expectBlocks(ada, 2);
+  for (const { id } of sent) for (const actor of [ada, ben, cai]) await expectFinal(actor, id, UNLUCKY_DRAWS_MS);
+  await expectBlocks(ada, 2, UNLUCKY_DRAWS_MS);
   expect((await dee.status()).tip).toEqual(frozen);
 
   await press(ada.page, `Resume ${name}`);

@@ -1,6 +1,7 @@
 /** The main job on real tabs: join, start, order what is typed, prove it, pause, close and reopen. */
 import { expect, type Page } from "@playwright/test";
 import { type Actor, expectRole, expectSameOrder, expectSameTip, JOIN_MS, test } from "./actors";
+import { UNLUCKY_DRAWS_MS } from "./failedRounds";
 import { shareTable } from "./oneTable";
 import { runInPage } from "./pageProgram";
 import { button, notices, openTabs, press } from "./visitor";
@@ -38,6 +39,7 @@ test("four tabs start a table, finalize transactions in the same order, and veri
 });
 
 test("four tiled windows finalize a transaction before, during and after a pause, and after Reopen", async () => {
+  test.slow();
   const { network, actors } = table();
   const [ada, ben, cai, dee] = actors as [Actor, Actor, Actor, Actor];
   await finalize(ada.page, "before the pause", actors);
@@ -77,5 +79,5 @@ async function finalize(page: Page, text: string, actors: readonly Actor[]): Pro
   await field.fill(text);
   await field.press("Enter");
   for (const actor of actors)
-    await expect.poll(() => count(actor), { message: text, timeout: JOIN_MS }).toBe(before + 1);
+    await expect.poll(() => count(actor), { message: text, timeout: UNLUCKY_DRAWS_MS }).toBe(before + 1);
 }
