@@ -1,4 +1,4 @@
-/** P19, P20, P22: the oracle of the runs about the window, checked against a log that is known to be wrong. */
+/** P19, P20, P22: the oracle of the runs of `--windows`, checked against a log that is known to be wrong. */
 import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { windowsOf } from "@/lib/lab/simulator/faults/seatingSwarm";

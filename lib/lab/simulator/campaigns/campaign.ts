@@ -16,7 +16,7 @@ import { twinsOf } from "./twins";
 
 export interface Part {
   /**
-   * Swarm seeds, validator set changes, runs about old blocks, runs about the window, runs with envelopes or with a forged chain, runs
+   * Swarm seeds, validator set changes, runs about old blocks, runs of `--windows`, runs with envelopes or with a forged chain, runs
    * about signed states, the bridge or amendments, Twins scenarios, crashes at an effect, planned forks, or foundings of a table.
    */
   readonly kind:

@@ -1,5 +1,5 @@
 /**
- * Draws runs about amendments, readers and revivals (P40 to P43). Each is a run about the window (windowSwarm.ts) with operators
+ * Draws runs about amendments, readers and revivals (P40 to P43). Each is a run of `--windows` (windowSwarm.ts) with operators
  * (hosts/operators.ts), and has one of six stories.
  */
 import type { AmendmentDials, Dials, LossDials, RevivalLie, Topic } from "@/lib/lab/simulator/world/dials";

@@ -132,7 +132,7 @@ export function historyOf(seed: number, seats?: number): Dials {
 }
 
 /**
- * The dials of a run about the window (windowSwarm.ts). In half of these runs the validator set changes. Half end with
+ * The dials of a run of `--windows` (windowSwarm.ts). In half of these runs the validator set changes. Half end with
  * the probe, in which a host with an empty disk joins.
  */
 export function windowsOf(seed: number, seats?: number): Dials {

@@ -1,5 +1,5 @@
 /**
- * The load and the faults of a run about the window (P19, P20): bursts of submissions, hosts and links that are away
+ * The load and the faults of a run of `--windows` (P19, P20): bursts of submissions, hosts and links that are away
  * while the window passes, and clients that submit final transactions again. The lies are in edgeProposals.ts and
  * falseAnchors.ts.
  */

@@ -1,6 +1,6 @@
 /**
  * Draws runs of genesis version 3 (P20). A share of all runs uses version 3 with its default window, which no run fills.
- * The runs about the window have one of 4 to 64 entries, far below the minimum of a real table, so that a short run
+ * The runs of `--windows` have one of 4 to 64 entries, far below the minimum of a real table, so that a short run
  * passes it many times. windowFaults.ts injects their faults.
  */
 import { SUBMITTER_KEY } from "@/lib/lab/simulator/hosts/submitters";

@@ -94,7 +94,7 @@ export interface LogBook {
   readonly heights: Height[];
   /** The newest position of each ID. */
   readonly newest: Map<TxId, number>;
-  /** The final transactions, for clients and liars that repeat them. Filled only in runs about the window. */
+  /** The final transactions, for clients and liars that repeat them. Filled only in runs of `--windows`. */
   readonly bodies: Map<TxId, Transaction>;
   /** IDs that a client submitted again after they had left the window. Each may have one more entry. */
   readonly repeatable: Set<TxId>;
@@ -202,7 +202,7 @@ export interface HeightBook {
   readonly skipped: Set<Round>;
   /** The oracle's own draws. */
   readonly drawn: Map<Round, Seat>;
-  /** The transaction IDs of each proposed block. Filled only in runs about the window. */
+  /** The transaction IDs of each proposed block. Filled only in runs of `--windows`. */
   readonly contents: Map<BlockId, readonly TxId[]>;
   /** The round in the header of each proposed block. */
   readonly headerRounds: Map<BlockId, Round>;

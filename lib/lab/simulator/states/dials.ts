@@ -1,4 +1,4 @@
-/** Draws a run about signed states (E16 to E20): a run about the window, on a table with an Ethereum chain. */
+/** Draws a run about signed states (E16 to E20): a run of `--windows`, on a table with an Ethereum chain. */
 import { present } from "@/lib/base/assert";
 import { withPeople } from "@/lib/lab/simulator/faults/seatingSwarm";
 import { windowDials } from "@/lib/lab/simulator/faults/windowSwarm";
