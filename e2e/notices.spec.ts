@@ -68,7 +68,7 @@ const REPORTED: readonly (readonly [readonly TraceFact[], string, string, string
     "To the start page",
   ],
   [[{ type: "unserved", by: 40 }], "40 blocks are missing here", "keeps retrying", null],
-  [[{ type: "storage", full: true }], "This disk is almost full", "to leave room for its votes", null],
+  [[{ type: "storage", full: true }], "This disk is almost full", "to leave room for its votes", "Free space"],
 ];
 
 test("each condition that a validator reports shows a notice with at most one action", async ({ network }) => {
