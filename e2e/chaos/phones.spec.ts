@@ -1,7 +1,7 @@
 /** A host, and guests whose phones join over plain http, scan twice, pause when asked and lock their screens. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
-import { createNetwork, expectFinal, expectRole, JOIN_MS } from "@/e2e/actors";
+import { createNetwork, expectBlocks, expectFinal, expectRole, JOIN_MS } from "@/e2e/actors";
 import { keepBehind, lookAway } from "@/e2e/behind";
 import { test } from "@/e2e/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/plainHttp";
@@ -84,7 +84,7 @@ test("a table of one desktop and seven phones shows three kinds of failed round,
   baseURL,
 }) => {
   test.setTimeout(720_000);
-  network.adopt(host);
+  const hostTab = network.adopt(host);
   await host.setViewportSize({ width: 1_366, height: 768 });
   await host.goto("/");
   await expect(button(host, "Start a table")).toBeEnabled(SOON);
@@ -133,6 +133,8 @@ test("a table of one desktop and seven phones shows three kinds of failed round,
     await Promise.all(asked.map((phone) => press(notices(phone), "Pause")));
     const timeout = label === "Fails to propose" ? HOST_DRAWN_MS : 2 * WEAKENED_BLOCK_MS;
     await expect(button(lastFailure(host), "Next")).toBeVisible({ timeout });
+    // Until the height is final, a resumed phone may still attest, and the page then says that the signatures came too late.
+    if (asked.length > 0) await expectBlocks(hostTab, 1, WEAKENED_BLOCK_MS);
     for (const phone of asked) {
       await expect(notices(phone)).toContainText("You can resume now", SOON);
       await press(notices(phone), "Resume");
