@@ -1,5 +1,5 @@
 /**
- * `npm test`: runs the tests, and stops at the first step that fails. `npm test -- unit types` runs
+ * `npm test`: runs the tests, and starts no further step after one has failed. `npm test -- unit types` runs
  * only the named steps. docs/internals/testing.md describes the steps, their output and their time budgets.
  */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
@@ -28,7 +28,7 @@ type Run = (log: StepLog) => Promise<number>;
 interface Step {
   readonly name: string;
   readonly run: Run;
-  /** The step mostly waits, so the later steps run meanwhile. */
+  /** The step mostly waits, so the later steps of `STEPS` run meanwhile. */
   readonly isBeside?: boolean;
 }
 
@@ -126,6 +126,8 @@ const PARTS: readonly Step[] = [
   { name: "older", run: chaos(OLDER_PROGRAMS) },
 ];
 const NAMED = [...CHECKS, ...STEPS, ...OPTIONAL, ...PARTS];
+/** Without the step `build`, Playwright's server would replace the build while other steps read it. */
+const IMPLIED: Readonly<Record<string, readonly string[]>> = { tabs: ["build"], stories: ["build", "tabs"] };
 const RELEASE = "release";
 const NO_SKIPS = "--no-skips";
 const VERBOSE = "--verbose";
@@ -162,8 +164,8 @@ function readRelease(names: readonly string[]): Result<readonly Step[], string> 
 function select(steps: readonly Step[], names: readonly string[]): Result<readonly Step[], string> {
   const unknown = names.filter((name) => !steps.some((step) => step.name === name));
   if (unknown.length > 0) return err(`Unknown step: ${unknown.join(", ")}.`);
-  const isNamed = (name: string) => names.includes(name) || (name === "tabs" && names.includes("stories"));
-  return ok(steps.filter(({ name }) => isNamed(name)));
+  const implied = names.flatMap((name) => IMPLIED[name] ?? []);
+  return ok(steps.filter(({ name }) => names.includes(name) || implied.includes(name)));
 }
 
 /** This file exists if the part's last run on the present code has passed. Tests run the programs in the docs, so those count. */
@@ -174,12 +176,19 @@ function markerOf({ name }: Step): string {
 async function test(plan: Plan): Promise<number> {
   const outcomes: Outcome[] = [];
   const running: Promise<unknown>[] = [];
-  for (const step of plan.steps) {
-    if (outcomes.some(({ code }) => code !== 0)) break;
-    const done = runStep(step, plan).then((outcome) => outcomes.push(outcome));
-    running.push(done);
-    // The output of two verbose steps would be mixed.
-    if (!step.isBeside || plan.isVerbose) await done;
+  try {
+    for (const step of plan.steps) {
+      // Two runs of Playwright would delete each other's output.
+      if (!STEPS.includes(step)) await Promise.all(running);
+      if (outcomes.some(({ code }) => code !== 0)) break;
+      const done = runStep(step, plan).then((outcome) => outcomes.push(outcome));
+      running.push(done);
+      // The output of two verbose steps would be mixed.
+      if (!step.isBeside || plan.isVerbose) await done;
+    }
+  } finally {
+    // Also after an exception, so that no browser or server outlives the command.
+    await Promise.allSettled(running);
   }
   await Promise.all(running);
 
