@@ -45,6 +45,8 @@ describe("a validator", () => {
     ["when it resumes", PAUSE],
     ["when it starts again", began(5)],
     ["when it starts late at height 0", [60_000, ...began(0)]],
+    ["when it starts again right after the founding", [...began(0), entered(0, "restart")]],
+    ["after the messages of its pause's last moments", [...BACKLOG, [1, 2, 100], [2, 2, 100]]],
     ["while it reads old messages, for however long", [...BACKLOG, 1_500, [2, 2, 9_000], 1_500, [3, 2, 9_000], 1_500]],
     ["with fresh news of only one peer", [...BACKLOG, [1, 2, 0]]],
     ["with fresh news of a height that it has not reached", [...BACKLOG, ...freshAt(9), 5_000]],

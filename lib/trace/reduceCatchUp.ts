@@ -43,6 +43,8 @@ function isReturn(view: View, event: TraceEvent, before: Pick<View, "mode">): bo
     case "began":
       // The founders of a table start together.
       return event.seat === null || event.tip.height > 0 || event.at - event.table.genesisTimeMs > LINKING_MS;
+    case "entered":
+      return event.cause === "restart";
     case "mode":
       return before.mode.type === "paused";
     case "behind":
@@ -77,7 +79,7 @@ function advanced(known: CatchUpView, view: View, event: TraceEvent, before: Pic
   const active = { ...known, activeAt: event.at };
   switch (event.type) {
     case "mode":
-      return before.mode.type === "paused" ? active : known;
+      return before.mode.type === "paused" ? { ...active, resumedAt: event.at } : known;
     case "peerUp":
       return view.peers.length === 1 ? active : known;
     case "message": {
@@ -107,7 +109,9 @@ function settle(view: DraftView): void {
     areEnough(view, ({ peer }) => catchUp.news.some((it) => it.peer === peer && holds(it)));
   const isLone = view.seat !== null && view.table?.n === 1;
   const lacksBlocks = view.behindBy > 0 || view.height <= tip.height || haveTold(({ height }) => height > view.height);
-  const isLevel = isLone || haveTold(({ height, arrivedAt }) => height <= view.height && at - arrivedAt <= FRESH_MS);
+  // A message from the last moments of a pause is recent, but more of them may be waiting behind it.
+  const isFresh = (arrivedAt: number) => at - arrivedAt <= FRESH_MS && arrivedAt >= (catchUp.resumedAt ?? 0);
+  const isLevel = isLone || haveTold(({ height, arrivedAt }) => height <= view.height && isFresh(arrivedAt));
   // The wall clock may have been set back.
   const idleMs = Math.abs(at - catchUp.activeAt);
   const isQuiet = idleMs >= QUIET_MS && Math.abs(at - (view.beganAt ?? 0)) >= LINKING_MS;

@@ -121,6 +121,7 @@ const CATCH_UP: Fields<CatchUpView> = {
   from: whole,
   hasMissed: flag,
   activeAt: moment,
+  resumedAt: maybe(moment),
   isStalled: flag,
   news: list(record<CatchUpView["news"][number]>({ peer: text, height: whole, arrivedAt: moment })),
 };

@@ -94,6 +94,8 @@ export interface CatchUpView {
   readonly hasMissed: boolean;
   /** When it returned, or last read an old message or got a missed block. */
   readonly activeAt: number;
+  /** When its pause ended, if it was paused. */
+  readonly resumedAt?: number | undefined;
   /** True while it cannot go on, because it has no peer, or no peer sends the blocks. */
   readonly isStalled: boolean;
   /** For each peer, the greatest height that it has named, and when the last message that was read had arrived. */
