@@ -41,7 +41,7 @@ export function gridRows(
     const isPaused = control?.isPaused === true || (isSelf && view.mode.type === "paused");
     const isStopped = isPaused || link === "suspect" || link === "away";
     const ran = isPaused ? ranAt.get(signingKey) : undefined;
-    const sinceIn = isSelf || ran !== undefined ? stoppedSince : missedSince;
+    const sinceIn = isSelf ? ownHeight : ran === undefined ? missedSince : stoppedSince;
     const unseen = isStopped ? sinceIn(control?.isPaused ? live : view, signingKey) : null;
     const since = ran === undefined || ran > live.height ? unseen : Math.max(ran, unseen ?? 0);
     const usual = isPractice ? "practice" : "";
@@ -54,3 +54,6 @@ export function gridRows(
     return { seat, name, signingKey, head, note, ...standing, since, lastVote, control: isSelf ? null : control };
   });
 }
+
+/** A paused validator stays at its height. Its last counted vote may be older, because votes after a quorum are not counted. */
+const ownHeight = ({ height, behindBy }: View): number | null => (behindBy > 0 ? null : height);
