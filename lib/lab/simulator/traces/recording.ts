@@ -16,6 +16,8 @@ import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { factOf, messageFact, type Passage, setsFact, tableViewOf } from "@/lib/validator/recording/describe";
 import { progress } from "@/lib/validator/recording/tracer";
 
+const OBSERVING = { type: "observing", why: "asked" } as const;
+
 export function record({ recording, nowMs }: World, what: { readonly type: "fault"; readonly id: string }): void {
   recording?.lines.push({ ...what, atMs: nowMs });
 }
@@ -43,7 +45,7 @@ export function recordBoot(world: World, host: Host): void {
     blocks: [],
   });
   if (host.node.table.from > 1) recordFact(world, host, setsFact(host.node.table, host.node.sets));
-  if (host.seat !== null) recordFact(world, host, { type: "mode", mode: { type: "validating" } });
+  recordFact(world, host, { type: "mode", mode: host.seat === null ? OBSERVING : { type: "validating" } });
 }
 
 /** The replay page refuses a window below the minimum. The real one is in the dials of the trace's first line. */
@@ -61,7 +63,7 @@ export function recordMode(world: World, host: Host): void {
   if (host.node === null) return;
   const { mode, bySeat } = host.node.core;
   if (host.paused !== null) recordFact(world, host, { type: "mode", mode: { type: "paused" } });
-  else if (host.seat === null) recordFact(world, host, { type: "mode", mode: { type: "observing", why: "asked" } });
+  else if (host.seat === null) recordFact(world, host, { type: "mode", mode: OBSERVING });
   else if (mode.type === "listening") {
     const needed = listenersNeeded(host.node.table);
     recordFact(world, host, { type: "mode", mode: { type: "listening", heard: bySeat.reported.size, needed } });
