@@ -18,8 +18,10 @@ export interface Lag {
   returnedAt: number;
   /** The table's height at that time. */
   missedUntil: number;
-  /** When the node last had a reason to catch up: a return, a lag, or a message that had waited. */
+  /** When the node last had a reason to catch up: a return, the first link after it, a lag, or a message that had waited. */
   disturbedMs: number;
+  /** False from a return until the node reads a message or gets a link. */
+  isReached: boolean;
   /** The greatest height that a Status has proved to the node. */
   proved: number;
 }
@@ -30,6 +32,7 @@ export const noLag = (): Lag => ({
   returnedAt: 0,
   missedUntil: 0,
   disturbedMs: Number.NEGATIVE_INFINITY,
+  isReached: true,
   proved: 0,
 });
 
@@ -50,11 +53,15 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
       returnedAt,
       missedUntil: oracle.chain.size,
       disturbedMs: nowMs,
+      isReached: false,
       proved: 0,
     });
   }
   if (event.type === "mode") lag.isPaused = event.mode.type === "paused";
   const isRead = event.type === "message" && event.direction === "in";
+  // Until then, the node cannot know whether it has missed any block.
+  if (!lag.isReached && (isRead || event.type === "peerUp"))
+    Object.assign(lag, { isReached: true, disturbedMs: nowMs });
   if (oracle.chain.size - tip >= LAG_MIN || (isRead && event.at - (event.recvAt ?? event.at) > WAITED_MS))
     lag.disturbedMs = nowMs;
   const sender = isRead && event.kind === "status" && event.verified && world.hosts[indexOfPeer(event.peer as PeerId)];

@@ -12,8 +12,16 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])("no page makes a false claim in the return o
   expect(returnWithPages(seed).violation).toBeNull();
 });
 
-test("no page makes a false claim in a run with outlines and backfill", () => {
-  expect(runWithPages(2, dialsFor("history", 2, null)).violation).toBeNull();
+test.each([
+  ["outlines and backfill", "history", 2],
+  ["a restart right after the founding", "envelope", 740852491],
+  ["blocks in the last moments of a pause", "swarm", 740852445],
+  ["an observer that restarts during a pause", "envelope", 740853002],
+  ["a paused validator whose last votes came after the quorum", "envelope", 740852648],
+  ["a first link that opens long after the return", "swarm", 740852937],
+  ["a validator that waits for its vote floor in idle mode", "swarm", 740852991],
+] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
+  expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
 });
 
 test.each<[string, Partial<Return>, ReturnType<typeof presentUnknown>]>([

@@ -156,14 +156,20 @@ const WARNING_MS_MAX = 150_000;
 
 /** Rule 6: continues a healed run until each warning has ended. Liars go on, so a warning may come back. */
 export function awaitCalm(world: World, watch: Watch, withinMs = WARNING_MS_MAX): void {
-  const untilMs = world.nowMs + withinMs;
+  let untilMs = world.nowMs + withinMs;
   let lasting = watch.pages.flatMap((page) => warningsOf(world, page).map((warning) => ({ page, warning })));
   while (lasting.length > 0 && world.nowMs < untilMs) {
+    const [height, wasBarred] = [world.oracle.chain.size, world.hosts.some(isBelowFloor)];
     advance(world, world.nowMs + world.dials.params.roundMs / 4, () => false);
+    if (wasBarred && world.oracle.chain.size > height) untilMs = world.nowMs + withinMs;
     lasting = lasting.filter(({ page, warning }) => warningsOf(world, page).includes(warning));
   }
   for (const { page, warning } of lasting) note(world, watch, page, [6, "a warning does not end", warning]);
 }
+
+/** P17: a validator that has lost its votes casts none below its floor, so the others are right to miss it until then. */
+const isBelowFloor = (host: Host): boolean =>
+  isCorrect(host) && host.node?.core.seat != null && host.node.core.current.height < host.node.core.voteFloor;
 
 function warningsOf(world: World, page: Page): readonly string[] {
   if (!isCorrect(page.host) || page.host.node === null || !follows(world, page.host)) return [];
