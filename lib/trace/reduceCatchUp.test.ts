@@ -28,17 +28,17 @@ const freshAt = (height: number): Step[] => [
   [2, height, 0],
 ];
 
-function viewAfter(...steps: Step[]): View {
-  return steps.reduce<View>(
-    (view, step) => {
-      if (typeof step === "number") return passTime(view, view.at + step);
-      const fact =
-        "type" in step ? step : { ...(heard(step[0]) as MessageFact), height: step[1], recvAt: view.at - step[2] };
-      return reduce(view, { ...fact, seq: view.seq + 1, at: view.at, causeSeq: null });
-    },
-    { ...viewOf([...LINKS, entered()]), at: STARTED_MS + 1_000 },
-  );
+function stepsFrom(first: View, steps: Step[]): View {
+  return steps.reduce<View>((view, step) => {
+    if (typeof step === "number") return passTime(view, view.at + step);
+    const fact =
+      "type" in step ? step : { ...(heard(step[0]) as MessageFact), height: step[1], recvAt: view.at - step[2] };
+    return reduce(view, { ...fact, seq: view.seq + 1, at: view.at, causeSeq: null });
+  }, first);
 }
+
+const viewAfter = (...steps: Step[]): View =>
+  stepsFrom({ ...viewOf([...LINKS, entered()]), at: STARTED_MS + 1_000 }, steps);
 
 describe("a validator", () => {
   test.each<[string, Step[]]>([
@@ -62,6 +62,7 @@ describe("a validator", () => {
 
   test.each<[string, Step[]]>([
     ["when it founds the table", began(0)],
+    ["when its table is revived", [...final(1), entered(1, "restart", 2)]],
     ["for a lag of two blocks", [{ type: "behind", by: 2 }]],
     ["because the messages of one flooding peer have to wait", [[1, 1, 60_000]]],
     ["with fresh news of two peers at its height", [...BACKLOG, ...freshAt(2)]],
@@ -76,6 +77,11 @@ describe("a validator", () => {
     ["is refused by its peers", [{ type: "unserved", by: 9 }], "behind"],
   ])("gives up if it %s, and still shows no round", (_, steps, unknown) => {
     expect(presentUnknown(viewAfter(...steps))).toBe(unknown);
+  });
+
+  test("catches up although its wall clock is set back after a pause", () => {
+    const resumed = viewAfter(...PAUSE);
+    expect(presentUnknown(stepsFrom({ ...resumed, at: resumed.at - 60_000 }, freshAt(1)))).toBeNull();
   });
 
   test("goes on catching up when its first link opens late", () => {

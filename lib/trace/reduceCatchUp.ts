@@ -44,7 +44,8 @@ function isReturn(view: View, event: TraceEvent, before: Pick<View, "mode">): bo
       // The founders of a table start together.
       return event.seat === null || event.tip.height > 0 || event.at - event.table.genesisTimeMs > LINKING_MS;
     case "entered":
-      return event.cause === "restart";
+      // A founder that has restarted at once. A revival has the same cause, but interrupts no node.
+      return event.cause === "restart" && view.tip.height === 0;
     case "mode":
       return before.mode.type === "paused";
     case "behind":
@@ -109,9 +110,8 @@ function settle(view: DraftView): void {
     areEnough(view, ({ peer }) => catchUp.news.some((it) => it.peer === peer && holds(it)));
   const isLone = view.seat !== null && view.table?.n === 1;
   const lacksBlocks = view.behindBy > 0 || view.height <= tip.height || haveTold(({ height }) => height > view.height);
-  // A message from the last moments of a pause is recent, but more of them may be waiting behind it.
-  const isFresh = (arrivedAt: number) => at - arrivedAt <= FRESH_MS && arrivedAt >= (catchUp.resumedAt ?? 0);
-  const isLevel = isLone || haveTold(({ height, arrivedAt }) => height <= view.height && isFresh(arrivedAt));
+  const isLevel =
+    isLone || haveTold(({ height, arrivedAt }) => height <= view.height && isFresh(arrivedAt, at, catchUp));
   // The wall clock may have been set back.
   const idleMs = Math.abs(at - catchUp.activeAt);
   const isQuiet = idleMs >= QUIET_MS && Math.abs(at - (view.beganAt ?? 0)) >= LINKING_MS;
@@ -122,6 +122,12 @@ function settle(view: DraftView): void {
   }
   const isStalled = view.unserved || idleMs >= STALLED_MS || (catchUp.isStalled && peers.length === 0);
   if (isStalled !== catchUp.isStalled) view.catchUp = { ...catchUp, isStalled };
+}
+
+/** A message from the last moments of a pause is recent, but more of them may be waiting behind it. */
+function isFresh(arrivedAt: number, at: number, { resumedAt = 0 }: CatchUpView): boolean {
+  const wasHeld = arrivedAt < resumedAt && resumedAt <= at;
+  return !wasHeld && at - arrivedAt <= FRESH_MS;
 }
 
 /** Whether it holds for f + 1 validators, of which one is honest. An observer goes by the few links that it has. */

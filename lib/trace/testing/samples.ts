@@ -4,7 +4,7 @@ import { PRESETS } from "@/lib/protocol/chain/params";
 import { faultsMax, quorum } from "@/lib/protocol/chain/quorum";
 import { hexId, keyOf, NAMES, STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { emptyView, reduce } from "@/lib/trace/reduce";
-import type { BlockSummary, TableView, TraceFact } from "@/lib/trace/trace";
+import type { BlockSummary, EventOf, TableView, TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 export const tableOf = (n = 4): TableView => ({
@@ -35,7 +35,7 @@ export function viewOf(steps: readonly Step[], { n = 4, seat = 0 }: { n?: number
 const VALIDATING: TraceFact = { type: "mode", mode: { type: "validating" } };
 const slot = { height: 1, round: 0 };
 
-export const entered = (round = 0, cause: "start" | "nullified" | "decided" = "start", height = 1): TraceFact => ({
+export const entered = (round = 0, cause: EventOf<"entered">["cause"] = "start", height = 1): TraceFact => ({
   type: "entered",
   height,
   round,
