@@ -45,7 +45,7 @@ const NOTICED_MS = 2_000;
 export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent): void {
   const { nowMs, oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
-  const isStart = event.type === "began" && (nowMs > 0 || event.seat === null);
+  const isStart = event.type === "began" && (nowMs > 0 || host.incarnation > 0 || event.seat === null);
   if (isStart || (event.type === "mode" && lag.isPaused && event.mode.type !== "paused")) {
     const returnedAt = event.type === "began" ? event.tip.height : tip;
     Object.assign(lag, {

@@ -6,6 +6,7 @@ import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { count, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
+import { seatName } from "@/lib/page/selectors/rounds";
 import { isHere, seatSummaries } from "@/lib/page/selectors/seatSummary";
 import { noticesOf } from "@/lib/page/state/notices/notices";
 import { REASON } from "@/lib/protocol/chain/votes";
@@ -153,23 +154,34 @@ function showPauses({ hosts }: World, page: Page): void {
 
 /** Two blocks of a table in idle mode (P14), and some slack. */
 const WARNING_MS_MAX = 150_000;
+/** P17: a validator that has lost its votes casts none for at most this many blocks. The others are right to miss it meanwhile. */
+const BARRED_BLOCKS_MAX = 3;
 
 /** Rule 6: continues a healed run until each warning has ended. Liars go on, so a warning may come back. */
 export function awaitCalm(world: World, watch: Watch, withinMs = WARNING_MS_MAX): void {
-  let untilMs = world.nowMs + withinMs;
-  let lasting = watch.pages.flatMap((page) => warningsOf(world, page).map((warning) => ({ page, warning })));
-  while (lasting.length > 0 && world.nowMs < untilMs) {
-    const [height, wasBarred] = [world.oracle.chain.size, world.hosts.some(isBelowFloor)];
+  const { chain } = world.oracle;
+  const lastBarred = chain.size + BARRED_BLOCKS_MAX;
+  let lasting = watch.pages.flatMap((page) =>
+    warningsOf(world, page).map((warning) => ({ page, warning, sinceMs: world.nowMs })),
+  );
+  while (lasting.length > 0) {
+    const height = chain.size + 1;
+    const barred = world.hosts.filter(({ node }) => height <= lastBarred && height < (node?.core.voteFloor ?? 0));
     advance(world, world.nowMs + world.dials.params.roundMs / 4, () => false);
-    if (wasBarred && world.oracle.chain.size > height) untilMs = world.nowMs + withinMs;
     lasting = lasting.filter(({ page, warning }) => warningsOf(world, page).includes(warning));
+    for (const it of lasting) {
+      const { page, warning } = it;
+      if (chain.size >= height && barred.some(({ key }) => warning === absenceOf(page, key))) it.sinceMs = world.nowMs;
+      if (world.nowMs - it.sinceMs >= withinMs) note(world, watch, page, [6, "a warning does not end", warning]);
+    }
+    lasting = lasting.filter(({ sinceMs }) => world.nowMs - sinceMs < withinMs);
   }
-  for (const { page, warning } of lasting) note(world, watch, page, [6, "a warning does not end", warning]);
 }
 
-/** P17: a validator that has lost its votes casts none below its floor, so the others are right to miss it until then. */
-const isBelowFloor = (host: Host): boolean =>
-  isCorrect(host) && host.node?.core.seat != null && host.node.core.current.height < host.node.core.voteFloor;
+function absenceOf({ view }: Page, key: number | null): string {
+  const seat = view.seats.findIndex((_, it) => shownKey(view, it) === key);
+  return `${seatName(view, seat)} is absent`;
+}
 
 function warningsOf(world: World, page: Page): readonly string[] {
   if (!isCorrect(page.host) || page.host.node === null || !follows(world, page.host)) return [];
@@ -183,7 +195,11 @@ function warningsOf(world: World, page: Page): readonly string[] {
   // Healing ends neither a liar's lateness nor the offset of a clock.
   const notices = noticesOf(state).filter(({ kind }) => kind !== "late-proposer" && kind !== "clock-off");
   const unknown = presentUnknown(state.view) ?? [];
-  return [...notices.map(({ kind }) => kind), ...absent.map(({ name }) => `${name} is absent`), unknown].flat();
+  return [
+    ...notices.map(({ kind }) => kind),
+    ...absent.map(({ seat }) => absenceOf(page, shownKey(state.view, seat))),
+    unknown,
+  ].flat();
 }
 
 export function verdictOf({ found }: Watch): Broken | null {
