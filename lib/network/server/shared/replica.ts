@@ -4,6 +4,7 @@
  */
 import type { RoomEntry } from "@/lib/network/server/rooms/entry";
 import type { OnChange } from "@/lib/network/server/rooms/rooms";
+import type { ServerEvent } from "@/lib/network/signaling/events";
 import type { RoomCode } from "@/lib/network/signaling/fields";
 import { snapshotOf } from "@/lib/network/signaling/state";
 import type { RoomClock } from "./clock";
@@ -17,6 +18,8 @@ export interface ReplicaDeps {
   readonly log: RoomLog;
   readonly clock: RoomClock;
   readonly onChange: OnChange;
+  /** The events of a room that browsers on this server have missed, because the server did not hold the room. */
+  backlogOf(entry: RoomEntry): Promise<readonly ServerEvent[]>;
   /** Logs a message for the operator. */
   complain(what: string): void;
   /** Called if the database has lost inputs that this server has applied. */
@@ -48,8 +51,11 @@ export function createReplica(deps: ReplicaDeps): Replica {
   async function load(code: RoomCode): Promise<HeldRoom | undefined> {
     const held = await readRoom(state, code);
     if (held === undefined) return undefined;
+    const backlog = await deps.backlogOf(held.entry);
     rooms.set(code, held);
+    // The first call sends the snapshot.
     deps.onChange(undefined, held.entry, []);
+    deps.onChange(held.entry, held.entry, backlog);
     return held;
   }
 

@@ -51,7 +51,7 @@ export interface RoomLog {
   save(state: StateRow, sinceMs: number): Promise<void>;
   /** Rooms that sessions of a stream may be in. */
   roomsOf(stream: StreamKey): Promise<readonly RoomCode[]>;
-  /** The inputs of one type since `atMs`. */
+  /** The inputs of one type since `atMs`. @param rooms at least one */
   since(rooms: readonly RoomCode[], kind: string, atMs: number): Promise<readonly InputRow[]>;
   remove(room: RoomCode): Promise<void>;
   /** Deletes rooms that have had no input since `sinceMs`. Resolves to the number of remaining rooms. */
@@ -98,7 +98,7 @@ export function createRoomLog(database: Database, slow: Database): RoomLog {
       database
         .selectFrom("room_inputs")
         .selectAll()
-        .where("room", "in", rooms.length > 0 ? [...rooms] : [""])
+        .where("room", "in", [...rooms])
         .where("kind", "=", kind)
         .where("at_ms", ">=", atMs)
         .orderBy("room")

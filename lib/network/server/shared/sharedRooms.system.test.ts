@@ -14,6 +14,7 @@ import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messag
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/testing/postgres";
 import { connectDatabase, type SharedDatabase } from "./connect";
+import type { SharedRooms } from "./sharedRooms";
 import { SIGNS_CHANNEL } from "./signs";
 
 /** What servers do once a second, on a busy machine. */
@@ -196,6 +197,22 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     expect(await again.next()).toMatchObject({ type: "hello", boot: "00000000", sessions: [ada.session] });
     expect((await again.nextOf("snapshot")).snapshot.seats).toEqual([ada.seatKey, ben.seatKey]);
     expect((await again.nextOf("envelope")).envelope).toEqual(dialMessage);
+  });
+
+  test("a server that loads a room before it hears of a join still delivers the joiner's dial messages", async () => {
+    const [ada, ben] = people;
+    const { code } = await one.room({ seats: 3 });
+    // Notifications are lost for a moment after a restart of the database.
+    vi.spyOn(two.hub.rooms as SharedRooms, "hear").mockImplementation(() => undefined);
+    const adas = await two.listen(ADAS);
+    await one.join(code, ADAS, await ada.presence(code, dated));
+    await one.join(code, BENS, await ben.presence(code, dated));
+    const first = await ben.dialMessage(ada.session, code, { ...dated, seq: 0 });
+    const second = await ben.dialMessage(ada.session, code, { ...dated, seq: 1 });
+    expect(await say(one, code, BENS, { type: "envelope", envelope: first })).toEqual([]);
+    expect(await say(two, code, BENS, { type: "envelope", envelope: second })).toEqual([]);
+    expect((await adas.nextOf("envelope")).envelope).toEqual(first);
+    expect((await adas.nextOf("envelope")).envelope).toEqual(second);
   });
 
   test("a server skips a room update of a type from a newer release, and loads the room state saved with that update", async () => {
