@@ -40,6 +40,7 @@ const SETTLE_MS = 90_000;
 /** Resolves to descriptions of everything that was lost. The list is empty if nothing was lost. */
 export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Tally): Promise<readonly string[]> {
   let tables: readonly Table[] = [];
+  let faults: readonly string[] = [];
   for (let round = 0; round < options.rounds; round++) {
     // Every second table starts before the kill. The other tables stay in the lobby.
     tables = [...tables, await openTable(fleet, round % 2 === 1)];
@@ -58,19 +59,21 @@ export async function playRounds(fleet: Fleet, options: RoundsOptions, tally: Ta
     tally.rounds += 1;
     tally.tables += 2;
     options.say(`round ${round + 1}: ${what}; recovered after ${(tookMs / 1_000).toFixed(1)} s`);
-    if (lost.length > 0) return lost.map((line) => `round ${round + 1}, ${what}: ${line}`);
     const [leaving, staying] = [tables.slice(0, -TABLES_MAX), tables.slice(-TABLES_MAX)];
-    const stuck = await part(fleet, leaving);
-    if (stuck.length > 0) return stuck;
+    faults = (lost.length > 0 ? lost : await part(fleet, leaving)).map(
+      (line) => `round ${round + 1}, ${what}: ${line}`,
+    );
+    if (faults.length > 0) break;
     for (const member of leaving.flatMap(({ members }) => members)) count(tally, member);
     tables = staying;
   }
+  // Also after a loss, because a member that stays keeps the process alive.
   for (const { members } of tables)
     for (const member of members) {
       count(tally, member);
       member.leave();
     }
-  return [];
+  return faults;
 }
 
 function count(tally: Tally, { accepted }: Member): void {
