@@ -16,6 +16,7 @@ import {
   attach,
   closeReader,
   continues,
+  type Stream,
   type StreamContext,
   send as sendTo,
   tend,
@@ -170,22 +171,36 @@ export async function listen(
   const context = contextOf(hub);
   const known = hub.streams.byId.get(id);
   // The events buffered here may be older than those that another server has sent to the browser since.
-  if (known !== undefined && hub.rooms.isShared && !continues(known, after, hub.boot)) {
-    closeReader(known, hub.now());
-    hub.streams.drop(known);
-  }
+  if (known !== undefined && hub.rooms.isShared && !continues(known, after, hub.boot)) end(hub, known);
   const isNew = !hub.streams.byId.has(id);
   const stream = hub.streams.take(id, address, hub.now());
   if (!stream.ok) return stream;
   if (isNew) {
     // A poll has not paid for a new stream.
     if (poll === "next") bill(hub, address, ENDPOINT_COST.events - eventsCost(poll));
-    // Events that occur during this await are buffered in the stream, so none is lost before the snapshots.
-    const missed = await hub.rooms.missed(stream.value.key, timeIn(after));
-    for (const data of context.snapshots(stream.value)) sendTo(stream.value, data, context);
-    for (const event of missed) sendTo(stream.value, dataOf(event), context);
+    await fill(hub, stream.value, timeIn(after));
   }
   return ok(attach(stream.value, after, context, poll));
+}
+
+/** Puts snapshots into a new stream, and the events that its browser has missed since `sinceMs`. */
+async function fill(hub: Hub, stream: Stream, sinceMs: number): Promise<void> {
+  const context = contextOf(hub);
+  // Events that occur during this await are buffered in the stream, so none is lost before the snapshots.
+  const missed = await hub.rooms.missed(stream.key, sinceMs).catch((fault) => {
+    // The browser's next attempt would continue this stream, without the missed events.
+    if (hub.streams.byId.get(stream.id) === stream) end(hub, stream);
+    throw fault;
+  });
+  const snapshots = context.snapshots(stream);
+  for (const data of [...snapshots, ...missed.map(dataOf)]) sendTo(stream, data, context);
+  // If the buffer has overflowed, the browser gets only the newest events.
+  if (stream.ring.firstSeq > stream.ring.beganAtSeq) for (const data of snapshots) sendTo(stream, data, context);
+}
+
+function end(hub: Hub, stream: Stream): void {
+  closeReader(stream, hub.now());
+  hub.streams.drop(stream);
 }
 
 export const contextOf = (hub: Hub): StreamContext => ({

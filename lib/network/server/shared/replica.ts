@@ -18,7 +18,7 @@ export interface ReplicaDeps {
   readonly log: RoomLog;
   readonly clock: RoomClock;
   readonly onChange: OnChange;
-  /** The events of a room that browsers on this server have missed, because the server did not hold the room. */
+  /** The events of a room that browsers on this server have missed, because the server has read its state and not each input. */
   backlogOf(entry: RoomEntry): Promise<readonly ServerEvent[]>;
   /** Logs a message for the operator. */
   complain(what: string): void;
@@ -149,7 +149,7 @@ async function renew(state: State, held: HeldRoom, row: InputRow): Promise<void>
   const stored = await state.log.load(row.room);
   const later = stored && heldRoomOf(stored, held.usedMs);
   if (later !== undefined && later.seq > held.seq) {
-    adopt(state, held, later);
+    await adopt(state, held, later);
   } else if (held.seq < row.seq) {
     state.complain(`Table ${row.room} has an input of the type ${row.kind}, which this release does not know.`);
     advance(held, held.entry, row);
@@ -158,11 +158,13 @@ async function renew(state: State, held: HeldRoom, row: InputRow): Promise<void>
 }
 
 /** Replaces the room. The snapshot also resets the revision from which browsers accept the room's events. */
-function adopt({ onChange }: State, held: HeldRoom, { entry, seq, atMs }: HeldRoom): void {
+async function adopt({ onChange, backlogOf }: State, held: HeldRoom, { entry, seq, atMs }: HeldRoom): Promise<void> {
   const before = held.entry;
   advance(held, entry, { seq, at_ms: atMs });
   const snapshot = snapshotOf(entry.room, Date.now());
   onChange(before, entry, snapshot === undefined ? [] : [{ type: "snapshot", snapshot }]);
+  const backlog = await backlogOf(entry);
+  onChange(held.entry, held.entry, backlog);
 }
 
 function forget({ rooms, onChange }: State, code: RoomCode): void {

@@ -1,20 +1,14 @@
 /** Two servers over one real database: what one of them answers, the other knows. Real people sign. */
 import pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { createHub, type Hub, sweep } from "@/lib/network/server/hub";
-import { createMoments } from "@/lib/network/server/moments/moments";
 import { watchSplits } from "@/lib/network/server/relay/splits";
 import { keyOf } from "@/lib/network/server/rooms/entry";
-import { createRoutes } from "@/lib/network/server/routes";
-import { type ApiClient, clientOf, streamId } from "@/lib/network/server/testing/serverFixtures";
-import { createSignalChecks } from "@/lib/network/signaling/checks";
+import { type ApiClient, streamId } from "@/lib/network/server/testing/serverFixtures";
+import { type SharedServer, startSharedServer } from "@/lib/network/server/testing/sharedServer";
 import type { StreamId } from "@/lib/network/signaling/fields";
-import { readIceServers } from "@/lib/network/signaling/ice";
 import type { RoomSnapshot, SignalMessage } from "@/lib/network/signaling/messages";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/testing/postgres";
-import { connectDatabase, type SharedDatabase } from "./connect";
-import type { SharedRooms } from "./sharedRooms";
 import { SIGNS_CHANNEL } from "./signs";
 
 /** What servers do once a second, on a busy machine. */
@@ -25,39 +19,13 @@ let streams = 0;
 let ADAS: StreamId;
 let BENS: StreamId;
 
-interface SharedServer extends ApiClient {
-  readonly hub: Hub;
-  close(): Promise<void>;
-}
-
 let postgres: Postgres;
 let people: readonly [Person, Person];
 const open: SharedServer[] = [];
 const complaints: string[] = [];
 
 async function start(): Promise<SharedServer> {
-  const random = (bytes: number) => crypto.getRandomValues(new Uint8Array(bytes));
-  const database: SharedDatabase = await connectDatabase(postgres.url, "00000000", (what) => complaints.push(what));
-  const hub = createHub({
-    now: () => performance.now(),
-    dateMs: Date.now,
-    random,
-    checks: createSignalChecks(crypto.subtle),
-    iceServers: readIceServers(undefined),
-    openRooms: database.openRooms,
-    remotes: database.remotes,
-    relayNews: database.relayNews,
-    moments: createMoments(database.moments, { now: () => performance.now(), dateMs: Date.now, random }),
-  });
-  const timer = setInterval(() => sweep(hub), 100);
-  const server = {
-    ...clientOf(createRoutes(() => hub)),
-    hub,
-    async close() {
-      clearInterval(timer);
-      await database.close();
-    },
-  };
+  const server = await startSharedServer(postgres.url, (what) => complaints.push(what));
   open.push(server);
   return server;
 }
@@ -180,39 +148,6 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("two servers over one database", 
     await one.hub.rooms.remove(code);
     const added = await Promise.all([one, one, two].map(({ hub }) => hub.rooms.add(entry)));
     expect(added.filter((response) => response.ok && response.value)).toHaveLength(1);
-  });
-
-  test("a browser whose server has stopped gets its missed events from the other server", async () => {
-    const [ada, ben] = people;
-    const { code } = await one.room({ seats: 3 });
-    const adas = await one.listen(ADAS);
-    await one.join(code, ADAS, await ada.presence(code, dated));
-    await one.join(code, BENS, await ben.presence(code, dated));
-    for (const _ of people) await adas.nextOf("presence");
-    await one.close();
-    open.splice(open.indexOf(one), 1);
-    const dialMessage = await ben.dialMessage(ada.session, code, dated);
-    expect(await say(two, code, BENS, { type: "envelope", envelope: dialMessage })).toEqual([]);
-    const again = await two.listen(ADAS, adas.lastId);
-    expect(await again.next()).toMatchObject({ type: "hello", boot: "00000000", sessions: [ada.session] });
-    expect((await again.nextOf("snapshot")).snapshot.seats).toEqual([ada.seatKey, ben.seatKey]);
-    expect((await again.nextOf("envelope")).envelope).toEqual(dialMessage);
-  });
-
-  test("a server that loads a room before it hears of a join still delivers the joiner's dial messages", async () => {
-    const [ada, ben] = people;
-    const { code } = await one.room({ seats: 3 });
-    // Notifications are lost for a moment after a restart of the database.
-    vi.spyOn(two.hub.rooms as SharedRooms, "hear").mockImplementation(() => undefined);
-    const adas = await two.listen(ADAS);
-    await one.join(code, ADAS, await ada.presence(code, dated));
-    await one.join(code, BENS, await ben.presence(code, dated));
-    const first = await ben.dialMessage(ada.session, code, { ...dated, seq: 0 });
-    const second = await ben.dialMessage(ada.session, code, { ...dated, seq: 1 });
-    expect(await say(one, code, BENS, { type: "envelope", envelope: first })).toEqual([]);
-    expect(await say(two, code, BENS, { type: "envelope", envelope: second })).toEqual([]);
-    expect((await adas.nextOf("envelope")).envelope).toEqual(first);
-    expect((await adas.nextOf("envelope")).envelope).toEqual(second);
   });
 
   test("a server skips a room update of a type from a newer release, and loads the room state saved with that update", async () => {

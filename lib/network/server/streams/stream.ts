@@ -37,6 +37,8 @@ interface Reader {
   readonly isPoll: boolean;
   /** The number of the next event to write. */
   cursor: number;
+  /** The suffix of its event IDs. It is renewed only with the newest event, because the browser lacks those behind an older one. */
+  stamp: string;
   /** Time of the last write. */
   wroteMs: number;
 }
@@ -72,11 +74,12 @@ export function attach(
   return new ReadableStream<Uint8Array>(
     {
       start(controller) {
-        const cursor = cursorAfter(stream.ring, after, context.boot);
-        own = { controller, isPoll: poll !== null, cursor, wroteMs: context.now() };
+        const cursor = cursorAfter(stream.ring, after, context);
+        const stamp = context.resends ? `:${timeIn(after)}` : "";
+        own = { controller, isPoll: poll !== null, cursor, stamp, wroteMs: context.now() };
         stream.reader = own;
         if (poll !== "next" || !continues(stream, after, context.boot))
-          write(stream, own, frame(idOf(cursor - 1, context), context.hello(stream)), context);
+          write(stream, own, frame(idOf(stream, own, context), context.hello(stream)), context);
         follow(stream, context);
       },
       pull: () => follow(stream, context),
@@ -136,22 +139,28 @@ function follow(stream: Stream, context: StreamContext): void {
     const seq = missed ? ring.nextSeq - 1 : reader.cursor;
     reader.cursor = seq + 1;
     for (const data of missed ? context.snapshots(stream) : [ring.at(seq)])
-      write(stream, reader, frame(idOf(seq, context), data), context);
+      write(stream, reader, frame(idOf(stream, reader, context), data), context);
   }
 }
 
 /**
  * The number of the next event for a client: the one following `after` if this stream sent `after`, otherwise the
- * stream's first event. `follow` replaces events that are no longer in the buffer by snapshots.
+ * stream's first event. `follow` replaces events that are no longer in the buffer by snapshots. If the server
+ * resends, `follow` would close the connection instead, so the client starts at the oldest event in the buffer.
  */
-function cursorAfter({ beganAtSeq, nextSeq }: Ring, after: string | null, boot: string): number {
+function cursorAfter(ring: Ring, after: string | null, { boot, resends }: StreamContext): number {
   const next = nextAfter(after, boot) ?? -1;
-  return next >= beganAtSeq && next <= nextSeq ? next : beganAtSeq;
+  const first = resends ? ring.firstSeq : ring.beganAtSeq;
+  return next >= first && next <= ring.nextSeq ? next : first;
 }
 
 const ID = /^([0-9a-f]{8}):(\d{1,15})(?::(\d{1,15}))?$/;
 
-const idOf = (seq: number, context: StreamContext): string => `${context.boot}:${seq}${context.stamp()}`;
+/** The ID of the event before the reader's cursor. */
+function idOf({ ring }: Stream, reader: Reader, context: StreamContext): string {
+  if (reader.cursor === ring.nextSeq) reader.stamp = context.stamp();
+  return `${context.boot}:${reader.cursor - 1}${reader.stamp}`;
+}
 
 /** The sequence number that follows the event with this ID; undefined if another process sent that event. */
 function nextAfter(id: string | null, boot: string): number | undefined {
