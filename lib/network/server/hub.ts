@@ -171,7 +171,7 @@ export async function listen(
   const context = contextOf(hub);
   const known = hub.streams.byId.get(id);
   // The events buffered here may be older than those that another server has sent to the browser since.
-  if (known !== undefined && hub.rooms.isShared && !continues(known, after, hub.boot)) end(hub, known);
+  if (known !== undefined && hub.rooms.isShared && !continues(known, after, hub.boot)) dropStream(hub, known);
   const isNew = !hub.streams.byId.has(id);
   const stream = hub.streams.take(id, address, hub.now());
   if (!stream.ok) return stream;
@@ -189,16 +189,16 @@ async function fill(hub: Hub, stream: Stream, sinceMs: number): Promise<void> {
   // Events that occur during this await are buffered in the stream, so none is lost before the snapshots.
   const missed = await hub.rooms.missed(stream.key, sinceMs).catch((fault) => {
     // The browser's next attempt would continue this stream, without the missed events.
-    if (hub.streams.byId.get(stream.id) === stream) end(hub, stream);
+    if (hub.streams.byId.get(stream.id) === stream) dropStream(hub, stream);
     throw fault;
   });
   const snapshots = context.snapshots(stream);
   for (const data of [...snapshots, ...missed.map(dataOf)]) sendTo(stream, data, context);
-  // If the buffer has overflowed, the browser gets only the newest events.
+  // An overflow has pushed the snapshots out of the buffer.
   if (stream.ring.firstSeq > stream.ring.beganAtSeq) for (const data of snapshots) sendTo(stream, data, context);
 }
 
-function end(hub: Hub, stream: Stream): void {
+function dropStream(hub: Hub, stream: Stream): void {
   closeReader(stream, hub.now());
   hub.streams.drop(stream);
 }

@@ -9,7 +9,7 @@ import type { RoomCode, StreamId } from "@/lib/network/signaling/fields";
 import { createPerson, type Person } from "@/lib/network/signaling/testing/fixtures";
 import { POSTGRES_FOLDER, type Postgres, startPostgres } from "@/lib/network/testing/postgres";
 import { OVERLAP_MS } from "./backlog";
-import { createRoomLog } from "./roomLog";
+import { createRoomLog, type RoomLog } from "./roomLog";
 import type { SharedRooms } from "./sharedRooms";
 
 vi.mock("./roomLog", { spy: true });
@@ -67,8 +67,9 @@ async function passOverlap(): Promise<void> {
 
 const roomsOfTwo = () => two.hub.rooms as SharedRooms;
 const loseNotifications = () => vi.spyOn(roomsOfTwo(), "hear").mockImplementation(() => undefined);
+const logOfTwo = (): RoomLog => vi.mocked(createRoomLog).mock.results.at(-1)?.value;
 const failOnceAtTwo = (query: "load" | "roomsOf") =>
-  vi.spyOn(vi.mocked(createRoomLog).mock.results.at(-1)?.value, query).mockRejectedValueOnce(new Error("no database"));
+  vi.spyOn(logOfTwo(), query).mockRejectedValueOnce(new Error("no database"));
 
 describe.skipIf(POSTGRES_FOLDER === undefined)("a browser gets its dial messages", () => {
   beforeAll(async () => {
@@ -127,6 +128,40 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a browser gets its dial messages
     expect(await received(events)).toEqual([0]);
   });
 
+  test("if its server has polled for joins with a clock that an outage has put ahead", async () => {
+    await passOverlap();
+    const joins = vi.spyOn(logOfTwo(), "joins");
+    const ahead = vi.spyOn(performance, "now").mockReturnValue(performance.now() + 6 * OVERLAP_MS);
+    roomsOfTwo().findJoins();
+    ahead.mockRestore();
+    await expect.poll(() => joins.mock.settledResults[0]?.type).toBe("fulfilled");
+    loseNotifications();
+    const events = await two.listen(ADAS);
+    await join();
+    await dial();
+    roomsOfTwo().findJoins();
+    expect(await received(events)).toEqual([0]);
+  });
+
+  test("if an attempt to connect that it has given up loads the room", async () => {
+    loseNotifications();
+    let answer = (_: readonly RoomCode[]): void => {};
+    const slow = vi.spyOn(logOfTwo(), "roomsOf").mockImplementationOnce(
+      () =>
+        new Promise((done) => {
+          answer = done;
+        }),
+    );
+    const abandoned = two.listen(ADAS);
+    await expect.poll(() => slow.mock.calls).toHaveLength(1);
+    const events = await two.listen(ADAS);
+    await join();
+    await dial();
+    answer([code]);
+    await abandoned;
+    expect(await received(events)).toEqual([0]);
+  });
+
   test("if the other server has restored the room meanwhile", async () => {
     await join();
     loseNotifications();
@@ -147,9 +182,8 @@ describe.skipIf(POSTGRES_FOLDER === undefined)("a browser gets its dial messages
     two.hub.streams.sweep(performance.now() + STREAM_IDLE_MS);
     await dial();
     await two.hub.rooms.find(code);
-    const query = failOnceAtTwo("roomsOf");
-    await two.listen(ADAS, before.lastId);
-    expect(query).toHaveBeenCalledOnce();
+    failOnceAtTwo("roomsOf");
+    await expect(two.listen(ADAS, before.lastId)).rejects.toThrow("no database");
     expect(await received(await two.listen(ADAS, before.lastId))).toEqual([0]);
   });
 

@@ -36,11 +36,16 @@ export function createBacklog({ log, clock, listeners }: BacklogDeps): Backlog {
       return dialMessagesIn(log, [entry], isWanted, clock.now() - UNUSED_MS);
     },
     async ofStream(stream, sinceMs, find) {
-      const codes = await log.roomsOf(stream);
+      // Set before the query, so that a later attempt of the browser replaces this one.
+      const codes: RoomCode[] = [];
       connecting.set(stream, codes);
-      const found = await Promise.all(codes.map(find)).finally(() => connecting.delete(stream));
-      const entries = found.filter((entry) => entry !== undefined);
-      return dialMessagesIn(log, entries, (it) => it === stream, sinceMs);
+      try {
+        codes.push(...(await log.roomsOf(stream)));
+        const entries = (await Promise.all(codes.map(find))).filter((entry) => entry !== undefined);
+        return await dialMessagesIn(log, entries, (it) => it === stream, sinceMs);
+      } finally {
+        if (connecting.get(stream) === codes) connecting.delete(stream);
+      }
     },
   };
 }

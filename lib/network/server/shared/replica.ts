@@ -18,7 +18,7 @@ export interface ReplicaDeps {
   readonly log: RoomLog;
   readonly clock: RoomClock;
   readonly onChange: OnChange;
-  /** The events of a room that browsers on this server have missed, because the server has read its state and not each input. */
+  /** The events of a room that browsers on this server have missed, because the server loaded the room's state instead of applying each input. */
   backlogOf(entry: RoomEntry): Promise<readonly ServerEvent[]>;
   /** Logs a message for the operator. */
   complain(what: string): void;

@@ -37,7 +37,7 @@ interface Reader {
   readonly isPoll: boolean;
   /** The number of the next event to write. */
   cursor: number;
-  /** The suffix of its event IDs. It is renewed only with the newest event, because the browser lacks those behind an older one. */
+  /** The time in its event IDs. It advances only when the reader has caught up, so that another server resends what is unread. */
   stamp: string;
   /** Time of the last write. */
   wroteMs: number;
@@ -156,7 +156,7 @@ function cursorAfter(ring: Ring, after: string | null, { boot, resends }: Stream
 
 const ID = /^([0-9a-f]{8}):(\d{1,15})(?::(\d{1,15}))?$/;
 
-/** The ID of the event before the reader's cursor. */
+/** The ID of the event before the reader's cursor. Advances the reader's stamp if that event is the newest. */
 function idOf({ ring }: Stream, reader: Reader, context: StreamContext): string {
   if (reader.cursor === ring.nextSeq) reader.stamp = context.stamp();
   return `${context.boot}:${reader.cursor - 1}${reader.stamp}`;
