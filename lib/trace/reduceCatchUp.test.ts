@@ -17,8 +17,8 @@ const final = (height: number, synced = false): Step[] => [
   { type: "final", block: block(height), synced },
   entered(0, "decided", height + 1),
 ];
-const began = (height: number): Step[] => [
-  { type: "began", table: tableOf(), seat: 0, tip: { height, id: block(height).id }, logSize: 0, blocks: [] },
+const began = (height: number, seat: number | null = 0): Step[] => [
+  { type: "began", table: tableOf(), seat, tip: { height, id: block(height).id }, logSize: 0, blocks: [] },
   entered(0, "start", height + 1),
 ];
 /** Block 1, from messages that have waited, and the first old message of height 2. */
@@ -50,6 +50,7 @@ describe("a validator", () => {
     ["while it reads old messages, for however long", [...BACKLOG, 1_500, [2, 2, 9_000], 1_500, [3, 2, 9_000], 1_500]],
     ["with fresh news of only one peer", [...BACKLOG, [1, 2, 0]]],
     ["with fresh news of a height that it has not reached", [...BACKLOG, ...freshAt(9), 5_000]],
+    ["when two peers send old votes again", [...BACKLOG, [2, 2, 9_000], ...freshAt(1)]],
     ["until it has all blocks that are proven", [{ type: "behind", by: 3 }, ...final(2, true), ...freshAt(3)]],
     [
       "when the messages of two peers have waited for more than a round",
@@ -97,4 +98,12 @@ describe("a validator", () => {
   ])("reports the blocks that it has fetched %s", (_, steps, blocks) => {
     expect(viewAfter(...steps).caughtUp).toEqual(blocks && { ...blocks, at: expect.any(Number) });
   });
+});
+
+test.each<[string, Step[], string | null]>([
+  ["does not go by its first peer alone", [], "catching up"],
+  ["has caught up with the news of a second peer", [peerUp(2), [2, 6, 0]], null],
+  ["has caught up if no second link opens", [5_000], null],
+])("an observer that has just started %s", (_, steps, unknown) => {
+  expect(presentUnknown(viewAfter(...began(5, null), peerUp(1), [1, 6, 0], ...steps))).toBe(unknown);
 });

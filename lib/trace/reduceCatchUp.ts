@@ -86,9 +86,11 @@ function advanced(known: CatchUpView, view: View, event: TraceEvent, before: Pic
     case "message": {
       if (!tellsHeight(event)) return known;
       const { peer, at, recvAt } = event;
-      const height = Math.max(event.height ?? 0, known.news.find((it) => it.peer === peer)?.height ?? 0);
+      const latest = { peer, height: event.height ?? 0, arrivedAt: recvAt ?? at };
+      // A vote that is sent again for a lower height does not tell where its sender is now.
+      const higher = known.news.find((it) => it.peer === peer && it.height > latest.height);
       const others = known.news.filter((it) => it.peer !== peer && view.peers.some((link) => link.peer === it.peer));
-      const news = [...others, { peer, height, arrivedAt: recvAt ?? at }];
+      const news = [...others, higher ?? latest];
       return { ...(waitedMs(event) > FRESH_MS ? active : known), news };
     }
     case "final": {
@@ -110,11 +112,14 @@ function settle(view: DraftView): void {
     areEnough(view, ({ peer }) => catchUp.news.some((it) => it.peer === peer && holds(it)));
   const isLone = view.seat !== null && view.table?.n === 1;
   const lacksBlocks = view.behindBy > 0 || view.height <= tip.height || haveTold(({ height }) => height > view.height);
+  const isLinking = Math.abs(at - (view.beganAt ?? 0)) < LINKING_MS;
+  // The first peer of an observer may be behind too.
+  const awaitsPeers = isLinking && peers.length < Math.min(2, (view.table?.f ?? 0) + 1);
   const isLevel =
-    isLone || haveTold(({ height, arrivedAt }) => height <= view.height && isFresh(arrivedAt, at, catchUp));
+    isLone || (!awaitsPeers && haveTold((it) => it.height <= view.height && isFresh(it.arrivedAt, at, catchUp)));
   // The wall clock may have been set back.
   const idleMs = Math.abs(at - catchUp.activeAt);
-  const isQuiet = idleMs >= QUIET_MS && Math.abs(at - (view.beganAt ?? 0)) >= LINKING_MS;
+  const isQuiet = idleMs >= QUIET_MS && !isLinking;
   if (!lacksBlocks && (isLevel || (isQuiet && peers.length > 0))) {
     if (catchUp.hasMissed) view.caughtUp = { from: catchUp.from, to: tip.height, at };
     view.catchUp = undefined;

@@ -98,7 +98,7 @@ export interface CatchUpView {
   readonly resumedAt?: number | undefined;
   /** True while it cannot go on, because it has no peer, or no peer sends the blocks. */
   readonly isStalled: boolean;
-  /** For each peer, the greatest height that it has named, and when the last message that was read had arrived. */
+  /** For each peer, the greatest height that it has named, and when the last message for that height had arrived. */
   readonly news: readonly { readonly peer: string; readonly height: Height; readonly arrivedAt: number }[];
 }
 
