@@ -7,7 +7,7 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
 import { sizeAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { type Delivery, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
-import type { TraceEvent } from "@/lib/trace/trace";
+import type { EventOf, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 /** Times are those of the world. */
@@ -45,7 +45,7 @@ const NOTICED_MS = 2_000;
 export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent): void {
   const { nowMs, oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
-  const isStart = event.type === "began" && (nowMs > 0 || host.incarnation > 0 || event.seat === null);
+  const isStart = event.type === "began" && !isFounding(world, host, event);
   if (isStart || (event.type === "mode" && lag.isPaused && event.mode.type !== "paused")) {
     const returnedAt = event.type === "began" ? event.tip.height : tip;
     Object.assign(lag, {
@@ -67,6 +67,14 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   const sender = isRead && event.kind === "status" && event.verified && world.hosts[indexOfPeer(event.peer as PeerId)];
   if (sender && isCorrect(sender)) lag.proved = Math.max(lag.proved, (event.height ?? 0) - 1);
 }
+
+/** The founders of a table start within a few seconds, and none can tell that it is the last. */
+const FOUNDING_MS = 5_000;
+
+const isFounding = ({ nowMs }: World, host: Host, { seat, tip, at, table }: EventOf<"began">): boolean =>
+  host.incarnation === 1 &&
+  seat !== null &&
+  (nowMs === 0 || (tip.height === 0 && at - table.genesisTimeMs <= FOUNDING_MS));
 
 export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boolean {
   if (lag.isPaused) return false;

@@ -18,6 +18,9 @@ test.each([
   ["blocks in the last moments of a pause", "swarm", 740852445],
   ["an observer that restarts during a pause", "envelope", 740853002],
   ["a paused validator whose last votes came after the quorum", "envelope", 740852648],
+  ["old votes that are sent again after a pause", "window", 5],
+  ["an observer whose first peer is behind", "envelope", 16],
+  ["a founder that starts three blocks late", "envelope", 183],
   ["a first link that opens long after the return", "swarm", 740852937],
   ["a validator that waits for its vote floor in idle mode", "swarm", 740852991],
 ] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
