@@ -13,7 +13,7 @@ import type { View } from "@/lib/trace/view";
 /** Times are those of the world. */
 export interface Lag {
   isPaused: boolean;
-  /** When the node last started or resumed, and its tip then. */
+  /** When the node last started or resumed, unless it founded the table, and its tip then. */
   returnedMs: number;
   returnedAt: number;
   /** The table's height at that time. */
@@ -45,11 +45,11 @@ const NOTICED_MS = 2_000;
 export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent): void {
   const { nowMs, oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
-  const isStart = event.type === "began" && !isFounding(world, host, event);
+  const isStart = event.type === "began";
   if (isStart || (event.type === "mode" && lag.isPaused && event.mode.type !== "paused")) {
     const returnedAt = event.type === "began" ? event.tip.height : tip;
     Object.assign(lag, {
-      returnedMs: nowMs,
+      returnedMs: isStart && isFounding(host, event) ? Number.NEGATIVE_INFINITY : nowMs,
       returnedAt,
       missedUntil: oracle.chain.size,
       disturbedMs: nowMs,
@@ -71,10 +71,8 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
 /** The founders of a table start within a few seconds, and none can tell that it is the last. */
 const FOUNDING_MS = 5_000;
 
-const isFounding = ({ nowMs }: World, host: Host, { seat, tip, at, table }: EventOf<"began">): boolean =>
-  host.incarnation === 1 &&
-  seat !== null &&
-  (nowMs === 0 || (tip.height === 0 && at - table.genesisTimeMs <= FOUNDING_MS));
+const isFounding = ({ incarnation }: Host, { seat, tip, at, table }: EventOf<"began">): boolean =>
+  incarnation === 1 && seat !== null && tip.height === 0 && at - table.genesisTimeMs <= FOUNDING_MS;
 
 export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boolean {
   if (lag.isPaused) return false;

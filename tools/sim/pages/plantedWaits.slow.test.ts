@@ -1,4 +1,4 @@
-/** The page oracle waits for a late first link and for a vote floor, but for nothing else. */
+/** The page oracle excuses a late first link, a vote floor and a late founder, but nothing else. */
 import { afterEach, expect, test, vi } from "vitest";
 import { dialsFor } from "@/lib/lab/simulator/campaigns/campaign";
 import { noticesOf } from "@/lib/page/state/notices/notices";
@@ -43,4 +43,13 @@ test("the oracle finds another warning that lasts as long as a validator is belo
       : [],
   );
   expect(foundAtFloor()).toContain("a warning does not end (storage-full");
+});
+
+test("the oracle finds a page that takes a restart during the founding for a first start", async () => {
+  const real = await vi.importActual<{ followCatchUp: typeof followCatchUp }>("@/lib/trace/reduceCatchUp");
+  vi.mocked(followCatchUp).mockImplementation((view, event, before) => {
+    if (event.type !== "entered" || event.cause !== "restart") real.followCatchUp(view, event, before);
+  });
+  const { violation } = runWithPages(740852491, dialsFor("envelope", 740852491, null));
+  expect(violation?.detail).toContain("rule 7: a page that is behind shows");
 });
