@@ -24,7 +24,7 @@ export interface Network {
   readonly mishaps: readonly string[];
   /** Makes a room. */
   room(options?: RoomOptions): Promise<string>;
-  /** Makes a room of `seats` and opens a tab for each; resolves when all of them validate. */
+  /** Makes a room of `seats` and opens a tab for each; resolves when all of them validate, and the first shows its views. */
   open(seats: number, options?: RoomOptions): Promise<Actor[]>;
   /** One more tab in a room, behind the first one until a test looks at it. `query` is the rest of its address, `?watch` or `#<network>` for instance. */
   tab(code: string, query?: string, context?: BrowserContext): Promise<Actor>;
@@ -64,6 +64,7 @@ export function createNetwork(context: BrowserContext, origin: string, isWindow 
       const actors: Actor[] = [];
       for (let i = 0; i < seats; i++) actors.push(await network.tab(code, "?new"));
       await untilRole(actors, "validating");
+      await expectViews(actors[0] as Actor);
       return actors;
     },
     async tab(code, query = "", inside = context) {
@@ -103,6 +104,10 @@ export const keepChannelsInPage = (context: BrowserContext): Promise<unknown> =>
   });
 
 export const expectRole = (actor: Actor, role: Status["role"]): Promise<void> => untilRole([actor], role);
+
+/** A validator does not wait for its page's views. Until they are loaded, the page has no shortcuts. */
+export const expectViews = ({ page }: Actor): Promise<void> =>
+  expect(page.locator('[aria-label="Opening the table"]')).toHaveCount(0, { timeout: JOIN_MS });
 
 /** It watches and hears the others: whom all seats refused sits down a second time, and only then is let in. */
 export async function expectGuest(actor: Actor): Promise<void> {

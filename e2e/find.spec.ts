@@ -1,6 +1,6 @@
 /** Finding things at a table, and sending others to them. */
 import { expect } from "@playwright/test";
-import { expectBlocks, expectFinal, expectRole, JOIN_MS, openView, test } from "./actors";
+import { expectBlocks, expectFinal, expectRole, expectViews, JOIN_MS, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
 
 /** A check of a whole proof, on processors that other tabs use too. */
@@ -16,6 +16,7 @@ test("a user finds a transaction by its text, and a second user opens the transa
   const { id } = await ben.submit('{"to": "cai", "lemons": 5}');
   const height = await expectFinal(ada, id);
   const { page } = ada;
+  await expectViews(ada);
   await page.keyboard.press("/");
   await page.keyboard.type('"lemons":5');
   await expect(page.getByRole("option", { name: /lemons/ })).toHaveAttribute("aria-selected", "true");

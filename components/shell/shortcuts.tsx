@@ -1,7 +1,7 @@
 "use client";
 /** Runs commands by keyboard, except while somebody types, in dialogs and menus, or if shortcuts are switched off. */
 
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { createKeybindingsHandler } from "tinykeys";
 import { useEscape } from "@/components/ui/useEscape";
 import { usePreferences } from "@/lib/page/state/browser/preferences";
@@ -22,7 +22,8 @@ export function Shortcuts() {
     latest.current = commands;
   });
   const known = useKeys(commands);
-  useEffect(() => {
+  // Before the first paint, so that a page which is visible loses no key.
+  useLayoutEffect(() => {
     let pressed: KeyboardEvent | null = null;
     const run = (keys: string) => () => {
       // The arrows stop at the first and the last step of a held round.
