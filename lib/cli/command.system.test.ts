@@ -15,7 +15,7 @@ import { programArgs, ROOT, toolEntry } from "./tools";
 /** Without those that are run by another name, or by npm itself. */
 const OWN = Object.entries(SCRIPTS).filter(
   ([name, script]) =>
-    script.startsWith("node lib/cli/run.mjs ") && !["check", "lint", "prepare", "types"].includes(name),
+    script.startsWith("node lib/cli/run.mjs ") && !["check", "format", "lint", "prepare", "types"].includes(name),
 );
 
 test.each(OWN)("`npm run %s` uses the shared command runner, which handles --help and errors", (_name, script) => {
