@@ -1,5 +1,5 @@
 /** A table outlives a reload and its people, by the page's buttons. `npm run chaos` plays this with a class of twelve. */
-import { expect } from "@playwright/test";
+import { type BrowserContext, expect } from "@playwright/test";
 import { type Actor, choose, expectFinal, expectRole, JOIN_MS, test } from "./actors";
 import { button, nameOf, notices, press } from "./visitor";
 
@@ -46,10 +46,17 @@ async function submitted(actor: Actor) {
   return actor.submit(`from ${actor.name} at ${Date.now()}`);
 }
 
+const giveName = (context: BrowserContext, name: string) =>
+  context.addInitScript((given) => {
+    if (location.pathname.startsWith("/r/")) localStorage.setItem("roundtable/name", given);
+  }, name);
+
 test("late joiners get new seats, and the remaining users start a new table when the quorum is lost", async ({
   network,
   browser,
 }) => {
+  // Names with a common word, which a lobby would replace if they were new.
+  await giveName(network.context, "Calm Yak");
   const [ada] = (await network.open(1, { version: 3 })) as [Actor];
   const { room } = await ada.status();
   const phone = await browser.newContext(PHONE);
@@ -63,6 +70,7 @@ test("late joiners get new seats, and the remaining users start a new table when
   await expect(notices(ben.page)).not.toContainText("screen on");
 
   const other = await browser.newContext({ reducedMotion: "reduce" });
+  await giveName(other, "Calm Marten");
   const cai = await network.tab(room, "", other);
   await press(cai.page, "Stand in");
   await press(notices(ada.page), "Add a seat");

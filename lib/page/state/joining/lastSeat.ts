@@ -7,7 +7,7 @@ import { HOSTED_HEADER } from "@/lib/network/signaling/starter";
 import { isGivenName, ownName } from "@/lib/page/selectors/names";
 import { localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { askedBy } from "./invite";
-import { hasNameAt } from "./nameHere";
+import { rememberedName } from "./nameHere";
 import { recentTables } from "./recentTables";
 import { starterOf } from "./starter";
 
@@ -25,7 +25,8 @@ export async function namesAtLastSeat(page: Window, roomCode: string): Promise<N
   const { watch, another } = askedBy(page.location, false);
   const given = ownName(localMemory(), Math.random);
   const isBack =
-    hasNameAt(sessionMemory(), roomCode) || recentTables(localMemory()).some(({ code }) => code === roomCode);
+    rememberedName(sessionMemory(), roomCode) !== null ||
+    recentTables(localMemory()).some(({ code }) => code === roomCode);
   if (watch || another || isBack || !isGivenName(given)) return null;
   try {
     const response = await page.fetch(`/api/rooms/${roomCode}`, { signal: AbortSignal.timeout(ANSWER_MS) });

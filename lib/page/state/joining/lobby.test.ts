@@ -211,3 +211,12 @@ test("in a small room, a generated name that shares a word with an earlier seat'
   expect(renamed("Keen Vole", "Open Vole")).toBe("Amber Badger");
   expect(renamed("Keen Vole", "Open Finch")).toBeNull();
 });
+
+test("a name that a tab has brought from its last table is replaced only if an earlier seat has the same name", () => {
+  const renamed = (earlier: string) => {
+    const named = members.map((it, seat) => ({ ...it, name: seat === 1 ? "Keen Vole" : earlier }));
+    return distinctName(stateOf({ name: "Keen Vole", self: selfOf(1), members: named }), () => 0, "Keen Vole");
+  };
+  expect(renamed("Keen Finch")).toBeNull();
+  expect(renamed("Keen Vole")).toBe("Amber Badger");
+});

@@ -98,15 +98,18 @@ const UNLIKE_NAMES_MAX = 8;
 /**
  * A new name if this tab's given name is also that of an earlier seat, or in a small room shares a word with it; otherwise
  * null. A signed name stays.
+ * @param brought the name with which the tab arrived. It may share a word, because "Start over" promises that names stay.
  */
 export function distinctName(
   { name, self, members, lobbySeats, acknowledged, view }: TabState,
   random: () => number,
+  brought: string | null = null,
 ): string | null {
   if (view.seat !== null || acknowledged !== null || self?.signingKey == null || !isGivenName(name)) return null;
   const own = lobbySeats.indexOf(self.signingKey);
   const earlier = own < 0 ? lobbySeats : lobbySeats.slice(0, own);
-  const isLike = (other: string) => (members.length <= UNLIKE_NAMES_MAX ? sharesWord(name, other) : name === other);
+  const mayShareWord = name === brought || members.length > UNLIKE_NAMES_MAX;
+  const isLike = (other: string) => (mayShareWord ? name === other : sharesWord(name, other));
   const isTaken = members.some((it) => isLike(it.name) && it.seatKey !== null && earlier.includes(it.seatKey));
   const names = members.map((it) => it.name);
   return isTaken ? freeName(names, random) : null;

@@ -91,7 +91,9 @@ export function createNamesHere(
 
 const keyOf = (roomCode: string): string => `roundtable/name/${roomCode}`;
 
-export const hasNameAt = (memory: Memory | null, roomCode: string): boolean => memory?.getItem(keyOf(roomCode)) != null;
+/** The name that this tab has had at that table, or has brought from the table before it. */
+export const rememberedName = (memory: Memory | null, roomCode: string): string | null =>
+  memory?.getItem(keyOf(roomCode)) ?? null;
 
 /** Sets the name that this tab has when it opens that table. */
 export function rememberName(memory: Memory | null, roomCode: string, name: string): void {

@@ -12,7 +12,7 @@ import { browserPlatform, type TabPlatform } from "@/lib/validator/session/platf
 import { rememberedSeat, rememberSeat } from "@/lib/validator/session/seatMemory";
 import { createSession, type Session } from "@/lib/validator/session/session";
 import { distinctName } from "./lobby";
-import { createNamesHere, hasNameAt, type NamesHere } from "./nameHere";
+import { createNamesHere, type NamesHere, rememberedName } from "./nameHere";
 import { recentTables } from "./recentTables";
 import { findHeldSeat } from "./secondScan";
 import { takeWorker } from "./validatorWorker";
@@ -66,7 +66,8 @@ async function firstScan(roomCode: string, keyStart: string | undefined): Return
 function named(session: Session, names: NamesHere, findHeld: () => ReturnType<typeof findHeldSeat>): Session {
   const { store } = session;
   const { roomCode } = store.getState();
-  let isNewTab = !hasNameAt(sessionMemory(), roomCode);
+  const brought = rememberedName(sessionMemory(), roomCode);
+  let isNewTab = brought === null;
   store.subscribe((state, before) => {
     const seated = state.view.table?.validators[state.view.seat ?? -1];
     // A reopened seat has a name already.
@@ -76,7 +77,7 @@ function named(session: Session, names: NamesHere, findHeld: () => ReturnType<ty
     }
     if (state.name !== before.name) names.keep(state.name);
     if (state.lobbySeats === before.lobbySeats) return;
-    const other = distinctName(state, Math.random);
+    const other = distinctName(state, Math.random, brought);
     if (other !== null) void session.rename(other);
   });
   return {
