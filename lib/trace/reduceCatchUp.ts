@@ -113,8 +113,9 @@ function settle(view: DraftView): void {
   const isLone = view.seat !== null && view.table?.n === 1;
   const lacksBlocks = view.behindBy > 0 || view.height <= tip.height || haveTold(({ height }) => height > view.height);
   const isLinking = Math.abs(at - (view.beganAt ?? 0)) < LINKING_MS;
-  // The first peer of an observer may be behind too.
-  const awaitsPeers = isLinking && peers.length < Math.min(2, (view.table?.f ?? 0) + 1);
+  // The first peer of an observer may be behind too, unless every block needs that peer's vote.
+  const hasSurePeer = view.table?.f === 0 && peers.some(({ seat }) => seat !== null);
+  const awaitsPeers = isLinking && peers.length < 2 && !hasSurePeer;
   const isLevel =
     isLone || (!awaitsPeers && haveTold((it) => it.height <= view.height && isFresh(it.arrivedAt, at, catchUp)));
   // The wall clock may have been set back.
