@@ -108,12 +108,13 @@ test.each<[string, Step[], string | null]>([
   expect(presentUnknown(viewAfter(...began(5, null), peerUp(1), [1, 6, 0], ...steps))).toBe(unknown);
 });
 
-test.each([
-  ["another observer", null, "catching up"],
-  ["the validator", 0, null],
-])("an observer of a table with one seat, whose first peer is %s", (_, seat, unknown) => {
+test.each<[string, number | null, Step[], string | null]>([
+  ["another observer", null, [], "catching up"],
+  ["one of two other observers", null, [{ ...peerUp(null), peer: "silent" } as TraceFact], "catching up"],
+  ["the validator", 0, [], null],
+])("an observer of a table with one seat, whose first news comes from %s", (_, seat, links, unknown) => {
   const [start, ...rest] = began(5, null);
   const status = { ...(heard(0) as MessageFact), kind: "status", peer: `peer ${seat}`, height: 6 } as const;
-  const steps = [{ ...(start as TraceFact), table: tableOf(1) }, ...rest, peerUp(seat), status];
+  const steps = [{ ...(start as TraceFact), table: tableOf(1) }, ...rest, peerUp(seat), ...links, status];
   expect(presentUnknown(viewAfter(...steps))).toBe(unknown);
 });

@@ -139,7 +139,10 @@ function isFresh(arrivedAt: number, at: number, { resumedAt = 0 }: CatchUpView):
 /** Whether it holds for f + 1 validators, of which one is honest. An observer goes by the few links that it has. */
 function areEnough({ table, seat, peers }: View, holds: (peer: PeerView) => boolean): boolean {
   const seated = peers.filter((it) => it.seat !== null);
-  const witnesses = seated.length > 0 || seat !== null ? seated : peers;
-  const needed = Math.min((table?.f ?? 0) + 1, seat === null ? witnesses.length : Number.POSITIVE_INFINITY);
+  const asksObservers = seated.length === 0 && seat === null;
+  const witnesses = asksObservers ? peers : seated;
+  // An observer may be behind even where no validator can be.
+  const wanted = Math.max((table?.f ?? 0) + 1, asksObservers ? 2 : 1);
+  const needed = Math.min(wanted, seat === null ? witnesses.length : Number.POSITIVE_INFINITY);
   return new Set(witnesses.filter(holds).map((it) => it.seat ?? it.peer)).size >= Math.max(1, needed);
 }
