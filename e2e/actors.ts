@@ -107,7 +107,7 @@ export const expectRole = (actor: Actor, role: Status["role"]): Promise<void> =>
 
 /** A validator does not wait for its page's views. Until they are loaded, the page has no shortcuts. */
 export const expectViews = ({ page }: Actor): Promise<void> =>
-  expect(page.locator('[aria-label="Opening the table"]')).toHaveCount(0, { timeout: JOIN_MS });
+  expect(page.locator("header").first()).toBeVisible({ timeout: JOIN_MS });
 
 /** It watches and hears the others: whom all seats refused sits down a second time, and only then is let in. */
 export async function expectGuest(actor: Actor): Promise<void> {

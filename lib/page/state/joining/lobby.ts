@@ -98,7 +98,7 @@ const UNLIKE_NAMES_MAX = 8;
 /**
  * A new name if this tab's given name is also that of an earlier seat, or in a small room shares a word with it; otherwise
  * null. A signed name stays.
- * @param brought the name with which the tab arrived. It may share a word, because "Start over" promises that names stay.
+ * @param brought the tab's name before a reload or "Start over". It may share a word, because people know it already.
  */
 export function distinctName(
   { name, self, members, lobbySeats, acknowledged, view }: TabState,
