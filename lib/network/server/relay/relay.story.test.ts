@@ -1,7 +1,7 @@
 /** The relay behind the real front, on loopback. The hub's clock stands still unless a test moves it. */
 import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type ClientOptions, WebSocket } from "ws";
@@ -51,12 +51,11 @@ async function startRelay(limits: Partial<RelayLimits> = {}, isOn = true, relayN
     onTestFinished(() => socket.terminate());
     const got: Buffer[] = [];
     const closed = once(socket, "close").then(([code, reason]) => [code, String(reason)]);
-    await once(
-      socket.on("message", (packet: Buffer) => got.push(packet)),
-      "open",
-    );
+    socket.on("message", (packet: Buffer) => got.push(packet));
+    const [[response]] = await Promise.all([once(socket, "upgrade"), once(socket, "open")]);
+    const wire: Socket = response.socket;
     const send = (to: Joined, body: string | Buffer) => socket.send(packetOf(ROUTE.onward, to, body));
-    return { ...joined, socket, got, closed, send };
+    return { ...joined, socket, wire, got, closed, send };
   }
 
   return {
@@ -391,7 +390,10 @@ test("packets that wait for their sender's turn count towards the total, and onl
   ada.send(ada, "vote");
   await until(() => expect(relay.counts.queuedBytes).toBeGreaterThan(0));
   const { queuedBytes } = relay.counts;
+  // One write, because the relay reads no more once a packet waits, and TCP may pace small writes.
+  eve.wire.cork();
   for (let sent = 0; sent < 1_000; sent++) eve.send(eve, "");
+  eve.wire.uncork();
   expect(await eve.closed).toEqual(CLOSINGS.full);
   expect(relay.counts).toMatchObject({ sockets: 1, queuedBytes });
 });
