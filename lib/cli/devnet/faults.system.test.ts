@@ -7,6 +7,7 @@ import { CRASHES_MAX } from "@/lib/cli/keepChild";
 import { suiteFolder } from "@/lib/files/testing/folders";
 import { CONTROL_PATH, type Order, type Outcome } from "@/lib/network/signaling/devnet";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
+import { PROCESSES } from "@/lib/validator/headless/processes";
 import {
   call,
   client,
@@ -24,6 +25,7 @@ import {
   USER,
 } from "@/tools/harness/devnetApp";
 import { validatorFolder } from "./folder";
+import { until } from "./patience";
 
 const folder = suiteFolder();
 const crashingFolder = suiteFolder();
@@ -70,16 +72,17 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     await start("--preset=fast", `--seats=${seats}`, "--data", data);
   }
 
-  /** Resolves when the validators of the next process have their seats. */
-  async function crash(whileDown = async () => {}): Promise<void> {
+  /** Resolves to the first outcome of the next process, whose order has waited while the validators started. */
+  async function crash(first: Order = { type: "list" }, whileDown = async () => {}): Promise<Outcome> {
     const { seats } = await order({ type: "list" });
     // The lock of a folder starts with the ID of its process.
-    const pidNow = () => Number.parseInt(readFileSync(join(validatorFolder(data, 0), "lock"), "utf8"), 10);
-    const crashed = pidNow();
+    const crashed = Number.parseInt(readFileSync(join(validatorFolder(data, 0), "lock"), "utf8"), 10);
     process.kill(crashed, "SIGKILL");
     await whileDown();
-    await expect.poll(pidNow, PATIENCE).not.toBe(crashed);
-    await expect.poll(() => order({ type: "list" }), PATIENCE).toMatchObject({ seats });
+    await until("the crash", async () => !PROCESSES.isRunning(crashed));
+    const outcome = await until("the validators", () => order(first).then((it) => "seats" in it && it));
+    expect(outcome.seats).toEqual(seats);
+    return outcome;
   }
 
   // With seven seats, the first five validators are a quorum while the others still start.
@@ -92,8 +95,7 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     const state = async () => (await order({ type: "transaction", seat: 3, id: sent?.id ?? "" })).transaction?.type;
     expect(faults.map(({ id }) => id)).toEqual([2, 1, 1]);
 
-    await crash();
-    expect((await order({ type: "list" })).faults).toEqual(faults);
+    expect((await crash()).faults).toEqual(faults);
     await expect.poll(faultsInViews, PATIENCE).toMatchObject(faults);
     expect((await views()).map(({ mode }) => mode.type === "paused")).toEqual(
       [0, 1, 2, 3, 4, 5, 6].map((it) => it < 3),
@@ -105,6 +107,15 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     await expect.poll(state, PATIENCE).toBe("final");
   });
 
+  test("ends a fault of the validator that starts last with the first order after the crash", async () => {
+    await startWith(4);
+    for (const heal of [{ type: "heal", seat: 3, id: 1 }, { type: "healAll" }] as const) {
+      await pause(3);
+      expect(await crash(heal)).toMatchObject({ faults: [] });
+      await expect.poll(async () => (await views())[3]?.mode.type, PATIENCE).toBe("validating");
+    }
+  });
+
   test("goes on after many crashes with a paused validator, and forgets the faults that were healed meanwhile", async () => {
     await startWith(4);
     const { faults } = await pause(3);
@@ -112,7 +123,7 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     expect((await order({ type: "list" })).faults).toEqual(faults);
 
     await call("roundtable_stall");
-    await crash(async () => {
+    await crash({ type: "list" }, async () => {
       await expect.poll(() => order({ type: "list" }), PATIENCE).toMatchObject({ code: "unreachable" });
       await order({ type: "healAll" });
     });

@@ -9,7 +9,7 @@ import type { Session } from "@/lib/validator/session/session";
 
 type Listed = Outcome["faults"][number];
 
-/** @param earlier the faults with which the validators will start */
+/** Call before the sessions start. @param earlier the faults with which the validators will start */
 export function createOrders(
   [first, ...others]: readonly Session[],
   earlier: readonly Listed[],
@@ -68,11 +68,23 @@ export function createOrders(
     }
   }
 
+  // After a crash, an order would otherwise miss the validators whose views do not show their seats yet.
+  const begun = Promise.all([first, ...others].map(untilBegun));
   return async (order) => {
+    await begun;
     const result = await perform(order).catch((fault: unknown) => ({ refused: refusalOf(fault) }));
     return { ...result, seats: [...faults.seats()], faults: [...active] };
   };
 }
+
+const untilBegun = ({ store }: Session): Promise<void> =>
+  new Promise((resolve) => {
+    const stop = store.subscribe(({ view }) => {
+      if (view.table === null) return;
+      stop();
+      resolve();
+    });
+  });
 
 function refusalOf(fault: unknown): NonNullable<Outcome["refused"]> {
   if (fault instanceof NodeError) return { code: fault.code, detail: fault.message };
