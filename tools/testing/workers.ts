@@ -24,7 +24,8 @@ export function workersFor({ cpus, cpuMax, bytes }: Machine) {
   return {
     vitest: usable,
     playwright: Math.min(usable, BROWSERS_MAX),
-    stories: Math.min(Math.ceil(usable / CPUS_PER_STORY), BROWSERS_MAX),
+    // One more, because half of the stories' time is a table at the Steady pace, which computes little.
+    stories: Math.min(Math.ceil(usable / CPUS_PER_STORY) + 1, usable, BROWSERS_MAX),
   };
 }
 
