@@ -1,20 +1,17 @@
 /**
  * The room that sends all that it can, for neighbour.ts. Each message from the parent process is the packet size from then on,
- * or 0 to stop. It runs at low priority, because real senders do not share the server's CPUs.
+ * or 0 to stop.
  */
-import { setPriority } from "node:os";
 import { createTable } from "@/tools/harness/tables";
 import { joinRelay } from "./member";
 
 const SENDERS = 4;
-const LOW_PRIORITY = 19;
 /** Each sender has this many packets on their way, which is more than the server lets pass in a quarter of a second. */
 const WINDOW = { bytes: 1024 * 1024, packets: 2_000 };
 
 const origin = process.argv[2] ?? "";
 const room = await createTable(origin, { seats: SENDERS + 1 });
 const members = await Promise.all(Array.from({ length: SENDERS }, (_, at) => joinRelay(origin, room, `192.0.2.${at}`)));
-setPriority(LOW_PRIORITY);
 
 let bytes = 0;
 let unanswered = 0;

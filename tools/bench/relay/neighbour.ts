@@ -20,9 +20,9 @@ const APART_MS = 10;
 
 export async function measureNeighbour(server: RelayServer, seconds: number): Promise<NeighbourFigures> {
   const { origin, workspace } = server;
-  const flood = workspace.start(process.execPath, [...programArgs("tools/bench/relay/flood.program.ts"), origin], {
-    ipc: true,
-  });
+  // Real senders do not share the server's CPUs. With `nice`, the kernel would still let the flood finish its time slice.
+  const idle = ["--idle", "0", process.execPath, ...programArgs("tools/bench/relay/flood.program.ts"), origin];
+  const flood = workspace.start("chrt", idle, { ipc: true });
   await flood.line(/^ready/m);
   const room = await createTable(origin, { seats: 4 });
   const [ada, ben] = [await joinRelay(origin, room, "198.51.100.1"), await joinRelay(origin, room, "198.51.100.2")];
