@@ -66,6 +66,42 @@ describe("P17: a validator that restarts from its store while its connections st
   });
 });
 
+describe("a request for a block, while a restart has closed the store,", () => {
+  const BLOCK = { type: "block", height: 1 } as const;
+  const FOUND = { block: { header: { height: 1 } } };
+
+  async function openPaused(): Promise<TestHosts & { readonly ada: TestTab }> {
+    const opened = await open(1);
+    const ada = opened.tabs[0] as TestTab;
+    await opened.until(() => ada.finalHeight() >= 2);
+    await ada.post({ type: "pause" });
+    await opened.pass(1_000);
+    return { ...opened, ada };
+  }
+
+  test("gets its response from the next run", async () => {
+    const { ada } = await openPaused();
+    let isRestarting = true;
+    void ada.post({ type: "restart" }).finally(() => {
+      isRestarting = false;
+    });
+    const asked = [];
+    // One request at each asynchronous step of the restart.
+    for (; isRestarting; await Promise.resolve()) asked.push(ada.ask(BLOCK));
+    for (const response of await Promise.all(asked)) expect(response).toMatchObject(FOUND);
+  });
+
+  test("fails with `storage-failed` until the store opens again", async () => {
+    const { ada, pass } = await openPaused();
+    ada.setLocked(true);
+    await ada.post({ type: "restart" });
+    expect(await ada.ask(BLOCK)).toMatchObject({ code: "storage-failed" });
+    ada.setLocked(false);
+    await pass(10_000);
+    expect([await ada.ask(BLOCK), failuresOf(ada)]).toMatchObject([FOUND, []]);
+  });
+});
+
 describe("a validator that is paused", () => {
   test("P14: finalizes at most the block in progress until it is resumed, even as the only validator", async () => {
     const { tabs, until, pass } = await open(1, { maxBlockTxs: 1 });

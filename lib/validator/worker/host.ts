@@ -20,6 +20,7 @@ import { emptyView } from "@/lib/trace/reduce";
 import { createTracer, type Tracer } from "@/lib/validator/recording/tracer";
 import { createMessageVerifier } from "@/lib/validator/runtime/messageVerifier";
 import type { Clock } from "@/lib/validator/runtime/timers";
+import { StorageError } from "@/lib/validator/storage/store";
 import { type Batches, createBatches } from "./batches";
 import { waitBeforeSigningMs } from "./founding";
 import { type Defer, gather } from "./gather";
@@ -212,10 +213,18 @@ async function onMessage(host: Host, message: ToNode): Promise<void> {
   }
 }
 
-async function answer({ supervisor, tracer, respond: send }: Host, { id, question }: Asked): Promise<void> {
+async function answer(host: Host, { id, question }: Asked): Promise<void> {
+  const { supervisor, tracer, respond } = host;
   const { running, injector } = supervisor;
-  const responder = running && { runner: running.runner, tracer, injector };
-  send({ id, response: await answerTo(question, responder) });
+  try {
+    respond({ id, response: await answerTo(question, running && { runner: running.runner, tracer, injector }) });
+  } catch (fault) {
+    // A store that a restart has closed fails like one that is lost. The next run responds, if the restart succeeds.
+    if (!running?.isStoreClosed || !(fault instanceof StorageError)) throw fault;
+    await supervisor.inTurn(async () => undefined);
+    if (supervisor.running !== running) return answer(host, { id, question });
+    respond({ id, response: { type: "error", code: "storage-failed", detail: "the validator cannot open its store" } });
+  }
 }
 
 async function onGenesisDraft(host: Host, { genesis, attempt }: Extract<ToNode, { type: "draft" }>): Promise<void> {

@@ -50,11 +50,19 @@ export interface SupervisorDeps {
   readonly post: (message: FromNode) => void;
 }
 
+interface Run {
+  readonly table: ChainConfig;
+  readonly signedGenesis: SignedGenesis;
+  readonly runner: Runner;
+  /** A restart has closed the runner's store. */
+  isStoreClosed: boolean;
+}
+
 export interface Supervisor {
   readonly deps: SupervisorDeps;
   readonly injector: FaultInjector;
   /** The table is known and the validator runs, or has run. */
-  running: { readonly table: ChainConfig; readonly signedGenesis: SignedGenesis; readonly runner: Runner } | null;
+  running: Run | null;
   /** Starts happen one at a time: two runtimes at once would be two signers of one seat. */
   readonly inTurn: SerialQueue;
   /** The executor's last report, which each new run gets. */
@@ -212,7 +220,7 @@ async function run(
     onReplaced: () => void opened.retire?.(),
     onRecoverable: () => void restart(supervisor),
   });
-  supervisor.running = { table, signedGenesis, runner };
+  supervisor.running = { table, signedGenesis, runner, isStoreClosed: false };
   if (supervisor.isPaused) showPaused(supervisor);
   if (supervisor.progress !== null) runner.executor.report(supervisor.progress);
   links.attach(runner);
@@ -264,6 +272,7 @@ async function runAgain(supervisor: Supervisor): Promise<void> {
   let reopened: Pick<Opened, "store" | "image"> | undefined;
   try {
     await running.runner.stored();
+    running.isStoreClosed = true;
     running.runner.store.close();
     reopened = await opened.reopen();
     if (hasWaited) post({ type: "warning", warning: null });

@@ -29,6 +29,8 @@ export interface TestTab {
   failingWrites: number;
   /** Every write finds its disk full. */
   setFull(isFull: boolean): void;
+  /** Another program has locked its store, which does not open again meanwhile. */
+  setLocked(isLocked: boolean): void;
   post(message: ToNode): Promise<void>;
   ask(question: Question): Promise<NodeResponse>;
   finalHeight(): number;
@@ -102,7 +104,7 @@ const isOf =
 
 async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise<Tab> {
   const said: FromNode[] = [];
-  const disk: Disk = { tables: null, failingWrites: 0, isFull: false };
+  const disk: Disk = { tables: null, failingWrites: 0, isFull: false, isLocked: false };
   const links = new Map<number, PeerId>();
   let tell: Tab["tell"] = () => undefined;
   const platform: Platform = {
@@ -140,6 +142,9 @@ async function openTab(index: number, tabs: readonly Tab[], time: Time): Promise
     setFull(isFull) {
       disk.isFull = isFull;
     },
+    setLocked(isLocked) {
+      disk.isLocked = isLocked;
+    },
     finalHeight: () => disk.tables?.blocks.length ?? 0,
     async mode() {
       const response = await ask({ type: "trace", fromSeq: 0 });
@@ -164,11 +169,13 @@ interface Disk {
   tables: MemoryTables | null;
   failingWrites: number;
   isFull: boolean;
+  isLocked: boolean;
 }
 
 /** One seat at most; its disk takes a moment for each write. */
 function seatsOn(disk: Disk, clock: Clock): Seats {
   const open = (): Store => {
+    if (disk.isLocked) throw new StorageError("blocked", "the store is locked");
     const store = createMemoryStore(present(disk.tables, "a seat"));
     return {
       ...store,
