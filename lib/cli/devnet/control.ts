@@ -20,7 +20,7 @@ export function createControl(secret: string, validators: Pick<Validators, "ask"
     if (!timingSafeEqual(digestOf(asked.value.secret), digestOf(secret)))
       return err(refuse("not-starter", "got a wrong secret, want the one in the link that this devnet has printed"));
     const outcome = await validators.ask(asked.value.order);
-    return outcome === null ? err(refuse("unreachable", "the devnet's validators are not running")) : ok(outcome);
+    return outcome === null ? err(refuse("unreachable", "the devnet's validators do not respond")) : ok(outcome);
   }
 
   return async (request, response) => {

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { Outcome } from "@/lib/network/signaling/devnet";
 import { keepFaults } from "./keepFaults";
 
 const SEATS = [0, 1, 2, 3];
@@ -20,4 +21,23 @@ test.each([
   );
   await keeper.ask({ type: "list" });
   expect(keeper.condition().hasQuorum).toBe(hasQuorum);
+});
+
+test("the devnet learns of a fault that its validators have injected after the order timed out", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  let faults: Outcome["faults"] = [];
+  const keeper = keepFaults(
+    {},
+    async (order) => {
+      if (order.type !== "inject") return { seats: SEATS, faults };
+      faults = [{ id: 1, seat: order.seat, fault: order.fault, sinceMs: 0, untilMs: order.forMs }];
+      return null;
+    },
+    () => undefined,
+  );
+  await keeper.start();
+  await keeper.ask({ type: "inject", seat: 0, fault: { type: "pause" }, forMs: 60_000 });
+  await vi.advanceTimersToNextTimerAsync();
+  expect(keeper.workingSeat()).toBe(1);
 });

@@ -34,6 +34,8 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
   const inTurn = createSerialQueue();
   let faults = first;
   let last: Outcome | null = null;
+  /** An order has got no response, and the validators may still carry it out. */
+  let isLastStale = false;
   const workingSeat = () => (last === null || faults.stall ? undefined : workingSeatsOf(last)[0]);
   const hearsGateway = (at: number) =>
     !last?.faults.some(({ seat, fault }) => seat === at && fault.type === "cut" && fault.observers);
@@ -48,6 +50,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
     if (given.type === "healAll") faults = {};
     const outcome = await ask(given);
     last = outcome ?? last;
+    isLastStale = outcome === null;
     tell(condition());
     return outcome;
   }
@@ -84,7 +87,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
     );
 
   async function look(): Promise<void> {
-    if (faults.stall || last?.faults.length !== 0) await change({});
+    if (faults.stall || isLastStale || last?.faults.length !== 0) await change({});
     setTimeout(look, LOOK_MS).unref();
   }
 
