@@ -1,8 +1,8 @@
 /** The Rounds grid, by keyboard, on a phone, and in a presentation. */
-import { expect, test } from "@playwright/test";
-import { JOIN_MS } from "./actors";
+import { expect } from "@playwright/test";
+import { type Actor, expectBlocks, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
-import { button, press } from "./visitor";
+import { button, nameOf, press } from "./visitor";
 
 test("the rounds grid marks paused validators and failed rounds, and a click inspects a round", async ({ page }) => {
   await page.setViewportSize({ width: 1_366, height: 768 });
@@ -52,4 +52,17 @@ test("the rounds grid marks paused validators and failed rounds, and a click ins
   await expect(button(page, "Verify in this tab")).toBeFocused();
   await page.keyboard.press("Enter");
   await expect(page.getByText("Valid in this sandbox")).toBeInViewport();
+});
+
+test("after a reload, the grid does not date another tab's pause from the reload", async ({ network }) => {
+  const [ada, , , dee] = (await network.open(4, { preset: "live" })) as [Actor, Actor, Actor, Actor];
+  await dee.pause();
+  await expectBlocks(ada, 2);
+  const note = ada.page.getByRole("rowheader", { name: await nameOf(dee) }).getByText(/^paused/);
+  const { height } = await dee.status();
+  // The grid may be drawn before or after the other tabs have announced their validators.
+  for (let reloads = 0; reloads < 3; reloads++) {
+    await ada.reload();
+    await expect(note).toHaveText(new RegExp(`^paused( since #${height})?$`));
+  }
 });
