@@ -27,6 +27,7 @@ export interface BlockCubeProps {
 export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
   const { block, proposer, seats, skipped, isSelected, href, onSelect } = props;
   const { height, id, txCount, signers, finalAtMs } = block;
+  const failed = (block.finalRound ?? 0) - skipped;
   return (
     <BlockLink
       href={href}
@@ -51,18 +52,17 @@ export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
       <span className="flex items-center gap-1.5 text-faint">
         <Tick of={groundsOf(block) === "verified" ? "verified" : "reported"} className="size-3" />
         <SignaturePips signers={signers} seats={seats} />
-        <Failures rounds={Math.max(0, (block.finalRound ?? 0) - skipped)} />
-        <Age sinceMs={finalAtMs} className="ml-auto w-10 text-right" />
+        {/* The line has no room for both. */}
+        {failed > 0 ? <Failures rounds={failed} /> : <Age sinceMs={finalAtMs} className="ml-auto w-10 text-right" />}
       </span>
     </BlockLink>
   );
 });
 
 /** `✕✕`: rounds of this height that failed before one decided. */
-const Failures = ({ rounds }: { readonly rounds: number }) =>
-  rounds === 0 ? null : (
-    <span className="flex items-center text-fail">
-      <Glyph kind="failed" className="size-3" />
-      {rounds > 1 && `×${rounds}`}
-    </span>
-  );
+const Failures = ({ rounds }: { readonly rounds: number }) => (
+  <span className="ml-auto flex items-center text-fail">
+    <Glyph kind="failed" className="size-3" />
+    {rounds > 1 && `×${rounds}`}
+  </span>
+);
