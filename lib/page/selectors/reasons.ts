@@ -99,5 +99,5 @@ function waitWords({ n, q }: Numbers): string {
   const half = Math.floor(n / 2);
   const liars = countOf(2 * (half + 1) - n, "liar");
   const majority = q > half + 1 ? ` With ${half + 1}, just ${liars} could do the same by signing for both.` : "";
-  return `A paused validator looks like one beyond a broken network. If ${half} of ${n} were enough, both sides could finalize different blocks.${majority}`;
+  return `A stopped validator looks like one beyond a broken network. If ${half} of ${n} were enough, both sides could finalize different blocks.${majority}`;
 }
