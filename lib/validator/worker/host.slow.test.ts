@@ -91,11 +91,11 @@ describe("a request for a block, while a restart has closed the store,", () => {
     for (const response of await Promise.all(asked)) expect(response).toMatchObject(FOUND);
   });
 
-  test("fails with `storage-failed` until the store opens again", async () => {
+  test("fails with `not-started`, as a submission does, until the store opens again", async () => {
     const { ada, pass } = await openPaused();
     ada.setLocked(true);
     await ada.post({ type: "restart" });
-    expect(await ada.ask(BLOCK)).toMatchObject({ code: "storage-failed" });
+    expect(await ada.ask(BLOCK)).toMatchObject({ code: "not-started" });
     ada.setLocked(false);
     await pass(10_000);
     expect([await ada.ask(BLOCK), failuresOf(ada)]).toMatchObject([FOUND, []]);

@@ -223,7 +223,7 @@ async function answer(host: Host, { id, question }: Asked): Promise<void> {
     if (!running?.isStoreClosed || !(fault instanceof StorageError)) throw fault;
     await supervisor.inTurn(async () => undefined);
     if (supervisor.running !== running) return answer(host, { id, question });
-    respond({ id, response: { type: "error", code: "storage-failed", detail: "the validator cannot open its store" } });
+    respond({ id, response: { type: "error", code: "not-started", detail: "the validator cannot open its store" } });
   }
 }
 
