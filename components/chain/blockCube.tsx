@@ -59,7 +59,7 @@ export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
   );
 });
 
-/** `✕✕`: rounds of this height that failed before one decided. */
+/** `✕×2`: rounds of this height that failed before one decided. */
 const Failures = ({ rounds }: { readonly rounds: number }) => (
   <span className="ml-auto flex items-center text-fail">
     <Glyph kind="failed" className="size-3" />

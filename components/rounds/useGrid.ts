@@ -67,7 +67,7 @@ function showsEnd(columns: readonly Column[], held: Place, count: number): boole
 interface Pauses {
   readonly session: number;
   readonly ranAt: Map<string, number>;
-  /** The signing keys that were known to run when the grid was last drawn. */
+  /** The signing keys that were not paused when the grid was last drawn. */
   running: readonly string[];
   gaps: readonly Gap[];
 }
@@ -84,10 +84,10 @@ function pausesOf(tab: Tab): Pauses {
 
 function note(pauses: Pauses, rows: readonly GridRow[], height: number): void {
   pauses.gaps = withStopped(pauses.gaps, rows, height);
-  // A row without a control may be paused too: after a reload, the other tabs announce their validators later.
-  const running = rows.filter(({ isSelf, control, isPaused }) => (isSelf || control !== null) && !isPaused);
+  const running = rows.filter(({ isPaused }) => !isPaused);
   pauses.running = running.map(({ signingKey }) => signingKey);
-  for (const signingKey of pauses.running) pauses.ranAt.set(signingKey, height);
+  // A row without a control may be paused too: after a reload, the other tabs announce their validators later.
+  for (const { isSelf, control, signingKey } of running) if (isSelf || control) pauses.ranAt.set(signingKey, height);
 }
 
 /** A pause may have begun at any height that passed while the grid was closed or hidden. */

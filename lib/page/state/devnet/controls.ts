@@ -2,7 +2,7 @@
 import { present } from "@/lib/base/assert";
 import { partition } from "@/lib/lab/scenarios/partition";
 import type { Stage } from "@/lib/page/state/lab/lab";
-import { FAULT_MS_MAX } from "@/lib/trace/fault";
+import { type ActiveFault, FAULT_MS_MAX } from "@/lib/trace/fault";
 import { checkActiveFault, checkFault, parseSeat } from "@/lib/validator/session/arguments";
 import type { Faults } from "@/lib/validator/session/faults";
 import { NodeError } from "@/lib/validator/session/node";
@@ -11,6 +11,11 @@ import type { Devnet } from "./devnet";
 export function faultsWithDevnet(own: Faults, devnet: Devnet): Faults {
   return {
     ...own,
+    list() {
+      const shown = own.list();
+      const isShown = ({ seat, id }: ActiveFault) => shown.some((it) => it.seat === seat && it.id === id);
+      return [...shown, ...devnet.faults().filter((fault) => !isShown(fault))];
+    },
     seats: () => [...own.seats(), ...devnet.seats()],
     async inject(given, named, forMs = FAULT_MS_MAX) {
       const seat = named === undefined ? null : parseSeat(named);

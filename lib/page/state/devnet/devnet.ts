@@ -17,6 +17,8 @@ import { userErrorOf } from "@/lib/validator/session/userError";
 export interface Devnet {
   /** The seats of the devnet's validators; none if the devnet has not responded for longer than a restart takes. */
   seats(): readonly number[];
+  /** The active faults of those seats. The tab's view shows them a moment later. */
+  faults(): readonly ActiveFault[];
   /** The views of the validators by seat. They are fetched only while this is called regularly, so at first there are none. */
   views(): ReadonlyMap<number, View>;
   /** @throws NodeError if the server or a validator refuses the order */
@@ -104,6 +106,7 @@ export function openDevnet(platform: DevnetPlatform, host: Pick<Session, "store"
   void poll();
   return {
     seats: () => last?.seats ?? [],
+    faults: () => last?.faults ?? [],
     views() {
       viewsWantedMs = dateMs();
       return new Map(last?.views);

@@ -43,12 +43,12 @@ const NO_SEATS = createStore<readonly RunSeat[]>(() => []);
 export function usePausable(): readonly RunSeat[] {
   const { faults, browser } = useTab();
   const running = useStore(browser?.store ?? NO_SEATS);
-  return useLiveView((view) =>
+  return useLiveView(() =>
     faults.seats().map((seat) => ({
       seat,
       isPaused:
         running.some((it) => it.seat === seat && it.isPaused) ||
-        view.faults.some((it) => it.seat === seat && it.fault.type === "pause"),
+        faults.list().some((it) => it.seat === seat && it.fault.type === "pause"),
     })),
   );
 }

@@ -1,0 +1,23 @@
+import { expect, test } from "vitest";
+import type { ActiveFault } from "@/lib/trace/fault";
+import type { Faults } from "@/lib/validator/session/faults";
+import { faultsWithDevnet } from "./controls";
+import { openDevnet } from "./devnet";
+
+const PAUSE: ActiveFault = { id: 1, seat: 3, fault: { type: "pause" }, sinceMs: 1, untilMs: 2 };
+
+test("a tab lists a devnet's fault as soon as it lists the seat, and only once when its view shows the fault", async () => {
+  const inLobby = { store: { getState: () => ({ view: { table: null } }) } };
+  const devnet = openDevnet(
+    { fetch: async () => Response.json({ seats: [3], faults: [PAUSE] }), dateMs: () => 0, after: () => () => {} },
+    inLobby as Parameters<typeof openDevnet>[1],
+    "secret",
+  );
+  let inView: readonly ActiveFault[] = [];
+  const own: Pick<Faults, "list" | "seats"> = { list: () => inView, seats: () => [] };
+  const faults = faultsWithDevnet(own as Faults, devnet);
+  await expect.poll(faults.seats).toEqual([3]);
+  expect(faults.list()).toEqual([PAUSE]);
+  inView = [{ ...PAUSE }];
+  expect(faults.list()).toEqual([PAUSE]);
+});
