@@ -61,7 +61,7 @@ export const BlockCube = memo(function BlockCube(props: BlockCubeProps) {
 
 /** `✕×2`: rounds of this height that failed before one decided. */
 const Failures = ({ rounds }: { readonly rounds: number }) => (
-  <span className="ml-auto flex items-center text-fail">
+  <span className="ml-auto flex h-[1lh] items-center text-fail">
     <Glyph kind="failed" className="size-3" />
     {rounds > 1 && `×${rounds}`}
   </span>
