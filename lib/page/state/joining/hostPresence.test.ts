@@ -1,12 +1,15 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { HOST_SESSIONS_HEADER } from "@/lib/network/signaling/starter";
-import { pageTimers } from "@/lib/page/state/browser/timers";
 import { announceHost, type HostPresence, watchHost } from "./hostPresence";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const { after } = pageTimers;
+/** Not `pageTimers`, which would attach a timer to one that an earlier test has left on its fake clock. */
+function after(delayMs: number, run: () => void): () => void {
+  const timer = setTimeout(run, delayMs);
+  return () => clearTimeout(timer);
+}
 
 function guest() {
   const world = { listed: '["first"]' as string | null, members: ["first"], requests: 0, host: "here" as HostPresence };
