@@ -59,7 +59,7 @@ test("the Validators view shows how many more may fail, and a failed round names
   await expect(
     page
       .getByRole("main")
-      .getByText(/no (commitment|proposal) from|came too late|only \d of|skipped|attested/)
+      .getByText(/no (commitment|proposal) from|came too late|only \d of|given it up|skipped|attested/)
       .first(),
   ).toBeVisible();
 });

@@ -42,11 +42,11 @@ test("one click triggers and explains each kind of failed round", async () => {
       const card = lastFailure(ada.page);
       await expect(card).toContainText(/The table runs on, and is at #\d+/);
       await press(card, "Back");
-      await expect(card).toContainText("voted to skip");
+      await expect(card).toContainText("voted to give up");
       await ada.page.keyboard.press("PageUp");
       await expect(card).toContainText(edgeCase.says);
       await ada.page.keyboard.press("ArrowRight");
-      await expect(card).toContainText("voted to skip");
+      await expect(card).toContainText("voted to give up");
       await press(card, "Go live");
       await expect(button(card, /^Last failed/)).toBeVisible();
     });

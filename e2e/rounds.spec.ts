@@ -26,12 +26,14 @@ test("the rounds grid marks paused validators and failed rounds, and a click ins
   await expect(page.getByRole("status").filter({ hasText: /Step 2 of/ })).toContainText(/Why .+ \(P\d+\)$/);
   await expectAccessible(page, "a held round");
 
-  await button(grid, /voted to skip/)
+  await button(grid, /voted to give up/)
     .first()
     .press("Enter");
-  await expect(page.getByRole("dialog", { name: "What was signed" })).toContainText(/voted to skip height \d+, round/);
+  await expect(page.getByRole("dialog", { name: "What was signed" })).toContainText(
+    /voted to give up round \d+ of height \d+/,
+  );
   await page.keyboard.press("Escape");
-  await expect(button(grid, /voted to skip/).first()).toBeFocused();
+  await expect(button(grid, /voted to give up/).first()).toBeFocused();
 
   await press(page, "Present");
   await expect(page.getByRole("navigation", { name: "Views" })).toHaveCount(0);

@@ -74,7 +74,7 @@ export async function readHeldRound(page: Page | FrameLocator, says: RegExp): Pr
   const step = card.getByRole("status");
   await expect(step).toContainText(/^Step 1 of \d: .+ turn of/, { timeout: JOIN_MS });
   const draw = (await step.textContent())?.includes("of 5") ? [/drew .+ to propose/] : [];
-  for (const text of [...draw, says, /voted to skip/, /(round \d+|the table) finalized block/]) {
+  for (const text of [...draw, says, /voted to give up/, /(round \d+|the table) finalized block/]) {
     await press(card, "Next");
     await expect(step).toContainText(text);
     await expect(step).toBeInViewport({ ratio: 1 });

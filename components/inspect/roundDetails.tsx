@@ -43,7 +43,7 @@ export function RoundDetails({ height, round: number }: RoundDetailsProps) {
           <VoteRow view={view} name="Attested" kind="attest" round={round} isOver={failed !== undefined} />
           <VoteRow view={view} name="Voted final" kind="finality" round={round} isOver={failed !== undefined} />
           {round.nullified.map(({ seat, reason }) => (
-            <Row key={seat} name="Voted to skip" from="verified">
+            <Row key={seat} name="Voted to give up" from="verified">
               {`${seatName(view, seat)}: ${REASON_WORDS[reason]}`}
             </Row>
           ))}

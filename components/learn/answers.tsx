@@ -22,7 +22,7 @@ const questionsAt = (
   ["Why a VRF (verifiable random function)?", "draw", "forged-vrf"],
   [`Why must ${q} of ${n} sign?`, "quorum", "short-of-quorum"],
   ["Why two kinds of signature?", "finality", "carried"],
-  ["Can a paused proposer wake up and fork the chain?", "skip", "proposer-silent"],
+  ["Can a paused proposer wake up and fork the chain?", "giveUp", "proposer-silent"],
   [`Why do ${Math.floor(n / 2)} of ${n} wait?`, "wait", "partition"],
   ["What can a liar do?", "liar", "equivocation", "fork"],
 ];
@@ -43,7 +43,7 @@ export function Answers() {
             <div key={topic} className="flex flex-col gap-1.5 rounded-md border border-line p-3">
               <dt className="font-medium">{question}</dt>
               <dd className="flex-1 text-muted text-sm">
-                <RuleLinks text={`${topic === "skip" ? "No. " : ""}${text} (${rule})`} />
+                <RuleLinks text={`${topic === "giveUp" ? "No. " : ""}${text} (${rule})`} />
               </dd>
               <dd className="flex flex-wrap gap-2">
                 {ids

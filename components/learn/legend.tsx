@@ -14,7 +14,7 @@ const MEANINGS: Readonly<Record<GlyphKind, string>> = {
   finality: "A seat saw a quorum of attestations and voted to finalize the block.",
   block: "A block that is not final yet.",
   final: "A final block: it has a finality certificate.",
-  failed: "A skipped round, or a failed check.",
+  failed: "A round that was given up, or a failed check.",
   fault: "A fault that was injected on purpose.",
   carried: "A block carried over from a round that did not finalize it in time.",
 };

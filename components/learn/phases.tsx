@@ -73,10 +73,10 @@ export function Phases() {
       <p className="mt-3 flex items-center gap-2 text-sm">
         <Glyph kind="failed" />
         <span className="text-muted">
-          {step === "overdue" && "The round timed out: the seats vote to skip it, and each gives a reason. "}
-          {step === "givenUp" && "Enough seats have voted to skip this round, so the others follow. "}
+          {step === "overdue" && "The round timed out: the seats vote to give it up, and each gives a reason. "}
+          {step === "givenUp" && "Enough seats have voted to give up this round, so the others follow. "}
           {failed === null
-            ? "If a round times out, a quorum can skip it, and the next round has a new draw. Transactions stay in the mempool."
+            ? "If a round times out, a quorum can give it up, and the next round has a new draw. Transactions stay in the mempool."
             : `Round ${failed.round} of block ${failed.height} failed: ${failed.words}.`}
         </span>
       </p>

@@ -80,7 +80,7 @@ function Resolution({ summary: { votedFinal, nullified } }: { readonly summary: 
   if (nullified === null) return null;
   return (
     <span className="flex items-center gap-1.5 text-fail">
-      <Glyph kind="failed" label="voted to skip the round" /> {REASON_WORDS[nullified]}
+      <Glyph kind="failed" label="voted to give up the round" /> {REASON_WORDS[nullified]}
     </span>
   );
 }

@@ -9,7 +9,7 @@ const WORDS: Readonly<Partial<Record<Mark, string>>> = {
   propose: "proposed",
   attest: "attested",
   finality: "voted final",
-  skip: "voted to skip",
+  skip: "voted to give up",
   noCommit: "its commitment did not arrive",
   noProposal: "its proposal did not arrive",
   badCommit: "its commitment was refused",
@@ -17,7 +17,7 @@ const WORDS: Readonly<Partial<Record<Mark, string>>> = {
   twice: "signed twice",
   spareAttest: "attestation not needed",
   spareFinality: "finality vote not needed",
-  spareSkip: "vote to skip not needed",
+  spareSkip: "vote to give up not needed",
   paused: "paused",
   stopped: "not voting",
 };

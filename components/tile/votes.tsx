@@ -9,7 +9,7 @@ import { useShown } from "@/lib/page/state/display/useShown";
 /** More dots do not fit a row. */
 const DOTS_MAX = 10;
 
-const LABELS = { attest: "Attested", finality: "Voted final", failed: "Voted to skip" } as const;
+const LABELS = { attest: "Attested", finality: "Voted final", failed: "Gave up" } as const;
 
 export function Votes() {
   const rows = useShown((round, view) => (round === undefined ? null : voteRows(round, view)));

@@ -62,7 +62,7 @@ test("a user rewinds the view to a failed round, exports the tab's event history
   await expect(page).toHaveURL(/[?&]at=\d+/);
   await page.keyboard.press("ArrowLeft");
   // Its time was up here, or two others' was before (P10).
-  await expect(page.getByRole("main").getByText(/have voted to skip round \d+/)).toBeVisible();
+  await expect(page.getByRole("main").getByText(/have voted to give up round \d+/)).toBeVisible();
   const { height } = await ada.status();
   await page.keyboard.press("l");
   await expect(page.getByText("View frozen")).toBeHidden();
@@ -76,7 +76,7 @@ test("a user rewinds the view to a failed round, exports the tab's event history
   await expect(
     page
       .getByRole("group", { name: "Events" })
-      .getByText(/votes to skip the round/)
+      .getByText(/votes to give up the round/)
       .first(),
   ).toBeVisible();
   await expectAccessible(page, "events");

@@ -90,10 +90,10 @@ test.each(CASES.flatMap(([id, texts]) => [0, 1, 2, 3].map((at) => ({ id, texts, 
     expect(held()).toMatchObject({ at: 0, round: 0 });
     await pass(2 * idleMs);
     const steps = read();
-    const wanted = [...texts, /voted to skip/, /round 1 finalized/];
+    const wanted = [...texts, /voted to give up/, /round 1 finalized/];
     expect(steps.map(({ text }) => text)).toEqual(wanted.map((text) => expect.stringMatching(text)));
-    const [missing, skipped, final] = steps.slice(-3).map(({ round }) => round);
-    expect([missing?.nullified, skipped?.certificates.nullify, final?.certificates.finality]).toEqual([[], true, true]);
+    const [missing, givenUp, final] = steps.slice(-3).map(({ round }) => round);
+    expect([missing?.nullified, givenUp?.certificates.nullify, final?.certificates.finality]).toEqual([[], true, true]);
   },
 );
 

@@ -150,7 +150,7 @@ const force: Scenario = {
   steps: stepsOf(
     {
       say: ({ cast, liars }) =>
-        `The practice validators begin to drop every payment to Bob.${cast.length > liars.length ? " Your own validator is honest, so it skips its turns to propose." : ""}`,
+        `The practice validators begin to drop every payment to Bob.${cast.length > liars.length ? " Your own validator is honest, so it stays silent in its turns to propose." : ""}`,
       act: (scene) => [...funding(scene), ...censorship(scene)],
       expects: "Every proposer censors Bob, or is silent",
       holds: (_, scene) => atWork(scene) !== null,

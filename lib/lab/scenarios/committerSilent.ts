@@ -9,7 +9,7 @@ import { timeoutWords, withheldFrom } from "./waiting";
 export const committerSilent: Scenario = {
   id: "committer-silent",
   title: "Fails to commit",
-  sees: "The committer sends nothing. After the timeout the others vote to skip the round, and the next seat commits.",
+  sees: "The committer sends nothing. After the timeout the others vote to give up the round, and the next seat commits.",
   needs: { seats: [4, 64], cast: 0 },
   steps: withoutOne({
     what: "commitment",

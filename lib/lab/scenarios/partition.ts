@@ -29,7 +29,7 @@ export const partition: Scenario = {
         ),
       ],
       expect: {
-        text: "The round times out, and one side alone cannot skip it",
+        text: "The round times out, and one side alone cannot give it up",
         // Votes on their way may still finish a height or two, depending on the machine; then one stays undecided.
         holds: ({ view, nowMs }) => {
           const round = currentRound(view);
@@ -42,7 +42,7 @@ export const partition: Scenario = {
     {
       when: always,
       say: ({ view }) =>
-        `${currentRound(view)?.nullified.length} of ${view.table?.n} have voted to skip the round, but ${view.table?.q} are needed: neither side can decide alone. Now the partition heals.`,
+        `${currentRound(view)?.nullified.length} of ${view.table?.n} have voted to give up the round, but ${view.table?.q} are needed: neither side can decide alone. Now the partition heals.`,
       act: () => [{ type: "heal" }],
       expect: {
         text: "One chain: all validators agree, and no transaction is lost",

@@ -29,7 +29,7 @@ describe("message animations", () => {
     ["show a proposal", "proposal", "", "propose"],
     ["show an attestation", "vote", "attest", "attest"],
     ["show a finality vote", "vote", "finality", "finality"],
-    ["show a vote to skip the round", "vote", "nullify", "nullify"],
+    ["show a vote to give up the round", "vote", "nullify", "nullify"],
     ["show a certificate in the generic style", "certificate", "attest", "other"],
     ["show forwarded transactions", "transactions", "", "transactions"],
     ["omit a status message", "status", "", undefined],

@@ -18,6 +18,7 @@ function holds(term: Term, event: TraceEvent, table: View["table"]): boolean {
     case "text":
       return (
         folded(eventLine(event, table).text).includes(folded(term.text)) ||
+        (isNullify(event) && folded(asSkip(event, table)).includes(folded(term.text))) ||
         names(event, term.text) ||
         (event.type === "final" && event.block.height === term.height)
       );
@@ -25,6 +26,12 @@ function holds(term: Term, event: TraceEvent, table: View["table"]): boolean {
       return compares(term, numberOf(event, term.key));
   }
 }
+
+const isNullify = (event: TraceEvent): boolean => event.type === "counted" && event.kind === "nullify";
+
+/** Queries, which links can contain, also find a vote to give up a round by the word "skip". */
+const asSkip = (event: TraceEvent, table: View["table"]): string =>
+  eventLine(event, table).text.replace("votes to give up", "votes to skip");
 
 /** Fewer digits may be a word, or match too many ids. */
 const ID_DIGITS_MIN = 4;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { hexId } from "@/lib/protocol/chain/testing/samples";
-import { block, txId } from "@/lib/trace/testing/samples";
+import { block, counted, txId } from "@/lib/trace/testing/samples";
 import { manyEvents, numbered, TEST_TABLE } from "@/lib/trace/testing/testFacts";
 import type { TraceFact } from "@/lib/trace/trace";
 import { matches } from "./eventMatch";
@@ -143,6 +143,17 @@ describe("filtering events by a query", () => {
     const parsed = parseQuery(text);
     expect(parsed.ok && event !== undefined && matches(parsed.value, event, TEST_TABLE)).toBe(want);
   });
+
+  test.each(["skip", '"votes to skip the round"', '"give up"', "type:nullify"])(
+    "finds a vote to give up a round, and no attestation, given the query '%s'",
+    (text) => {
+      const parsed = parseQuery(text);
+      const found = numbered([counted("nullify", 1), counted("attest", 1)]).map(
+        (each) => parsed.ok && matches(parsed.value, each, TEST_TABLE),
+      );
+      expect(found).toEqual([true, false]);
+    },
+  );
 
   test("finds a transaction's events by its ID or ID prefix, in any pasted format", () => {
     const [id, other] = [hexId(0x5a), hexId(0x6b)];

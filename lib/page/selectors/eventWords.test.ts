@@ -10,13 +10,13 @@ const lineOf = (fact: TraceFact) => eventLine({ ...fact, seq: 1, at: 0, causeSeq
 
 describe("event descriptions", () => {
   test.each<[TraceFact, string, string | null]>([
-    [entered(1, "nullified"), "Round 1 begins: the previous round was skipped", "#1 round 1"],
+    [entered(1, "nullified"), "Round 1 begins: the previous round was given up", "#1 round 1"],
     [drawn(2), "Ada committed, Cai is drawn", "#1 round 0"],
     [proposed(2, { txs: 1 }), "Cai proposes 9f9f, 1 transaction", "#1 round 0"],
     [proposed(2, { round: 1, carriedFrom: 0 }), "Cai carries over 9f9f", "#1 round 1"],
     [counted("attest", 3), "Dee attests", "#1 round 0"],
     [counted("finality", 3), "Dee votes for finality", "#1 round 0"],
-    [counted("nullify", 3, { reason: 2 }), "Dee votes to skip the round: no proposal", "#1 round 0"],
+    [counted("nullify", 3, { reason: 2 }), "Dee votes to give up the round: no proposal", "#1 round 0"],
     [{ type: "final", block: block(4, { txCount: 2 }), synced: false }, "Block 4 is final, 2 transactions", "#4"],
     [peerUp(1), "Link to Ben is up", null],
     [peerUp(null), "Link to an observer is up", null],

@@ -44,7 +44,7 @@ const ENTERED = {
   start: "the table begins",
   restart: "after a restart",
   decided: "the previous block is final",
-  nullified: "the previous round was skipped",
+  nullified: "the previous round was given up",
   attested: "a later round is attested",
   grace: "attested, but not finalized in time",
   roused: "the table leaves idle mode",
@@ -119,7 +119,7 @@ export function eventLine(event: TraceEvent, table: View["table"]): EventLine {
 function countedLine({ kind, seat, reason, ...slot }: Of<"counted">, name: string): EventLine {
   if (kind === "attest") return line("attest", `${name} attests`, slot, seat);
   if (kind === "finality") return line("finality", `${name} votes for finality`, slot, seat);
-  return line("failed", `${name} votes to skip the round: ${REASON_WORDS[reason ?? 0] ?? "no reason"}`, slot, seat);
+  return line("failed", `${name} votes to give up the round: ${REASON_WORDS[reason ?? 0] ?? "no reason"}`, slot, seat);
 }
 
 function certifiedLine({ certificate }: Of<"certified">): EventLine {

@@ -110,7 +110,7 @@ describe("the page's status line", () => {
       1_100,
     ],
     [
-      "The round timed out: no proposal from Cai. 2 of 4 seats have voted to skip round 0, 3 are needed.",
+      "The round timed out: no proposal from Cai. 2 of 4 seats have voted to give up round 0, 3 are needed.",
       [
         entered(),
         drawn(2),
@@ -120,17 +120,17 @@ describe("the page's status line", () => {
       9_100,
     ],
     [
-      "The round timed out. 0 of 4 seats have voted to skip round 0, 3 are needed.",
+      "The round timed out. 0 of 4 seats have voted to give up round 0, 3 are needed.",
       [entered(), { type: "pass", ms: 9_000 }],
       9_100,
     ],
     [
-      "2 of 4 seats have voted to skip round 0 before it timed out here: no proposal from Cai.",
+      "2 of 4 seats have voted to give up round 0 before it timed out here: no proposal from Cai.",
       [entered(), drawn(2), counted("nullify", 0, { reason: 2 }), counted("nullify", 1, { reason: 6 })],
       7_000,
     ],
     [
-      "2 of 4 seats have voted to skip round 0 before it timed out here.",
+      "2 of 4 seats have voted to give up round 0 before it timed out here.",
       [entered(), counted("nullify", 0, { reason: 6 }), counted("nullify", 1, { reason: 6 })],
       100,
     ],

@@ -34,7 +34,7 @@ export function explain(view: View, nowMs: number): readonly Part[] {
     return [`This validator ${words}. This was the state in round ${round.round} of #${view.height}.`];
   const silence = skippedNow(view);
   if (silence !== undefined)
-    return [begun(view, silence.seat), ` is not voting, so this round does not wait. ${skipTally(view, round)}.`];
+    return [begun(view, silence.seat), ` is not voting, so this round does not wait. ${giveUpTally(view, round)}.`];
   switch (phaseOf(view, nowMs)) {
     case "lobby":
       return ["The table has not started yet."];
@@ -179,19 +179,19 @@ function finalizing(view: View, round: RoundView): readonly Part[] {
 }
 
 function givenUp(view: View, round: RoundView): readonly Part[] {
-  return [`${skipping(view, round)} before it timed out here${why(view, round)}.`];
+  return [`${givingUp(view, round)} before it timed out here${why(view, round)}.`];
 }
 
 function overdue(view: View, round: RoundView): readonly Part[] {
-  return [`The round timed out${why(view, round)}. ${skipTally(view, round)}.`];
+  return [`The round timed out${why(view, round)}. ${giveUpTally(view, round)}.`];
 }
 
-const skipTally = (view: View, round: RoundView): string =>
-  `${skipping(view, round)}, ${countOf(tallyOf(view, round.nullified).need, "is", "are")} needed`;
+const giveUpTally = (view: View, round: RoundView): string =>
+  `${givingUp(view, round)}, ${countOf(tallyOf(view, round.nullified).need, "is", "are")} needed`;
 
-function skipping(view: View, round: RoundView): string {
+function givingUp(view: View, round: RoundView): string {
   const { count, of } = tallyOf(view, round.nullified);
-  return `${count} of ${countOf(of, "seat")} ${count === 1 ? "has" : "have"} voted to skip round ${round.round}`;
+  return `${count} of ${countOf(of, "seat")} ${count === 1 ? "has" : "have"} voted to give up round ${round.round}`;
 }
 
 function why(view: View, round: RoundView): string {

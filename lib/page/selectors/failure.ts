@@ -10,7 +10,7 @@ import type { Topic } from "./reasons";
 import { letterOf, type Side, seatName, sidesOf, someNames, tallyOf } from "./rounds";
 
 export interface Failure {
-  /** P10's reason, from the votes to skip. This tab may have seen more of the round than the voters, or less. */
+  /** P10's reason, from the votes to give up. This tab may have seen more of the round than the voters, or less. */
   readonly reason: number;
   /** The seat that failed to act or lied; null if it was no single one. */
   readonly seat: number | null;
@@ -90,7 +90,7 @@ function nullified(view: View, round: AnyRound): Failure {
   if (sides.length > 1 && !round.certificates.attest) return split(view, round, sides);
   if (reason === REASON.noQuorum) return tooFew(view, round, "attested");
   const cause = "This tab has only seen that the other validators gave the round up.";
-  return { reason, seat: null, words: "the others had skipped it", cause, topic: "skip" };
+  return { reason, seat: null, words: "the others had given it up", cause, topic: "giveUp" };
 }
 
 type Told = Omit<Failure, "reason" | "seat">;

@@ -6,7 +6,7 @@ import type { TraceFact } from "@/lib/trace/trace";
 import { failureOf } from "./failure";
 import { failureStory, unseenFailureWords } from "./failureStory";
 
-const skipped = (reason: 1 | 2 | 5) => [
+const givenUp = (reason: 1 | 2 | 5) => [
   ...[1, 2, 3].map((seat) => counted("nullify", seat, { reason })),
   entered(1, "nullified"),
 ];
@@ -32,7 +32,7 @@ test.each([
   ],
 ] as const)("the explanation of a failed round names %s", (_, facts, reason, cause) => {
   expect(failureStory(viewOf([entered(), ...facts]))).toBeNull();
-  expect(causeAfter(...facts, ...skipped(reason))).toBe(cause);
+  expect(causeAfter(...facts, ...givenUp(reason))).toBe(cause);
 });
 
 function causeAfter(...facts: Parameters<typeof viewOf>[0]): string {
@@ -41,16 +41,16 @@ function causeAfter(...facts: Parameters<typeof viewOf>[0]): string {
 }
 
 test("the stated cause of a failed round agrees with the messages that this tab received", () => {
-  expect(causeAfter(drawn(2), ...skipped(1))).toBe(
+  expect(causeAfter(drawn(2), ...givenUp(1))).toBe(
     "Ada was the committer, but its VRF commitment did not arrive at the others in time, or they refused it.",
   );
-  expect(causeAfter(drawn(2), proposed(2), ...skipped(2))).toMatch(/no block arrived at the others in time\.$/);
-  expect(causeAfter(...skipped(2))).toBe("The VRF commitment of Ada drew a proposer, but no block arrived.");
-  expect(causeAfter(...skipped(5))).toMatch(/^A validator proposed a block/);
+  expect(causeAfter(drawn(2), proposed(2), ...givenUp(2))).toMatch(/no block arrived at the others in time\.$/);
+  expect(causeAfter(...givenUp(2))).toBe("The VRF commitment of Ada drew a proposer, but no block arrived.");
+  expect(causeAfter(...givenUp(5))).toMatch(/^A validator proposed a block/);
 });
 
 test("the explanation of the last failed round names the paused validator", () => {
-  const view = viewOf([entered(), drawn(2), ...skipped(2)]);
+  const view = viewOf([entered(), drawn(2), ...givenUp(2)]);
   expect(failureStory(view, [2])).toMatchObject({ text: "no proposal from Cai. Cai is paused.", isStuck: false });
 });
 
@@ -77,18 +77,18 @@ const accused: TraceFact = { type: "accused", height: 1, round: 0, seat: 2 };
 
 test("if attestations are split between two blocks, the explanation blames the proposer only if it proposed both", () => {
   const begun = [drawn(2), proposed(2), counted("attest", 0), counted("attest", 2)];
-  expect(causeAfter(...begun, forB(1), forB(3), accused, ...skipped(5))).toBe(
+  expect(causeAfter(...begun, forB(1), forB(3), accused, ...givenUp(5))).toBe(
     "Cai proposed two blocks: Ada and Cai attested block A; Ben and Dee attested block B. No block got the 3 signatures that it needed in time. This tab has proof that Cai signed twice.",
   );
-  expect(causeAfter(...begun, forB(1), ...skipped(5))).toMatch(/^The attestations named different blocks: /);
+  expect(causeAfter(...begun, forB(1), ...givenUp(5))).toMatch(/^The attestations named different blocks: /);
 });
 
 test("a failed round is blamed on an invalid commitment or proposal only if the round's committer or proposer sent it", () => {
   const bad = (kind: string, from: number) => ({ ...heard(from, false), kind }) as TraceFact;
-  expect(causeAfter(bad("commitment", 0), ...skipped(1))).toMatch(/commitment failed verification and was refused/);
-  expect(causeAfter(bad("commitment", 1), ...skipped(1))).toMatch(/commitment did not arrive/);
-  expect(causeAfter(drawn(2), bad("proposal", 2), ...skipped(2))).toMatch(/block was refused: it failed verification/);
-  expect(causeAfter(drawn(2), bad("proposal", 1), ...skipped(2))).toMatch(/no block arrived\.$/);
+  expect(causeAfter(bad("commitment", 0), ...givenUp(1))).toMatch(/commitment failed verification and was refused/);
+  expect(causeAfter(bad("commitment", 1), ...givenUp(1))).toMatch(/commitment did not arrive/);
+  expect(causeAfter(drawn(2), bad("proposal", 2), ...givenUp(2))).toMatch(/block was refused: it failed verification/);
+  expect(causeAfter(drawn(2), bad("proposal", 1), ...givenUp(2))).toMatch(/no block arrived\.$/);
 });
 
 test("with three validators, an attestation of a second block is blamed on the proposer only given evidence against it", () => {
@@ -117,19 +117,20 @@ test("a rejected block is blamed only on the validator that proposed it", () => 
   const refused = (code: string, byte = 0x9f) =>
     ({ type: "refused", height: 1, round: 0, blockId: hexId(byte), code, detail: code }) as TraceFact;
   const carried = { ...proposed(3, { round: 1, carriedFrom: 0 }), blockId: hexId(0xb0) } as TraceFact;
-  const view = viewOf([entered(), drawn(2), ...skipped(2), carried, refused("bad-log", 0xb0)]);
+  const view = viewOf([entered(), drawn(2), ...givenUp(2), carried, refused("bad-log", 0xb0)]);
   expect(view.rounds.map((it) => it.refused?.code)).toEqual([undefined, "bad-log"]);
   const outOfTurn = refused("wrong-proposer", 0xb0);
-  expect(causeAfter(drawn(2), proposed(2), refused("bad-log"), outOfTurn, ...skipped(2))).toMatch(/refused: bad-log/);
-  const behind = viewOf([entered(), drawn(2), proposed(2), refused("unjustified"), ...skipped(2)]);
+  expect(causeAfter(drawn(2), proposed(2), refused("bad-log"), outOfTurn, ...givenUp(2))).toMatch(/refused: bad-log/);
+  const behind = viewOf([entered(), drawn(2), proposed(2), refused("unjustified"), ...givenUp(2)]);
   expect(failureStory(behind)?.text).toBe("a refused proposal from Cai.");
 });
 
 test("a tab that has attested before a reload does not say that the commitment was missing", () => {
-  expect(causeAfter(counted("attest", 0), ...skipped(1))).toMatch(/^A validator proposed a block, but it got only 1 /);
+  expect(causeAfter(counted("attest", 0), ...givenUp(1))).toMatch(/^A validator proposed a block, but it got only 1 /);
 });
 
-const skips = (reason: 1 | 2 | 3 | 4 | 5, ...seats: number[]) => seats.map((it) => counted("nullify", it, { reason }));
+const nullifies = (reason: 1 | 2 | 3 | 4 | 5, ...seats: number[]) =>
+  seats.map((it) => counted("nullify", it, { reason }));
 
 function failureOfValidBlock(...votes: TraceFact[]) {
   const view = viewOf([entered(), drawn(1), proposed(1), counted("attest", 0), ...votes]);
@@ -137,8 +138,8 @@ function failureOfValidBlock(...votes: TraceFact[]) {
 }
 
 test.each([1, 2, 3, 4] as const)("one voter's reason %i blames no leader whose block this tab has attested", (lie) => {
-  expect(failureOfValidBlock(...skips(lie, 3)).seat).toBeNull();
-  expect(failureOfValidBlock(...skips(lie, 3), ...skips(5, 0))).toMatchObject({ seat: null, reason: 5 });
+  expect(failureOfValidBlock(...nullifies(lie, 3)).seat).toBeNull();
+  expect(failureOfValidBlock(...nullifies(lie, 3), ...nullifies(5, 0))).toMatchObject({ seat: null, reason: 5 });
 });
 
 test.each([
@@ -146,7 +147,7 @@ test.each([
   [2, "no proposal from Ben in time"],
   [3, "a refused proposal from Ben"],
 ] as const)("reason %i of several voters does not deny what this tab has verified", (reason, words) => {
-  const failure = failureOfValidBlock(...skips(reason, 2, 3));
+  const failure = failureOfValidBlock(...nullifies(reason, 2, 3));
   expect(failure.words).toBe(words);
   expect(failure.isAccused).not.toBe(true);
 });

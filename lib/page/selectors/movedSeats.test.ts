@@ -79,7 +79,7 @@ test("a validator whose votes were not needed counts as stopped only from its mi
     counted("attest", 3),
     ...[1, 2, 3].flatMap((at) => [final(at), entered(0, "decided", at + 1)]),
   ];
-  const skips = [0, 1, 2].map((seat) => ({ ...counted("nullify", seat), height: 4 }) as TraceFact);
+  const nullifies = [0, 1, 2].map((seat) => ({ ...counted("nullify", seat), height: 4 }) as TraceFact);
   expect(missedSince(viewOf(facts), keyOf(3))).toBeNull();
-  expect(missedSince(viewOf([...facts, ...skips, entered(1, "nullified", 4)]), keyOf(3))).toBe(4);
+  expect(missedSince(viewOf([...facts, ...nullifies, entered(1, "nullified", 4)]), keyOf(3))).toBe(4);
 });

@@ -8,6 +8,6 @@ test.each([
   [7, /5 among 7 share at least 3.+at most 2 lie,/, /2 liars.+4 of the 5/, /Up to 2.+ 3 liars/, /3 of 7.+4, just 1 /],
   [30, /21 among 30 share at least 12.+most 9/, /9 liars.+18 of the 21/, /Up to 9.+ 12 liars/, /15 of 30.+16, just 2/],
 ])("the help texts about quorums state the thresholds for a validator set of size %i", (n, ...wanted) => {
-  const texts = (["quorum", "skip", "liar", "wait"] as const).map((topic) => reasonFor(topic, n).text);
+  const texts = (["quorum", "giveUp", "liar", "wait"] as const).map((topic) => reasonFor(topic, n).text);
   expect(texts).toEqual(wanted.map((it) => expect.stringMatching(it)));
 });

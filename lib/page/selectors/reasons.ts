@@ -32,22 +32,22 @@ const REASONS = {
   finality: [
     "P9, P10",
     ({ n, q }) =>
-      `${n === 1 ? "At a larger table, some validators may see a quorum of" : `Some validators may see ${q}`} attestations while others time out. A finality vote promises not to vote to skip, so a round is never both final and skipped.`,
+      `${n === 1 ? "At a larger table, some validators may see a quorum of" : `Some validators may see ${q}`} attestations while others time out. A finality vote promises not to give up the round, so a round is never both final and given up.`,
   ],
   deadline: [
     "P14",
     () =>
-      "Nobody can tell a slow validator from a stopped one, so each validator waits until a deadline, and then votes to skip.",
+      "Nobody can tell a slow validator from a stopped one, so each validator waits until a deadline, and then votes to give up the round.",
   ],
   silent: [
     "P44",
     () =>
       "Waiting for a validator that has stopped voting would cost a deadline in each of its turns. Except at the Fast pace, tabs still wait in round 0, to show the failure.",
   ],
-  skip: [
+  giveUp: [
     "P10",
     ({ n, q, f }) =>
-      `Skipping takes the votes of ${q} of ${n}, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
+      `Giving up a round takes the votes of ${q} of ${n}, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
   ],
   carried: [
     "P7",

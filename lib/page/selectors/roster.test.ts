@@ -48,7 +48,7 @@ describe("the validator list", () => {
       "committed",
       "attested",
       "must propose",
-      "voted to skip",
+      "voted to give up",
     ]);
   });
 });

@@ -88,7 +88,7 @@ function whereOf(view: View, { seat, link, isPractice }: SeatSummary, local: Rea
 }
 
 function roleOf(view: View, summary: SeatSummary): string {
-  if (summary.nullified !== null) return "voted to skip";
+  if (summary.nullified !== null) return "voted to give up";
   if (summary.votedFinal) return "voted final";
   if (summary.attested) return "attested";
   if (summary.isProposer) return summary.hasProposed ? "proposed" : "must propose";

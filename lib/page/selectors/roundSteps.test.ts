@@ -47,7 +47,7 @@ test("a round is not reported as failed if it finalizes its block after this tab
   expect([failure, steps.at(-1)?.text]).toEqual([null, FINAL_WORDS]);
 });
 
-test("a round that this tab has left without a quorum of votes to skip is not called skipped", () => {
+test("a round that this tab has left without a quorum of nullify votes is not called given up", () => {
   const { steps } = told(viewOf([entered()]), viewOf([entered(), entered(2)]));
   expect(steps.at(-1)?.text).toMatch(/did not see how this one ended/);
 });

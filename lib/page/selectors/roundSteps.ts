@@ -115,21 +115,21 @@ export function failing(
         moment: end,
       },
     ];
-  // The moment before the first vote to skip, unless the text counts signatures that came later.
+  // The moment before the first vote to give up, unless the text counts signatures that came later.
   const [firstVote] = nullified;
   const seq = Math.max(firstVote === undefined ? view.seq : firstVote.seq - 1, attested.at(-1)?.seq ?? 0);
   const { count, of, need } = tallyOf(view, round.nullified);
-  // The step shows the round's end, and further votes to skip may have come after it.
-  const skippers = view.rounds.find((it) => it.round === round.round)?.nullified ?? [];
+  // The step shows the round's end, and further votes to give up may have come after it.
+  const givenUpBy = view.rounds.find((it) => it.round === round.round)?.nullified ?? [];
   // A tab that is cut off cannot tell whether the others have moved on.
   const ending = !hasEnded
-    ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to skip the round. It cannot end until a quorum of ${need} has voted, so this tab waits.`
+    ? `As far as this tab knows, only ${count} of ${of} ${count === 1 ? "has" : "have"} voted to give up the round. It cannot end until a quorum of ${need} has voted, so this tab waits.`
     : count >= need || round.certificates.nullify
-      ? `${voters(view, skippers)} voted to skip the round, so the next seat has its turn.`
+      ? `${voters(view, givenUpBy)} voted to give up the round, so the next seat has its turn.`
       : "The table went on to a later round. This tab did not see how this one ended.";
   return [
     { text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },
-    { text: ending, topic: hasEnded ? "skip" : "wait", event: nullified.at(-1), moment: end },
+    { text: ending, topic: hasEnded ? "giveUp" : "wait", event: nullified.at(-1), moment: end },
   ];
 }
 

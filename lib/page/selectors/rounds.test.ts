@@ -40,8 +40,8 @@ describe("round descriptions", () => {
         counted("nullify", 3, { reason: 5 }),
       ],
     ],
-    ["the others had skipped it", [counted("nullify", 1, { reason: 6 })]],
-    ["the others had skipped it", []],
+    ["the others had given it up", [counted("nullify", 1, { reason: 6 })]],
+    ["the others had given it up", []],
   ])("P10: the cause of a failed round is given as “%s”", (words, steps) =>
     expect(failing(...steps)?.words).toBe(words),
   );

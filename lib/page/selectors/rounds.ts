@@ -12,7 +12,7 @@ export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
   propose: "propose",
   attest: "attest",
   finalize: "finalize",
-  givenUp: "skipping",
+  givenUp: "giving up",
   overdue: "timed out",
 };
 
@@ -89,7 +89,7 @@ export function someNames(view: View, seats: readonly number[]): string {
   return listWords(names.length <= NAMES_MAX ? names : [...names.slice(0, 2), `${names.length - 2} others`]);
 }
 
-/** Rounds of this height that this tab entered and that are over. The result of skipped ones is unknown here. */
+/** Rounds of this height that this tab entered and that are over. It does not know the result of the others. */
 export function failedRounds(view: View): readonly RoundView[] {
   const current = currentRound(view);
   if (current === undefined) return [];

@@ -49,7 +49,7 @@ test.each([
   },
   { cause: "too few votes", blamed: "no validator", reason: 5, facts: [], cells: ["", "skip", "", ""] },
 ] as const)(
-  "after a vote to skip the round for $cause, the grid marks $blamed as having missed its turn",
+  "after a vote to give up the round for $cause, the grid marks $blamed as having missed its turn",
   ({ reason, facts, cells }) => {
     const view = viewOf([entered(), ...facts, counted("nullify", 1, { reason }), entered(1, "nullified")]);
     expect(heads(view, 9)).toEqual(["1/0 failed", "1/1 open"]);

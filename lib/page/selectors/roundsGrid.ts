@@ -173,7 +173,7 @@ function columnOf(view: View, source: Source): Column {
   };
 }
 
-/** @param blamedFor P10's reason, if the votes to skip name this seat */
+/** @param blamedFor P10's reason, if the votes to give up name this seat */
 function marksOf(
   { seen, block, round }: Source,
   seat: number,

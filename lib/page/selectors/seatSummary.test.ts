@@ -33,7 +33,7 @@ describe("a validator's displayed status", () => {
       "Seat 0, Ada, you, committed, attested, voted final",
       "Seat 1, Ben, offline",
       "Seat 2, Cai, connected, must propose, attested".replace("must propose", "proposed"),
-      "Seat 3, Dee, offline, voted to skip the round",
+      "Seat 3, Dee, offline, voted to give up the round",
     ]);
   });
 

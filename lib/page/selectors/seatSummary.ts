@@ -30,7 +30,7 @@ export interface SeatSummary {
   readonly hasProposed: boolean;
   readonly attested: boolean;
   readonly votedFinal: boolean;
-  /** P10's reason, if it has voted to skip the round. */
+  /** P10's reason, if it has voted to give up the round. */
   readonly nullified: number | null;
   /** The last final block that it is known to have voted for. Certificates hold only the votes of the first quorum. */
   readonly head: BlockId | null;
@@ -208,7 +208,7 @@ export function seatWords(summary: SeatSummary, linkWords = LINK_WORDS): string 
     summary.isProposer && (summary.hasProposed ? "proposed" : "must propose"),
     summary.attested && "attested",
     summary.votedFinal && "voted final",
-    summary.nullified !== null && "voted to skip the round",
+    summary.nullified !== null && "voted to give up the round",
     summary.evidence > 0 && "signed twice",
   ];
   return [

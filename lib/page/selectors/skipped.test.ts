@@ -56,9 +56,9 @@ test.each<[string, TraceFact[], string]>([
   expect(saidAfter(1_500, fast)).toContain("this round does not wait");
 });
 
-test("a round that too few validators skip shows the missing votes, and is not called skipped", () => {
+test("a round that too few validators give up shows the missing votes, and is not called skipped", () => {
   expect(saidAfter(3_000, viewOf([...skipping, counted("nullify", 0, { round: 1, reason: 2 })]))).toBe(
-    "Cai is not voting, so this round does not wait. 1 of 4 seats has voted to skip round 1, 3 are needed.",
+    "Cai is not voting, so this round does not wait. 1 of 4 seats has voted to give up round 1, 3 are needed.",
   );
 });
 

@@ -63,7 +63,7 @@ describe("a timeline", () => {
   test.each([
     ["nullified", 0, 1, "failed", "✕ failed"],
     ["grace", 0, 1, "carried", "attested, not yet final"],
-    ["nullified", 0, 3, "left", "ended: a later round was skipped"],
+    ["nullified", 0, 3, "left", "ended: a later round was given up"],
     ["attested", 0, 2, "left", "ended: a later round is attested"],
     ["restart", 1, 1, "left", "cut short by a restart"],
   ] as const)("labels round $1 as $4 if the validator then enters round $2 with the cause $0", (...of) => {

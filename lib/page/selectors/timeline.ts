@@ -153,7 +153,7 @@ const LEFT = {
   start: "cut short",
   restart: "cut short by a restart",
   decided: "ended: the next height began",
-  nullified: "ended: a later round was skipped",
+  nullified: "ended: a later round was given up",
   attested: "ended: a later round is attested",
   grace: "ended: a later round is attested",
   roused: "ended: the table left idle mode",

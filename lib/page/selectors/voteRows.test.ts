@@ -5,7 +5,7 @@ import { voteRows } from "./voteRows";
 
 test.each<[string, Parameters<typeof viewOf>[0], string[]]>([
   ["an open round needs more votes", [counted("attest", 1)], ["attest 1, need 3", "finality 0, need 3"]],
-  ["a failing round shows its votes to skip", [counted("nullify", 1)], ["attest 0, need 3", "failed 1, need 3"]],
+  ["a failing round shows its votes to give up", [counted("nullify", 1)], ["attest 0, need 3", "failed 1, need 3"]],
   [
     "a fetched block needs no more votes",
     [{ type: "final", block: block(1), synced: true }],

@@ -33,17 +33,17 @@ describe("why a round failed", () => {
     ["the block's transactions were missing", 2, [...begun, ...givenUp(4)], /transactions did not arrive/],
     ["only 2 of 3 signatures", null, [...begun, ...attested(2, 3), ...givenUp(5)], /None arrived from Ada and Ben/],
     ["the signatures came too late", null, [...begun, ...givenUp(5), ...attested(1, 2, 3)], /came too late/],
-    ["the others had skipped it", null, [entered(0), ...givenUp(6)], /only seen that the other validators/],
+    ["the others had given it up", null, [entered(0), ...givenUp(6)], /only seen that the other validators/],
   ] as const)("is explained as “%s”", (words, seat, facts, cause) => {
     const found = why(...facts);
     expect(found).toMatchObject({ words, seat });
     expect(found?.steps.slice(-2).map(({ text }) => text)).toEqual([
       expect.stringMatching(cause),
-      "Ada, Cai and Dee voted to skip the round, so the next seat has its turn.",
+      "Ada, Cai and Dee voted to give up the round, so the next seat has its turn.",
     ]);
   });
 
-  test("is taken from the one vote to skip the round that states a cause, not from the votes that merely follow it", () => {
+  test("is taken from the one vote to give up the round that states a cause, not from the votes that merely follow it", () => {
     const followers = [0, 3].map((seat) => counted("nullify", seat, { reason: 6 }));
     const found = why(
       entered(0),

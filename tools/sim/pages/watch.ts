@@ -124,7 +124,7 @@ export function stateOf(world: World, page: Page): TabState {
   return { ...TAB, members, view: { ...page.view, mode } };
 }
 
-/** A faulty validator can sign any reason for skipping a round. In every second round, the page gets the most harmful one. */
+/** A faulty validator can sign any reason for giving up a round. In every second round, the page gets the most harmful one. */
 function withSlander(world: World, event: TraceEvent): TraceEvent {
   if (event.type !== "counted" || event.kind !== "nullify" || (event.height + event.round) % 2 === 0) return event;
   return (faultyAt(world, event.height) >> event.seat) & 1 ? { ...event, reason: REASON.invalidProposal } : event;

@@ -66,15 +66,15 @@ export const GLOSSARY: readonly Term[] = [
       "In round 0 the idle wait and the deadline are extended. Status messages make all validators switch at the same height (P13, P14).",
   },
   {
-    word: "Skipping a round",
+    word: "Giving up a round",
     plain:
-      "If a round times out, the seats vote to skip it, each giving a reason, and try again with a new draw. They may skip at once if the committer or proposer has stopped voting.",
+      "If a round times out, the seats vote to give it up, each with a reason, and try again with a new draw. A round is skipped if they do not wait, because its committer or proposer has stopped voting.",
     technical: "Nullify vote with a signed reason; a quorum is a nullification certificate: timeout vote, TC (P10).",
   },
   {
     word: "Carried block",
     plain:
-      "A block that was attested but not finalized in time is proposed again. Another block may replace it only if a quorum voted to skip its round.",
+      "A block that was attested but not finalized in time is proposed again. Another block may replace it only if a quorum voted to give up its round.",
     technical: "Re-proposal of the block of the highest known attestation certificate, same bytes (P7).",
   },
   {

@@ -103,7 +103,7 @@ export interface ParamText {
 }
 
 export const PARAM_TEXTS: readonly ParamText[] = [
-  { name: "roundMs", title: "Round", unit: "ms", text: "Timeout after which a round can be skipped." },
+  { name: "roundMs", title: "Round", unit: "ms", text: "Timeout after which the validators vote to give up a round." },
   {
     name: "clearingMs",
     title: "Clearing",

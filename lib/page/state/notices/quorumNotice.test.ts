@@ -20,7 +20,7 @@ const stateOf = (view: View, more: Partial<TabState> = {}): TabState => ({
 const pass = (ms: number) => ({ type: "pass", ms }) as const;
 const linked = [peerUp(1), peerUp(2), peerUp(3), entered()];
 
-test("a round is shown as overdue once a validator votes to skip it; a passed deadline alone is not enough", () => {
+test("a round is shown as overdue once a validator votes to give it up; a passed deadline alone is not enough", () => {
   const lateMs = STARTED_MS + 60_000;
   expect(phaseOf(viewOf([entered()]), lateMs)).toBe("commit");
   expect(phaseOf(viewOf([entered(), pass(8_000), counted("nullify", 0)]), lateMs)).toBe("overdue");
