@@ -162,7 +162,7 @@ function About({ row }: { readonly row: BlockRow }) {
   return (
     <span className="flex w-full items-center gap-1.5 text-muted text-xs">
       <Tick of={row.from} className="size-3" />
-      <SignaturePips signers={row.signers} seats={seats} />
+      <SignaturePips signers={row.signers} seats={seats} className="text-final" />
       {failed > 0 && (
         <span className="flex items-center gap-0.5 text-fail">
           <Glyph kind="failed" label={countOf(failed, "failed round")} className="size-3" />

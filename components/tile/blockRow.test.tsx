@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { htmlOf, wordsOf } from "@/components/shell/testPage";
 import { block, viewOf } from "@/lib/trace/testing/samples";
-import { BlockRow, type RowBlock } from "./blockRow";
+import { BlockRow } from "./blockRow";
+import type { RowBlock } from "./blockRowPlaces";
 
 const moment = { view: viewOf([]) };
 const BLOCKS: readonly RowBlock[] = [
@@ -12,12 +13,21 @@ const BLOCKS: readonly RowBlock[] = [
 ];
 
 test("a row shows first transactions as text, empty blocks, and a gap for each block that the validator lacks", () => {
-  expect(wordsOf(<BlockRow blocks={BLOCKS} tip={11} top={14} />, moment)).toBe(
-    "#9 +2 more &lt;b&gt;Ada&lt;/b&gt; pays #10 empty #11 2 transactions #12 missing #13 missing #14 missing",
+  expect(wordsOf(<BlockRow blocks={BLOCKS} tip={11} top={13} />, moment)).toBe(
+    "#9 +2 more &lt;b&gt;Ada&lt;/b&gt; pays #10 empty #11 2 transactions #12 missing #13 missing next block",
   );
 });
 
 test("a gap is not announced as a block, and a stored block that was not passed is no gap", () => {
   const labels = htmlOf(<BlockRow blocks={BLOCKS.slice(-1)} tip={11} top={12} />, moment).match(/(?<=label=")[^"]+/g);
   expect(labels).toEqual(["Newest blocks", "Block 11, 2 transactions", "Missing block 12"]);
+});
+
+const waiting = { first: { text: "Eve pays Dee 5", isLabel: false }, count: 3 };
+
+test("waiting transactions have the place of the next block, until that block is there", () => {
+  const row = (tip: number) => <BlockRow blocks={BLOCKS.slice(2, tip - 7)} tip={tip} top={10} waiting={waiting} />;
+  expect(wordsOf(row(10), moment)).toBe("#10 empty waits +2 Eve pays Dee 5");
+  expect(htmlOf(row(10), moment)).toContain('aria-label="Waiting: Eve pays Dee 5, and 2 more"');
+  expect(wordsOf(row(11), moment)).toBe("#10 empty #11 2 transactions");
 });

@@ -1,43 +1,77 @@
 "use client";
-/** The row of blocks of this tab's validator. */
+/** The row of blocks of this tab's validator. It stands still under the pointer, so that a click hits the right block. */
 import { useRef } from "react";
 import { useBlockHref, useOpenBlock } from "@/components/chain/chainAddress";
 import { useHold } from "@/components/chain/useHold";
+import { useSelection } from "@/components/shell/address";
 import { ROW_PLACES } from "@/lib/page/selectors/blockRow";
-import { blockWords } from "@/lib/page/selectors/finality";
+import { blockWords, failuresBefore } from "@/lib/page/selectors/finality";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
+import { useWalk } from "@/lib/page/state/history/useWalk";
+import type { Wanted } from "@/lib/page/state/tile/firstLines";
 import { useFirstLines } from "@/lib/page/state/tile/useFirstLines";
 import { useRowTop } from "@/lib/page/state/tile/useRowTop";
-import { useView } from "@/lib/page/state/useTab";
+import { type NamedTx, useWaiting } from "@/lib/page/state/tile/useWaiting";
+import { useDisplayed, useView } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { BlockRow } from "./blockRow";
+import type { RowBlock } from "./blockRowPlaces";
+
+/** The transaction that a held round is about. The row prefers it to any other, while it waits and in its block. */
+const usePayment = (): NamedTx | null => null;
 
 export function TileBlocks() {
-  const { isHeld, handlers } = useHold();
-  const newest = { blocks: useView(blocksOf), tip: useView(({ tip }) => tip.height), top: useRowTop() };
+  const { isHeld: isPointedAt, handlers } = useHold();
+  const isFrozen = useDisplayed(({ held }) => held);
+  const isStepping = useWalk(({ held }) => held !== null);
+  const payment = usePayment();
+  const paidAt = useView(({ blocks }) => payment && blocks.findLast(({ txIds }) => txIds.includes(payment.id))?.height);
+  const newest = {
+    byHeight: useView(blocksOf),
+    tip: useView(({ tip }) => tip.height),
+    top: useRowTop(),
+    waiting: useWaiting(payment),
+  };
   const shown = useRef(newest);
-  if (!isHeld) shown.current = newest;
-  const { blocks, tip, top } = shown.current;
+  if (!isPointedAt || isFrozen || newest.top < shown.current.top) shown.current = newest;
+  const { byHeight, tip, top, waiting } = shown.current;
+  const blocks = Object.values(byHeight);
   const lines = useFirstLines(blocks, tip);
-  const links = { open: useOpenBlock(), hrefOf: useBlockHref() };
+  const [selection] = useSelection();
+  const selected = selection?.type === "block" ? selection.height : undefined;
   return (
     <BlockRow
       {...handlers}
-      blocks={blocks.map((block, at) => ({ ...block, first: lines[at] }))}
+      blocks={blocks.map((block, at) => ({ ...block, first: block.height === paidAt ? payment?.line : lines[at] }))}
       tip={tip}
       top={top}
-      links={links}
+      waiting={waiting}
+      links={{ open: useOpenBlock(), hrefOf: useBlockHref(), selected, hasArrowKeys: !isStepping }}
     />
   );
 }
 
-/** A validator that is far behind has fetched the newest blocks ahead of the others. */
-const blocksOf = (view: View) =>
-  [...view.blocks.slice(-ROW_PLACES), ...view.newest.filter(({ height }) => height > view.tip.height)]
-    .slice(-ROW_PLACES)
-    .map((block) => {
-      const { height, id, txCount, proposer } = block;
-      const words = blockWords(block, seatName(asOf(view, height), proposer), skippedAt(view, height));
-      return { height, id, txCount, words };
-    });
+/**
+ * By height, so that a block keeps its identity, and does not render again, when the row moves on. A validator that is far
+ * behind has fetched the newest blocks ahead of the others.
+ */
+function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
+  const ahead = view.newest.filter(({ height }) => height > view.tip.height);
+  const blocks: Record<number, RowBlock & Wanted> = {};
+  for (const block of [...view.blocks.slice(-ROW_PLACES), ...ahead].slice(-ROW_PLACES)) {
+    const { height, id, txCount, signers } = block;
+    const then = asOf(view, height);
+    const proposer = seatName(then, block.proposer);
+    const skipped = skippedAt(view, height);
+    blocks[height] = {
+      height,
+      id,
+      txCount,
+      words: blockWords(block, proposer, skipped),
+      failures: failuresBefore(block, skipped),
+      makers: { proposer, signers, seats: then.table?.n ?? 0 },
+    };
+  }
+  return blocks;
+}

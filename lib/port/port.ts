@@ -21,6 +21,7 @@ import type { Rejection } from "@/lib/protocol/chain/rejection";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
 import type { StateBinding } from "@/lib/protocol/chain/stateBinding";
 import type { SubmitterProof } from "@/lib/protocol/chain/submitter";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { ActiveFault, Fault, FaultFact } from "@/lib/trace/fault";
 import type { AgendaView, ObserverReason, RequestView, TraceEvent, TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
@@ -196,6 +197,8 @@ export type Question =
   /** Refuses with `pool-full` the transactions of that request which wait for room in the mempool. */
   | { readonly type: "withdraw"; readonly request: string }
   | { readonly type: "transaction"; readonly txId: TxId }
+  /** The transaction itself, from the mempool or from a stored block. */
+  | { readonly type: "content"; readonly txId: TxId }
   | { readonly type: "block"; readonly height: Height }
   /** Consecutive final blocks: at most 256, or `count`, and about 1.5 MiB, none beyond the last. */
   | { readonly type: "blocks"; readonly from: Height; readonly count?: number }
@@ -254,6 +257,8 @@ export type NodeResponse =
   | { readonly type: "submitAll"; readonly results: readonly SubmitResponse[] }
   | { readonly type: "withdraw" }
   | { readonly type: "transaction"; readonly status: TxStatus & { readonly first?: Height } }
+  /** `height`: that of its block, or the current height while it waits. */
+  | { readonly type: "content"; readonly content: { readonly tx: Transaction; readonly height: Height } | null }
   | { readonly type: "block"; readonly block: BlockDetail | null }
   | { readonly type: "blocks"; readonly blocks: readonly StoredBlock[] }
   /** Null if the store has every block from height 1. */

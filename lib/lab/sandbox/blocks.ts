@@ -9,11 +9,12 @@ import type { Host, World } from "@/lib/lab/simulator/world/world";
 import type { Checked } from "@/lib/port/sandbox";
 import type { VrfCheck } from "@/lib/protocol/chain/checks";
 import { withSet } from "@/lib/protocol/chain/genesis";
-import type { Height } from "@/lib/protocol/chain/ids";
+import type { Height, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
 import { verifyBlock } from "@/lib/protocol/lightClient/block";
 import type { CheckStep } from "@/lib/protocol/lightClient/steps";
+import { finalContent, pooledContent } from "@/lib/validator/runtime/content";
 import { blockDetail } from "@/lib/validator/runtime/proofs";
 import { tileIn } from "@/lib/validator/storage/tables";
 
@@ -23,6 +24,14 @@ export function detailIn(host: Host, height: Height): Promise<BlockDetail | null
   const tile = async (tier: number, column: number) =>
     unwritten.findLast((it) => it.tier === tier && it.column === column)?.bytes ?? tileIn(host.disk, tier, column);
   return blockDetail({ block: async (at) => finalIn(host, at), tile }, height);
+}
+
+/** A transaction of the host's mempool or chain, with the height at which it waits or is final. */
+export function contentIn(host: Host, txId: TxId) {
+  const place = host.disk.places.get(txId);
+  const unwritten = host.writes.flatMap(({ batch }) => batch.final?.blocks ?? []);
+  const block = place ? finalIn(host, place.height) : unwritten.find(({ txIds }) => txIds.includes(txId));
+  return (host.node && pooledContent(host.node, txId)) ?? finalContent(block, txId);
 }
 
 export async function checkIn(world: World, host: Host, detail: BlockDetail, nowMs: () => number): Promise<Checked> {

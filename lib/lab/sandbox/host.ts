@@ -16,7 +16,7 @@ import {
 } from "@/lib/port/sandbox";
 import { withSigners } from "@/lib/validator/machine/evidence";
 import { bootImageOf } from "@/lib/validator/storage/tables";
-import { checkIn, detailIn } from "./blocks";
+import { checkIn, contentIn, detailIn } from "./blocks";
 import { lookAt } from "./envelopes";
 import type { Dapp } from "./ethereum/dapp";
 import { createPageFeed, note, onDrawn, type PageFeed, renew, tell } from "./pageFeed";
@@ -191,6 +191,8 @@ function answerFrom({ timeline, host: index, past, base }: PageFeed, question: Q
       const place = host?.disk.places.get(question.txId);
       return { type: "transaction", status: status ?? (place ? { type: "final", ...place } : { type: "unknown" }) };
     }
+    case "content":
+      return { type: "content", content: host === undefined ? null : contentIn(host, question.txId) };
     case "blocks": {
       const count = Math.min(question.count ?? BLOCKS_MAX, BLOCKS_MAX);
       return host === undefined

@@ -1,15 +1,46 @@
 import { expect, test } from "vitest";
 import { ANSWER_TAG, ANSWERS_NAMESPACE, ENVELOPE_TAG } from "@/lib/protocol/chain/envelopeTags";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { block, entered, viewOf } from "@/lib/trace/testing/samples";
-import { lackWords, mayFallBehind, rowHeights, rowTop, txLine } from "./blockRow";
+import { isDelayed, lackWords, mayFallBehind, rowHeights, rowRoom, rowTop, txLine, waitingIn } from "./blockRow";
 
 const view = viewOf([entered(), { type: "final", block: block(1), synced: false }]);
 
-test("the row ends at the highest known block, and a short chain starts at the left", () => {
-  expect(rowHeights(0)).toEqual([]);
-  expect(rowHeights(2)).toEqual([1, 2]);
-  expect(rowHeights(14)).toEqual([9, 10, 11, 12, 13, 14]);
+test("the row ends with the place of the next block, and a short chain starts at the left", () => {
+  expect(rowHeights(0, 6)).toEqual([1]);
+  expect(rowHeights(2, 6)).toEqual([1, 2, 3]);
+  expect(rowHeights(14, 6)).toEqual([10, 11, 12, 13, 14, 15]);
+});
+
+test.each([
+  ["a phone", 330, 44, { places: 3, isWide: false, isTall: false }],
+  ["a small tile", 623, 38, { places: 6, isWide: false, isTall: false }],
+  ["a large tile", 936, 54, { places: 6, isWide: false, isTall: false }],
+  ["a laptop", 1_280, 44, { places: 7, isWide: true, isTall: false }],
+  ["a desktop", 2_400, 76, { places: 10, isWide: true, isTall: true }],
+])("the places of the row in %s", (_, widthPx, heightPx, room) => {
+  expect(rowRoom(widthPx, heightPx)).toEqual(room);
+});
+
+test("the newest transaction stands for all that wait, and nothing waits once a block has taken them", () => {
+  const ids = ["aa", "bb"].map((digits) => digits.repeat(32) as TxId);
+  const pooled = [
+    entered(),
+    { type: "pooled", count: 2, ids, sizes: [9, 9], own: false },
+    { type: "pool", waiting: 2, own: 0 },
+  ] as const;
+  expect(waitingIn(viewOf(pooled))).toEqual({ id: ids[1], count: 2 });
+  const final = { type: "final", block: block(1, { txIds: ids, txCount: 2 }), synced: false } as const;
+  expect(waitingIn(viewOf([...pooled, final]))).toBeUndefined();
+});
+
+test("transactions are delayed after a round's time, and at once at a validator that is paused", () => {
+  const waiting = { ...viewOf([entered()]), mode: { type: "validating" }, waitingSince: 0 } as const;
+  const roundMs = waiting.table?.params.roundMs ?? 0;
+  expect(isDelayed({ ...waiting, at: roundMs })).toBe(false);
+  expect(isDelayed({ ...waiting, at: roundMs + 1 })).toBe(true);
+  expect(isDelayed({ ...waiting, at: 0, mode: { type: "paused" } })).toBe(true);
 });
 
 test("the highest known block is the validator's own, one that its peers report, or one of another tab", () => {

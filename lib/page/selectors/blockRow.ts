@@ -1,7 +1,8 @@
 /**
- * The row of blocks in a tile. It ends at the table's height instead of the validator's own, so that a height has the same
- * place in all tiles, and the blocks that a validator lacks are gaps.
+ * The row of blocks. It follows the table's height instead of the validator's own, so that a height has the same place in all
+ * windows of one size, and the blocks that a validator lacks are gaps.
  */
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Params } from "@/lib/protocol/chain/params";
 import { changeIn } from "@/lib/protocol/chain/seatChange";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
@@ -9,13 +10,36 @@ import type { View } from "@/lib/trace/view";
 import { sealingLabel } from "./envelopeWords";
 import { lineOf, payloadText } from "./payload";
 
-/** The same number at every width, so that the blocks of two windows line up. */
-export const ROW_PLACES = 6;
+/** The most places that a row has. */
+export const ROW_PLACES = 10;
+/** The same number in all tiles, so that two windows of nearly equal size line up. */
+export const TILE_PLACES = 6;
+/** The width of a place that shows a payment's text, and of one that has room for the block's ID too. */
+const PLACE_PX = { narrow: 104, wide: 168 };
+const TILE_PX_MIN = 540;
+/** The height of a row with three lines. */
+const TALL_PX = 64;
 
-/** The heights of the row's places, oldest first. A short chain starts at the left. */
-export function rowHeights(top: number): readonly number[] {
-  const count = Math.min(ROW_PLACES, top);
-  return Array.from({ length: count }, (_, at) => top - count + 1 + at);
+export interface RowRoom {
+  readonly places: number;
+  /** Whether a block shows its ID. */
+  readonly isWide: boolean;
+  /** Whether a block shows its proposer and signers. */
+  readonly isTall: boolean;
+}
+
+export function rowRoom(widthPx: number, heightPx: number): RowRoom {
+  const places =
+    widthPx < TILE_PX_MIN
+      ? Math.max(2, Math.floor(widthPx / PLACE_PX.narrow))
+      : Math.min(ROW_PLACES, Math.max(TILE_PLACES, Math.floor(widthPx / PLACE_PX.wide)));
+  return { places, isWide: widthPx / places >= PLACE_PX.wide, isTall: heightPx >= TALL_PX };
+}
+
+/** The heights of the row's places, oldest first. The last one is that of the next block. A short chain starts at the left. */
+export function rowHeights(top: number, places: number): readonly number[] {
+  const count = Math.min(places, top + 1);
+  return Array.from({ length: count }, (_, at) => top + 2 - count + at);
 }
 
 /**
@@ -31,6 +55,25 @@ export const mayFallBehind = ({ mode, behindBy, catchUp, faults }: View): boolea
   behindBy > 0 ||
   catchUp !== undefined ||
   faults.some(({ fault }) => fault.type !== "withhold");
+
+export interface Waiting {
+  /** The transaction that stands for all. Undefined if the events did not list it. */
+  readonly id: TxId | undefined;
+  readonly count: number;
+}
+
+/** What waits in the mempool, named by the newest transaction, so that each new payment is seen to arrive. */
+export function waitingIn({ pool, waitingSince }: View): Waiting | undefined {
+  // After a block, `pool.waiting` is out of date until the next report of the mempool.
+  const count = Math.max(pool.shown.length, waitingSince === null ? 0 : pool.waiting);
+  return count === 0 ? undefined : { id: pool.shown.at(-1)?.id, count };
+}
+
+/** Whether transactions wait for longer than they do at a healthy table. */
+export const isDelayed = (view: View): boolean =>
+  mayFallBehind(view) ||
+  view.rounds.length > 1 ||
+  (view.table !== null && view.at - (view.waitingSince ?? view.at) > view.table.params.roundMs);
 
 /** Says which blocks a validator lacks whose chain ends at `tip`. */
 export function lackWords(tip: number, top: number): string {

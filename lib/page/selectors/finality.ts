@@ -8,14 +8,18 @@ export type Grounds = "verified" | "descent";
 export const groundsOf = ({ signers }: Pick<BlockSummary, "signers">): Grounds =>
   signers === null ? "descent" : "verified";
 
+/** The number of rounds that failed at a block's height. Skipped rounds do not count (P44). */
+export const failuresBefore = ({ finalRound }: BlockSummary, skipped: number): number =>
+  Math.max(0, (finalRound ?? 0) - skipped);
+
 /** The description of a final block for screen readers. */
 export function blockWords(block: BlockSummary, proposer: string, skipped = 0): string {
-  const { height, txCount, signers, finalRound } = block;
+  const { height, txCount, signers } = block;
   const grounds =
     signers === null
       ? "final with a later block, signatures not checked here"
       : `final with ${countOf(signers.length, "signature")}`;
-  const failed = (finalRound ?? 0) - skipped;
-  const rounds = failed <= 0 ? "" : `, after ${countOf(failed, "failed round")}`;
+  const failed = failuresBefore(block, skipped);
+  const rounds = failed === 0 ? "" : `, after ${countOf(failed, "failed round")}`;
   return `Block ${height}, ${countOf(txCount, "transaction")}, proposed by ${proposer}, ${grounds}${rounds}`;
 }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { err } from "@/lib/base/result";
 import type { Question } from "@/lib/port/port";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { KEEP_WINDOW } from "@/lib/validator/machine/state/joinState";
 import { idIn, txOf } from "@/lib/validator/machine/testing/testChain";
@@ -41,6 +42,22 @@ test("P19: a transaction is unknown while only its ID has arrived, in a proposal
   const response = await answerTo({ type: "transaction", txId }, { runner, tracer, injector: NO_FAULTS });
   network.stop();
   expect(response).toEqual({ type: "transaction", status: { type: "unknown" } });
+});
+
+test("a transaction's content is read from the mempool, and then from its block", async () => {
+  const network = await createTestNetwork(4);
+  const [host] = network.hosts as [TestHost];
+  const { runner, tracer } = host;
+  const ask = (txId: TxId) => answerTo({ type: "content", txId }, { runner, tracer, injector: NO_FAULTS });
+  const tx = txOf("Eve pays Dee 5");
+  const txId = present((await runner.submit(tx)).id, "the id");
+  expect(tracer.view.final).toBe(0);
+  expect(await ask(txId)).toMatchObject({ content: { tx: { payload: tx.payload } } });
+  await network.until(() => tracer.view.final === 1);
+  const height = tracer.view.blocks.find(({ txCount }) => txCount === 1)?.height;
+  expect(await ask(txId)).toMatchObject({ content: { tx: { payload: tx.payload }, height } });
+  expect(await ask("00".repeat(32) as TxId)).toEqual({ type: "content", content: null });
+  network.stop();
 });
 
 test("P22: a query for a pruned block or proof fails with `pruned`, and names the first height that is kept", async () => {

@@ -18,6 +18,7 @@ import { isUnsendable, UNSENDABLE } from "@/lib/validator/machine/state/submitte
 import { withUnstored } from "@/lib/validator/machine/state/unstored";
 import { writeRecording } from "@/lib/validator/recording/replay";
 import type { Tracer } from "@/lib/validator/recording/tracer";
+import { contentOf } from "@/lib/validator/runtime/content";
 import { keptStart } from "@/lib/validator/runtime/keptStart";
 import { blockDetail, consistencyProof, inclusionBundle, placeOf, seatSteps } from "@/lib/validator/runtime/proofs";
 import { receiptOf } from "@/lib/validator/runtime/receipt";
@@ -88,15 +89,10 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
     case "withdraw":
       runner.withdraw(question.request);
       return { type: "withdraw" };
-    case "transaction": {
-      const status = await statusOf(runner.node, store, question.txId);
-      const { height, logIndex } = runner.node.kept;
-      // This is no error, because clients poll for transactions that have not arrived yet.
-      return {
-        type: "transaction",
-        status: status.type === "unknown" && logIndex > 0 ? { ...status, first: height } : status,
-      };
-    }
+    case "transaction":
+      return { type: "transaction", status: withFirst(runner.node, await statusOf(runner.node, store, question.txId)) };
+    case "content":
+      return { type: "content", content: await contentOf(runner.node, store, question.txId) };
     case "block":
       return { type: "block", block: await blockDetail(store, question.height) };
     case "blocks":
@@ -169,6 +165,10 @@ async function answerFrom(question: Question, responder: Responder): Promise<Nod
       return unreachable(question);
   }
 }
+
+/** An unknown transaction may be in a pruned block. This is no error, because clients poll for those that have not arrived yet. */
+const withFirst = ({ kept }: NodeState, status: TxStatus) =>
+  status.type === "unknown" && kept.logIndex > 0 ? { ...status, first: kept.height } : status;
 
 function isPooledEnvelope({ pool, table }: NodeState, txId: TxId): boolean {
   const tx = pooledTx(pool, txId);

@@ -92,7 +92,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
   },
   "It decides where or when something is drawn.": {
     blockLines: "blockLines",
-    blockRow: "mayFallBehind rowHeights",
+    blockRow: "isDelayed mayFallBehind rowHeights rowRoom waitingIn",
     gridPlan: "gridPlan",
     hurry: "isHurried racingIntervalMs",
     markChoice: "chooseMarks",

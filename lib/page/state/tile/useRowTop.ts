@@ -1,9 +1,10 @@
 "use client";
-/** The table's height as a tile knows it: from its own validator, and from the other validators of this browser. */
+/** The table's height as a page knows it: from its own validator, and from the other validators of this browser. */
 import { useEffect, useState } from "react";
 import { mayFallBehind, rowTop } from "@/lib/page/selectors/blockRow";
 import { untilUpdateMs } from "@/lib/page/selectors/renderInterval";
 import { pageTimers } from "@/lib/page/state/browser/timers";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useDisplayed, useTab } from "@/lib/page/state/useTab";
 
 export function useRowTop(): number {
@@ -29,5 +30,7 @@ export function useRowTop(): number {
       cancel?.();
     };
   }, [isWanted, browser, session]);
-  return useDisplayed(({ view, held }) => rowTop(view, held ? 0 : browserTip));
+  const top = useDisplayed(({ view, held }) => rowTop(view, held ? 0 : browserTip));
+  // A held round has the last place at every step, also after its block is final.
+  return useWalk(({ held }) => (held === null ? undefined : held.height - 1)) ?? top;
 }
