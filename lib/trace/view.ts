@@ -143,7 +143,7 @@ export interface Silence {
 export interface VoteView {
   readonly seat: Seat;
   readonly at: number;
-  /** Absent in a vote to skip, and in the first view of a trace of release 1.4.0 or older. */
+  /** Absent in a nullify vote, and in the first view of a trace of release 1.4.0 or older. */
   readonly blockId?: BlockId | undefined;
 }
 

@@ -26,7 +26,7 @@ describe("the monitor of a chaos run", () => {
       [],
     ],
     [
-      "no double vote for an attestation followed by a vote to skip the round",
+      "no double vote for an attestation followed by a vote to give up the round",
       [vote("attest"), vote("nullify", "")],
       [],
     ],
@@ -51,7 +51,7 @@ describe("the monitor of a chaos run", () => {
       ["seat 2 at 5/1, propose: propose a, propose b"],
     ],
     [
-      "a double vote if a validator votes both to finalize and to skip a round",
+      "a double vote if a validator votes both to finalize and to give up a round",
       [vote("finality"), vote("nullify", "")],
       ["seat 2 at 5/1, resolve: finality a, nullify "],
     ],

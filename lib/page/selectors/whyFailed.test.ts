@@ -100,7 +100,7 @@ describe("why a round failed", () => {
     ]);
   });
 
-  test("gives no explanation for a round that was not abandoned", () => {
+  test("gives no explanation for a round that was not given up", () => {
     expect(why(entered(0), drawn(1), counted("attest", 1))).toBeNull();
     expect(why(entered(0), counted("nullify", 1))).toBeNull();
     expect(whyFailed(events(entered(0), ...givenUp(1)), 7, 0, TEST_TABLE)).toBeNull();

@@ -143,11 +143,11 @@ describe("verifying a message checks", () => {
     expect(asked(message, context(null, certificate)).signatures).toEqual([]);
   });
 
-  const skipped = nullified([0, 1, 3]);
-  const [{ 1: attestation }, { 1: nullification }] = [votesIn(attested([0, 1, 3])), votesIn(skipped)];
+  const givenUp = nullified([0, 1, 3]);
+  const [{ 1: attestation }, { 1: nullification }] = [votesIn(attested([0, 1, 3])), votesIn(givenUp)];
   test.each([
     ["only once, if the same attestation was verified earlier", attested([0, 1, 3]), attestation, [0, 3]],
-    ["only once, if the same nullify vote was verified earlier", skipped, nullification, [0, 3]],
+    ["only once, if the same nullify vote was verified earlier", givenUp, nullification, [0, 3]],
     [
       "even if the signer's vote was verified earlier with a different signature",
       attested([0, 1, 3]),
@@ -162,7 +162,7 @@ describe("verifying a message checks", () => {
     ],
     [
       "even if the signer's nullify vote with a different reason was verified earlier",
-      skipped,
+      givenUp,
       { ...nullification, reason: 2 },
       [0, 1, 3],
     ],

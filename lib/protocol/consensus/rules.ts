@@ -179,7 +179,7 @@ function isJustified(context: StepContext, carriedFrom: Round | null, blockId: B
   return allNullified(context.state, carriedFrom === null ? 0 : carriedFrom + 1, current.round);
 }
 
-/** True when every round of [from, until) has a nullification certificate, or a revival has skipped it. */
+/** True when every round of [from, until) has a nullification certificate, or a revival has passed over it. */
 function allNullified(state: State, from: Round, until: Round): boolean {
   for (let round = from; round < until; round++)
     if (!state.current.rounds.get(round)?.nullified && !isSkipped(state, round)) return false;

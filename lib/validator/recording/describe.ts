@@ -116,7 +116,7 @@ export const idsOf = (node: NodeState, blockId: BlockId): readonly TxId[] =>
 
 /**
  * P24: describes a fork by the two conflicting blocks and the seats that signed both in one round. Across rounds an honest
- * validator may sign both, because liars can complete a certificate that skips the first round.
+ * validator may sign both, because liars can complete a certificate that gives up the first round.
  */
 export function haltedFact([a, b]: readonly [FinalityCertificate, FinalityCertificate]): TraceFact {
   const liars = a.round === b.round ? a.signers.filter((seat) => b.signers.includes(seat)) : [];

@@ -22,7 +22,7 @@ const FORGOTTEN_HEIGHTS = 3;
 export function failsDoubleSignCheck(context: StepContext, vote: SlotMessage): boolean {
   const { seat, voteFloor, current } = context.state;
   if (vote.seat !== seat || vote.height < voteFloor) return false;
-  // P43: a revival has skipped the rounds whose votes this seat may have forgotten.
+  // P43: a revival has passed over the rounds whose votes this seat may have forgotten.
   if (vote.round < (revivalAt(context.state, vote.height)?.round ?? 0)) return false;
   const remembered = vote.height === current.height ? ownIn(context, vote) : undefined;
   if (remembered === undefined) enterAmnesia(context);

@@ -1,5 +1,5 @@
 /**
- * P43: what a revival changes in the rules. The participants skip to a round in which no validator can have voted, so those
+ * P43: what a revival changes in the rules. The participants jump to a round in which no validator can have voted, so those
  * that have lost memory may vote again. lib/validator/machine/requests/reviving.ts agrees on that round.
  */
 import type { AttestationCertificate } from "@/lib/protocol/chain/certificate";
@@ -24,7 +24,7 @@ export function isSkipped(state: State, round: Round): boolean {
   return height > revival.height || round > (revival.finalRound ?? -1);
 }
 
-/** The highest attestation certificate below a round, except in skipped rounds, whose blocks may be lost. */
+/** The highest attestation certificate below a round, except in rounds that a revival has passed over, whose blocks may be lost. */
 export const carriable = (state: State, below = Number.POSITIVE_INFINITY): AttestationCertificate | null =>
   highestAttested(state.current, (round) => round < below && !isSkipped(state, round));
 
