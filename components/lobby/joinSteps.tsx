@@ -1,5 +1,5 @@
 "use client";
-/** The steps of joining a table, with their durations. */
+/** The steps of joining a table: a row on the joining screen, and a list with their durations in the tab's own menu. */
 import { Check } from "lucide-react";
 import { cn } from "@/components/ui/cn";
 import { useTabState, useView } from "@/lib/page/state/useTab";
@@ -41,10 +41,8 @@ export function JoinSteps({ layout }: JoinStepsProps) {
           >
             <StepSign isDone={doneAtMs !== null} isNext={isNext} />
             <span>{`${word}${count}`}</span>
-            {doneAtMs !== null && (
-              <span className={cn("font-mono text-muted text-xs", layout === "list" && "ml-auto")}>
-                {`${Math.round(doneAtMs - before)} ms`}
-              </span>
+            {layout === "list" && doneAtMs !== null && (
+              <span className="ml-auto font-mono text-muted text-xs">{`${Math.round(doneAtMs - before)} ms`}</span>
             )}
           </li>
         );
