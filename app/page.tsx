@@ -17,11 +17,20 @@ import { WithoutTable } from "@/components/landing/withoutTable";
 import { OriginsProvider } from "@/components/shell/origins";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
+import { NeedsScripts } from "@/components/ui/needsScripts";
 import { VERSION } from "@/lib/base/version";
 import { originOf } from "@/lib/network/http/door";
 import { packagePath } from "@/lib/network/server/front/packages";
 
-export default async function LandingPage() {
+export default function LandingPage() {
+  return (
+    <NeedsScripts>
+      <Landing />
+    </NeedsScripts>
+  );
+}
+
+async function Landing() {
   const origins = await originsHere();
   return (
     <div className="mx-auto flex min-h-dvh max-w-6xl flex-col px-5 sm:px-8 2xl:max-w-7xl">

@@ -15,11 +15,7 @@ async function startTable(page: Page, network: Network, start: string | RegExp):
   network.adopt(page);
   await page.goto("/");
   const settles = page.getByRole("checkbox", { name: /^Settle on a Layer 1.*committee bridge for test networks/ });
-  // A tick before hydration would be lost.
-  await expect(async () => {
-    await page.getByRole("checkbox", { name: /^Ethereum chain/ }).click();
-    await expect(settles).toBeVisible({ timeout: 500 });
-  }).toPass();
+  await page.getByRole("checkbox", { name: /^Ethereum chain/ }).check();
   await settles.check();
   await page.getByRole("button", { name: "Start a table" }).click();
   await page.getByRole("button", { name: start }).click({ timeout: JOIN_MS });

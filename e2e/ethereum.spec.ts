@@ -31,11 +31,8 @@ test("a visitor gets funds, pays another tab in ether and in a token, and adds t
 }) => {
   network.adopt(ada);
   await ada.goto("/");
-  // A tick before hydration would be lost.
-  await expect(async () => {
-    await ada.getByRole("checkbox", { name: /^Ethereum chain/ }).click();
-    await expect(ada.getByText("Wallets and Ethereum tools can use")).toBeVisible({ timeout: 500 });
-  }).toPass();
+  await ada.getByRole("checkbox", { name: /^Ethereum chain/ }).check();
+  await expect(ada.getByText("Wallets and Ethereum tools can use")).toBeVisible();
   await ada.getByRole("checkbox", { name: /^Open to programs/ }).check();
   await ada.getByRole("button", { name: "Start a table" }).click();
   await expect(ada.getByText("This table has an Ethereum chain")).toBeVisible({ timeout: JOIN_MS });

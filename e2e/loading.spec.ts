@@ -94,6 +94,50 @@ test("a page shows a loading message until its scripts arrive", async ({ page, n
   }
 });
 
+test("before its scripts arrive, no page takes input that it would lose", async ({ page, network }) => {
+  const code = await network.room();
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  await page.route(SCRIPTS, (route) => released.then(() => route.continue()));
+  async function open(path: string): Promise<void> {
+    await page.goto(path, { waitUntil: "commit" });
+    await page.waitForFunction(() => document.readyState !== "loading");
+  }
+  // A form with an action needs no script.
+  const enabled = page.locator(
+    ":is(button, input, select, textarea):enabled:not([aria-disabled=true], form[action] *)",
+  );
+  const others = ["/sandbox", "/replay", "/m/0123456789abcdef", `/remote/${"ab".repeat(16)}`, "/nothing-here"];
+  for (const path of [`/r/${code}`, `/r/${code}/block/1`, `/four/${code}`, ...others, "/docs"]) {
+    await open(path);
+    await expect(enabled, path).toHaveCount(0);
+  }
+  await page.getByRole("searchbox").fill("quorum");
+  await page.keyboard.press("Enter");
+  await expect(page.getByRole("searchbox")).toHaveAttribute("value", "quorum");
+
+  await open("/");
+  await expect(enabled).toHaveCount(0);
+  await expect(page.getByLabel("Join with a code")).toBeDisabled();
+  release();
+  await page.getByLabel("Join with a code").fill(code);
+  await page.keyboard.press("Enter");
+  await expect(page).toHaveURL(new RegExp(`/r/${code}`));
+});
+
+test("after Back, the options show what a new table would get", async ({ page }) => {
+  await page.goto("/");
+  const ethereum = page.getByRole("checkbox", { name: /^Ethereum chain/ });
+  await ethereum.check();
+  await page.getByRole("link", { name: "Manual" }).click();
+  await page.waitForURL("/docs");
+  await page.goBack();
+  await expect(ethereum).toBeEnabled();
+  await expect(page.getByText("Wallets and Ethereum tools can use")).toHaveCount(Number(await ethereum.isChecked()));
+});
+
 test("the server tolerates spaces, dashes, case and trailing punctuation in a typed URL", async ({
   request,
   baseURL,

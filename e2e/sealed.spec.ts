@@ -11,13 +11,9 @@ const stages = (page: Page) => page.getByRole("list", { name: "Progress" }).firs
 async function startFromForm(network: Network, page: Page): Promise<Actor> {
   const actor = network.adopt(page);
   await page.goto("/");
-  // A click before hydration would be lost. The form validates this field only after hydration.
   const name = page.getByRole("textbox", { name: "Name", exact: true });
-  await expect(async () => {
-    await name.fill("");
-    await name.fill("x".repeat(41));
-    await expect(name).toHaveAttribute("aria-invalid", "true", { timeout: 500 });
-  }).toPass();
+  await name.fill("x".repeat(41));
+  await expect(name).toHaveAttribute("aria-invalid", "true");
   await name.fill("Auction");
   await page.getByRole("button", { name: "Start a table" }).click();
   await expect(page.getByText("1/4").first()).toBeVisible({ timeout: JOIN_MS });

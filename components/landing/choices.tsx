@@ -46,7 +46,7 @@ export const Choice = ({ name, title, text, isWide = false, checked, onChoose }:
   <label
     data-selected={checked}
     data-wide={isWide}
-    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)] data-[wide=true]:col-span-2"
+    className="relative flex flex-col rounded-md border border-line px-3 py-2 transition-colors hover:border-edge has-focus-visible:outline-2 has-focus-visible:outline-ink has-focus-visible:outline-offset-2 has-disabled:opacity-45 has-checked:border-ink has-checked:bg-raised has-checked:shadow-[inset_0_0_0_1px_var(--ink)] data-[wide=true]:col-span-2"
   >
     <input type="radio" name={name} checked={checked} onChange={onChoose} className="sr-only" />
     <span className="font-medium text-sm">{title}</span>

@@ -35,7 +35,7 @@ export function SeatsField({ seats, fault, onChange }: SeatsFieldProps) {
           autoComplete="off"
           value={typed ?? seats}
           onChange={(event) => type(event.target.value)}
-          className="touchable h-7 w-14 rounded-md border border-edge/70 bg-page text-center font-mono font-semibold text-lg transition-colors hover:border-edge aria-invalid:border-fail"
+          className="touchable h-7 w-14 rounded-md border border-edge/70 bg-page text-center font-mono font-semibold text-lg transition-colors hover:border-edge aria-invalid:border-fail disabled:opacity-45"
         />
       </div>
       <input
@@ -50,7 +50,7 @@ export function SeatsField({ seats, fault, onChange }: SeatsFieldProps) {
           setTyped(null);
           onChange(seatsAt(event.target.valueAsNumber));
         }}
-        className="slider"
+        className="slider disabled:opacity-45"
       />
       <p id={`${id}-about`} className={cn("min-h-4 text-xs", fault === undefined ? "text-faint" : "text-fail")}>
         {fault ?? quorumSentence(seats)}

@@ -23,7 +23,8 @@ export function StartForm() {
   }
 
   return (
-    <form onSubmit={submit} noValidate className="flex flex-col gap-4">
+    // After Back or a reload, a browser would restore ticks that the state of the form does not have.
+    <form onSubmit={submit} autoComplete="off" noValidate className="flex flex-col gap-4">
       <h2 className="font-semibold text-xl tracking-tight">Options for a new table</h2>
       <Field label="Name" hint="Visible to everyone at the table." fault={faults.name}>
         {(aria) => (

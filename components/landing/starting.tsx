@@ -33,18 +33,16 @@ export function useStart(label: string, isFour = false) {
   const chosen = useTableForm().form;
   const form = isFour ? { ...chosen, seats: QUARTERS, byInvitation: false } : chosen;
   const [error, setError] = useState<UserError | null>(null);
-  // A press before hydration would be lost, so the button is disabled until then.
-  const [phase, setPhase] = useState<"loading" | "ready" | "asking">("loading");
+  const [isAsking, setAsking] = useState(false);
   useEffect(() => {
-    const ready = () => setPhase("ready");
-    ready();
+    const ready = () => setAsking(false);
     // Back may show this page from the browser's cache, as it was while the table started.
     window.addEventListener("pagehide", ready);
     return () => window.removeEventListener("pagehide", ready);
   }, []);
 
   async function start(): Promise<void> {
-    setPhase("asking");
+    setAsking(true);
     setError(null);
     const created = await loadCreateTable()
       .then(({ createTable }) => createTable(fetch, form))
@@ -56,14 +54,14 @@ export function useStart(label: string, isFour = false) {
       return isFour ? window.location.assign(fourPath(code)) : router.push(`/r/${code}`);
     }
     setError(created.error);
-    setPhase("ready");
+    setAsking(false);
   }
 
   const button: ButtonProps = {
     variant: "primary",
     size: "lg",
-    disabled: phase !== "ready" || !isFine(faultsOf(form)),
-    children: phase === "asking" ? "Starting…" : error === null ? label : "Try again",
+    disabled: isAsking || !isFine(faultsOf(form)),
+    children: isAsking ? "Starting…" : error === null ? label : "Try again",
   };
   return { start: () => void start(), error, button };
 }

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { Mark } from "@/components/theme/mark";
 import { ThemeToggle } from "@/components/theme/themeToggle";
 import { Input } from "@/components/ui/field";
+import { NeedsScripts } from "@/components/ui/needsScripts";
 import { VERSION } from "@/lib/base/version";
 import { HOME } from "@/lib/page/manual/addresses";
 import type { Chapter, Entry, Page } from "@/lib/page/manual/manual";
@@ -40,7 +41,9 @@ export function Frame({ chapters, page, query, children }: FrameProps) {
         <a href={HOME} className="touchable mr-auto flex items-center text-muted hover:text-ink">
           Manual {VERSION}
         </a>
-        <ThemeToggle />
+        <NeedsScripts>
+          <ThemeToggle />
+        </NeedsScripts>
         <form action={HOME} className="w-full sm:w-56">
           <Input
             type="search"
