@@ -1,7 +1,7 @@
 /** What the manual promises about a browser's storage: the list, Forget, a full disk and an eviction. */
 import { expect, type Page } from "@playwright/test";
 import { defaultEvm, EVM_MAX_TX_BYTES } from "@/lib/protocol/chain/evmParams";
-import { type Actor, expectFinal, expectRole, JOIN_MS, openView, test } from "./actors";
+import { type Actor, createNetwork, expectFinal, expectRole, JOIN_MS, openView, test } from "./actors";
 import { notices, press } from "./visitor";
 
 const DELETE = "Delete the keys and forget";
@@ -78,6 +78,21 @@ test("Forget names what is lost, refuses while the table runs, and then deletes 
   expect(await start.evaluate(() => JSON.stringify(localStorage))).not.toContain(code);
   expect(await start.evaluate(() => localStorage.getItem("roundtable/windows"))).toBe('[{"query":"seat=another"}]');
   await expectFinal(ben, (await ben.submit("still here")).id);
+});
+
+test("Forget warns of no validator in a browser that has only watched", async ({ network, browser }) => {
+  const [ada] = (await network.open(1, named("Watched"))) as [Actor];
+  const context = await browser.newContext();
+  const visitor = await createNetwork(context, network.origin).tab(codeOf(ada));
+  await expectRole(visitor, "observing");
+  const { page } = visitor;
+  await page.goto(network.origin);
+  await press(page, "Forget Watched");
+  await expect(listOf(page).getByRole("alert")).toContainText("Delete this table");
+  await expect(listOf(page)).not.toContainText("will be deleted");
+  await press(page, "Delete and forget");
+  await expect(listOf(page)).toBeHidden();
+  await context.close();
 });
 
 test("a table that an earlier release has dropped from the list is listed, also after a tab closed while deleting it", async ({

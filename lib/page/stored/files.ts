@@ -1,4 +1,5 @@
 /** The journals and Ethereum chains in the browser's private file system. */
+import type { Bytes } from "@/lib/base/bytes";
 import { networkOfStore } from "@/lib/evm/browser/messages";
 import { JOURNAL_FOLDER, seatOfFile } from "@/lib/validator/storage/journal/browserFiles";
 import { readSeatName, type SeatName } from "@/lib/validator/storage/seats";
@@ -23,6 +24,9 @@ export async function listFiles() {
   }
   return { journals, chains };
 }
+
+export const contentsOf = async ({ folder, entry }: StoredFile): Promise<Bytes> =>
+  new Uint8Array(await (await (await folder.getFileHandle(entry.name)).getFile()).arrayBuffer());
 
 export async function bytesOfFile({ entry }: StoredFile): Promise<number> {
   if (entry instanceof FileSystemFileHandle) return (await entry.getFile()).size;

@@ -9,7 +9,7 @@ import { type RecentTable, recentTables } from "@/lib/page/state/joining/recentT
 import { PRACTICE_PREFIX } from "@/lib/page/state/lab/practiceMemory";
 import { listSeats, type SeatName } from "@/lib/validator/storage/seats";
 import { type SeatSurvey, surveySeat } from "@/lib/validator/storage/survey";
-import { listFiles, type StoredFile } from "./files";
+import { contentsOf, listFiles, type StoredFile } from "./files";
 
 export interface StoredTable extends Omit<RecentTable, "code"> {
   /** Never passes to another table with the same room code, because an open question refers to it. */
@@ -18,7 +18,7 @@ export interface StoredTable extends Omit<RecentTable, "code"> {
   readonly code: string | null;
   /** False for an earlier table whose room code a later table has. What is stored by code alone belongs to the later one. */
   readonly ownsCode: boolean;
-  readonly seats: (SeatName & Pick<SeatSurvey, "purpose">)[];
+  readonly seats: (SeatName & SeatSurvey)[];
   readonly journals: StoredFile[];
   readonly chains: StoredFile[];
   /** Names in local storage. */
@@ -30,7 +30,8 @@ const SURVEY_MS = 5_000;
 
 /** Newest first. `seenAtMs` is 0 if no time is known. */
 export async function storedTables(): Promise<readonly StoredTable[]> {
-  const [seats, { journals, chains }] = await Promise.all([surveySeats(), listFiles()]);
+  const { journals, chains } = await listFiles();
+  const seats = await surveySeats(journals);
   const tables: StoredTable[] = [];
 
   /** Finds the table that these facts describe, or adds it. */
@@ -68,14 +69,20 @@ export async function storedTables(): Promise<readonly StoredTable[]> {
 }
 
 /** A database that cannot be read may hold a validator's keys. */
-const UNREAD: SeatSurvey = { purpose: "seat", createdAtMs: 0, table: null };
+const UNREAD: SeatSurvey = { purpose: "seat", createdAtMs: 0, table: null, holds: "seat" };
 
 /** Newest first. Empty if the browser forbids storage. */
-async function surveySeats(): Promise<readonly (SeatName & SeatSurvey)[]> {
+async function surveySeats(
+  journals: readonly (StoredFile & { readonly seat: SeatName })[],
+): Promise<readonly (SeatName & SeatSurvey)[]> {
   const late = sleep(SURVEY_MS).then(() => null);
+  const journalOf =
+    ({ name }: SeatName) =>
+    () =>
+      Promise.all(journals.filter(({ seat }) => seat.name === name).map(contentsOf));
   const surveys = (await listSeats().catch(() => [])).map(async (seat) => ({
     ...seat,
-    ...((await Promise.race([surveySeat(seat.name).catch(() => null), late])) ?? UNREAD),
+    ...((await Promise.race([surveySeat(seat, journalOf(seat)).catch(() => null), late])) ?? UNREAD),
   }));
   return (await Promise.all(surveys)).toSorted((a, b) => b.createdAtMs - a.createdAtMs);
 }

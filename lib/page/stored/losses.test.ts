@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { lossesOf } from "./losses";
 
 const TABLE = { networkId: "ab", seats: [], items: ["roundtable/ethereum/ab/0xAda", "roundtable/contracts/ab/0x01"] };
@@ -20,4 +21,15 @@ test.each([
   expect(lossesOf(TABLE, { getItem: () => item })).toEqual([
     `The Ethereum account 0xAda will be lost, with any ether that it has. ${funds}`,
   ]);
+});
+
+test.each([
+  ["seat", "seat", ["1 validator will be deleted, and can never vote again."]],
+  ["practice", "seat", ["1 practice validator will be deleted, and can never vote again."]],
+  ["seat", "access", ["1 key that the table allows to read or submit will be deleted."]],
+  ["seat", "nothing", []],
+  ["practice", "nothing", []],
+] as const)("the question about a key that was made for a %s and holds %s", (purpose, holds, losses) => {
+  const seat = { name: "", roomCode: "", signingKey: "" as PublicKey, createdAtMs: 0, table: null, purpose, holds };
+  expect(lossesOf({ ...TABLE, seats: [seat], items: [] }, null)).toEqual(losses);
 });

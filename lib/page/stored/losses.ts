@@ -4,17 +4,20 @@ import { etherWords, SHORT_DIGITS } from "@/lib/page/selectors/etherWords";
 import { keyPrefix } from "@/lib/page/state/ethereum/storedKeys";
 import type { StoredTable } from "./inventory";
 
-/** One text for each loss. Empty if the table has no keys in this browser. */
+/** One text for each loss. Empty if no key in this browser controls anything. */
 export function lossesOf(
   { seats, items, networkId }: Pick<StoredTable, "seats" | "items" | "networkId">,
   local: Pick<Storage, "getItem"> | null,
 ): readonly string[] {
-  const count = (wanted: string): number => seats.filter(({ purpose }) => purpose === wanted).length;
+  const count = (wanted: string): number =>
+    seats.filter(({ purpose, holds }) => holds === "seat" && purpose === wanted).length;
+  const listed = seats.filter(({ holds }) => holds === "access").length;
   const prefix = keyPrefix(networkId ?? "");
   return [
     count("seat") > 0 && `${countOf(count("seat"), "validator")} will be deleted, and can never vote again.`,
     count("practice") > 0 &&
       `${countOf(count("practice"), "practice validator")} will be deleted, and can never vote again.`,
+    listed > 0 && `${countOf(listed, "key")} that the table allows to read or submit will be deleted.`,
     ...items.map((item) => item.startsWith(prefix) && accountLoss(item.slice(prefix.length), local?.getItem(item))),
   ].filter((loss) => loss !== false);
 }

@@ -1,24 +1,87 @@
 /** Reads what a seat's database is for, and how large it is. Takes no lock and writes nothing, so the seat may be running. */
-import { networkIdOf } from "@/lib/protocol/chain/genesis";
-import { TABLES } from "./engine";
-import { readSignedGenesis } from "./readSet";
+import type { Bytes } from "@/lib/base/bytes";
+import { type Genesis, networkIdOf } from "@/lib/protocol/chain/genesis";
+import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { changeIn } from "@/lib/protocol/chain/seatChange";
+import { type Engine, type Entry, TABLES } from "./engine";
+import { readJournal } from "./journal/journal";
+import { readTold, TOLD_IN } from "./journal/mark";
+import { EVERYTHING } from "./keys";
+import { readSets, readSignedGenesis } from "./readSet";
+import { open, poolRecord } from "./records";
 import { connect } from "./seatDatabase";
+import type { SeatName } from "./seats";
 import type { Identity } from "./store";
 
 export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
-  /** Null before the table starts, and while the genesis is only in the journal. */
+  /** Null until the store has the genesis. */
   readonly table: { readonly name: string; readonly networkId: string } | null;
+  /**
+   * What the key is good for. `purpose` does not say that, because a tab makes a key before it knows whether a seat is free.
+   * - `seat`: the key has or had a seat, or the store cannot rule that out.
+   * - `access`: the table lists the key as a reader or submitter (P42).
+   */
+  readonly holds: "seat" | "access" | "nothing";
 }
 
+/** Reads the contents of a seat's journal files. */
+export type JournalContents = () => Promise<readonly Bytes[]>;
+
 /** Null if the database has no identity. @throws StorageError as `openSeat` does */
-export const surveySeat = (name: string): Promise<SeatSurvey | null> =>
+export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalContents): Promise<SeatSurvey | null> =>
   within(name, async ({ database, engine }) => {
     const identity = (await database.get("seat", "identity")) as Identity | undefined;
     if (identity === undefined) return null;
+    const { purpose, createdAtMs } = identity;
     const genesis = (await engine.read(["marks"], readSignedGenesis))?.genesis;
     const table = genesis === undefined ? null : { name: genesis.name, networkId: networkIdOf(genesis) };
-    return { purpose: identity.purpose, createdAtMs: identity.createdAtMs, table };
+    if (purpose === "observer") return { purpose, createdAtMs, table, holds: "nothing" };
+    const holds = genesis && (await holdingOf(signingKey, genesis, engine, journal).catch(() => undefined));
+    return { purpose, createdAtMs, table, holds: holds ?? "seat" };
   });
+
+/** The genesis and the validator sets never wait in the journal, but a submission does. */
+async function holdingOf(
+  key: PublicKey,
+  genesis: Genesis,
+  engine: Engine,
+  journal: JournalContents,
+): Promise<SeatSurvey["holds"]> {
+  const sets = await engine.read(["marks"], readSets);
+  const validators = [...genesis.validators, ...sets.flatMap(({ seats }) => seats)];
+  if (validators.some(({ signingKey }) => signingKey === key)) return "seat";
+  if ((await submissionsIn(engine, journal)).some((record) => maySeat(key, record))) return "seat";
+  const { readers = [], submitters = [] } = sets.at(-1)?.params ?? genesis.params;
+  return [...readers, ...submitters].includes(key) ? "access" : "nothing";
+}
+
+async function submissionsIn(engine: Engine, journal: JournalContents): Promise<readonly Entry[]> {
+  const { mark } = await engine.read(TOLD_IN, readTold);
+  const stored = await engine.read(["pool"], (reader) => reader.entries("pool", EVERYTHING));
+  if (typeof mark !== "object" || !mark.ahead) return stored;
+  const files = (await journal()).map((bytes) => ({
+    getSize: () => bytes.length,
+    read(into: Uint8Array): number {
+      into.set(bytes);
+      return bytes.length;
+    },
+  }));
+  const changes = readJournal(files, mark.secret, mark.applied).flatMap((record) => record.changes);
+  return [
+    ...stored,
+    ...changes.flatMap((change) => (change.type === "put" && change.table === "pool" ? [change] : [])),
+  ];
+}
+
+/** P31: a newcomer stores the change that seats it before it sends it. The change can become final after the tab has closed. */
+function maySeat(signingKey: PublicKey, { key, value }: Entry): boolean {
+  const entries = open("pool", key, poolRecord, value);
+  if (typeof entries !== "object") return true;
+  return entries.some(({ tx }) => {
+    const change = changeIn(tx)?.change;
+    return change !== undefined && "newcomer" in change && change.newcomer.signingKey === signingKey;
+  });
+}
 
 /** Of one transaction. Few, because a running validator's writes wait for it, and a record can be a whole block. */
 const RECORDS_MAX = 64;

@@ -103,13 +103,15 @@ export function continueJournal(
   };
 }
 
+type Readable = Pick<JournalFile, "getSize" | "read">;
+
 /** All records above `after` that are whole, in the order of their numbers. */
-export function readJournal(files: JournalFiles, secret: number, after: number): readonly JournalRecord[] {
+export function readJournal(files: readonly Readable[], secret: number, after: number): readonly JournalRecord[] {
   const found = files.flatMap((file, i) => readFile(file, i, secret, after));
   return found.toSorted((a, b) => a.number - b.number);
 }
 
-function readFile(file: JournalFile, index: number, secret: number, after: number): JournalRecord[] {
+function readFile(file: Readable, index: number, secret: number, after: number): JournalRecord[] {
   const bytes = new Uint8Array(file.getSize());
   file.read(bytes, { at: 0 });
   const found: JournalRecord[] = [];
