@@ -1,5 +1,6 @@
 /** The first thing anybody sees. */
 import { expect, test } from "@playwright/test";
+import { FITS_FOUR } from "@/lib/page/state/four/fourAddress";
 import { widthWithLargeText } from "./largeText";
 
 test("the landing page loads without console errors or warnings", async ({ page }) => {
@@ -24,6 +25,24 @@ test("the landing page fits a phone's width at twice the font size", async ({ pa
   await expect(page.getByRole("link", { name: "Use it from a program" })).toBeVisible();
   await expect(page.getByRole("button", { name: "Start a table" }).first()).toBeInViewport();
   expect(await widthWithLargeText(page)).toBeLessThanOrEqual(390);
+});
+
+test("Four side by side is in sight in every window that fits four tiles, and hidden in a smaller one", async ({
+  page,
+}) => {
+  await page.goto("/");
+  const four = page.getByRole("button", { name: "Four side by side" });
+  for (const [width, height, fits] of [
+    [1280, 585, true],
+    [1168, 576, true],
+    [1167, 576, false],
+    [1168, 575, false],
+  ] as const) {
+    await page.setViewportSize({ width, height });
+    expect(await page.evaluate((query) => matchMedia(query).matches, FITS_FOUR)).toBe(fits);
+    if (fits) await expect(four).toBeInViewport({ ratio: 1 });
+    else await expect(four).toBeHidden();
+  }
 });
 
 test("the landing page links to the sandbox and the replay page", async ({ page }) => {

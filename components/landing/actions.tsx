@@ -19,7 +19,7 @@ export function Actions() {
         <Button
           {...four.button}
           variant="secondary"
-          className="[@media(width<73rem)_or_(height<38rem)]:hidden"
+          className="[@media(width<73rem)_or_(height<36rem)]:hidden"
           onClick={four.start}
         >
           <LayoutGrid /> {four.button.children}

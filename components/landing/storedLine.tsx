@@ -5,9 +5,10 @@ import Link from "next/link";
 import { useEffect, useEffectEvent, useState } from "react";
 import { useMedia } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
-import { FITS_FOUR, fourPath, keyStartsIn } from "@/lib/page/state/four/fourAddress";
+import { FITS_FOUR, fourPath, seatsToLink } from "@/lib/page/state/four/fourAddress";
 import { inviteUrl } from "@/lib/page/state/joining/invite";
 import { halves } from "@/lib/page/state/joining/roomCode";
+import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
 import type { StoredTable } from "@/lib/page/stored/inventory";
 import { sizeOf } from "@/lib/page/stored/size";
 
@@ -37,7 +38,7 @@ export function StoredLine({ table, onForget }: { readonly table: StoredTable; r
       {code === null ? (
         <div className={LINE}>{content}</div>
       ) : isFour ? (
-        <a href={fourPath(code, keyStartsIn(`seats=${four}`)) + hash} className={LINE}>
+        <a href={fourPath(code, seatsToLink(four, validatorsOf(table))) + hash} className={LINE}>
           {content}
         </a>
       ) : (
@@ -64,6 +65,13 @@ export function StoredLine({ table, onForget }: { readonly table: StoredTable; r
     </div>
   );
 }
+
+/** The key starts of the validators that have seen their table start, oldest first. */
+const validatorsOf = ({ seats }: StoredTable): readonly string[] =>
+  seats
+    .filter(({ purpose, holds, table }) => purpose === "seat" && holds === "seat" && table !== null)
+    .map(({ signingKey }) => keyStartOf(signingKey))
+    .toReversed();
 
 function useSize(table: StoredTable): string {
   const [size, setSize] = useState("…");

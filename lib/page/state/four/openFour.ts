@@ -4,20 +4,21 @@ import { replaceAddress } from "@/lib/page/state/browser/address";
 import { holdTitle } from "@/lib/page/state/browser/heldTitle";
 import { databaseNames, localMemory, sessionMemory } from "@/lib/page/state/browser/storages";
 import { pageTimers } from "@/lib/page/state/browser/timers";
-import { rememberFour } from "@/lib/page/state/joining/recentTables";
+import { recentTables, rememberFour } from "@/lib/page/state/joining/recentTables";
 import { listenForSeats } from "@/lib/page/state/joining/secondScan";
 import { starterOf } from "@/lib/page/state/joining/starter";
 import { createFour, type Four, heightOf, tableOf } from "./four";
-import { fourPath, isOwnFour, keyStartsIn } from "./fourAddress";
+import { fourPath, isOwnFour, keyStartsIn, seatsToOpen } from "./fourAddress";
 import { createSamples } from "./samples";
 
 /** Null if the page leaves for the table's own page, because this browser has none of the seats. */
 export async function openFour(page: Window, roomCode: string): Promise<Four | null> {
   const { location } = page;
-  const keyStarts = keyStartsIn(location.search);
+  const visited = recentTables(localMemory()).find(({ code }) => code === roomCode);
+  const keyStarts = seatsToOpen(keyStartsIn(location.search), visited);
   // Firefox lists its databases only from version 126 on.
   const stored = page.indexedDB?.databases === undefined ? null : await databaseNames();
-  if (!isOwnFour(roomCode, keyStarts, stored, starterOf(roomCode) !== null)) {
+  if (keyStarts === null || !isOwnFour(roomCode, keyStarts, stored, starterOf(roomCode) !== null)) {
     location.replace(`/r/${roomCode}${location.hash}`);
     return null;
   }
@@ -44,15 +45,16 @@ export const tablePath = ({ location }: Window, roomCode: string, keyStart: stri
 
 function keepAddress({ location, history }: Window, roomCode: string, { store }: Four): () => void {
   let kept = "";
+  let isRemembered = false;
   return store.subscribe((state) => {
     const keyStarts = state.quarters.map(({ keyStart }) => keyStart);
     const table = tableOf(state);
     // P25: from the table's start on, the address has the network id.
     const address = fourPath(roomCode, keyStarts) + (location.hash || (table === null ? "" : `#${table.identity}`));
-    if (address === kept) return;
+    if (address === kept && isRemembered) return;
+    if (address !== kept) replaceAddress(history, address);
     kept = address;
-    replaceAddress(history, address);
-    rememberFour(localMemory(), roomCode, keyStarts.join(","));
+    isRemembered = rememberFour(localMemory(), roomCode, keyStarts.join(","));
   });
 }
 

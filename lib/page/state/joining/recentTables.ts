@@ -38,12 +38,16 @@ export function rememberTable(memory: TableMemory | null, table: RecentTable): v
   keep(memory, [{ ...table, ...(four !== undefined && { four }) }, ...known.filter(({ code }) => code !== table.code)]);
 }
 
-/** Without effect until a validator has listed the table. */
-export const rememberFour = (memory: TableMemory | null, code: string, four: string): void =>
+/** False, and without effect, until a validator has listed the table. */
+export function rememberFour(memory: TableMemory | null, code: string, four: string): boolean {
+  const known = recentTables(memory);
+  if (!known.some((table) => table.code === code)) return false;
   keep(
     memory,
-    recentTables(memory).map((table) => (table.code === code ? { ...table, four } : table)),
+    known.map((table) => (table.code === code ? { ...table, four } : table)),
   );
+  return true;
+}
 
 export const forgetTable = (memory: TableMemory | null, code: string): void =>
   keep(
