@@ -3,6 +3,7 @@ import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { lossesOf } from "./losses";
 
 const TABLE = { networkId: "ab", seats: [], items: ["roundtable/ethereum/ab/0xAda", "roundtable/contracts/ab/0x01"] };
+const KEY = { name: "", roomCode: "", signingKey: "" as PublicKey, createdAtMs: 0, table: null };
 
 test.each([
   [
@@ -27,9 +28,17 @@ test.each([
   ["seat", "seat", ["1 validator will be deleted, and can never vote again."]],
   ["practice", "seat", ["1 practice validator will be deleted, and can never vote again."]],
   ["seat", "access", ["1 key that the table allows to read or submit will be deleted."]],
+  ["seat", "lobby", []],
   ["seat", "nothing", []],
   ["practice", "nothing", []],
 ] as const)("the question about a key that was made for a %s and holds %s", (purpose, holds, losses) => {
-  const seat = { name: "", roomCode: "", signingKey: "" as PublicKey, createdAtMs: 0, table: null, purpose, holds };
+  const seat = { ...KEY, purpose, holds };
   expect(lossesOf({ ...TABLE, seats: [seat], items: [] }, null)).toEqual(losses);
+});
+
+test("before the table starts, a key in its lobby counts as a validator", () => {
+  const seats = [{ ...KEY, purpose: "seat", holds: "lobby" } as const];
+  expect(lossesOf({ networkId: null, seats, items: [] }, null)).toEqual([
+    "1 validator will be deleted, and can never vote again.",
+  ]);
 });

@@ -9,8 +9,8 @@ export function lossesOf(
   { seats, items, networkId }: Pick<StoredTable, "seats" | "items" | "networkId">,
   local: Pick<Storage, "getItem"> | null,
 ): readonly string[] {
-  const count = (wanted: string): number =>
-    seats.filter(({ purpose, holds }) => holds === "seat" && purpose === wanted).length;
+  const validators = seats.filter(({ holds }) => holds === "seat" || (holds === "lobby" && networkId === null));
+  const count = (wanted: string): number => validators.filter(({ purpose }) => purpose === wanted).length;
   const listed = seats.filter(({ holds }) => holds === "access").length;
   const prefix = keyPrefix(networkId ?? "");
   return [

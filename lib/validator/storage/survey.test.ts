@@ -46,7 +46,8 @@ async function stored(key: PublicKey, batches: readonly WriteBatch[], hasJournal
 }
 
 test.each<[string, string, PublicKey, readonly WriteBatch[]]>([
-  ["a key in a lobby", "seat", EVE.signingKey, []],
+  ["a key that has acknowledged no genesis", "lobby", EVE.signingKey, []],
+  ["a founder whose tab closed before the start", "seat", ADA.signingKey, [{ promisedAttempt: 0 }]],
   ["a validator of the genesis", "seat", ADA.signingKey, [START]],
   ["a former validator", "seat", ADA.signingKey, [START, SEATS_EVE]],
   ["a newcomer", "seat", EVE.signingKey, [START, SEATS_EVE]],

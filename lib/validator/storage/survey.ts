@@ -7,7 +7,7 @@ import { type Engine, type Entry, TABLES } from "./engine";
 import { readJournal } from "./journal/journal";
 import { readTold, TOLD_IN } from "./journal/mark";
 import { EVERYTHING } from "./keys";
-import { readSets, readSignedGenesis } from "./readSet";
+import { readPromise, readSets, readSignedGenesis } from "./readSet";
 import { open, poolRecord } from "./records";
 import { connect } from "./seatDatabase";
 import type { SeatName } from "./seats";
@@ -19,9 +19,10 @@ export interface SeatSurvey extends Pick<Identity, "purpose" | "createdAtMs"> {
   /**
    * What the key is good for. `purpose` does not say that, because a tab makes a key before it knows whether a seat is free.
    * - `seat`: the key has or had a seat, or the store cannot rule that out.
+   * - `lobby`: the key has acknowledged no genesis, so it has no seat at a table that has started (P25).
    * - `access`: the table lists the key as a reader or submitter (P42).
    */
-  readonly holds: "seat" | "access" | "nothing";
+  readonly holds: "seat" | "lobby" | "access" | "nothing";
 }
 
 /** Reads the contents of a seat's journal files. */
@@ -36,17 +37,20 @@ export const surveySeat = ({ name, signingKey }: SeatName, journal: JournalConte
     const genesis = (await engine.read(["marks"], readSignedGenesis))?.genesis;
     const table = genesis === undefined ? null : { name: genesis.name, networkId: networkIdOf(genesis) };
     if (purpose === "observer") return { purpose, createdAtMs, table, holds: "nothing" };
-    const holds = genesis && (await holdingOf(signingKey, genesis, engine, journal).catch(() => undefined));
-    return { purpose, createdAtMs, table, holds: holds ?? "seat" };
+    const holds = await holdingOf(signingKey, genesis, engine, journal).catch(() => "seat" as const);
+    return { purpose, createdAtMs, table, holds };
   });
 
-/** The genesis and the validator sets never wait in the journal, but a submission does. */
+const NO_PROMISE = -1;
+
+/** The promise, the genesis and the validator sets never wait in the journal, but a submission does. */
 async function holdingOf(
   key: PublicKey,
-  genesis: Genesis,
+  genesis: Genesis | undefined,
   engine: Engine,
   journal: JournalContents,
 ): Promise<SeatSurvey["holds"]> {
+  if (genesis === undefined) return (await engine.read(["marks"], readPromise)) === NO_PROMISE ? "lobby" : "seat";
   const sets = await engine.read(["marks"], readSets);
   const validators = [...genesis.validators, ...sets.flatMap(({ seats }) => seats)];
   if (validators.some(({ signingKey }) => signingKey === key)) return "seat";
