@@ -18,10 +18,8 @@ import { wordsOf } from "./testPage";
 describe("the page", () => {
   test.each<[string, Mode, boolean]>([
     ["voting", { type: "validating" }, true],
-    ["paused", { type: "paused" }, false],
     ["waiting to hear from peers", { type: "listening", heard: 0, needed: 2 }, false],
     ["recovering from lost storage", { type: "amnesiac", heard: 0, needed: 2 }, false],
-    ["halted", { type: "halted" }, false],
   ])(
     "shows the same quorum status in the top bar and in the health summary while the tab's validator is %s",
     (_, mode, isQuorum) => {
@@ -75,11 +73,10 @@ describe("the page", () => {
   });
 });
 
-test("a halted validator claims no quorum, even if its page runs the other validators", () => {
-  const view = viewOf([entered(), ...[1, 2, 3].map(peerUp), { type: "mode", mode: { type: "halted" } }]);
-  const controlled = [1, 2, 3].map((seat) => ({ seat, isPaused: false }));
-  expect(votingOf({ view, members: [], online: true, controlled })).toMatchObject({
-    bound: "at most",
-    quorum: "unknown",
-  });
+test("a paused page gives no count and no verdict in the top bar and in the health summary", () => {
+  const view = viewOf([entered(), peerUp(1), { type: "mode", mode: { type: "paused" } }]);
+  const known = { view, members: [], online: true };
+  const health = healthOf(view, votingOf(known), rosterOf(view, known, null), new Set());
+  expect(wordsOf(<PeersChip />, { view })).toBe("Paused");
+  expect(wordsOf(<HealthLine health={health} hasServer />, { view })).toMatch(/^Paused · other \S+ status unknown$/);
 });

@@ -12,7 +12,7 @@ export function PeersChip() {
   const { need, quorum } = voting;
   const hasLeft = useTabState(({ left }) => left);
   if (need === 0 || hasLeft) return null;
-  if (voting.isCatchingUp)
+  if (voting.uncounted !== undefined)
     return (
       <span className="whitespace-nowrap text-muted text-sm tile:hidden @max-[22rem]:hidden">
         {votingWords(voting)}

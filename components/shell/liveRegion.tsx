@@ -42,6 +42,7 @@ function QuorumNews() {
   const voting = useVoting();
   const isLive = useDisplayed(({ held }) => !held);
   const [news, setNews] = useState({ isLost: false, words: "" });
+  if (voting.uncounted !== undefined && news.words !== "") setNews({ ...news, words: "" });
   if (isLive && voting.quorum === (news.isLost ? "present" : "missing"))
     setNews(
       news.isLost

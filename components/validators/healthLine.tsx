@@ -9,7 +9,8 @@ export interface HealthLineProps {
 }
 
 export function HealthLine({ health, hasServer }: HealthLineProps) {
-  const { n, spare, bound } = health;
+  const { n, spare, bound, uncounted } = health;
+  const isExact = bound === null && uncounted === undefined;
   const browser = browserWords(health);
   return (
     <div className="px-4 pt-4 pb-2 tile:pt-1.5 tile:pb-0">
@@ -18,7 +19,7 @@ export function HealthLine({ health, hasServer }: HealthLineProps) {
         <b
           className={cn(
             "font-semibold",
-            bound !== "at least" && spare < 0 ? "text-fail" : bound === null && spare === 0 && n > 1 ? "text-warn" : "",
+            isExact && spare < 0 ? "text-fail" : isExact && spare === 0 && n > 1 ? "text-warn" : "",
           )}
         >
           {spareWords(health)}

@@ -31,6 +31,9 @@ export const BEHIND_MIN = 3;
 export const isCatchingUp = (view: Pick<View, "mode" | "catchUp" | "behindBy">): boolean =>
   !isStandingStill(view) && (view.catchUp === undefined ? view.behindBy >= BEHIND_MIN : !view.catchUp.isStalled);
 
+/** Whether all that the node has read of the other validators may be old, so that its page neither counts nor judges them. */
+export const hasOnlyOldNews = (view: View): boolean => isStandingStill(view) || isCatchingUp(view);
+
 /**
  * Why the rounds of a tab say nothing about what the table does at present; null if they do. `connecting`: it has no link, and
  * either no seat or no news since its return. `behind`: it lacks blocks that no peer sends.

@@ -8,7 +8,7 @@ import type { BlockId, Height, Seat, TxId } from "@/lib/protocol/chain/ids";
 import { mayBeCollected } from "@/lib/protocol/chain/traffic";
 import type { ActiveFault } from "./fault";
 import { closerBy, NO_BLOCKS, reduceBehind } from "./reduceBehind";
-import { followCatchUp } from "./reduceCatchUp";
+import { followCatchUp, wakesAt } from "./reduceCatchUp";
 import { countCheck } from "./reduceChecks";
 import { countDelay } from "./reduceDelays";
 import { reducePool } from "./reducePool";
@@ -100,7 +100,9 @@ export function reduceAll(before: View, events: readonly TraceEvent[]): View {
   /** Under load most events are steps of transactions, so their list is copied once too. */
   let tracked: Tracked | null = null;
   for (const event of events) {
-    const { mode, tip } = view;
+    const { tip } = view;
+    const hasWoken = wakesAt(view, event);
+    if (hasWoken) hearAll(view, event.at);
     if (event.type === "began") [view, tracked] = [onBegan(view, event), null];
     else if (event.type === "tx") {
       tracked ??= new Map(view.transactions.map((tx) => [tx.id, tx]));
@@ -110,7 +112,7 @@ export function reduceAll(before: View, events: readonly TraceEvent[]): View {
     countDelay(view, event);
     view.seq = event.seq;
     view.at = event.at;
-    followCatchUp(view, event, { mode, tip });
+    followCatchUp(view, event, { hasWoken, tip });
   }
   if (tracked !== null) view.transactions = [...tracked.values()];
   return view;
@@ -163,7 +165,6 @@ function apply(view: DraftView, event: Exclude<TraceEvent, { type: "began" | "tx
     case "pooled":
       return set(view, { pool: reducePool(view.pool, event) });
     case "mode":
-      if (view.mode.type === "paused") hearAll(view, event.at);
       return set(view, { mode: event.mode });
     case "storage":
       return set(view, { storageFull: event.full });
@@ -277,7 +278,7 @@ function excuseCollected(view: DraftView, at: number): void {
   if (peers.some(isExcused)) view.peers = peers.map((it) => (isExcused(it) ? { ...it, heardAt: at } : it));
 }
 
-/** While this validator was paused it received nothing, which is not the peers' silence. */
+/** While this validator was paused or frozen it received nothing, which is not the peers' silence. */
 function hearAll(view: DraftView, heardAt: number): void {
   view.peers = view.peers.map((it) => ({ ...it, heardAt }));
 }

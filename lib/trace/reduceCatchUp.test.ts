@@ -5,6 +5,7 @@ import { reduce } from "./reduce";
 import { passTime } from "./reduceCatchUp";
 import { block, entered, heard, peerUp, tableOf, viewOf } from "./testing/samples";
 import type { MessageFact, TraceFact } from "./trace";
+import { readBase } from "./traceBase";
 import type { View } from "./view";
 
 /** An event, the milliseconds that pass, or a vote of a seat for a height that has waited so many milliseconds. */
@@ -46,17 +47,13 @@ describe("a validator", () => {
     ["when it starts again", began(5)],
     ["when it starts late at height 0", [60_000, ...began(0)]],
     ["when it starts again right after the founding", [...began(0), entered(0, "restart")]],
-    ["after the messages of its pause's last moments", [...BACKLOG, [1, 2, 100], [2, 2, 100]]],
-    ["while it reads old messages, for however long", [...BACKLOG, 1_500, [2, 2, 9_000], 1_500, [3, 2, 9_000], 1_500]],
-    ["with fresh news of only one peer", [...BACKLOG, [1, 2, 0]]],
-    ["with fresh news of a height that it has not reached", [...BACKLOG, ...freshAt(9), 5_000]],
-    ["when two peers send old votes again", [...BACKLOG, [2, 2, 9_000], ...freshAt(1)]],
-    ["until it has all blocks that are proven", [{ type: "behind", by: 3 }, ...final(2, true), ...freshAt(3)]],
+    ["while it reads old messages, for however long", [...BACKLOG, 900, [2, 2, 9_000], 900, [3, 2, 1_100], 900]],
+    ["while it lacks blocks that are proven", [{ type: "behind", by: 9 }, ...final(2, true), 5_000]],
     [
       "when the messages of two peers have waited for more than a round",
       [
-        [1, 1, 9_000],
-        [2, 1, 9_000],
+        [1, 1, 30_000],
+        [2, 1, 30_000],
       ],
     ],
   ])("is catching up %s", (_, steps) => expect(presentUnknown(viewAfter(...steps))).toBe("catching up"));
@@ -66,9 +63,10 @@ describe("a validator", () => {
     ["when its table is revived", [...final(1), entered(1, "restart", 2)]],
     ["for a lag of two blocks", [{ type: "behind", by: 2 }]],
     ["because the messages of one flooding peer have to wait", [[1, 1, 60_000]]],
-    ["with fresh news of two peers at its height", [...BACKLOG, ...freshAt(2)]],
+    ["a second after the last old message", [...BACKLOG, ...freshAt(2), 1_000]],
+    ["if only one peer's messages still wait", [...BACKLOG, ...freshAt(2), 900, [3, 2, 9_000], 100]],
     ["if one liar names a great height", [...BACKLOG, [3, 900, 0], 2_000]],
-    ["if its peers are silent", [...PAUSE, 2_000]],
+    ["if its peers are silent", [...PAUSE, 1_000]],
     ["while it is paused again", [...BACKLOG, PAUSED]],
   ])("is not catching up %s", (_, steps) => expect(presentUnknown(viewAfter(...steps))).toBeNull());
 
@@ -90,31 +88,46 @@ describe("a validator", () => {
   });
 
   test.each<[string, Step[], object | undefined]>([
-    ["from old messages and by sync", [...BACKLOG, ...final(2, true), ...freshAt(3)], { from: 1, to: 2 }],
-    ["across a second pause", [...BACKLOG, ...PAUSE, ...final(2, true), ...freshAt(3)], { from: 1, to: 2 }],
-    ["without those that it has skipped", [...PAUSE, ...final(90, true), ...freshAt(91)], { from: 90, to: 90 }],
+    ["from old messages and by sync", [...BACKLOG, ...final(2, true), 1_000], { from: 1, to: 2 }],
+    ["across a second pause", [...BACKLOG, ...PAUSE, ...final(2, true), 1_000], { from: 1, to: 2 }],
+    ["without those that it has skipped", [...PAUSE, ...final(90, true), 1_000], { from: 90, to: 90 }],
     ["only once it has all", BACKLOG, undefined],
-    ["unless it has missed none", [...PAUSE, [1, 1, 0], ...final(1), ...freshAt(2)], undefined],
+    ["unless it has missed none", [...PAUSE, [1, 1, 0], ...final(1), 1_000], undefined],
   ])("reports the blocks that it has fetched %s", (_, steps, blocks) => {
     expect(viewAfter(...steps).caughtUp).toEqual(blocks && { ...blocks, at: expect.any(Number) });
   });
 });
 
-test.each<[string, Step[], string | null]>([
-  ["does not go by its first peer alone", [], "catching up"],
-  ["has caught up with the news of a second peer", [peerUp(2), [2, 6, 0]], null],
-  ["has caught up if no second link opens", [5_000], null],
-])("an observer that has just started %s", (_, steps, unknown) => {
-  expect(presentUnknown(viewAfter(...began(5, null), peerUp(1), [1, 6, 0], ...steps))).toBe(unknown);
+test("a validator that wakes from a freeze catches up, and does not take the gap for its peers' silence", () => {
+  const before = viewAfter();
+  const at = before.at + 60_000;
+  const woken = reduce(before, { type: "pool", waiting: 0, own: 0, seq: before.seq + 1, at, causeSeq: null });
+  expect(presentUnknown(woken)).toBe("catching up");
+  expect(woken.peers.map(({ heardAt }) => heardAt)).toEqual([at, at, at]);
 });
 
-test.each<[string, number | null, Step[], string | null]>([
-  ["another observer", null, [], "catching up"],
-  ["one of two other observers", null, [{ ...peerUp(null), peer: "silent" } as TraceFact], "catching up"],
-  ["the validator", 0, [], null],
-])("an observer of a table with one seat, whose first news comes from %s", (_, seat, links, unknown) => {
+test.each<[string, (height: number) => Step[]]>([
+  ["falls silent", () => []],
+  ["names old heights", () => [[3, 1, 0]]],
+  ["floods it", (height) => [[3, height, 60_000]]],
+])("an observer of seven seats stops catching up although one of its three peers %s", (_, third) => {
   const [start, ...rest] = began(5, null);
-  const status = { ...(heard(0) as MessageFact), kind: "status", peer: `peer ${seat}`, height: 6 } as const;
-  const steps = [{ ...(start as TraceFact), table: tableOf(1) }, ...rest, peerUp(seat), ...links, status];
-  expect(presentUnknown(viewAfter(...steps))).toBe(unknown);
+  const joined = [{ ...(start as TraceFact), table: tableOf(7) }, ...rest, ...LINKS, [3, 6, 0] as const];
+  const blocks = [6, 7, 8].flatMap((height) => [...freshAt(height), ...third(height), ...final(height), 400]);
+  expect(presentUnknown(viewAfter(...joined))).toBe("catching up");
+  expect(presentUnknown(viewAfter(...joined, ...blocks))).toBeNull();
+});
+
+test("a trace of release 1.7.0 that begins while its node catches up opens whole, and the state ends", () => {
+  const view = viewAfter();
+  const { at } = view;
+  const news = [{ peer: view.peers[0]?.peer, height: 2, arrivedAt: at - 9_000 }];
+  const old = {
+    ...view,
+    peers: view.peers.map((peer) => ({ ...peer, isLate: true })),
+    catchUp: { from: 1, hasMissed: true, activeAt: at, resumedAt: at - 500, isStalled: false, news },
+  };
+  const base = readBase(JSON.parse(JSON.stringify(old)));
+  expect(base).toEqual({ ok: true, value: old });
+  expect(base.ok && stepsFrom(base.value, [...final(1), 1_000]).caughtUp).toMatchObject({ from: 1, to: 1 });
 });

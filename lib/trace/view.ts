@@ -62,7 +62,7 @@ export interface View {
   readonly newest: readonly BlockSummary[];
   /** When and at which final height this validator fell behind; null while it is not. */
   readonly behindSince: { readonly height: Height; readonly at: number } | null;
-  /** Present from a start, the end of a pause or a proof of a lag, until this node is level with its peers. */
+  /** Present from a start, the end of a pause or freeze, or a proof of a lag, until a second has passed without a sign of a lag. */
   readonly catchUp?: CatchUpView | undefined;
   /** The blocks that this node fetched when it last caught up, and when it had them all. */
   readonly caughtUp?: { readonly from: Height; readonly to: Height; readonly at: number } | undefined;
@@ -92,13 +92,13 @@ export interface CatchUpView {
   readonly from: Height;
   /** True once it has a block that the table finalized without it. */
   readonly hasMissed: boolean;
-  /** When it returned, or last read an old message or got a missed block. */
+  /** The time of the last sign of a lag. */
   readonly activeAt: number;
-  /** When its pause ended, if it was paused. */
+  /** @deprecated Present only in the first view of a trace of release 1.7.0. */
   readonly resumedAt?: number | undefined;
   /** True while it cannot go on, because it has no peer, or no peer sends the blocks. */
   readonly isStalled: boolean;
-  /** For each peer, the greatest height that it has named, and when the last message for that height had arrived. */
+  /** @deprecated Empty, except in the first view of a trace of release 1.7.0. */
   readonly news: readonly { readonly peer: string; readonly height: Height; readonly arrivedAt: number }[];
 }
 
@@ -243,7 +243,7 @@ export interface PeerView {
   readonly state: "connected" | "suspect";
   /** The start of this peer's silence, to a second: its last protocol message, or the last moment at which none was expected. */
   readonly heardAt: number;
-  /** True if its last message waited here for longer than a round before this node read it. */
+  /** True if its last message waited here for a round and a second, or for half a second while this node caught up. */
   readonly isLate?: boolean | undefined;
   readonly rttMs: number | null;
   readonly bytesIn: number;

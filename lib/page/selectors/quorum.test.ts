@@ -28,12 +28,14 @@ test("a non-voting tab counts a validator that missed its turn as not voting unt
   expect(said(watching(...missed, ...decides(2, 0, [0, 1, 2])))[0]).toBe("4 of 4 voting, 3 needed");
 });
 
-test("a paused tab shows the quorum as unknown, unless it knows the state of the validators in its own browser", () => {
-  const view = viewOf([...LINKED, { type: "mode", mode: { type: "paused" } }]);
-  const pausing = (count: number) => [0, 1, 2, 3].map((seat) => ({ seat, isPaused: seat < count }));
-  expect(said(view)).toEqual(["at most 3 of 4 voting, 3 needed", "unknown"]);
-  expect(said(view, pausing(1))).toEqual(["3 of 4 voting, 3 needed", "present"]);
-  expect(said(view, pausing(2))).toEqual(["2 of 4 voting, 3 needed", "missing"]);
+test.each([
+  ["paused", "Paused"],
+  ["halted", "Halted"],
+] as const)("a %s tab counts no voters, even if its page runs the other validators", (type, words) => {
+  const view = viewOf([...LINKED, { type: "mode", mode: { type } }]);
+  const controlled = [0, 1, 2, 3].map((seat) => ({ seat, isPaused: seat < 2 }));
+  expect(said(view)).toEqual([words, "unknown"]);
+  expect(said(view, controlled)).toEqual([words, "unknown"]);
 });
 
 test("P35: validators that vote through the proposer count as voting while blocks are decided, but not on a stalled table", () => {

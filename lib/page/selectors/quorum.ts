@@ -1,5 +1,5 @@
 /** The validators that are voting, and whether the table has a quorum, as far as this tab can tell. */
-import { currentRound, hasTimedOut, isCatchingUp, isStandingStill, presentUnknown } from "@/lib/trace/phase";
+import { currentRound, hasOnlyOldNews, hasTimedOut, presentUnknown } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { isShort, linkOf, onlineOf, type SeatLink, type ServerPresence, takesPart } from "./seatSummary";
 
@@ -17,46 +17,46 @@ export interface Voting {
   readonly seats: readonly number[];
   readonly n: number;
   readonly need: number;
-  /** Null if the number is exact. A tab may lack links, and one that receives nothing cannot tell who else has stopped. */
-  readonly bound: "at least" | "at most" | null;
+  /** Null if the number is exact. A tab may lack links. */
+  readonly bound: "at least" | null;
   readonly quorum: ReturnType<typeof quorumOf>;
-  /** Present while this tab has no fresh news of the others, so that no count is told. */
-  readonly isCatchingUp?: true;
+  /** Present while this tab has only old news of the others. The page shows this state of the tab instead of a count. */
+  readonly uncounted?: string;
 }
 
 export function votingOf(known: Attendance): Voting {
-  const { view, controlled = [] } = known;
+  const { view } = known;
   const links = linksOf(known);
   const seats = links.flatMap((link, seat) => (takesPart(link, view) ? [seat] : []));
   const mayBeMore = links.some((link) => link === "linking" || (link === "unknown" && view.seat === null));
-  // The page knows which of its validators are paused, but not which have halted.
-  const isKnown = (seat: number) => view.mode.type !== "halted" && controlled.some((it) => it.seat === seat);
-  const mayBeFewer = isStandingStill(view) && !seats.every(isKnown);
-  const quorum = quorumOf(known);
   return {
     seats,
     n: links.length,
     need: view.table?.q ?? 0,
-    bound: mayBeMore ? "at least" : mayBeFewer ? "at most" : null,
-    quorum: mayBeFewer && quorum === "present" ? "unknown" : quorum,
-    ...(isCatchingUp(view) && { isCatchingUp: true }),
+    bound: mayBeMore ? "at least" : null,
+    quorum: quorumOf(known),
+    ...(hasOnlyOldNews(view) && { uncounted: STILL_WORDS[view.mode.type] ?? "Catching up" }),
   };
 }
 
-/** "2 of 4 voting, 3 needed". */
-export const votingWords = ({ seats, n, need, bound, isCatchingUp }: Voting): string =>
-  isCatchingUp ? "Catching up" : `${bound === null ? "" : `${bound} `}${seats.length} of ${n} voting, ${need} needed`;
+const STILL_WORDS: Readonly<Partial<Record<View["mode"]["type"], string>>> = {
+  paused: "Paused",
+  halted: "Halted",
+  stopped: "Stopped",
+};
 
-const BOUND_SIGNS = { "at least": "≥", "at most": "≤" } as const;
+/** "2 of 4 voting, 3 needed". */
+export const votingWords = ({ seats, n, need, bound, uncounted }: Voting): string =>
+  uncounted ?? `${bound === null ? "" : `${bound} `}${seats.length} of ${n} voting, ${need} needed`;
 
 /** "2 of 4", for a narrow bar. */
-export const votingShare = ({ seats, n, bound, isCatchingUp }: Voting): string =>
-  isCatchingUp ? "" : `${bound === null ? "" : BOUND_SIGNS[bound]}${seats.length} of ${n}`;
+export const votingShare = ({ seats, n, bound, uncounted }: Voting): string =>
+  uncounted === undefined ? `${bound === null ? "" : "≥"}${seats.length} of ${n}` : "";
 
-/** `unknown` while the tab is loading or catching up, and while validators only seem silent. */
+/** `unknown` while the tab is loading, catching up or standing still, and while validators only seem silent. */
 export function quorumOf(known: Attendance): "present" | "unknown" | "missing" {
   const { view, returning = 0 } = known;
-  if (isCatchingUp(view)) return "unknown";
+  if (hasOnlyOldNews(view)) return "unknown";
   const q = view.table?.q ?? Number.POSITIVE_INFINITY;
   const links = linksOf(known);
   if (onlineOf(links, view) >= q) return "present";

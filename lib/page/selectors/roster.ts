@@ -3,7 +3,7 @@
  * how many of them run in this browser.
  */
 import { countOf } from "@/lib/base/words";
-import { isCatchingUp, presentRound } from "@/lib/trace/phase";
+import { hasOnlyOldNews, isCatchingUp, presentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { Voting } from "./quorum";
 import { LINK_WORDS, type SeatSummary, type ServerPresence, seatSummaries, THROUGH_SERVER_WORDS } from "./seatSummary";
@@ -76,7 +76,7 @@ const SELF_WORDS: Readonly<Record<View["mode"]["type"], string>> = {
 function headOf(view: View, seat: number): number | null {
   if (seat === view.seat) return view.tip.height;
   const votedAt = view.seats[seat]?.votedAt ?? null;
-  return votedAt === null || isCatchingUp(view) ? null : votedAt - 1;
+  return votedAt === null || hasOnlyOldNews(view) ? null : votedAt - 1;
 }
 
 function whereOf(view: View, { seat, link, isPractice }: SeatSummary, local: ReadonlySet<string> | null): Where {
@@ -120,16 +120,15 @@ export function healthOf(
 }
 
 /** "can lose 1 more", "1 more is needed: the table waits". */
-export function spareWords({ spare, bound, isCatchingUp }: Health): string {
-  if (isCatchingUp || bound === "at least" || (bound === "at most" && spare >= 0))
-    return "other validators' status unknown";
+export function spareWords({ spare, bound, uncounted }: Health): string {
+  if (uncounted !== undefined || bound !== null) return "other validators' status unknown";
   if (spare < 0) return `${countOf(-spare, "more is", "more are")} needed: the table waits`;
   return spare === 0 ? "can lose none" : `can lose ${spare} more`;
 }
 
 /** Validators in one browser fail together, so failures are counted by browser. */
-export function browserWords({ here, n, spare, isCatchingUp }: Health): string | null {
-  if (isCatchingUp || here === null || here.all === 0) return null;
+export function browserWords({ here, n, spare, uncounted }: Health): string | null {
+  if (uncounted !== undefined || here === null || here.all === 0) return null;
   const seats = `${here.all} of ${countOf(n, "seat")} ${here.all === 1 ? "is" : "are"} in this browser`;
   return here.online > spare
     ? `${seats}: the table stops if this browser closes`

@@ -6,7 +6,7 @@ import { paramsFault } from "@/lib/protocol/chain/params";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { vouchersNeeded } from "@/lib/protocol/chain/seatChange";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
-import { isCatchingUp } from "@/lib/trace/phase";
+import { hasOnlyOldNews } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { nameParts } from "./names";
 import { linksOf, quorumOf, type Voting, votingOf, votingWords } from "./quorum";
@@ -49,7 +49,7 @@ export function seatNews(
   practice: readonly Seat[] = [],
   shown?: Voting,
 ): readonly SeatNews[] {
-  if (view.table?.params.awayMs === undefined || isCatchingUp(view)) return [];
+  if (view.table?.params.awayMs === undefined || hasOnlyOldNews(view)) return [];
   // No seat and no parameter can change without a quorum, and the news of an earlier change would never expire.
   if (quorumOf({ ...presence, view }) === "missing") return [];
   const away = awayNews(view, nowMs);

@@ -5,9 +5,10 @@
 
 import type { Presence } from "@/lib/network/signaling/presence";
 import type { BlockId } from "@/lib/protocol/chain/ids";
-import { currentRound, isCatchingUp, presentRound } from "@/lib/trace/phase";
+import { hasOnlyOldNews, isStandingStill, presentRound } from "@/lib/trace/phase";
 import { LINKING_MS } from "@/lib/trace/reduceCatchUp";
 import { movedSeat } from "@/lib/trace/seating";
+import { isLongSilence } from "@/lib/trace/silence";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { PeerView, View } from "@/lib/trace/view";
 import { hasLapsed, stalledVoters } from "./lapsed";
@@ -111,9 +112,11 @@ function hasVotedFor({ height, signers }: BlockSummary, view: View, seat: number
 
 export function linkOf(view: View, seat: number, known: ServerPresence): SeatLink {
   const link = connectionOf(view, seat, known);
-  // What such a tab has read of the others is old.
-  if (link !== "self" && isCatchingUp(view))
-    return view.peers.some((it) => it.seat === seat) ? "linked" : link === "present" ? link : "linking";
+  if (link !== "self" && hasOnlyOldNews(view)) {
+    // Such a tab knows only which of its own links are open.
+    if (view.peers.some((it) => it.seat === seat)) return "linked";
+    return link === "present" ? link : isStandingStill(view) ? "unknown" : "linking";
+  }
   if (link !== "linked" && link !== "present") return link;
   const isPaused = known.controlled?.some((it) => it.seat === seat && it.isPaused) === true;
   // If all of an observer's links lead to stopped validators, it hears nothing of the others.
@@ -176,27 +179,9 @@ export function isShort(links: readonly SeatLink[], q: number): boolean {
   return here < q && (links.includes("self") || !links.includes("unknown"));
 }
 
-/** Shortest silence that counts: twice the heartbeat interval. */
-const QUIET_MIN_MS = 4_000;
-/**
- * A running validator sends Status halfway to the deadline, and then in pauses that double (P13). This is half of such a
- * pause, and half more.
- */
-const QUIET_SHARE = 0.75;
-/** A validator sends nothing between two empty blocks. Slow phones add to that pause, and `heardAt` lags by up to a second. */
-const BLOCK_SLACK_MS = 3_000;
-
 /** Judged by this tab's own trace. A paused validator cannot tell, and seats need not send anything to observers. */
-function isQuiet(view: View, { heardAt }: PeerView): boolean {
-  const round = currentRound(view);
-  if (round === undefined || view.seat === null || !RECEIVING.has(view.mode.type)) return false;
-  // Where nothing waits, halfway is counted from the moment at which an empty block is due: in idle mode, after a minute.
-  const dueMs = view.pool.waiting === 0 ? round.idleMs : 0;
-  const statusMs = dueMs + QUIET_SHARE * (round.deadlineMs - dueMs);
-  const overdueMs = view.at - (round.enteredAt + round.deadlineMs);
-  const blockMs = Math.min(round.idleMs, view.table?.params.idleMs ?? 0) + BLOCK_SLACK_MS;
-  return view.at - heardAt > Math.max(QUIET_MIN_MS, blockMs, statusMs, QUIET_SHARE * overdueMs);
-}
+const isQuiet = (view: View, { heardAt }: PeerView): boolean =>
+  view.seat !== null && RECEIVING.has(view.mode.type) && isLongSilence(view, heardAt, view.at);
 
 const RECEIVING: ReadonlySet<View["mode"]["type"]> = new Set(["listening", "validating", "observing", "amnesiac"]);
 

@@ -27,7 +27,8 @@ export function viewOf(steps: readonly Step[], { n = 4, seat = 0 }: { n?: number
   let at = STARTED_MS;
   for (const step of [VALIDATING, ...steps]) {
     if (step.type === "pass") at += step.ms;
-    else view = reduce(view, { ...step, seq: view.seq + 1, at: at++, causeSeq: null });
+    // The node runs while time passes, so the gap is no freeze.
+    else view = reduce({ ...view, at }, { ...step, seq: view.seq + 1, at: at++, causeSeq: null });
   }
   return { ...view, at };
 }

@@ -7,18 +7,20 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
 import { sizeAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { type Delivery, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
-import type { EventOf, TraceEvent } from "@/lib/trace/trace";
+import type { TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 /** Times are those of the world. */
 export interface Lag {
   isPaused: boolean;
-  /** When the node last started or resumed, unless it founded the table, and its tip then. */
+  /** When its last pause or freeze ended, and the same moment on its own clock. */
+  wokeMs: number;
+  wokeAt: number;
+  /** When the node last restarted, joined or resumed. */
   returnedMs: number;
-  returnedAt: number;
   /** The table's height at that time. */
   missedUntil: number;
-  /** When the node last had a reason to catch up: a return, the first link after it, a lag, or a message that had waited. */
+  /** When the node last had a reason to catch up: a return, the first link after it, a lag, or a backlog. */
   disturbedMs: number;
   /** False from a return until the node reads a message or gets a link. */
   isReached: boolean;
@@ -29,7 +31,8 @@ export interface Lag {
 export const noLag = (): Lag => ({
   isPaused: false,
   returnedMs: Number.NEGATIVE_INFINITY,
-  returnedAt: 0,
+  wokeMs: Number.NEGATIVE_INFINITY,
+  wokeAt: 0,
   missedUntil: 0,
   disturbedMs: Number.NEGATIVE_INFINITY,
   isReached: true,
@@ -38,19 +41,21 @@ export const noLag = (): Lag => ({
 
 /** A shorter lag is over before anybody could read of it. */
 export const LAG_MIN = 3;
-/** A Status counts once it has waited this long at a node that has returned, or for this and a round at any other. */
-const WAITED_MS = 1_000;
-const NOTICED_MS = 2_000;
+/** A reader does not notice a page that is wrong for a shorter time. */
+const GLANCE_MS = 1_000;
+/** How long a reader may be told "Catching up" without a reason, if the node has a link, and if it is still looking for one. */
+const PATIENCE_MS = { linked: 5_000, alone: 20_000 };
 
 export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent): void {
   const { nowMs, oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
-  const isStart = event.type === "began";
-  if (isStart || (event.type === "mode" && lag.isPaused && event.mode.type !== "paused")) {
-    const returnedAt = event.type === "began" ? event.tip.height : tip;
+  const hasWoken = event.type === "mode" && lag.isPaused && event.mode.type !== "paused";
+  if (hasWoken) Object.assign(lag, { wokeMs: nowMs, wokeAt: event.at });
+  if (event.type === "began" || hasWoken) {
+    // No founder can tell that it is the last to start.
+    const isFounding = !hasWoken && host.incarnation === 1 && host.node?.core.seat !== null && tip === 0;
     Object.assign(lag, {
-      returnedMs: isStart && isFounding(host, event) ? Number.NEGATIVE_INFINITY : nowMs,
-      returnedAt,
+      returnedMs: isFounding ? Number.NEGATIVE_INFINITY : nowMs,
       missedUntil: oracle.chain.size,
       disturbedMs: nowMs,
       isReached: false,
@@ -62,23 +67,25 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   // Until then, the node cannot know whether it has missed any block.
   if (!lag.isReached && (isRead || event.type === "peerUp"))
     Object.assign(lag, { isReached: true, disturbedMs: nowMs });
-  if (oracle.chain.size - tip >= LAG_MIN || (isRead && event.at - (event.recvAt ?? event.at) > WAITED_MS))
-    lag.disturbedMs = nowMs;
+  if (oracle.chain.size - tip >= LAG_MIN || host.backlog.length > 0) lag.disturbedMs = nowMs;
   const sender = isRead && event.kind === "status" && event.verified && world.hosts[indexOfPeer(event.peer as PeerId)];
   if (sender && isCorrect(sender)) lag.proved = Math.max(lag.proved, (event.height ?? 0) - 1);
 }
 
-/** The founders of a table start within a few seconds, and none can tell that it is the last. */
-const FOUNDING_MS = 5_000;
+/** Whether the node has long been level with the table, with nothing left to read. */
+export const isStuck = ({ nowMs }: World, { node }: Host, { disturbedMs }: Lag): boolean =>
+  nowMs - disturbedMs > PATIENCE_MS[node?.peers.size ? "linked" : "alone"];
 
-const isFounding = ({ incarnation }: Host, { seat, tip, at, table }: EventOf<"began">): boolean =>
-  incarnation === 1 && seat !== null && tip.height === 0 && at - table.genesisTimeMs <= FOUNDING_MS;
+/** Whether the node receives nothing, or has just begun to receive again. The only validator of a table misses nothing. */
+export const isOutOfTouch = ({ nowMs }: World, { node }: Host, { isPaused, wokeMs }: Lag): boolean =>
+  isPaused || ((node?.table.n !== 1 || node.core.seat === null) && nowMs - wokeMs < GLANCE_MS / 2);
 
 export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boolean {
   if (lag.isPaused) return false;
   const isReturning = lag.missedUntil - tip.height >= LAG_MIN;
-  if (isReturning && world.nowMs - lag.returnedMs < WAITED_MS) return true;
-  const waitedMs = WAITED_MS + (isReturning ? 0 : Math.max(NOTICED_MS, world.dials.params.roundMs));
+  if (isReturning && world.nowMs - lag.returnedMs < GLANCE_MS) return true;
+  // A node that has not been away may take a round and another glance to notice that it is overloaded.
+  const waitedMs = GLANCE_MS + (isReturning ? 0 : world.dials.params.roundMs + GLANCE_MS);
   return Math.max(lag.proved, unreadHeight(world, host, world.nowMs - waitedMs)) - tip.height >= LAG_MIN;
 }
 

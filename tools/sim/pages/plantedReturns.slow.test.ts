@@ -1,11 +1,13 @@
 /** The page oracle finds the false claims about a returning validator that release 1.6.0 made, and a state that never ends. */
 import { afterEach, expect, test, vi } from "vitest";
 import { PRESETS } from "@/lib/protocol/chain/params";
-import { followCatchUp } from "@/lib/trace/reduceCatchUp";
+import { hasOnlyOldNews, isCatchingUp } from "@/lib/trace/phase";
+import { followCatchUp, wakesAt } from "@/lib/trace/reduceCatchUp";
 import { endAbsence } from "@/lib/trace/reduceSeats";
 import { type Return, returnWithPages } from "./returns";
 
 vi.mock("@/lib/trace/reduceCatchUp", { spy: true });
+vi.mock("@/lib/trace/phase", { spy: true });
 vi.mock("@/lib/trace/reduceSeats", { spy: true });
 afterEach(() => vi.resetAllMocks());
 
@@ -30,4 +32,14 @@ test("the oracle finds a page that never stops catching up", () => {
     view.catchUp = { from: 1, hasMissed: false, activeAt: at, isStalled: false, news: [] };
   });
   expect(found({ absentMs: 5_000 })).toContain("rule 7: a page is catching up without a reason");
+});
+
+test("the oracle finds a paused page that counts the voters", () => {
+  vi.mocked(hasOnlyOldNews).mockImplementation(isCatchingUp);
+  expect(found({ absentMs: 5_000 })).toMatch(/rule 10: .* has a count of voters/);
+});
+
+test("the oracle finds a page that takes its own freeze for the silence of the others", () => {
+  vi.mocked(wakesAt).mockReturnValue(false);
+  expect(found({ how: "freeze", absentMs: 30_000 })).toMatch(/rule 10: .* has an absent seat/);
 });

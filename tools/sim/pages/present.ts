@@ -1,4 +1,4 @@
-/** Rules 7 to 9: what a page says of the table's present, of its own return, and of validators that have returned. */
+/** Rules 7 to 10: what a page says of the table's present, of its own return, and of validators that have returned. */
 import { keyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import type { Host, World } from "@/lib/lab/simulator/world/world";
 import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
@@ -24,7 +24,7 @@ import { isCatchingUp, isStandingStill, phaseOf } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import type { Heard } from "./heard";
-import { isBehind, LAG_MIN, type Lag } from "./lag";
+import { isBehind, isOutOfTouch, isStuck, LAG_MIN, type Lag } from "./lag";
 import { type Claims, isFaulty, shownKey } from "./truth";
 
 export interface Witness {
@@ -35,9 +35,6 @@ export interface Witness {
   readonly checked: View;
 }
 
-/** The longest time for which a node may wait for news or blocks before it gives up, and some slack. */
-const CATCHING_UP_MS_MAX = 20_000;
-
 export function* falsePresent(world: World, state: TabState, page: Witness): Claims {
   const { view } = state;
   const { host, lag } = page;
@@ -45,9 +42,14 @@ export function* falsePresent(world: World, state: TabState, page: Witness): Cla
   const where = `at #${view.tip.height} of ${world.oracle.chain.size}`;
   if (behind || isCatchingUp(view))
     for (const what of narration(state, page.checked)) yield [7, `a page that is behind shows ${what}`, where];
-  if (isCatchingUp(view)) for (const what of verdicts(state)) yield [7, `a page that catches up has ${what}`, where];
-  if (isCatchingUp(view) && world.nowMs - lag.disturbedMs > CATCHING_UP_MS_MAX)
-    yield [7, "a page is catching up without a reason", where];
+  if (isCatchingUp(view)) {
+    for (const what of verdicts(state)) yield [7, `a page that catches up has ${what}`, where];
+    if (!state.left && !tabTitle(state).includes("Catching up"))
+      yield [7, "a page that catches up has another title", where];
+  }
+  if (isOutOfTouch(world, host, lag))
+    for (const what of verdicts(state)) yield [10, `a page that stands still or has just woken has ${what}`, where];
+  if (isCatchingUp(view) && isStuck(world, host, lag)) yield [7, "a page is catching up without a reason", where];
   yield* fetched(world, view, page, behind);
   yield* newest(world, view);
   yield* news(world, state, page);
@@ -75,7 +77,7 @@ function narration(state: TabState, before: View): readonly string[] {
 
 const ABSENT = /offline|not voting|no link|since/;
 
-/** What a page that catches up must leave unsaid. */
+/** What a page with only old news must leave unsaid. */
 function verdicts(state: TabState): readonly string[] {
   const { view } = state;
   const voting = votingOf(state);
@@ -83,7 +85,7 @@ function verdicts(state: TabState): readonly string[] {
   const notices = noticesOf(state);
   const parts = {
     "an absent seat": seatSummaries(view, state).some((it) => ABSENT.test(seatWords(it))),
-    "an absent row": gridRows(view, view, state, []).some(({ note }) => ABSENT.test(note)),
+    "an absent row": gridRows(view, view, state, []).some(({ note, isSelf }) => !isSelf && ABSENT.test(note)),
     "a count of voters": /\d/.test(
       `${votingWords(voting)} ${votingShare(voting)} ${spareWords(health)} ${browserWords(health)}`,
     ),
@@ -93,7 +95,7 @@ function verdicts(state: TabState): readonly string[] {
     "a notice about the others": notices.some(({ kind }) =>
       /quorum|partitioned|late|behind|listening|stuck/.test(kind),
     ),
-    "another title": !state.left && !tabTitle(state).includes("Catching up"),
+    "another validator's height": rosterOf(view, state, null).some((it) => it.seat !== view.seat && it.head !== null),
   };
   return Object.entries(parts).flatMap(([what, isSaid]) => (isSaid ? [what] : []));
 }

@@ -29,6 +29,13 @@ test.each([
 
 test.each<[string, Partial<Return>, ReturnType<typeof presentUnknown>]>([
   ["after a long pause", {}, null],
+  ["after a freeze", { how: "freeze", absentMs: 30_000 }, null],
+  ["after a freeze in idle mode", { how: "freeze", isIdle: true }, null],
+  [
+    "as an observer of seven seats, two of them paused",
+    { seats: 7, isObserver: true, absentMs: 20_000, cpuMs: 2, stopping: ["pause", "pause"] },
+    null,
+  ],
   ["after a long backlog", { params: BRISK, absentMs: 12_000, cpuMs: 2 }, null],
   ["as an observer", { how: "close", isObserver: true }, null],
   ["in idle mode", { how: "close", absentMs: 200_000, isIdle: true }, null],

@@ -1,4 +1,4 @@
-/** Runs in which a slow validator returns from a pause or a restart. The swarm's absences are too short for the page. */
+/** Runs in which a slow validator returns from a pause, a freeze or a restart. The swarm's absences are too short for the page. */
 import { present } from "@/lib/base/assert";
 import { crash, pauseFor } from "@/lib/lab/simulator/faults/failures";
 import { dispatch } from "@/lib/lab/simulator/hosts/host";
@@ -14,7 +14,7 @@ import { awaitCalm, stateOf, verdictOf, watchPages } from "./watch";
 export interface Return {
   readonly params: Params;
   readonly seats: number;
-  readonly how: "pause" | "close";
+  readonly how: "pause" | "freeze" | "close";
   readonly absentMs: number;
   /** What each input costs the node after its return. */
   readonly cpuMs: number;
@@ -57,8 +57,8 @@ export function returnWithPages(seed: number, plan = returnOf(seed), afterMs = A
   const calm = calmDials(plan.seats, unboundedParams(plan.params));
   const dials = { ...calm, variant: seed, observers: plan.isObserver ? 1 : 0, chaosMs: Number.MAX_SAFE_INTEGER };
   const world = createWorld(seed, dials, { recorded: true });
-  const watch = watchPages(world);
   const host = present(world.hosts.at(-1), "a host");
+  const watch = watchPages(world, plan.how === "freeze" ? host : undefined);
   pass(world, plan, BEFORE_MS);
   leave(world, host, plan.how, plan.absentMs);
   pass(world, plan, plan.absentMs / 2);
@@ -71,7 +71,7 @@ export function returnWithPages(seed: number, plan = returnOf(seed), afterMs = A
 }
 
 function leave(world: World, host: Host, how: Return["how"], forMs: number): void {
-  if (how === "pause") return pauseFor(world, host, forMs);
+  if (how !== "close") return pauseFor(world, host, forMs);
   crash(world, host);
   put(world.heap, world.nowMs + forMs, { type: "restart", host: host.index });
 }

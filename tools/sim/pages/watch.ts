@@ -4,7 +4,7 @@ import { faultyAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { advance, type Broken } from "@/lib/lab/simulator/run";
 import { instantOf } from "@/lib/lab/simulator/world/clock";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
-import { count, isCorrect, type World } from "@/lib/lab/simulator/world/world";
+import { count, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
 import { memberOf } from "@/lib/network/signaling/testing/samples";
 import { seatName } from "@/lib/page/selectors/rounds";
 import { isHere, seatSummaries } from "@/lib/page/selectors/seatSummary";
@@ -18,6 +18,7 @@ import type { View } from "@/lib/trace/view";
 import { failedRound, type Known, learn, nothingKnown } from "@/lib/validator/headless/failedRounds";
 import { initialState, type TabState } from "@/lib/validator/session/state";
 import { type Excerpt, falseClaims, falseLogs } from "./claims";
+import { asFrozen } from "./freeze";
 import { hear, nothingHeard } from "./heard";
 import { followLag, noLag } from "./lag";
 import type { Witness } from "./present";
@@ -48,8 +49,11 @@ const RARE: ReadonlySet<TraceEvent["type"]> = new Set(["seated", "halted", "accu
 const isRare = ({ lag }: Page, event: TraceEvent): boolean =>
   RARE.has(event.type) || (event.type === "final" && event.block.height <= lag.missedUntil);
 
-/** The world must be recorded. Watching changes no event of the run. */
-export function watchPages(world: World): Watch {
+/**
+ * The world must be recorded. Watching changes no event of the run.
+ * @param frozen a host whose pauses are freezes, of which its page is not told
+ */
+export function watchPages(world: World, frozen?: Host): Watch {
   const pages = world.hosts.map(
     (host): Page => ({
       host,
@@ -74,7 +78,10 @@ export function watchPages(world: World): Watch {
       if (world.oracle.judging) hear(world, page.heard, line.event, page.log.leader);
       followLag(world, page.host, page.lag, line.event);
       checkLog(world, watch, page, line.event);
-      if (page.unread.push(line.event) > EVENTS_PER_SEAT * world.dials.seats || isRare(page, line.event)) due.add(page);
+      const events = page.host === frozen ? asFrozen(line.event, page.lag) : [line.event];
+      const isDue = page.unread.push(...events) > EVENTS_PER_SEAT * world.dials.seats || isRare(page, line.event);
+      // A frozen page draws nothing.
+      if (isDue && events.length > 0) due.add(page);
     }
     // S39 needs the whole trace.
     if (!world.dials.boundaries) lines.length = 0;
@@ -113,14 +120,15 @@ export function stateOf(world: World, page: Page): TabState {
   const drawn = events.filter(({ type }) => type !== "message");
   page.recent = [...page.recent.slice(-1), { table: page.view.table, events: drawn }];
   page.view = reduceAll(page.view, events);
-  // A real tab reports on its links every two seconds, which lets the time pass in a silent table.
+  // As aloneWatch.ts does in a real tab.
   if (page.view.catchUp !== undefined) page.view = passTime(page.view, instantOf(world, page.host).wallMs);
   showPauses(world, page);
   const members = world.hosts.flatMap(({ node, key }) =>
     node === null || key === null ? [] : { ...MEMBER, seatKey: signerOf(key).publicKey },
   );
   // The worker records this mode, and the simulator has no worker.
-  const mode = page.host.node?.core.seat === null ? ({ type: "observing", why: "asked" } as const) : page.view.mode;
+  const isObserving = page.host.node?.core.seat === null && page.view.mode.type !== "paused";
+  const mode = isObserving ? ({ type: "observing", why: "asked" } as const) : page.view.mode;
   return { ...TAB, members, view: { ...page.view, mode } };
 }
 

@@ -77,3 +77,11 @@ test.each([
   pass(10_000);
   expect(unknown()).toBe("connecting");
 });
+
+test("a tab that resumes among silent peers stops catching up, although no event arrives", () => {
+  const resumed = ["paused", "validating"].map((type) => ({ type: "mode", mode: { type } }) as TraceFact);
+  const { unknown, pass } = page([peerUp(1), entered(), ...resumed]);
+  expect(unknown()).toBe("catching up");
+  pass(7_000);
+  expect(unknown()).toBeNull();
+});

@@ -1,6 +1,6 @@
 /**
- * Advances the view's time while the validator has no peers. A view carries the time of its last event, and without
- * links events soon stop. The page would then show the other validators as connecting forever, never as offline.
+ * Advances the view's time while the validator has no peers, or catches up at a silent table. A view carries the time of its
+ * last event. Without events, the page would go on saying "Catching up", or show the other validators as connecting forever.
  */
 import { isCatchingUp } from "@/lib/trace/phase";
 import { LINKING_MS, passTime } from "@/lib/trace/reduceCatchUp";
@@ -10,7 +10,7 @@ import type { TabStore } from "@/lib/validator/session/store";
 import type { DisplayClock } from "./displayedView";
 
 const LOOK_MS = 5_000;
-/** A tab that finds no peer should soon stop catching up, and say what it lacks. */
+/** A tab that hears nothing should soon stop catching up. */
 const SOON_MS = 500;
 /** After this time no seat counts as connecting. */
 const SETTLED_MS = 20_000;
@@ -18,15 +18,27 @@ const SETTLED_MS = 20_000;
 /** Returns a function that stops watching. */
 export function watchAlone(store: TabStore, { dateMs, after }: DisplayClock): () => void {
   let cancel = after(LOOK_MS, look);
+  let seenSeq: number | null = null;
   function look(): void {
     const state = store.getState();
-    if (isWaiting(state.view)) store.setState({ view: withoutHope(passTime(state.view, dateMs()), state) });
+    const { view } = state;
+    if (view.peers.length === 0 && (isCatchingUp(view) || isSettling(view)))
+      store.setState({ view: withoutHope(passTime(view, dateMs()), state) });
+    // A busy page may not have read the newest events, so it waits until a whole interval has brought none.
+    else if (isCatchingUp(view) && view.seq === seenSeq) store.setState({ view: passTime(view, dateMs()) });
+    seenSeq = view.seq;
     cancel = after(isCatchingUp(store.getState().view) ? SOON_MS : LOOK_MS, look);
   }
-  return () => cancel();
+  const unsubscribe = store.subscribe(({ view }, before) => {
+    if (!isCatchingUp(view) || isCatchingUp(before.view)) return;
+    cancel();
+    cancel = after(SOON_MS, look);
+  });
+  return () => {
+    unsubscribe();
+    cancel();
+  };
 }
-
-const isWaiting = (view: View): boolean => view.peers.length === 0 && (isCatchingUp(view) || isSettling(view));
 
 const isSettling = ({ table, seat, beganAt, at }: View): boolean =>
   (table?.n ?? 0) > 1 && seat !== null && beganAt !== null && at - beganAt < SETTLED_MS;

@@ -8,7 +8,7 @@ import { linkOf, onlineOf, takesPart } from "@/lib/page/selectors/seatSummary";
 import { removalRefusal } from "@/lib/page/state/amending/motions";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { logLevel } from "@/lib/protocol/chain/logCapacity";
-import { isCatchingUp } from "@/lib/trace/phase";
+import { hasOnlyOldNews } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { canShrink, handOverEffect, successorsOf, withKey } from "@/lib/validator/session/seatChoices";
 import type { TabState } from "@/lib/validator/session/state";
@@ -39,7 +39,7 @@ export function leaveWords(state: Pick<TabState, "view" | "members" | "online">)
     others >= q
       ? "Enough validators remain for the table to continue."
       : `${countOf(others, "other is", "others are")} online and ${countOf(q, "is", "are")} needed, so the table stalls until a validator returns.`;
-  const then = isCatchingUp(view) ? "" : ` ${forecast}`;
+  const then = hasOnlyOldNews(view) ? "" : ` ${forecast}`;
   return `This validator stops voting and closes its links.${then} Your seat stays yours in this browser. ${pendingLoss(view) ?? ""}`.trim();
 }
 

@@ -8,7 +8,7 @@ import { linksOf, quorumOf } from "@/lib/page/selectors/quorum";
 import { isListedReader } from "@/lib/page/selectors/readers";
 import type { SeatLink } from "@/lib/page/selectors/seatSummary";
 import { type LogWarning, logWarningOf } from "@/lib/trace/logWarning";
-import { isCatchingUp, isStandingStill } from "@/lib/trace/phase";
+import { hasOnlyOldNews, isStandingStill } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import type { TabState } from "@/lib/validator/session/state";
 import { isPassing } from "@/lib/validator/session/userError";
@@ -42,9 +42,9 @@ export const noticesOf = (state: TabState, inSandbox = false, paused: readonly n
     ...smallNotices(state),
   ]
     .filter((notice) => notice !== null)
-    .filter(({ kind }) => !(ABOUT_OTHERS.includes(kind) && isCatchingUp(state.view)));
+    .filter(({ kind }) => !(ABOUT_OTHERS.includes(kind) && hasOnlyOldNews(state.view)));
 
-/** A tab that is catching up has only old news of the other validators. */
+/** A tab that is catching up or stands still has only old news of the other validators. */
 const ABOUT_OTHERS: readonly Notice["kind"][] = ["no-quorum", "partitioned", "stuck", "listening", "late-proposer"];
 
 const AT_WORK: readonly View["mode"]["type"][] = ["listening", "validating", "observing", "amnesiac"];
