@@ -77,6 +77,6 @@ test("a paused page gives no count and no verdict in the top bar and in the heal
   const view = viewOf([entered(), peerUp(1), { type: "mode", mode: { type: "paused" } }]);
   const known = { view, members: [], online: true };
   const health = healthOf(view, votingOf(known), rosterOf(view, known, null), new Set());
-  expect(wordsOf(<PeersChip />, { view })).toBe("Paused");
+  expect(wordsOf(<PeersChip />, { view })).toBe("");
   expect(wordsOf(<HealthLine health={health} hasServer />, { view })).toMatch(/^Paused · other \S+ status unknown$/);
 });

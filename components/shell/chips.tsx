@@ -5,13 +5,15 @@ import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { votingShare, votingWords } from "@/lib/page/selectors/quorum";
 import { useVoting } from "@/lib/page/state/display/useVoting";
-import { useTabState } from "@/lib/page/state/useTab";
+import { useTabState, useView } from "@/lib/page/state/useTab";
+import { isStandingStill } from "@/lib/trace/phase";
 
 export function PeersChip() {
   const voting = useVoting();
   const { need, quorum } = voting;
   const hasLeft = useTabState(({ left }) => left);
-  if (need === 0 || hasLeft) return null;
+  const isStill = useView(isStandingStill);
+  if (need === 0 || hasLeft || isStill) return null;
   if (voting.uncounted !== undefined)
     return (
       <span className="whitespace-nowrap text-muted text-sm tile:hidden @max-[22rem]:hidden">

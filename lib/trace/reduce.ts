@@ -100,7 +100,7 @@ export function reduceAll(before: View, events: readonly TraceEvent[]): View {
   /** Under load most events are steps of transactions, so their list is copied once too. */
   let tracked: Tracked | null = null;
   for (const event of events) {
-    const { tip } = view;
+    const { tip, behindBy } = view;
     const hasWoken = wakesAt(view, event);
     if (hasWoken) hearAll(view, event.at);
     if (event.type === "began") [view, tracked] = [onBegan(view, event), null];
@@ -112,7 +112,7 @@ export function reduceAll(before: View, events: readonly TraceEvent[]): View {
     countDelay(view, event);
     view.seq = event.seq;
     view.at = event.at;
-    followCatchUp(view, event, { hasWoken, tip });
+    followCatchUp(view, event, { hasWoken, tip, behindBy });
   }
   if (tracked !== null) view.transactions = [...tracked.values()];
   return view;

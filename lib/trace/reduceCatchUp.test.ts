@@ -48,6 +48,7 @@ describe("a validator", () => {
     ["when it starts late at height 0", [60_000, ...began(0)]],
     ["when it starts again right after the founding", [...began(0), entered(0, "restart")]],
     ["while it reads old messages, for however long", [...BACKLOG, 900, [2, 2, 9_000], 900, [3, 2, 1_100], 900]],
+    ["just after the last block that was proven", [{ type: "behind", by: 9 }, 5_000, ...final(9, true), 900]],
     ["while it lacks blocks that are proven", [{ type: "behind", by: 9 }, ...final(2, true), 5_000]],
     [
       "when the messages of two peers have waited for more than a round",

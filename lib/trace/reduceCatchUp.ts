@@ -14,7 +14,7 @@ export const LINKING_MS = 5_000;
 /** A node that gets no link, or no missing block, for this long is not catching up. It spans two timeouts of sync (P22). */
 const STALLED_MS = 15_000;
 
-interface Before extends Pick<View, "tip"> {
+interface Before extends Pick<View, "tip" | "behindBy"> {
   /** True if the node was paused or frozen until this event. */
   readonly hasWoken: boolean;
 }
@@ -22,7 +22,7 @@ interface Before extends Pick<View, "tip"> {
 /** @param view the view with the event already applied to all other fields */
 export function followCatchUp(view: DraftView, event: TraceEvent, before: Before): void {
   if (event.type === "message") noteLateness(view, event);
-  if (before.hasWoken || isSignOfLag(view, event)) {
+  if (isSignOfLag(view, event, before)) {
     const known = view.catchUp ?? { from: view.tip.height + 1, hasMissed: false, news: [] };
     view.catchUp = { ...known, activeAt: event.at, isStalled: false };
     if (view.caughtUp !== undefined) view.caughtUp = undefined;
@@ -48,7 +48,10 @@ export function passTime(before: View, at: number): View {
   return view;
 }
 
-function isSignOfLag(view: View, event: TraceEvent): boolean {
+function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
+  const lackedBlocks = before.behindBy >= BEHIND_MIN;
+  // The end of a proven lag counts too, because the table may have gone on since the proof.
+  if (before.hasWoken || lackedBlocks !== view.behindBy >= BEHIND_MIN) return true;
   switch (event.type) {
     case "began":
       // The founders of a table start together.
@@ -58,12 +61,8 @@ function isSignOfLag(view: View, event: TraceEvent): boolean {
       return event.cause === "restart" && view.tip.height === 0;
     case "peerUp":
       return view.catchUp !== undefined && view.peers.length === 1;
-    case "behind":
-    case "unserved":
-    case "pruned":
-      return view.behindBy >= BEHIND_MIN && view.catchUp === undefined;
     case "final":
-      return view.behindBy >= BEHIND_MIN;
+      return lackedBlocks;
     case "message":
       return isAboutRounds(event) && isLate(view, event) && areMostLate(view);
     default:

@@ -47,7 +47,8 @@ export function* falsePresent(world: World, state: TabState, page: Witness): Cla
     if (!state.left && !tabTitle(state).includes("Catching up"))
       yield [7, "a page that catches up has another title", where];
   }
-  if (isOutOfTouch(world, host, lag))
+  // A peer that refuses to serve blocks has answered, and the page must say so.
+  if (isOutOfTouch(world, host, lag) && (lag.isPaused || !view.unserved))
     for (const what of verdicts(state)) yield [10, `a page that stands still or has just woken has ${what}`, where];
   if (isCatchingUp(view) && isStuck(world, host, lag)) yield [7, "a page is catching up without a reason", where];
   yield* fetched(world, view, page, behind);
