@@ -36,7 +36,7 @@ export const EXEMPT: Readonly<Record<string, Readonly<Record<string, string>>>> 
     blockRow: "txLine",
     envelopeWords: "answerWords isAnswersNamespace sealingAt sealingLabel sharesWords voidCauseWords voidWords",
     failureStory: "unseenFailureWords",
-    finality: "blockWords groundsOf",
+    finality: "blockWords failuresBefore groundsOf",
     namespaces: "namespacesOf",
     txStages: "txStages",
     txWords: "finalIn isExpired isUncertain statusWords",
