@@ -199,6 +199,15 @@ export async function openView(page: Page, name: string): Promise<void> {
   await page.getByRole("navigation", { name: "Views" }).getByRole("button", { name, exact: true }).click();
 }
 
+/** Opens a block's page through the search, because the row may have moved past the block. */
+export async function openBlock(page: Page, height: number): Promise<void> {
+  await openView(page, "Chain");
+  await page.keyboard.press("/");
+  await page.getByRole("dialog").getByRole("combobox").fill(`#${height}`);
+  await page.getByRole("option", { name: new RegExp(`^Block #?${height}\\b`) }).click();
+  await expect(page.getByRole("main").getByRole("heading", { name: `Block #${height}` })).toBeVisible();
+}
+
 /** Chooses an item of the table's menu. */
 export async function choose(page: Page, name: string): Promise<void> {
   await page.getByRole("button", { name: "Table menu" }).click();

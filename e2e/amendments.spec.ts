@@ -1,6 +1,6 @@
 /** P40 to P43: what operators press to amend a table, remove a member, admit a reader and revive a table. */
 import { expect, type Page } from "@playwright/test";
-import { type Actor, expectBlocks, expectFinal, expectRole, JOIN_MS, openView, test } from "./actors";
+import { type Actor, expectBlocks, expectFinal, expectRole, JOIN_MS, openBlock, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
 
 const notices = (page: Page) => page.getByRole("region", { name: "Notices" });
@@ -52,11 +52,7 @@ test("a user amends a table of in-page validators to enable sealed transactions,
   await openView(page, "Events");
   await page.getByLabel("Query").fill("type:seated");
   await expect(page.getByText(`Amendment from height ${from}: sealedMax: 0 → 16`)).toBeVisible();
-  await openView(page, "Chain");
-  await page
-    .getByRole("button", { name: `Block ${from - 1},` })
-    .first()
-    .click();
+  await openBlock(page, from - 1);
   await expect(page.getByText(`This block amends the table from block ${from}`)).toBeVisible();
   await page.getByRole("tab", { name: /^\d transactions?$/ }).click();
   await expect(page.getByRole("button", { name: /amendment sealedMax = 16/ }).first()).toBeVisible();

@@ -1,7 +1,17 @@
 /** A table of four without a quorum, in a partition, and with a tab that reloads. And who may be made to misbehave at all. */
 import { expect } from "@playwright/test";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import { type Actor, expectBlocks, expectFinal, expectRole, expectSameOrder, JOIN_MS, openView, test } from "./actors";
+import {
+  type Actor,
+  expectBlocks,
+  expectFinal,
+  expectRole,
+  expectSameOrder,
+  JOIN_MS,
+  openBlock,
+  openView,
+  test,
+} from "./actors";
 import { expectGivenUpByTwo, givenUp, inject } from "./failedRounds";
 import { openOneTable } from "./oneTable";
 import { expectOneVotePerSlot } from "./votes";
@@ -54,8 +64,7 @@ test("the Validators view shows how many more may fail, and a failed round names
       .height;
   await expect.poll(failed, { timeout: FAILED_ROUND_MS }).toBeDefined();
   const height = (await failed()) as number;
-  await openView(page, "Chain");
-  await page.getByRole("button", { name: `Block ${height},` }).click();
+  await openBlock(page, height);
   await expect(
     page
       .getByRole("main")

@@ -22,10 +22,13 @@ test("the Live view labels the roles and votes of a round, and has at most 30 co
   expect(controls.filter((name) => /^\s*Pause/.test(name))).toHaveLength(4);
   const grid = page.getByRole("region", { name: "Rounds", exact: true });
   await expect(grid.locator("button:not([tabindex='-1'])"), "the grid is one tab stop").toHaveCount(1);
-  const strip = page.getByRole("group", { name: "Newest blocks" });
-  await expect(strip.locator(":is(a, button):not([tabindex='-1'])"), "the strip is one tab stop").toHaveCount(1);
-  // The strip counts by its last button, the current height.
-  const counted = [...controls.filter((name) => !/^Pause .|^#\d+ round \d+, |^Block \d+, /.test(name)), "Rounds"];
+  const row = page.getByRole("group", { name: "Newest blocks" });
+  await expect(row.locator(":is(a, button):not([tabindex='-1'])"), "the row is one tab stop").toHaveCount(1);
+  const counted = [
+    ...controls.filter((name) => !/^Pause .|^#\d+ round \d+, |^Block \d+, /.test(name)),
+    "Rounds",
+    "Blocks",
+  ];
   expect(counted.length, counted.join(" | ")).toBeLessThanOrEqual(30);
 });
 

@@ -11,7 +11,7 @@ const SMALLEST = QUARTERS[2];
 /** Only a transaction makes a block, so that the rows stand still while they are compared. */
 const STILL = { roundMs: 120_000, clearingMs: 0, idleMs: 90_000 };
 
-const rowOf = (page: Page) => page.getByRole("group", { name: "Newest blocks" }).locator("> *");
+const rowOf = (page: Page) => page.getByRole("group", { name: "Newest blocks" }).getByLabel(/^(Block|Missing block) /);
 const placesOf = (page: Page) => rowOf(page).evaluateAll((all) => all.map((it) => it.getBoundingClientRect().x));
 
 test("four tiles that start at once have unlike names, and show one order of transactions", async ({ network }) => {

@@ -190,16 +190,16 @@ test.describe("on a table with one validator", () => {
     const [ada] = (await table.begin()).actors as [Actor];
     const { page } = ada;
     // The page draws a block a beat after its validator has it.
-    await expect(newestCube(page)).toBeVisible();
+    await expect(newestBlock(page)).toBeVisible();
     await page.keyboard.press("Space");
     await expect(page.getByText("View frozen")).toBeVisible();
-    const drawn = await newestCube(page).getAttribute("aria-label");
+    const drawn = await newestBlock(page).getAttribute("aria-label");
     await expectBlocks(ada, 3);
-    expect(await newestCube(page).getAttribute("aria-label")).toBe(drawn);
+    expect(await newestBlock(page).getAttribute("aria-label")).toBe(drawn);
     expect((await ada.status()).role).toBe("validating");
     await expect(page).not.toHaveTitle(/⏸/);
     await page.getByRole("button", { name: "Go live" }).click();
-    await expect(newestCube(page)).not.toHaveAttribute("aria-label", drawn ?? "");
+    await expect(newestBlock(page)).not.toHaveAttribute("aria-label", drawn ?? "");
   });
 
   test("shortcuts work on keyboard layouts that need Shift or have no Latin letters", async () => {
@@ -284,7 +284,7 @@ test.describe("on a table with one validator", () => {
 });
 
 const seats = (page: Page): Locator => page.getByRole("group", { name: "Validators" }).getByRole("button");
-const newestCube = (page: Page): Locator => page.getByRole("button", { name: /^Block \d+, / }).last();
+const newestBlock = (page: Page): Locator => page.getByRole("button", { name: /^Block \d+, / }).last();
 
 /** Presses Tab until that is in focus, as somebody without a pointer does. */
 async function tabTo(page: Page, wanted: Locator): Promise<void> {

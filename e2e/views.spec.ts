@@ -6,7 +6,7 @@ import { growingChain } from "@/lib/protocol/lightClient/testing/growingChain";
 import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import { receiptOf } from "@/lib/protocol/lightClient/testing/receipts";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import { type Actor, expectBlocks, expectFinal, JOIN_MS, openView, test } from "./actors";
+import { type Actor, expectBlocks, expectFinal, JOIN_MS, openBlock, openView, test } from "./actors";
 import { expectAccessible } from "./axe";
 import { openOneTable } from "./oneTable";
 
@@ -20,12 +20,7 @@ const FAMILY = "\u{1F468}\u200D\u{1F469}\u200D\u{1F467}";
 async function openBlockOf(actor: Actor, text: string): Promise<number> {
   const { page } = actor;
   const height = await expectFinal(actor, (await actor.submit(text)).id);
-  await openView(page, "Chain");
-  const cube = page.getByRole("button", { name: `Block ${height},` });
-  // As a person does: the strip stands still under the pointer, and then the block is clicked.
-  await cube.hover({ force: true });
-  await cube.click();
-  await expect(page.getByRole("main").getByRole("heading", { name: `Block #${height}` })).toBeVisible();
+  await openBlock(page, height);
   return height;
 }
 

@@ -1,6 +1,6 @@
 "use client";
 /**
- * Elapsed and remaining time. The text is written directly into an element of fixed size, so that React does not render
+ * Remaining time. The text is written directly into an element of fixed size, so that React does not render
  * and the browser does not lay out anything else. The caller sets the width.
  */
 import { useRef } from "react";
@@ -30,23 +30,6 @@ export function Countdown({ untilMs, nowMs, isInline = false, isCoarse = false, 
 
 const wholeSeconds = (untilMs: number, nowMs: number): string =>
   `${Math.max(1, Math.floor((untilMs - nowMs) / 1_000))} s`;
-
-/** "15 s", "3 min": the time since then. */
-export function Age({ sinceMs, className }: { readonly sinceMs: number; readonly className?: string }) {
-  const { displayed } = useTab();
-  return <Passing text={() => ageWords(displayed.nowMs() - sinceMs)} className={cn(BOX, className)} />;
-}
-
-/** Ages under a minute change in steps, so that a row of blocks does not flicker. */
-const AGE_STEP_S = 5;
-
-function ageWords(ms: number): string {
-  const s = Math.max(0, Math.floor(ms / 1_000));
-  if (s < AGE_STEP_S) return "now";
-  if (s < 60) return `${s - (s % AGE_STEP_S)} s`;
-  if (s < 3_600) return `${Math.floor(s / 60)} min`;
-  return s < 172_800 ? `${Math.floor(s / 3_600)} h` : `${Math.floor(s / 86_400)} d`;
-}
 
 /** Its content does not affect the layout around it. */
 const BOX = "inline-block h-[1lh] overflow-hidden whitespace-nowrap align-bottom contain-strict";

@@ -10,7 +10,8 @@ import { FreezeButton } from "./playbackBar";
 /** Ticks that are drawn. */
 const TICKS_MAX = 240;
 
-export function Scrubber() {
+/** @param hasMoment false: the displayed height and round are left out */
+export function Scrubber({ hasMoment = true }: { readonly hasMoment?: boolean }) {
   const { history, player } = useTab();
   const last = useLastSeq();
   const { mode, seq } = usePlayer((state) => state);
@@ -20,7 +21,7 @@ export function Scrubber() {
   return (
     <div
       className={cn(
-        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex md:pl-1.5 compact:h-auto compact:min-w-0 compact:flex-1 compact:border-r compact:border-b-0 tile:border-b-0",
+        "h-9 pointer-coarse:h-11 items-center gap-3 border-line border-b px-3 md:flex md:pl-1.5 compact:h-auto compact:min-w-0 compact:flex-1 compact:border-r compact:border-b-0 tile:min-w-0 tile:flex-1 tile:border-b-0",
         mode === "live" ? "hidden" : "flex",
       )}
     >
@@ -40,7 +41,7 @@ export function Scrubber() {
           className="slider relative"
         />
       </span>
-      <Moment isLive={mode === "live"} seq={value} last={last} />
+      {hasMoment && <Moment isLive={mode === "live"} seq={value} last={last} />}
     </div>
   );
 }

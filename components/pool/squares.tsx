@@ -2,13 +2,13 @@
 /** The waiting transactions as squares: area shows the bytes, colour the age, a ring those of this tab. */
 import { Lock } from "lucide-react";
 import type { CSSProperties } from "react";
-import { PendingCube } from "@/components/chain/pendingCube";
 import { useSelection } from "@/components/shell/address";
 import { cn } from "@/components/ui/cn";
 import { countOf } from "@/lib/base/words";
 import { useThrottledView } from "@/lib/page/state/display/useThrottledView";
 import { usePooledEnvelopes } from "@/lib/page/state/transactions/useSealing";
 import type { PooledTxView } from "@/lib/trace/view";
+import { PendingCube } from "./pendingCube";
 
 /** Smallest and largest side in pixels. */
 const SIDE_MIN = 8;

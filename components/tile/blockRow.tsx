@@ -40,7 +40,8 @@ export function BlockRow({ blocks, tip, top, waiting, links, className, onKeyDow
 
   function placeAt(height: number) {
     const block = shown.find((it) => it.height === height);
-    if (block === undefined && height > top) return waiting ? <Waiting key="next" {...waiting} /> : <Next key="next" />;
+    if (block === undefined && height > top)
+      return waiting ? <Waiting key="next" {...waiting} isTall={isTall} /> : <Next key="next" />;
     if (block === undefined) return height > tip ? <Gap key={height} height={height} /> : <span key={height} />;
     return (
       <Block
@@ -85,7 +86,8 @@ function useRoom() {
     const element = row.current;
     if (element === null) return;
     const measure = () => {
-      const next = rowRoom(element.clientWidth, element.clientHeight);
+      const fontPx = Number.parseFloat(getComputedStyle(element).fontSize);
+      const next = rowRoom(element.clientWidth, element.clientHeight, fontPx);
       setRoom((last) => (isEqual(last, next) ? last : next));
     };
     measure();

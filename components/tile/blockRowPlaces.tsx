@@ -146,7 +146,7 @@ export interface WaitingProps {
 }
 
 /** The text has the line that it will have in its block. */
-export function Waiting({ first, count }: WaitingProps) {
+export function Waiting({ first, count, isTall }: WaitingProps & { readonly isTall: boolean }) {
   const more = count > 1 ? `, and ${count - 1} more` : "";
   return (
     <div
@@ -157,9 +157,10 @@ export function Waiting({ first, count }: WaitingProps) {
       <span className={cn(LINE, "text-muted")}>
         <Hourglass aria-hidden className={ICON} />
         {first === undefined && count > 1 ? "wait" : "waits"}
-        {first !== undefined && <More count={count} isShort className="ml-auto" />}
+        {first !== undefined && <More count={count} isShort={!isTall} className="ml-auto" />}
       </span>
       <Text first={first} count={count} />
+      {isTall && <span className="truncate text-muted text-xs/5">in the mempool</span>}
     </div>
   );
 }

@@ -5,6 +5,7 @@ import { useBlockHref, useOpenBlock } from "@/components/chain/chainAddress";
 import { useHold } from "@/components/chain/useHold";
 import { useSelection } from "@/components/shell/address";
 import { ROW_PLACES } from "@/lib/page/selectors/blockRow";
+import { newestBlocks } from "@/lib/page/selectors/catchUp";
 import { blockWords, failuresBefore } from "@/lib/page/selectors/finality";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { seatName, skippedAt } from "@/lib/page/selectors/rounds";
@@ -52,14 +53,10 @@ export function TileBlocks() {
   );
 }
 
-/**
- * By height, so that a block keeps its identity, and does not render again, when the row moves on. A validator that is far
- * behind has fetched the newest blocks ahead of the others.
- */
+/** By height, so that a block keeps its identity, and does not render again, when the row moves on. */
 function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
-  const ahead = view.newest.filter(({ height }) => height > view.tip.height);
   const blocks: Record<number, RowBlock & Wanted> = {};
-  for (const block of [...view.blocks.slice(-ROW_PLACES), ...ahead].slice(-ROW_PLACES)) {
+  for (const block of newestBlocks(view).slice(-ROW_PLACES)) {
     const { height, id, txCount, signers } = block;
     const then = asOf(view, height);
     const proposer = seatName(then, block.proposer);
@@ -68,6 +65,7 @@ function blocksOf(view: View): Readonly<Record<number, RowBlock & Wanted>> {
       height,
       id,
       txCount,
+      txIds: block.txIds.slice(0, 1),
       words: blockWords(block, proposer, skipped),
       failures: failuresBefore(block, skipped),
       makers: { proposer, signers, seats: then.table?.n ?? 0 },

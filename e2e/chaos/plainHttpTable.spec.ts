@@ -11,7 +11,7 @@ import {
   expectFinal,
   expectRole,
   expectSameOrder,
-  openView,
+  openBlock,
 } from "@/e2e/actors";
 import { test } from "@/e2e/ownBrowsers";
 import { plainOf, SWITCHES } from "@/e2e/plainHttp";
@@ -59,10 +59,7 @@ test("a tab loaded over plain http validates normally, and shows a notice about 
   await expect(cai.page.getByText("This page was loaded over plain http")).toHaveCount(0);
 
   const height = await expectFinal(ada, ids[0] ?? "");
-  await openView(page, "Chain");
-  const cube = page.getByRole("button", { name: `Block ${height},` });
-  await cube.hover({ force: true });
-  await cube.click();
+  await openBlock(page, height);
   await page.getByRole("button", { name: "Verify in this tab" }).click();
   await expect(page.getByText(/Verified in this tab in \d+ ms/)).toBeVisible({ timeout: CHECK_MS });
 

@@ -37,8 +37,9 @@ export const RELEASE_FILES = {
     ...inFolder("tools", "bench/chain/longPast bench/long/work checks/hall", ".slow.test.ts"),
   ],
   /** The web UI's layout, accessibility and secondary views. */
-  pages: specs(`accessible bar checkpoint events find incident invitation loading lobby looks misbehave moment notices
-    obstacles preferences presenter returning signaling strip views`),
+  pages:
+    specs(`accessible bar blockRow checkpoint events find incident invitation loading lobby looks misbehave moment notices
+    obstacles preferences presenter returning signaling views`),
   firefox: specs("firefox"),
   webkit: specs("webkit"),
   promises: inFolder("tools/testing", "promises"),

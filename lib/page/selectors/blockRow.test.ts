@@ -14,13 +14,15 @@ test("the row ends with the place of the next block, and a short chain starts at
 });
 
 test.each([
-  ["a phone", 330, 44, { places: 3, isWide: false, isTall: false }],
-  ["a small tile", 623, 38, { places: 6, isWide: false, isTall: false }],
-  ["a large tile", 936, 54, { places: 6, isWide: false, isTall: false }],
-  ["a laptop", 1_280, 44, { places: 7, isWide: true, isTall: false }],
-  ["a desktop", 2_400, 76, { places: 10, isWide: true, isTall: true }],
-])("the places of the row in %s", (_, widthPx, heightPx, room) => {
-  expect(rowRoom(widthPx, heightPx)).toEqual(room);
+  ["a phone", 330, 44, 12, { places: 3, isWide: false, isTall: false }],
+  ["the smallest tile", 623, 38, 12, { places: 5, isWide: false, isTall: false }],
+  ["a small tile", 666, 38, 12, { places: 6, isWide: false, isTall: false }],
+  ["a large tile", 936, 54, 16, { places: 6, isWide: false, isTall: false }],
+  ["a laptop", 1_280, 44, 16, { places: 7, isWide: true, isTall: false }],
+  ["a laptop with letters of twice the size", 1_200, 88, 32, { places: 4, isWide: true, isTall: false }],
+  ["a desktop", 2_400, 76, 16, { places: 10, isWide: true, isTall: true }],
+])("the places of the row in %s", (_, widthPx, heightPx, fontPx, room) => {
+  expect(rowRoom(widthPx, heightPx, fontPx)).toEqual(room);
 });
 
 test("the newest transaction stands for all that wait, and nothing waits once a block has taken them", () => {

@@ -12,11 +12,12 @@ import { lineOf, payloadText } from "./payload";
 
 /** The most places that a row has. */
 export const ROW_PLACES = 10;
-/** The same number in all tiles, so that two windows of nearly equal size line up. */
+/** A row has more places than these only if each of them is wide. */
 export const TILE_PLACES = 6;
-/** The width of a place that shows a payment's text, and of one that has room for the block's ID too. */
-const PLACE_PX = { narrow: 104, wide: 168 };
-const TILE_PX_MIN = 540;
+/** The width of a place that shows a whole payment, in units of the font size. */
+const PLACE_EM = 9;
+/** The width of a place that has room for the block's ID too. */
+const WIDE_PX = 168;
 /** The height of a row with three lines. */
 const TALL_PX = 64;
 
@@ -28,12 +29,10 @@ export interface RowRoom {
   readonly isTall: boolean;
 }
 
-export function rowRoom(widthPx: number, heightPx: number): RowRoom {
-  const places =
-    widthPx < TILE_PX_MIN
-      ? Math.max(2, Math.floor(widthPx / PLACE_PX.narrow))
-      : Math.min(ROW_PLACES, Math.max(TILE_PLACES, Math.floor(widthPx / PLACE_PX.wide)));
-  return { places, isWide: widthPx / places >= PLACE_PX.wide, isTall: heightPx >= TALL_PX };
+export function rowRoom(widthPx: number, heightPx: number, fontPx: number): RowRoom {
+  const wanted = Math.min(ROW_PLACES, Math.max(TILE_PLACES, widthPx / WIDE_PX));
+  const places = Math.max(2, Math.floor(Math.min(wanted, widthPx / (PLACE_EM * fontPx))));
+  return { places, isWide: widthPx / places >= WIDE_PX, isTall: heightPx >= TALL_PX * Math.max(1, fontPx / 16) };
 }
 
 /** The heights of the row's places, oldest first. The last one is that of the next block. A short chain starts at the left. */

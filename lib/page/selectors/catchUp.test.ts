@@ -11,10 +11,9 @@ describe("while a validator catches up", () => {
     const ahead: TraceFact = { type: "newest", blocks: [block(8), block(9)] };
     const later: TraceFact = { type: "newest", blocks: [block(9), block(10)] };
     expect(heightsOf(synced(1))).toEqual([1]);
-    expect(heightsOf(ahead, synced(1), synced(2))).toEqual([8, 9]);
-    expect(heightsOf(ahead, synced(1), later)).toEqual([8, 9, 10]);
+    expect(heightsOf(ahead, synced(1), synced(2))).toEqual([1, 2, 8, 9]);
+    expect(heightsOf(ahead, synced(1), later)).toEqual([1, 8, 9, 10]);
     expect(heightsOf(ahead, synced(8), synced(9))).toEqual([8, 9]);
-    expect(newestBlocks(viewOf([ahead, synced(8), synced(9)])).map(({ height }) => height)).toEqual([8, 9]);
   });
 
   test("a block counts as being fetched if it is final but not yet stored locally", () => {

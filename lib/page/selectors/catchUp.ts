@@ -32,9 +32,9 @@ export function caughtUpWords(view: View): string | null {
   return `Caught up: fetched and verified ${from === to ? `block ${to}` : `blocks ${from} to ${to}`}.`;
 }
 
-/** The newest blocks of the chain: those that were fetched ahead of all others, or else the last ones in the store. */
-export const newestBlocks = ({ newest, blocks }: Pick<View, "newest" | "blocks">): readonly BlockSummary[] =>
-  newest.length > 0 ? newest : blocks;
+/** The newest blocks of the chain: the last ones in the store, and those that were fetched ahead of them. */
+export const newestBlocks = ({ newest, blocks, tip }: View): readonly BlockSummary[] =>
+  newest.length === 0 ? blocks : [...blocks, ...newest.filter(({ height }) => height > tip.height)];
 
 /** True if the block is final at the table, and the blocks before it are not all here yet. */
 export const isOnItsWay = ({ tip, behindBy }: Pick<View, "tip" | "behindBy">, height: number): boolean =>

@@ -11,13 +11,13 @@ import {
   proposed,
   viewOf,
 } from "@/lib/trace/testing/samples";
-import { blockWords, groundsOf } from "./finality";
+import { blockWords, failuresBefore } from "./finality";
 import { linkOf, seatSummaries } from "./seatSummary";
 
 describe("a block's finality", () => {
-  test("counts as verified if this tab has the signatures, otherwise as implied by a descendant (P22)", () => {
-    expect(groundsOf(block(3))).toBe("verified");
-    expect(groundsOf(block(3, { signers: null }))).toBe("descent");
+  test("comes after the failed rounds of its height, among which skipped rounds do not count (P44)", () => {
+    expect(failuresBefore(block(3, { finalRound: 2 }), 1)).toBe(1);
+    expect(failuresBefore(block(3, { finalRound: null }), 1)).toBe(0);
   });
 
   test.each([

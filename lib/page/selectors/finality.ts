@@ -1,12 +1,6 @@
-/** Why this tab considers a block final. */
+/** How a block became final. */
 import { countOf } from "@/lib/base/words";
 import type { BlockSummary } from "@/lib/trace/trace";
-
-/** `verified`: this tab checked a quorum of its signatures. `descent`: those of a block that builds on it (P22). */
-export type Grounds = "verified" | "descent";
-
-export const groundsOf = ({ signers }: Pick<BlockSummary, "signers">): Grounds =>
-  signers === null ? "descent" : "verified";
 
 /** The number of rounds that failed at a block's height. Skipped rounds do not count (P44). */
 export const failuresBefore = ({ finalRound }: BlockSummary, skipped: number): number =>

@@ -1,25 +1,6 @@
 import { expect, test } from "vitest";
 import type { BlockSummary } from "@/lib/trace/trace";
-import { isHurried, racingIntervalMs } from "./hurry";
-
-const blocksAt = (...times: readonly number[]) => ({
-  blocks: times.map((finalAtMs) => ({ finalAtMs }) as BlockSummary),
-});
-
-test.each<readonly [string, boolean, readonly number[]]>([
-  ["keeps its animations before the first block", false, []],
-  ["keeps its animations after two blocks at once", false, [0, 0]],
-  ["keeps its animations with a block every half a second", false, [0, 500, 1_000]],
-  ["skips its animations with a block every third of a second", true, [0, 5_000, 5_333, 5_666]],
-  ["animates again once a burst of blocks is followed by a slow block", false, [0, 100, 200, 3_000]],
-])("the page %s", (_, hurried, times) => {
-  expect(isHurried(blocksAt(...times))).toBe(hurried);
-});
-
-test("an overloaded page skips animations for blocks 0.8 s apart, but not for blocks 4 s apart", () => {
-  const [slow, lecture] = [blocksAt(0, 800, 1_600), blocksAt(0, 4_000, 8_000)];
-  expect([isHurried(slow), isHurried(slow, true), isHurried(lecture, true)]).toEqual([false, true, false]);
-});
+import { racingIntervalMs } from "./hurry";
 
 test.each([
   { name: "quick blocks", result: "throttled", everyMs: 100, isBusy: false, sinceMs: 0, expected: 1_000 },

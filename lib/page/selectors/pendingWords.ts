@@ -1,4 +1,4 @@
-/** What the strip says of the block after the last one in the store. */
+/** What the Mempool view says of the block after the last one in the store. */
 import { isCatchingUp, presentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { tallyOf } from "./rounds";

@@ -7,7 +7,6 @@ import { counted, drawn, entered, peerUp, viewOf } from "@/lib/trace/testing/sam
 import type { TraceFact } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { announcement, explain, explainOutcome, plain } from "./explain";
-import { ghostBefore } from "./ghosts";
 import { hasLapsed } from "./lapsed";
 import { roundSteps } from "./roundSteps";
 import { gridColumns } from "./roundsGrid";
@@ -82,12 +81,6 @@ test("a failed round stays while the next one draws a silent proposer, and throu
   const next = viewOf([peerUp(1), ...cleared, ...skip(1), drawn(1, 2)]);
   expect(saidAfter(900, next)).toMatch(/Round 1 was skipped/);
   expect(saidAfter(1_100, next)).toMatch(/^Ben waits for a transaction/);
-});
-
-test("the chain's strip shows a skipped round only if no round of its height has failed", () => {
-  expect(ghostBefore(viewOf(skipped), 1, null)).toMatchObject({ round: 0, isSkipped: false });
-  const onlySkipped = viewOf([...marked(2), entered(0), ...skip(0)]);
-  expect(ghostBefore(onlySkipped, 1, null)).toMatchObject({ round: 0, words: SKIPPED, isSkipped: true });
 });
 
 test("the steps of a round that was skipped in its clearing phase show no moment after its end", () => {

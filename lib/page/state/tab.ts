@@ -51,7 +51,9 @@ import { createPayments, type Payments } from "@/lib/page/state/transactions/pay
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
 import type { Checked } from "@/lib/port/sandbox";
 import { identityText, readIdentity } from "@/lib/protocol/chain/checkpoint";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { History } from "@/lib/trace/history";
 import type { Proof } from "@/lib/trace/proof";
 import type { TraceFile } from "@/lib/trace/traceFile";
@@ -70,6 +72,8 @@ export interface Replay {
   readonly perspective: number;
   /** The state of its verification. */
   readonly proof: StoreApi<Proof>;
+  /** Undefined if the file's recorded inputs do not contain the transaction. */
+  transactionOf(id: TxId): Promise<Transaction | undefined>;
 }
 
 export interface Tab {

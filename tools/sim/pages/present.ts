@@ -5,7 +5,6 @@ import { lackWords, rowTop } from "@/lib/page/selectors/blockRow";
 import { caughtUpWords, isOnItsWay, newestBlocks } from "@/lib/page/selectors/catchUp";
 import { announcement, explain, headline, plain } from "@/lib/page/selectors/explain";
 import { failureStory } from "@/lib/page/selectors/failureStory";
-import { ghostBefore } from "@/lib/page/selectors/ghosts";
 import { gridRows } from "@/lib/page/selectors/gridRows";
 import { ownRole } from "@/lib/page/selectors/ownRole";
 import { pendingWords } from "@/lib/page/selectors/pendingWords";
@@ -68,7 +67,6 @@ function narration(state: TabState, before: View): readonly string[] {
     "a sentence about a round": /round|propos|attest|about \d/i.test(plain(explain(view, view.at), view.at)),
     "an open column": gridColumns(view, 1).some(({ outcome }) => outcome === "open"),
     "a pending block's votes": /\d/.test(pendingWords(view)),
-    "a pending block's failed round": ghostBefore(view, view.height, null) !== null,
     "a round that cannot end": failureStory(view, [], true)?.isStuck === true,
     "a seat's part in a round": rosterOf(view, state, null).some(({ role }) => role !== "–"),
     "an announcement": announcement(before, view) !== null,

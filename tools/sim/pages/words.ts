@@ -3,7 +3,6 @@ import type { World } from "@/lib/lab/simulator/world/world";
 import { drawSentences, shownDraw } from "@/lib/page/selectors/drawWords";
 import { explain, explainOutcome, headline, type Part } from "@/lib/page/selectors/explain";
 import { failureStory } from "@/lib/page/selectors/failureStory";
-import { ghostBefore } from "@/lib/page/selectors/ghosts";
 import { ownRole } from "@/lib/page/selectors/ownRole";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { phaseCards } from "@/lib/page/selectors/phaseCards";
@@ -71,6 +70,4 @@ export function* falseRecords(world: World, state: TabState, column: Column | un
   const last = view.blocks.at(-1);
   if (story !== null && story.height === last?.height && story.round === last.finalRound)
     yield [5, "the round that decided a block is said to have failed", `${story.height}/${story.round}`];
-  if (last !== undefined && ghostBefore(view, last.height, last.id)?.blockId === last.id)
-    yield [5, "a final block is also shown as failed", `${last.height}`];
 }

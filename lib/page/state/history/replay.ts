@@ -25,6 +25,7 @@ import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
 import { userErrorOf } from "@/lib/validator/session/userError";
 import { createPlayer } from "./player";
+import { recordedTransactions } from "./recordedTransactions";
 import { createWalk } from "./walk";
 
 export const createProof = (): StoreApi<Proof> => createStore<Proof>(() => ({ type: "checking" }));
@@ -53,6 +54,7 @@ export async function openReplay(
   const roomCode = file.of.type === "tab" ? file.of.roomCode : `seed ${file.of.seed}`;
   const networkId = file.of.type === "tab" ? (file.of.networkId as NetworkId | null) : null;
   const session = recordedSession(createTabStore({ ...initialState(roomCode, "", networkId), view, left: true }));
+  const transactions = view.table && recordedTransactions(view.table.networkId, file.recording);
   const clock = { dateMs: Date.now, after };
   const displayed = createDisplayedView(session.store, clock);
   const player = createPlayer(history, displayed, clock, false);
@@ -78,7 +80,7 @@ export async function openReplay(
     },
     isSandbox: false,
     submit: () => Promise.resolve(err(userErrorOf("left", ABSENT))),
-    replay: { file, perspective, proof },
+    replay: { file, perspective, proof, transactionOf: async (id) => (await transactions)?.get(id) },
     close() {
       player.close();
       displayed.close();

@@ -1,17 +1,21 @@
 import { expect, test, vi } from "vitest";
+import { createStore } from "zustand/vanilla";
+import type { Replay } from "@/lib/page/state/tab";
+import type { TxId } from "@/lib/protocol/chain/ids";
 import type { Transaction } from "@/lib/protocol/chain/transaction";
 import { block, viewOf } from "@/lib/trace/testing/samples";
-import { createFirstLines } from "./firstLines";
+import type { Session } from "@/lib/validator/session/session";
+import { firstLinesOf } from "./firstLines";
 
 const txOf = (text: string) =>
   ({ namespace: 0, salt: new Uint8Array(0), payload: new TextEncoder().encode(text) }) as Transaction;
 
-function open() {
-  const ask = vi.fn(async (height: number) => ({
-    blockId: block(height).id,
-    body: [txOf(`first of ${height}`), txOf("second")],
+function open(replay?: Replay) {
+  const ask = vi.fn(async ({ from }: { from: number }) => ({
+    blocks: [{ blockId: block(from).id, body: [txOf(`first of ${from}`), txOf("second")] }],
   }));
-  const { store, read } = createFirstLines(ask, () => viewOf([]));
+  const session = { store: createStore(() => ({ view: viewOf([]) })), node: () => ({ ask }) };
+  const { store, read } = firstLinesOf(session as unknown as Session, replay);
   return { ask, read, texts: () => [...store.getState().values()].map(({ text }) => text) };
 }
 
@@ -20,7 +24,7 @@ test("a block is read once, and an empty block never", async () => {
   const full = block(2, { txCount: 2 });
   await Promise.all([read(block(1, { txCount: 0 })), read(full), read(full)]);
   await read(full);
-  expect(ask.mock.calls).toEqual([[2]]);
+  expect(ask.mock.calls).toEqual([[{ type: "blocks", from: 2, count: 1 }]]);
   expect(texts()).toEqual(["first of 2"]);
 });
 
@@ -42,6 +46,13 @@ test("another block of the same height lends no text", async () => {
 test("only the lines of the newest blocks are kept", async () => {
   const { read, texts } = open();
   for (let height = 1; height <= 100; height++) await read(block(height, { txCount: 2 }));
-  expect(texts()).toHaveLength(24);
+  expect(texts()).toHaveLength(20);
   expect(texts().at(-1)).toBe("first of 100");
+});
+
+test("a recording has no validator, and gives the transaction by its ID", async () => {
+  const { ask, read, texts } = open({ transactionOf: async (id: TxId) => txOf(`recorded ${id}`) } as Replay);
+  await read(block(2, { txCount: 2, txIds: ["a", "b"] as TxId[] }));
+  expect(texts()).toEqual(["recorded a"]);
+  expect(ask).not.toHaveBeenCalled();
 });

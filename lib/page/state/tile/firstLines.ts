@@ -1,15 +1,16 @@
-/** The first transaction of each block in a tile's row, read once from the store of the tab's own validator. */
+/** The first transaction of each block in the row, read once from the store of the tab's own validator, or from a recording. */
 
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { dropOldest } from "@/lib/base/recent";
 import { ROW_PLACES, type TxLine, txLine } from "@/lib/page/selectors/blockRow";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
-import type { StoredBlock } from "@/lib/protocol/chain/proof";
+import type { Replay } from "@/lib/page/state/tab";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { BlockSummary } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import type { Session } from "@/lib/validator/session/session";
 
-export type Wanted = Pick<BlockSummary, "height" | "id" | "txCount">;
+export type Wanted = Pick<BlockSummary, "height" | "id" | "txCount" | "txIds">;
 
 export interface FirstLines {
   /** By block ID, because a rewound sandbox has other blocks at the same heights. */
@@ -19,38 +20,38 @@ export interface FirstLines {
 }
 
 /** The row, and the blocks that are about to enter it. */
-const LINES_MAX = 4 * ROW_PLACES;
+const LINES_MAX = 2 * ROW_PLACES;
 
 /** By the session's store, because components get a copy of the session (history/liveActions.ts). */
 const bySession = new WeakMap<Session["store"], FirstLines>();
 
 /** The lines that the page has read from that validator. */
-export function firstLinesOf(session: Session): FirstLines {
-  const lines =
-    bySession.get(session.store) ??
-    createFirstLines(
-      async (from) => (await session.node().ask({ type: "blocks", from, count: 1 })).blocks[0],
-      () => session.store.getState().view,
-    );
+export function firstLinesOf(session: Session, replay?: Replay): FirstLines {
+  async function ask({ height, id, txIds: [first] }: Wanted) {
+    if (replay !== undefined) return first && replay.transactionOf(first);
+    const [block] = (await session.node().ask({ type: "blocks", from: height, count: 1 })).blocks;
+    return block?.blockId === id ? block.body?.[0] : undefined;
+  }
+  const lines = bySession.get(session.store) ?? createFirstLines(ask, () => session.store.getState().view);
   bySession.set(session.store, lines);
   return lines;
 }
 
-export function createFirstLines(
-  ask: (height: number) => Promise<Pick<StoredBlock, "blockId" | "body"> | undefined>,
+function createFirstLines(
+  ask: (block: Wanted) => Promise<Transaction | undefined>,
   view: () => Pick<View, "table" | "sealedFrom">,
 ): FirstLines {
   const store = createStore<ReadonlyMap<string, TxLine>>(() => new Map());
   const reading = new Set<string>();
   return {
     store,
-    async read({ height, id, txCount }) {
+    async read(block) {
+      const { height, id, txCount } = block;
       if (txCount === 0 || reading.has(id) || store.getState().has(id)) return;
       reading.add(id);
-      // A recording has no store, and a block may be pruned. The row then shows the number of transactions.
-      const block = await ask(height).catch(() => undefined);
+      // A block may be pruned. The row then shows the number of transactions.
+      const tx = await ask(block).catch(() => undefined);
       reading.delete(id);
-      const tx = block?.blockId === id ? block.body?.[0] : undefined;
       if (tx === undefined) return;
       const lines = new Map(store.getState()).set(id, txLine(sealingAt(view(), height), tx));
       dropOldest(lines, LINES_MAX);

@@ -15,8 +15,8 @@ const RACING_TXS_MAX = 64;
  * @returns a line for each block; undefined if the block is empty or has not been read
  */
 export function useFirstLines(blocks: readonly Wanted[], tip: number): readonly (TxLine | undefined)[] {
-  const { session, displayed } = useTab();
-  const lines = firstLinesOf(session);
+  const { session, displayed, replay } = useTab();
+  const lines = firstLinesOf(session, replay);
   useEffect(() => {
     const txsMax = displayed.racingMs() === undefined ? Number.POSITIVE_INFINITY : RACING_TXS_MAX;
     for (const block of blocks) if (block.height <= tip && block.txCount <= txsMax) void lines.read(block);

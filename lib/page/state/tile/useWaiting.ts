@@ -16,7 +16,7 @@ export interface NamedTx {
  * @param preferred stands for all while it is in the mempool
  */
 export function useWaiting(preferred: NamedTx | null): { first: TxLine | undefined; count: number } | undefined {
-  const { session, submissions, displayed } = useTab();
+  const { session, submissions, displayed, replay } = useTab();
   const waiting = useDisplayed(({ view, held }) => {
     const all = waitingIn(view);
     if (all === undefined || displayed.racingMs() !== undefined) return undefined;
@@ -30,11 +30,11 @@ export function useWaiting(preferred: NamedTx | null): { first: TxLine | undefin
   useEffect(() => {
     if (id === undefined) return;
     let isWanted = true;
-    void readWaiting(session, id).then((line) => isWanted && setRead({ id, line }));
+    void readWaiting(session, id, replay).then((line) => isWanted && setRead({ id, line }));
     return () => {
       isWanted = false;
     };
-  }, [session, id]);
+  }, [session, id, replay]);
   if (waiting === undefined) return undefined;
   return { first: [preferred, read].find((it) => it?.id === waiting.id)?.line, count: waiting.count };
 }

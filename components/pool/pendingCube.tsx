@@ -11,12 +11,11 @@ import { useView } from "@/lib/page/state/useTab";
 import { presentRound } from "@/lib/trace/phase";
 
 export interface PendingCubeProps {
-  readonly tabIndex?: 0 | -1;
   readonly isSelected: boolean;
   readonly onSelect: (height: number, round: number) => void;
 }
 
-export const PendingCube = memo(function PendingCube({ tabIndex, isSelected, onSelect }: PendingCubeProps) {
+export const PendingCube = memo(function PendingCube({ isSelected, onSelect }: PendingCubeProps) {
   const height = useView((view) => view.height);
   const round = useView((view) => presentRound(view)?.round ?? 0);
   const proposal = useView((view) => presentRound(view)?.proposal ?? null);
@@ -28,7 +27,6 @@ export const PendingCube = memo(function PendingCube({ tabIndex, isSelected, onS
   return (
     <button
       type="button"
-      tabIndex={tabIndex}
       aria-pressed={isSelected}
       onClick={() => onSelect(height, round)}
       style={proposal === null ? undefined : hashStyle(proposal.blockId)}
