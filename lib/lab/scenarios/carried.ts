@@ -1,7 +1,7 @@
 /** A block that was attested but not finalized must be proposed again in the next round (P7). */
-import { askWords, blocking, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
+import { askWords, blocking, hasPassed, heightWords, namesOf, toBlock, withholdQuorum } from "./people";
 import type { Act, Scenario, Scene } from "./scenario";
-import { agree, ahead, allFinal, always, carriedBlock, isSafe, some } from "./sight";
+import { agree, ahead, allFinal, always, carriedBlock, fresh, isSafe, some } from "./sight";
 
 export const carried: Scenario = {
   id: "carried",
@@ -43,11 +43,7 @@ export const carried: Scenario = {
 };
 
 function withholdFinality(scene: Scene): readonly Act[] {
-  return withholdQuorum(scene, "finality", 1, `carried at ${ahead(scene)}`);
+  const text = fresh(scene, `carried at ${ahead(scene)}`);
+  const submissions = some(scene, 1).map((seat): Act => ({ type: "submit", seat, text }));
+  return [...submissions, ...withholdQuorum(scene, "finality", 1)];
 }
-
-/** Whether the heights of all faults are final. */
-const hasPassed = ({ told, view }: Scene): boolean =>
-  told.every(
-    (act) => act.type !== "inject" || act.fault.type !== "withhold" || (act.fault.from ?? 0) <= view.tip.height,
-  );

@@ -43,6 +43,8 @@ export const forgedVrf: Scenario = {
       act: () => [{ type: "heal" }],
       within: 2,
     },
-    afterwards((scene) => `The only cost was round ${refused(scene)?.round} of block ${refused(scene)?.height}.`),
+    afterwards((scene) => `The only cost was round ${refused(scene)?.round} of block ${refused(scene)?.height}.`, {
+      needsOwn: true,
+    }),
   ],
 };

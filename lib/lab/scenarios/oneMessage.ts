@@ -2,9 +2,10 @@
 import type { Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView } from "@/lib/trace/view";
+import { payInRound } from "./payment";
 import { askWords } from "./people";
 import type { Act, Scenario, Scene, Step } from "./scenario";
-import { agree, allFinal, always, failedFor, failedRounds, finalSince, fresh, isSafe, name } from "./sight";
+import { agree, allFinal, always, failedFor, failedRounds, finalSince, isSafe, name } from "./sight";
 import { timeoutWords, withheldFrom } from "./waiting";
 
 export interface Omission {
@@ -48,17 +49,18 @@ export const withoutOne = ({
     const failed = omitted(scene);
     return (failed && culprit(failed)) ?? null;
   };
+  const isStruck = (scene: Scene): boolean => {
+    const [seat, round] = [told(scene), currentRound(scene.view)];
+    return (
+      seat !== undefined && round !== undefined && culprit(round) === seat && scene.view.height >= withheldFrom(scene)
+    );
+  };
   return [
     {
       when,
       asks,
       failed: omitted,
-      waits(scene) {
-        const [seat, round, { height }] = [told(scene), currentRound(scene.view), scene.view];
-        const isNow =
-          seat !== undefined && round !== undefined && culprit(round) === seat && height >= withheldFrom(scene);
-        return isNow ? timeoutWords(scene, height) : waits(scene, seat);
-      },
+      waits: (scene) => (isStruck(scene) ? timeoutWords(scene, scene.view.height) : waits(scene, told(scene))),
       say: (scene) =>
         asks(scene).length > 0
           ? `No validator of this browser can withhold a ${what}.${askWords(scene, asks(scene), "Pause")}`
@@ -66,29 +68,36 @@ export const withoutOne = ({
       focus: (scene) => asks(scene)[0] ?? next(scene).seat,
       act(scene) {
         const { seat, from } = next(scene);
-        if (asks(scene).length > 0) return [];
-        // The fault goes first, because a transaction makes a waiting proposer propose.
-        return [
-          { type: "inject", seat, fault: { type: "withhold", what, rounds: 1, from } },
-          { type: "submit", seat, text: fresh(scene, `no ${what}`) },
-        ];
+        return asks(scene).length > 0
+          ? []
+          : [{ type: "inject", seat, fault: { type: "withhold", what, rounds: 1, from } }];
       },
+      meanwhile: (scene) => payInRound(scene, isStruck(scene)),
       expect: {
         text: `A round fails, and the signed reason is "no ${what}"`,
         holds: (scene) => omitted(scene) !== undefined,
       },
       within,
     },
-    afterwards((scene) => {
-      const failed = omitted(scene);
-      const from = name(scene, silent(scene));
-      return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${from}.${askWords(scene, asks(scene), "Resume")}`;
-    }, silent),
+    afterwards(
+      (scene) => {
+        const failed = omitted(scene);
+        const from = name(scene, silent(scene));
+        return `Round ${failed?.round} of block ${failed?.height} failed: no ${what} from ${from}.${askWords(scene, asks(scene), "Resume")}`;
+      },
+      { focus: silent },
+    ),
   ];
 };
 
+interface Afterwards {
+  readonly focus?: Step["focus"];
+  /** True if the scenario always submits a transaction. An edge case submits none if a transaction waits already. */
+  readonly needsOwn?: boolean;
+}
+
 /** The last step: a later round decides, all agree, and no transaction is lost. */
-export const afterwards = (say: (scene: Scene) => string, focus: Step["focus"] = () => null): Step => ({
+export const afterwards = (say: (scene: Scene) => string, { focus = () => null, needsOwn }: Afterwards = {}): Step => ({
   when: always,
   say: (scene) => `${say(scene)} The next round has another committer and a new draw.`,
   focus,
@@ -99,7 +108,7 @@ export const afterwards = (say: (scene: Scene) => string, focus: Step["focus"] =
     holds: (scene) =>
       scene.view.tip.height >= (failedRounds(scene)[0]?.height ?? 0) &&
       finalSince(scene) >= 1 &&
-      (allFinal(scene) || scene.told.length === 0) &&
+      (allFinal(scene) || (scene.sent.length === 0 && !needsOwn)) &&
       agree(scene) &&
       isSafe(scene),
   },

@@ -1,6 +1,6 @@
 /** The seats of other people, which no scenario controls. A scenario asks them to press Pause instead. */
 import type { Act, Scene } from "./scenario";
-import { ahead, fresh, name, some } from "./sight";
+import { ahead, name, some } from "./sight";
 
 /** The fewest seats that leave the others below a quorum (P2). */
 export const blockingOf = ({ n, q }: { readonly n: number; readonly q: number }): number => n - q + 1;
@@ -28,22 +28,25 @@ export function askWords(scene: Scene, seats: readonly number[], button: "Pause"
 }
 
 /** The start of a sentence that announces `withholdQuorum`. */
-export const heightWords = (scene: Scene): string =>
-  `${toBlock(scene).length === 0 ? "At" : "From"} height ${ahead(scene)}`;
+export const heightWords = (scene: Scene, from = ahead(scene)): string =>
+  `${toBlock(scene).length === 0 ? "At" : "From"} height ${from}`;
 
-/** Submits a transaction, and keeps a vote from its quorum for some rounds, or with null until the fault is healed. */
+/** Keeps a vote from its quorum for some rounds, or with null until the fault is healed. */
 export function withholdQuorum(
   scene: Scene,
   what: "attestation" | "finality",
   rounds: number | null,
-  text: string,
+  from = ahead(scene),
 ): readonly Act[] {
-  const fault = { type: "withhold", what, rounds, from: ahead(scene) } as const;
-  return [
-    ...some(scene, 1).map((seat) => ({ type: "submit", seat, text: fresh(scene, text) }) as const),
-    ...some(scene, blocking(scene)).map((seat) => ({ type: "inject", seat, fault }) as const),
-  ];
+  const fault = { type: "withhold", what, rounds, from } as const;
+  return some(scene, blocking(scene)).map((seat) => ({ type: "inject", seat, fault }));
 }
+
+/** Whether the heights of all faults are final. */
+export const hasPassed = ({ told, view }: Scene): boolean =>
+  told.every(
+    (act) => act.type !== "inject" || act.fault.type !== "withhold" || (act.fault.from ?? 0) <= view.tip.height,
+  );
 
 /** "Ada (seat 0) and Ben (seat 1)" */
 export const namesOf = (scene: Scene, seats: readonly number[]): string =>

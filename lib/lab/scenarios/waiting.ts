@@ -14,6 +14,7 @@ export function timeoutWords({ view, nowMs }: Scene, height: number): string {
   return `Waiting for #${height} and its timeout: ${about(leftMs)}.`;
 }
 
-/** The height from which the play's first fault withholds a message; 0 if there is none. */
+/** The height from which the play's latest fault withholds a message; 0 if there is none. */
 export const withheldFrom = ({ told }: Scene): number =>
-  told.flatMap((act) => (act.type === "inject" && act.fault.type === "withhold" ? (act.fault.from ?? 0) : []))[0] ?? 0;
+  told.flatMap((act) => (act.type === "inject" && act.fault.type === "withhold" ? (act.fault.from ?? 0) : [])).at(-1) ??
+  0;

@@ -69,7 +69,7 @@ test("stopping a scenario heals all faults and ends its polling", async () => {
   expect(lab.run("committer-silent")).toBeNull();
   expect(roused()).toBe(1); // P14: whoever plays wants to see rounds.
   await look();
-  expect(acts.map(({ type }) => type)).toEqual(["inject", "submit"]);
+  expect(acts.map(({ type }) => type)).toEqual(["inject"]);
   lab.clear();
   await look();
   expect(acts.at(-1)).toEqual({ type: "heal" });

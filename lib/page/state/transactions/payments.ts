@@ -14,7 +14,8 @@ export interface Payments {
 }
 
 /**
- * Submits one payment after each final block, so none pile up at a table that has stopped.
+ * Submits one payment after each final block, so none pile up at a table that has stopped. A block for which a transaction
+ * already waits gets none.
  * @param paysAfter false for the heights after which another validator submits the payment
  */
 export function createPayments(
@@ -27,6 +28,8 @@ export function createPayments(
   let unsubscribe: (() => void) | null = null;
   let cancel = (): void => undefined;
 
+  const isFree = (): boolean => store.getState().view.pool.shown.length === 0;
+
   function plan(): void {
     const { view } = store.getState();
     const { table, tip } = view;
@@ -37,7 +40,10 @@ export function createPayments(
     // The proposer's wait began with the round, which a busy page learns of late.
     const enteredAt = view.height > tip.height ? currentRound(view)?.enteredAt : undefined;
     const passedMs = enteredAt === undefined ? 0 : Math.max(0, dateMs() - enteredAt);
-    cancel = after(Math.max(0, paymentDelayMs(table.params) - passedMs), () => paysAfter(tip.height) && pay());
+    cancel = after(
+      Math.max(0, paymentDelayMs(table.params) - passedMs),
+      () => isFree() && paysAfter(tip.height) && pay(),
+    );
   }
 
   return {
