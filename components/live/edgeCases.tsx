@@ -15,11 +15,15 @@ export function EdgeCases() {
   const obstacle = useTabState((state) => edgeObstacle(state, isSandbox));
   const running = useLab(({ play }) => (play?.state === "running" ? play.scenario.id : null));
   // What a scenario needs depends on the validators that this browser runs.
-  const hasPaused = usePausable().some(({ isPaused }) => isPaused);
-  // The sentence stands above all three buttons, so it names the one that it is about.
-  const missing = EDGE_CASES.map(
+  const pausable = usePausable();
+  const hasPaused = pausable.some(({ isPaused }) => isPaused);
+  const isWatcher = useTabState(({ view }) => view.seat === null) && pausable.length === 0;
+  const cases = EDGE_CASES.filter(({ scenario }) => !isWatcher || lab.unmet(scenario) === null);
+  // The sentence stands above all buttons, so it names the one that it is about.
+  const missing = cases.map(
     ({ label, scenario }) => obstacle ?? lab.unmet(scenario)?.replace(/^It /, `“${label}” `) ?? null,
   );
+  if (cases.length === 0) return null;
   return (
     // biome-ignore lint/a11y/useSemanticElements: A fieldset is for a form; these buttons do something at once.
     <div role="group" aria-labelledby={title} className="@container">
@@ -29,8 +33,8 @@ export function EdgeCases() {
         </h2>
         <p className="text-muted text-xs">{missing.find(Boolean) ?? edgeHint(hasPaused)}</p>
       </div>
-      <div className="mt-1.5 grid grid-cols-3 gap-2">
-        {EDGE_CASES.map(({ label, sign, scenario: { id } }, at) => (
+      <div className="mt-1.5 grid auto-cols-fr grid-flow-col gap-2">
+        {cases.map(({ label, sign, scenario: { id } }, at) => (
           <button
             key={id}
             type="button"

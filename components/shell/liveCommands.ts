@@ -22,16 +22,19 @@ export function useLiveCommands(): readonly Command[] {
 function useEdgeCases(): readonly Command[] {
   const tab = useTab();
   const showCard = useShowCard();
-  return EDGE_CASES.map(({ label, scenario: { id } }) => ({
-    id,
-    title: label,
-    group: "Edge cases",
-    run() {
-      const obstacle = runEdgeCase(tab, id);
-      if (obstacle !== null) return void toast(`“${label}” cannot play`, { description: obstacle });
-      showCard();
-    },
-  }));
+  const isWatcher = usePausable().length === 0;
+  return EDGE_CASES.filter(({ scenario }) => !isWatcher || scenario.needs.cast === 0).map(
+    ({ label, scenario: { id } }) => ({
+      id,
+      title: label,
+      group: "Edge cases",
+      run() {
+        const obstacle = runEdgeCase(tab, id);
+        if (obstacle !== null) return void toast(`“${label}” cannot play`, { description: obstacle });
+        showCard();
+      },
+    }),
+  );
 }
 
 /** The own validator has its command in commands.ts. */
