@@ -1,6 +1,6 @@
 "use client";
-/** The bar above the four quarters, with what concerns the whole table: edge cases, sample payments and the invitation. */
-import { UserPlus } from "lucide-react";
+/** The bar above the four quarters, with what concerns the whole table: failures, Freeze, sample payments and the invitation. */
+import { Cable, Snowflake, Unplug, UserPlus } from "lucide-react";
 import { Glyph } from "@/components/glyphs/glyph";
 import { Opened } from "@/components/shell/errorBoundary";
 import { Mark } from "@/components/theme/mark";
@@ -10,9 +10,12 @@ import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Switch } from "@/components/ui/switch";
-import { type Four, type FourState, tableOf } from "@/lib/page/state/four/four";
-import { useFour, useIsPaying } from "@/lib/page/state/four/useFour";
+import { type Four, tableOf } from "@/lib/page/state/four/four";
+import type { FourState } from "@/lib/page/state/four/fourState";
+import { halvesOf, isSplit } from "@/lib/page/state/four/split";
+import { useFour, useHeld, useIsPaying } from "@/lib/page/state/four/useFour";
 import { EDGE_BUTTONS, edgeHint } from "@/lib/page/state/lab/edgeButtons";
+import { StepBar } from "./stepBar";
 
 const InviteDialog = later(
   () => import("./inviteDialog").then((it) => it.InviteDialog),
@@ -26,31 +29,19 @@ interface FourBarProps {
 }
 
 export function FourBar({ four, code, className }: FourBarProps) {
-  const { store, samples } = four;
-  const isPaying = useIsPaying(four);
+  const { store } = four;
+  const held = useHeld(four, (it) => it);
   const identity = useFour(four, (state) => tableOf(state)?.identity);
   const isInviting = useFour(four, (state) => state.isInviting);
   const stopInviting = () => store.setState({ isInviting: false });
   return (
-    <header className={cn("flex min-h-11 shrink-0 flex-wrap items-center gap-x-4 px-3", className)}>
+    <header className={cn("sticky top-0 z-10 shrink-0 bg-panel", className)}>
       <h1 className="sr-only">Four validators side by side</h1>
-      <a href="/" aria-label="Roundtable, start page" className="flex h-10 items-center gap-2.5 font-semibold">
-        <Mark /> Roundtable
-      </a>
-      <EdgeCases four={four} />
-      <Switch
-        label="Sample payments"
-        title="The validators take turns to submit a text such as “Ada pays Ben 5”, one for each block."
-        isOn={isPaying}
-        disabled={false}
-        onChange={samples.set}
-      />
-      <div className="flex items-center gap-1">
-        <Button size="sm" disabled={identity === undefined} onClick={() => store.setState({ isInviting: true })}>
-          <UserPlus /> Invite
-        </Button>
-        <ThemeToggle />
-      </div>
+      {held === null ? (
+        <Controls four={four} canInvite={identity !== undefined} />
+      ) : (
+        <StepBar four={four} held={held} />
+      )}
       {isInviting && identity !== undefined && (
         <Opened what="The invitation" onClose={stopInviting}>
           <InviteDialog code={code} identity={identity} onClose={stopInviting} />
@@ -60,11 +51,50 @@ export function FourBar({ four, code, className }: FourBarProps) {
   );
 }
 
-/** A second press cancels the edge case that runs. */
-function EdgeCases({ four }: { readonly four: Four }) {
+function Controls({ four, canInvite }: { readonly four: Four; readonly canInvite: boolean }) {
+  const isPaying = useIsPaying(four);
+  const canFreeze = useFour(four, ({ quarters }) => quarters.some(({ report }) => report?.hasRound));
+  return (
+    <div className="flex min-h-11 flex-wrap items-center gap-x-3 px-3">
+      <a href="/" aria-label="Roundtable, start page" className="flex h-10 items-center gap-2.5 font-semibold">
+        <Mark /> <span className="max-[90rem]:hidden">Roundtable</span>
+      </a>
+      <Failures four={four} />
+      <Button
+        size="sm"
+        disabled={!canFreeze}
+        title="Step through the newest round (Space)"
+        onClick={four.stepper.freeze}
+      >
+        <Snowflake /> Freeze
+      </Button>
+      <Switch
+        label="Sample payments"
+        title="The validators take turns to submit a text such as “Ada pays Ben 5”, one for each block."
+        isOn={isPaying}
+        disabled={false}
+        onChange={four.samples.set}
+      />
+      <div className="flex items-center gap-1">
+        <Button size="sm" disabled={!canInvite} onClick={() => four.store.setState({ isInviting: true })}>
+          <UserPlus /> Invite
+        </Button>
+        <ThemeToggle />
+      </div>
+    </div>
+  );
+}
+
+const PRESSED = "aria-pressed:border-ink aria-pressed:bg-chosen";
+const SPLIT_WORDS = "Neither half has a quorum: a block needs 3 of the 4, so payments wait.";
+
+/** A second press cancels the edge case that runs, and heals the split. */
+function Failures({ four }: { readonly four: Four }) {
   const running = useFour(four, (state) => playingIn(state)?.id);
   const wait = useFour(four, (state) => playingIn(state)?.wait);
-  const obstacle = useFour(four, obstacleIn);
+  const isCut = useFour(four, isSplit);
+  const obstacle = useFour(four, (state) => (isSplit(state) ? SPLIT_WORDS : obstacleIn(state)));
+  const hasHalves = useFour(four, (state) => halvesOf(state) !== null);
   const hasPaused = useFour(four, ({ quarters }) => quarters.some(({ report }) => report?.isPaused));
   return (
     <>
@@ -76,14 +106,26 @@ function EdgeCases({ four }: { readonly four: Four }) {
             size="sm"
             disabled={obstacle !== null && id !== running}
             aria-pressed={id === running}
-            className="aria-pressed:border-ink aria-pressed:bg-chosen"
+            className={PRESSED}
             onClick={() => four.play(id === running ? null : id)}
           >
             <Glyph kind={sign} /> {label}
           </Button>
         ))}
+        <Button
+          size="sm"
+          disabled={!isCut && (obstacle !== null || !hasHalves)}
+          aria-pressed={isCut}
+          title={isCut ? "Heal the split" : "Cut the links between the upper and the lower quarters"}
+          className="aria-pressed:border-fault aria-pressed:bg-fault aria-pressed:text-page"
+          onClick={() => four.split(!isCut)}
+        >
+          {isCut ? <Cable /> : <Unplug className="text-fault" />} {isCut ? "Heal the split" : "Split"}
+        </Button>
       </div>
-      <p className="min-w-48 flex-1 basis-0 text-muted text-sm leading-4 tabular-nums">
+      <p
+        className={cn("min-w-40 flex-1 basis-0 text-sm leading-4 tabular-nums", isCut ? "font-semibold" : "text-muted")}
+      >
         {obstacle ?? (running === undefined ? edgeHint(hasPaused) : wait)}
       </p>
     </>
@@ -93,10 +135,9 @@ function EdgeCases({ four }: { readonly four: Four }) {
 const playingIn = ({ quarters }: FourState) => quarters.find(({ report }) => report?.playing)?.report?.playing;
 
 function obstacleIn({ quarters }: FourState): string | null {
-  const obstacles = quarters.flatMap(({ report }) => (report === null ? [] : [report.obstacle]));
-  if (obstacles.includes(null)) return null;
-  const isLoading = quarters.some(({ place, report }) => place === "here" && !report?.table);
-  return isLoading
-    ? "The validators are joining."
-    : "Edge cases need three running validators, one of them in this window.";
+  const reports = quarters.flatMap(({ report }) => report ?? []);
+  if (reports.some(({ obstacle }) => obstacle === null)) return null;
+  if (quarters.some(({ place }) => place === "blocked")) return "A validator's frame could not load.";
+  if (quarters.some(({ place, report }) => place === "here" && !report?.table)) return "The validators are joining.";
+  return reports.find(({ isPaused }) => !isPaused)?.obstacle ?? "Edge cases need a running validator in this window.";
 }

@@ -1,11 +1,13 @@
 "use client";
 /** The page "Four side by side": a bar, and four quarters, each with the table's own page in a frame. */
-import { useState } from "react";
+import { useEffect, useState } from "react";
 import { cn } from "@/components/ui/cn";
 import { type Four, quarterName } from "@/lib/page/state/four/four";
+import { listenForKeys } from "@/lib/page/state/four/keys";
 import { openFour, tablePath } from "@/lib/page/state/four/openFour";
 import type { Host, QuarterFrame } from "@/lib/page/state/four/quarter";
-import { useFour } from "@/lib/page/state/four/useFour";
+import { isSplit } from "@/lib/page/state/four/split";
+import { useFour, useHeld } from "@/lib/page/state/four/useFour";
 import { useAsync } from "@/lib/page/state/useAsync";
 import { EmptyQuarter } from "./emptyQuarter";
 import { FourBar } from "./fourBar";
@@ -32,16 +34,25 @@ interface FourProps {
 /** A quarter is at most as high as a tile can be (app/globals.css). In a narrow window the quarters stand below each other. */
 function Quarters({ four, code }: FourProps) {
   const isEnlarged = useFour(four, ({ enlarged }) => enlarged !== null);
+  const isCut = useFour(four, isSplit);
+  useEffect(() => listenForKeys(window, four.pressKey), [four]);
   return (
-    <div className={cn("flex h-dvh flex-col bg-panel", isEnlarged && "overflow-hidden")}>
+    <div className={cn("flex min-h-dvh flex-col bg-panel", isEnlarged && "overflow-hidden")}>
       <FourBar four={four} code={code} className={cn(isEnlarged && "invisible")} />
       <main
         tabIndex={-1}
-        className="m-auto grid w-full max-w-[140rem] flex-1 auto-rows-[minmax(17.5rem,1fr)] grid-cols-1 gap-0.5 bg-edge/50 pt-0.5 outline-none min-[73rem]:max-h-[min(70rem,1120px)] min-[73rem]:grid-cols-2"
+        className="relative m-auto grid w-full max-w-[140rem] flex-1 auto-rows-[minmax(14rem,1fr)] grid-cols-1 gap-0.5 bg-edge/50 pt-0.5 outline-none min-[73rem]:max-h-[min(70rem,1120px)] max-[73rem]:auto-rows-[minmax(17.5rem,1fr)] min-[73rem]:grid-cols-2"
       >
         {four.hosts.map((host) => (
           <Quarter key={host.index} four={four} code={code} host={host} />
         ))}
+        {isCut && !isEnlarged && (
+          <div
+            role="img"
+            aria-label="The links between the upper and the lower quarters are cut"
+            className="keep-colors absolute inset-x-0 top-1/2 -mt-1 h-2 bg-[repeating-linear-gradient(-45deg,var(--fault)_0_0.5rem,var(--page)_0_1rem)]"
+          />
+        )}
       </main>
     </div>
   );
@@ -52,6 +63,7 @@ function Quarter({ four, code, host }: FourProps & { readonly host: Host }) {
   const isHere = useFour(four, ({ quarters }) => quarters[index]?.place === "here");
   const name = useFour(four, (state) => quarterName(state, index));
   const enlarged = useFour(four, (state) => state.enlarged);
+  const isUnrecorded = useHeld(four, (held) => held !== null && !held.moments[held.at]?.[index]) && enlarged !== index;
   return (
     <section
       aria-label={name}
@@ -62,11 +74,17 @@ function Quarter({ four, code, host }: FourProps & { readonly host: Host }) {
         enlarged !== null && enlarged !== index && "-translate-x-[200vw] invisible",
       )}
     >
-      {isHere ? (
-        <Frame four={four} code={code} host={host} name={name} isEnlarged={enlarged === index} />
-      ) : (
-        <EmptyQuarter four={four} index={index} name={name} />
+      {isHere && (
+        <Frame
+          four={four}
+          code={code}
+          host={host}
+          name={name}
+          isEnlarged={enlarged === index}
+          isShown={!isUnrecorded}
+        />
       )}
+      {(!isHere || isUnrecorded) && <EmptyQuarter four={four} index={index} name={name} />}
     </section>
   );
 }
@@ -75,9 +93,10 @@ interface FrameProps extends FourProps {
   readonly host: Host;
   readonly name: string;
   readonly isEnlarged: boolean;
+  readonly isShown: boolean;
 }
 
-function Frame({ four, code, host, name, isEnlarged }: FrameProps) {
+function Frame({ four, code, host, name, isEnlarged, isShown }: FrameProps) {
   // Another `src` would load the frame again.
   const [src] = useState(() => tablePath(window, code, four.store.getState().quarters[host.index]?.keyStart ?? null));
   return (
@@ -87,7 +106,11 @@ function Frame({ four, code, host, name, isEnlarged }: FrameProps) {
       }}
       src={src}
       title={name}
-      className={cn("inset-0 size-full bg-page", isEnlarged ? "fixed z-10" : "absolute")}
+      // The browser's error page has another origin, and a proxy's error page has none of this app's scripts.
+      onLoad={({ currentTarget }) =>
+        currentTarget.contentDocument?.querySelector("script[src*='/_next/']") || four.block(host.index)
+      }
+      className={cn("inset-0 size-full bg-page", isEnlarged ? "fixed z-20" : "absolute", !isShown && "invisible")}
     />
   );
 }

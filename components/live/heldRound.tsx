@@ -10,6 +10,8 @@ import { useSelection } from "@/components/shell/address";
 import { Button } from "@/components/ui/button";
 import { asOf } from "@/lib/page/selectors/pastSeats";
 import { quorumOf } from "@/lib/page/selectors/quorum";
+import { stepCount } from "@/lib/page/selectors/roundSteps";
+import { STEP_KEYS } from "@/lib/page/state/history/stepKeys";
 import { useCountedAsStepping } from "@/lib/page/state/history/useWalk";
 import type { Held } from "@/lib/page/state/history/walk";
 import { isStopped } from "@/lib/page/state/lab/edgeCases";
@@ -66,9 +68,10 @@ export function HeldRound({ held, hasDetails }: { readonly held: Held; readonly 
 }
 
 /** The sentence of the displayed step, and its reason. The tallest step sets the height, so that the buttons stay under the pointer. */
-function Step({ held: { height, steps, at, isOpen, failure } }: { readonly held: Held }) {
+function Step({ held }: { readonly held: Held }) {
+  const { height, steps, at } = held;
   const seats = useView((view) => asOf(view, height).table?.n ?? 1);
-  const count = isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`;
+  const count = stepCount(held);
   const all = steps.map(({ text, topic }, index) => ({
     number: `Step ${index + 1}${count}: `,
     text,
@@ -129,14 +132,6 @@ function Meanwhile({ isAwaited }: { readonly isAwaited: boolean }) {
   return <p className="@md:order-none order-last @md:flex-1 basis-full @md:text-center text-muted text-xs">{text}</p>;
 }
 
-const STEPS: Readonly<Record<string, 1 | -1>> = {
-  ArrowLeft: -1,
-  ArrowUp: -1,
-  PageUp: -1,
-  ArrowRight: 1,
-  ArrowDown: 1,
-  PageDown: 1,
-};
 const HAS_OWN_KEYS = "input, textarea, select, [role=dialog], [role=menu], [role=listbox], [role=slider], [role=tab]";
 /** There, the up and down arrows lead to the marks. */
 const IN_GRID = "[aria-label=Rounds]";
@@ -147,7 +142,7 @@ function useStepKeys(): void {
   useEffect(() => {
     function onKey(event: KeyboardEvent): void {
       const { key, target, shiftKey, altKey, ctrlKey, metaKey } = event;
-      const step = shiftKey || altKey || ctrlKey || metaKey ? undefined : STEPS[key];
+      const step = shiftKey || altKey || ctrlKey || metaKey ? undefined : STEP_KEYS[key];
       const own = key === "ArrowUp" || key === "ArrowDown" ? `${HAS_OWN_KEYS}, ${IN_GRID}` : HAS_OWN_KEYS;
       if (step === undefined || (target instanceof Element && target.closest(own)) || !walk.step(step)) return;
       event.preventDefault();

@@ -1,4 +1,5 @@
 "use client";
+/** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
 import type { Ref } from "react";
 import { RoundsGrid } from "@/components/rounds/roundsGrid";
 import { useShell } from "@/components/shell/shellState";
@@ -6,8 +7,6 @@ import { useIsTile } from "@/components/shell/useWide";
 import { cn } from "@/components/ui/cn";
 import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
-/** What a user can try beside the ring, and what came of it: the edge cases, the held or failed round, and the grid. */
-import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { isEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import { useLab, useTab, useView } from "@/lib/page/state/useTab";
@@ -39,14 +38,14 @@ export function LivePanel({ className, hasGrid = true, ref }: LivePanelProps) {
   const hasLesson = useLab(({ play }) => isPresenting && play !== null && !isEdgeCase(play));
   const isHeld = useWalk(({ held }) => held !== null);
   // A tile has the card of a held round beside its ring.
-  const [isTile, isBeside] = [useIsTile(), useIsBeside()];
+  const isTile = useIsTile();
   return (
     <div
       ref={ref}
       tabIndex={isTile ? -1 : undefined}
       className={cn("flex flex-col gap-3 outline-none md:[--behind:var(--panel)]", className)}
     >
-      {hasLesson ? <Lesson /> : replay === undefined && !isBeside && !(isPresenting && isHeld) && <EdgeCases />}
+      {hasLesson ? <Lesson /> : replay === undefined && !(isPresenting && isHeld) && <EdgeCases />}
       {(isHeld ? !isTile : !hasLesson) && (
         <div className={cn(isHeld && "upright:order-first upright:mt-2 upright:mb-0!")}>
           <FailureCard />

@@ -7,6 +7,7 @@ import { COMPOSER_ID, useShell } from "@/components/shell/shellState";
 import { useIsTile, useWide } from "@/components/shell/useWide";
 import { BelowButton } from "@/components/tile/below";
 import { CatchingUp, Paused, Withholds } from "@/components/tile/cards";
+import { HeldPart } from "@/components/tile/heldPart";
 import { useIsInSight } from "@/components/tile/useIsInSight";
 import { Votes } from "@/components/tile/votes";
 import { Button } from "@/components/ui/button";
@@ -15,6 +16,7 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { withholding } from "@/lib/page/selectors/withholding";
 import { useKeptPace } from "@/lib/page/state/display/useKeptPace";
+import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useWalk } from "@/lib/page/state/history/useWalk";
 import { useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { isCatchingUp } from "@/lib/trace/phase";
@@ -32,7 +34,7 @@ const SeatTable = later(() => import("./seatTable").then((it) => it.SeatTable), 
  * A tile has the ring beside the text, or above it in a tall window. Its first screen ends above the panel. No size depends on
  * the content, because the browser would then lay out the ring several times for each changed word.
  */
-const TILE = "relative h-full min-h-42 [--text:max(min(21.5rem,52%),45%)]";
+const TILE = "relative h-full min-h-36 [--text:max(min(21.5rem,52%),45%)]";
 const TILE_RING = "absolute inset-0 px-15 py-1 contain-layout not-flat:bottom-56 flat:right-(--text) flat:left-2";
 const TILE_TEXT =
   "absolute inset-x-2 bottom-0 mx-auto flex h-56 max-w-md flex-col justify-center-safe overflow-y-auto px-1 contain-strict [scrollbar-width:none] ample:right-3 flat:left-[calc(100%-var(--text))] flat:h-full";
@@ -41,7 +43,7 @@ export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
   const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
   const isHeld = place !== null;
-  const [isWide, isTile] = [useWide(), useIsTile()];
+  const [isWide, isTile, isBeside] = [useWide(), useIsTile(), useIsBeside()];
   const presentedWidth = usePresentedWidth();
   useKeptPace();
   const takesAny = useTab().replay === undefined && !isPresenting;
@@ -80,14 +82,16 @@ export function LiveView() {
         )}
         {isSeatTable ? <AsTable /> : isTile ? <TileRing /> : <AsRing isHeld={isHeld} />}
         <div className={isTile && !isSeatTable ? TILE_TEXT : "contents"}>
-          {isTile && (isHeld ? <FailureCard /> : <TileRound />)}
+          {isTile && (isHeld ? <TileStep /> : <TileRound />)}
           <div className={cn("mx-auto w-full max-w-3xl shrink-0 md:mt-2 low:max-w-none", isTile && isHeld && "hidden")}>
-            <OwnTransactions takesAny={takesAny}>{isTile && <BelowButton panel={panel} />}</OwnTransactions>
+            <OwnTransactions takesAny={takesAny}>
+              {isTile && !isBeside && <BelowButton panel={panel} />}
+            </OwnTransactions>
           </div>
         </div>
       </div>
       {/* A wide page has it in the side panel. */}
-      {!isWide && (
+      {!isWide && !isBeside && (
         <LivePanel
           ref={panel}
           hasGrid={!isTile || isPanelInSight}
@@ -111,6 +115,12 @@ function TileRing() {
   return <Ring className={cn(TILE_RING, isPaused && "grayscale")} hasTallies={false} />;
 }
 
+/** The bar above four quarters has the steps, so each quarter shows only its own part. */
+function TileStep() {
+  const held = useWalk((state) => state.held);
+  return useIsBeside() && held !== null ? <HeldPart held={held} /> : <FailureCard />;
+}
+
 /** A card takes the place of the round without moving anything. */
 function TileRound() {
   const isPaused = useView(({ mode }) => mode.type === "paused");
@@ -118,7 +128,7 @@ function TileRound() {
   const isBehind = useView(isCatchingUp) && !hasLeft;
   const withheld = useView(withholding);
   return (
-    <div className="flex max-h-40 min-h-27 grow flex-col justify-evenly py-1.5 contain-layout contain-size ample:max-h-52 ample:py-3">
+    <div className="flex max-h-40 min-h-20 grow flex-col justify-evenly py-1.5 [container:round/size] ample:max-h-52 ample:py-3">
       {isPaused ? (
         <Paused />
       ) : isBehind ? (

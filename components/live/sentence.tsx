@@ -53,7 +53,7 @@ export function Sentence({ className = "items-center text-center", size = "full"
       <p
         className={
           hasDraw
-            ? "text-muted text-sm max-sm:min-h-10 tiled:min-h-8 tiled:text-xs tiled:ample:min-h-10 tiled:ample:text-base/5 presenting:text-[clamp(0.8125rem,2.7cqw,1rem)]/tight"
+            ? "text-muted text-sm max-sm:min-h-10 tiled:min-h-8 tiled:text-xs [@container_round_(max-height:6.5rem)]:sr-only tiled:ample:min-h-10 tiled:ample:text-base/5 presenting:text-[clamp(0.8125rem,2.7cqw,1rem)]/tight"
             : "text-lg tiled:text-sm presenting:text-[clamp(1rem,3.4cqw,1.25rem)]/tight"
         }
       >

@@ -18,6 +18,7 @@ import { countOf } from "@/lib/base/words";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
 import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { leaveFor } from "@/lib/page/state/four/quarter";
+import { useIsLed, useIsSplit } from "@/lib/page/state/four/useQuarter";
 import { useIsStepping } from "@/lib/page/state/history/useWalk";
 import { openOffer } from "@/lib/page/state/joining/openOffer";
 import { askForSeat } from "@/lib/page/state/joining/secondScan";
@@ -45,10 +46,12 @@ import { useIsTile } from "./useWide";
 
 export function Bars() {
   const { replay } = useTab();
+  // Notices are about the present.
+  if (useIsLed()) return null;
   return replay === undefined ? <TableBars /> : <ReplayBar replay={replay} />;
 }
 
-/** The offer of a new table answers these. */
+/** The offer of a new table answers these, and so does the bar above four quarters that are split. */
 const BESIDE_THE_POINT: readonly NoticeKind[] = ["no-quorum", "partitioned", "observing", "table-over"];
 
 /** These can stay for a whole visit, so they come after the bars that ask for a decision. */
@@ -84,7 +87,12 @@ function TableBars() {
   const offer = offered?.code === declined ? null : offered;
   // A tile shows its own pause.
   const isPauseShown = useIsTile() || request !== null;
-  const hidden = [...dismissed, ...(offer === null ? [] : BESIDE_THE_POINT), ...(isPauseShown ? ["paused"] : [])];
+  const isSplit = useIsSplit();
+  const hidden = [
+    ...dismissed,
+    ...(offer === null && !isSplit ? [] : BESIDE_THE_POINT),
+    ...(isPauseShown ? ["paused"] : []),
+  ];
   // An error that keeps this tab from joining fills the page below, and is not repeated here.
   const notice = useTabState((state) =>
     keptOut(state) === null
@@ -110,7 +118,7 @@ function TableBars() {
       {rank === "warning" && bar}
       <Leaving />
       <ThroughBar />
-      <FaultChips />
+      {!isSplit && <FaultChips />}
       <AwakeBar />
       <FollowBar />
       {rank === "watching" && bar}

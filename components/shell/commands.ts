@@ -8,6 +8,7 @@ import { toast } from "@/components/ui/toaster";
 import { useIsOperator } from "@/lib/page/state/amending/requests";
 import { currentPreferences, setPreferences, usePreferences } from "@/lib/page/state/browser/preferences";
 import { localMemory } from "@/lib/page/state/browser/storages";
+import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { returnToLive } from "@/lib/page/state/history/liveActions";
 import { peopleOf } from "@/lib/page/state/history/sight";
 import { setOwnPaused, usePausable } from "@/lib/page/state/neighbours/pauses";
@@ -43,6 +44,8 @@ export function useCommands(): readonly Command[] {
   const together = useTogether(shell);
   const tableCommands = [...useLiveCommands(), ...useTableCommands(shell)];
   const views = useViews();
+  // The four quarters have one clock.
+  const isBeside = useIsBeside();
   const usual: readonly Command[] = [
     ...views.map(
       ({ id, label, key }): Command => ({
@@ -119,7 +122,9 @@ export function useCommands(): readonly Command[] {
     { id: "search", title: "Search", group: "Page", keys: "/", shows: "/", run: search },
     { id: "help", title: "Shortcuts", group: "Page", keys: "Shift+?", shows: "?", run: () => shell.open("help") },
   ];
-  const reachable = usual.filter(({ id }) => hasRoutes || !NEED_ROUTES.has(id));
+  const reachable = usual.filter(
+    ({ id, group }) => (hasRoutes || !NEED_ROUTES.has(id)) && !(isBeside && group === "View"),
+  );
   return offeredBy(tab, withOwnKeys(reachable, own), seats > 0);
 }
 

@@ -43,12 +43,7 @@ export function SelfMenu({ isLarge = false }: { readonly isLarge?: boolean }) {
       trigger={
         isLarge ? (
           <Button variant="ghost" aria-label={`You: ${name}, ${who}`} className="min-w-0 shrink! px-1.5!">
-            {own === undefined ? (
-              <Eye />
-            ) : (
-              <Face signingKey={own.signingKey} head={null} className="size-5! text-ink!" />
-            )}
-            <span className="truncate font-semibold text-2xl text-ink tracking-tight">{name}</span>
+            <FaceAndName />
           </Button>
         ) : (
           <Button variant="ghost" size="sm" className="font-normal @max-[26rem]:px-1.5">
@@ -78,6 +73,28 @@ export function SelfMenu({ isLarge = false }: { readonly isLarge?: boolean }) {
         </div>
       )}
     </Popover>
+  );
+}
+
+/** A quarter of "Four side by side" has no room for the menu. */
+export const SelfName = () => (
+  <h2 className="flex min-w-0 items-center gap-2 px-1.5">
+    <FaceAndName />
+  </h2>
+);
+
+function FaceAndName() {
+  const own = useLiveView((view) => (view.seat === null ? undefined : view.table?.validators[view.seat]));
+  const name = useTabState((state) => own?.name ?? state.name);
+  return (
+    <>
+      {own === undefined ? (
+        <Eye className="size-4 shrink-0" />
+      ) : (
+        <Face signingKey={own.signingKey} head={null} className="size-5! shrink-0 text-ink!" />
+      )}
+      <span className="truncate font-semibold text-2xl text-ink tracking-tight">{name}</span>
+    </>
   );
 }
 

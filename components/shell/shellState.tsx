@@ -5,7 +5,7 @@
 import { createContext, type ReactNode, useCallback, useContext, useMemo, useState } from "react";
 import { present } from "@/lib/base/assert";
 import { quarterHost } from "@/lib/page/state/four/quarter";
-import { enlarged } from "@/lib/page/state/four/useQuarter";
+import { around } from "@/lib/page/state/four/useQuarter";
 import type { RoundPlace } from "@/lib/page/state/history/looks";
 import type { Person } from "@/lib/page/state/history/sight";
 
@@ -60,7 +60,7 @@ export function ShellProvider({ children }: { readonly children: ReactNode }) {
   const [dialog, show] = useState<DialogName | null>(null);
   const open = useCallback((name: DialogName | null) => {
     // The invitation of four quarters stands once, above them.
-    const host = name === "share" && !enlarged.getState() ? quarterHost() : null;
+    const host = name === "share" && !around.getState().isEnlarged ? quarterHost() : null;
     show(host === null ? name : null);
     host?.invite();
   }, []);

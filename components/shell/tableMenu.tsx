@@ -1,10 +1,9 @@
 "use client";
+/** The table's menu: the actions that are too rare for a button of their own. */
 import { EllipsisVertical } from "lucide-react";
 import { DropdownMenu } from "radix-ui";
 import { Fragment, useRef } from "react";
 import { Button } from "@/components/ui/button";
-/** The table's menu: the actions that are too rare for a button of their own. */
-import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useCommands } from "./commands";
 import { useRoutes } from "./routes";
 import { useIsTile } from "./useWide";
@@ -60,8 +59,7 @@ export function TableMenu() {
 }
 
 function Items({ onChoose }: { readonly onChoose: (run: () => void) => void }) {
-  const isBeside = useIsBeside();
-  const commands = useCommands().filter(({ id }) => !isBeside || id !== "share");
+  const commands = useCommands();
   const views = commands.map(({ id }) => id).filter((id) => id.startsWith("view-"));
   // A tile has no other buttons for these.
   const all = useIsTile() ? [views, ["freeze", "present"], ...GROUPS] : GROUPS;

@@ -9,14 +9,14 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { Tooltip } from "@/components/ui/tooltip";
 import { useKeyOf } from "@/lib/page/state/browser/preferences";
-import { useIsBeside } from "@/lib/page/state/four/useQuarter";
+import { useIsBeside, useIsLed, useIsSplit } from "@/lib/page/state/four/useQuarter";
 import { halves } from "@/lib/page/state/joining/roomCode";
 import { setOwnPaused } from "@/lib/page/state/neighbours/pauses";
 import { useDisplayed, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { PeersChip, ServerChip } from "./chips";
 import { PhasePill } from "./phasePill";
 import { useRoutes } from "./routes";
-import { SelfMenu } from "./selfMenu";
+import { SelfMenu, SelfName } from "./selfMenu";
 import { useShell } from "./shellState";
 import { modKey } from "./spellings";
 import { TableMenu } from "./tableMenu";
@@ -77,18 +77,19 @@ export function TileBar() {
   const hasLeft = useTabState(({ left }) => left);
   // The count of an earlier moment could contradict the notice below it, which is about the present.
   const isHeld = useDisplayed(({ held }) => held);
+  const [isBeside, isLed, isSplit] = [useIsBeside(), useIsLed(), useIsSplit()];
   return (
     <header className="@container z-20 flex h-10 pointer-coarse:h-12 shrink-0 items-center gap-2 border-line border-b bg-page px-2 ample:h-12">
       <h1 className="sr-only">{name}</h1>
-      <SelfMenu isLarge />
+      {isBeside ? <SelfName /> : <SelfMenu isLarge />}
       {!hasLeft && <RoleBadge />}
       <div className="mr-1 ml-auto flex shrink-0 items-center gap-3">
         <ServerChip />
-        {!isHeld && <PeersChip />}
+        {!isHeld && !isSplit && <PeersChip />}
       </div>
       {isPresenting && <PresentButton />}
-      <PauseButton />
-      <TableMenu />
+      {!isLed && <PauseButton />}
+      {!isBeside && <TableMenu />}
       <QuarterButtons />
     </header>
   );

@@ -2,12 +2,10 @@
 import { ChevronDown } from "lucide-react";
 import type { RefObject } from "react";
 /** The link to the part of the Live view that lies below a tile's first screen. */
-import { useIsBeside } from "@/lib/page/state/four/useQuarter";
 import { useTab } from "@/lib/page/state/useTab";
 
 export function BelowButton({ panel }: { readonly panel: RefObject<HTMLElement | null> }) {
   const { replay } = useTab();
-  const isBeside = useIsBeside();
   function show(): void {
     panel.current?.scrollIntoView();
     panel.current?.focus({ preventScroll: true });
@@ -18,7 +16,7 @@ export function BelowButton({ panel }: { readonly panel: RefObject<HTMLElement |
       onClick={show}
       className="touch-area ml-auto flex h-6 shrink-0 items-center gap-0.5 text-muted text-sm hover:text-ink"
     >
-      {replay === undefined && !isBeside ? "Edge cases" : "Rounds"} <ChevronDown aria-hidden className="size-4" />
+      {replay === undefined ? "Edge cases" : "Rounds"} <ChevronDown aria-hidden className="size-4" />
     </button>
   );
 }

@@ -13,20 +13,18 @@ import { useWalk } from "@/lib/page/state/history/useWalk";
 import type { Wanted } from "@/lib/page/state/tile/firstLines";
 import { useFirstLines } from "@/lib/page/state/tile/useFirstLines";
 import { useRowTop } from "@/lib/page/state/tile/useRowTop";
-import { type NamedTx, useWaiting } from "@/lib/page/state/tile/useWaiting";
+import { useWaiting } from "@/lib/page/state/tile/useWaiting";
 import { useDisplayed, useView } from "@/lib/page/state/useTab";
 import type { View } from "@/lib/trace/view";
 import { BlockRow } from "./blockRow";
 import type { RowBlock } from "./blockRowPlaces";
 
-/** The transaction that a held round is about. The row prefers it to any other, while it waits and in its block. */
-const usePayment = (): NamedTx | null => null;
-
 export function TileBlocks() {
   const { isHeld: isPointedAt, handlers } = useHold();
   const isFrozen = useDisplayed(({ held }) => held);
   const isStepping = useWalk(({ held }) => held !== null);
-  const payment = usePayment();
+  // The row prefers the payment of a held round to any other transaction, while it waits and in its block.
+  const payment = useWalk(({ held }) => held?.payment ?? null);
   const paidAt = useView(({ blocks }) => payment && blocks.findLast(({ txIds }) => txIds.includes(payment.id))?.height);
   const newest = {
     byHeight: useView(blocksOf),

@@ -21,7 +21,7 @@ function trueOf(seat: number, fault: Fault): RegExp | null {
     case "pause":
       return new RegExp(`had paused .*${name}`);
     case "cut":
-      return new RegExp(`had cut links of .*${name}`);
+      return new RegExp(`(had cut links of|was split:) .*${name}`);
     case "delay":
     case "loss":
       return /had delayed or dropped messages/;

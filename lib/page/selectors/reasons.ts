@@ -32,7 +32,7 @@ const REASONS = {
   finality: [
     "P9, P10",
     ({ n, q }) =>
-      `${n === 1 ? "At a larger table, some validators may see a quorum of" : `Some validators may see ${q}`} attestations while others time out. A finality vote promises not to give up the round, so a round is never both final and given up.`,
+      `It takes two rounds of votes, because ${n === 1 ? "at a larger table, some validators may see a quorum of" : `some validators may see ${q}`} attestations while others time out. A finality vote promises not to give up the round, so a round is never both final and given up.`,
   ],
   deadline: [
     "P14",

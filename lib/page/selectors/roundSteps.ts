@@ -9,10 +9,16 @@ import { atStart } from "./names";
 import { asOf } from "./pastSeats";
 import type { Topic } from "./reasons";
 import { eventsOf, type RoundEvents } from "./roundEvents";
+import { fateWords, type NamedTx, paymentName } from "./roundPayment";
 import { isFailure, letterOf, seatName, sidesOf, someNames, tallyOf } from "./rounds";
+
+/** How far a round has come. Steps of two traces that have the same number show the same stage. */
+export const STAGES = { begin: 0, draw: 1, proposal: 2, attestations: 3, failure: 3, end: 4, final: 5 } as const;
+export type Stage = keyof typeof STAGES;
 
 export interface RoundStep {
   readonly round: number;
+  readonly stage: Stage;
   readonly text: string;
   readonly topic: Topic;
   /** The step shows the view after this event, at the time `atMs`. */
@@ -37,7 +43,11 @@ export interface RoundSteps {
   readonly steps: readonly RoundStep[];
 }
 
+/** The transaction that the steps follow, and the newest view, because a later block may contain it. */
+export type Followed = NamedTx & { readonly newest: View };
+
 export interface Told {
+  readonly stage: Stage;
   readonly text: string;
   readonly topic: Topic;
   /** The event that shows it; absent if something did not happen. */
@@ -47,7 +57,7 @@ export interface Told {
 }
 
 /** @param newest the view at the end of the height's last round so far */
-export function roundSteps(recorded: RecordedRound, newest: View): RoundSteps {
+export function roundSteps(recorded: RecordedRound, newest: View, payment: Followed | null = null): RoundSteps {
   const { first, events } = recorded;
   // P28: the block of this height may have seated other validators.
   const [view, last] = [asOf(recorded.view, recorded.view.height), asOf(newest, newest.height)];
@@ -62,28 +72,60 @@ export function roundSteps(recorded: RecordedRound, newest: View): RoundSteps {
   const isStalled = isUndecided && round.nullified.length > 0 && hasTimedOut(view, round);
   const faults = [...first.faults, ...events.filter((event) => event.type === "fault")];
   const told = [
-    ...beginning(view, round, seen),
+    ...beginning(view, round, seen).map((it, at) => (at === 0 && payment ? naming(it, payment, recorded, seen) : it)),
     ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(last, round, seen)),
   ];
   // Nothing is due before the clearing phase ends, but a round may be skipped earlier (P44).
   let [seq, atMs] = [first.seq, isFailure(round) ? clearedAt(round) : round.enteredAt];
-  const steps = told.map(({ text, topic, event, moment = event }) => {
+  const steps = told.map(({ stage, text, topic, event, moment = event }) => {
     seq = Math.max(seq, moment?.seq ?? seq);
     atMs = Math.max(atMs, moment?.at ?? atMs);
-    return { round: round.round, text: atStart(text), topic, seq, atMs };
+    return { round: round.round, stage, text: atStart(text), topic, seq, atMs };
   });
   const failure = hasFailed || isStalled ? failureOf(view, round).words : null;
-  return { failure, steps: hasFailed ? [...steps, ...recovery(last)] : steps };
+  const all = hasFailed ? [...steps, ...recovery(last)] : steps;
+  return { failure, steps: payment === null ? all : all.map((step) => withFate(step, payment, view)) };
 }
+
+/** The first step shows the payment in the mempool, unless it arrived after the proposal or the deadline. */
+function naming(told: Told, payment: NamedTx, { events }: RecordedRound, seen: RoundEvents): Told {
+  const pooled = events.find((event) => event.type === "pooled" && event.ids.includes(payment.id));
+  const next = [seen.proposed, seen.attested[0], seen.nullified[0]].flatMap((event) => event?.seq ?? []);
+  if (pooled !== undefined && pooled.seq > Math.min(...next))
+    return { ...told, text: `${told.text} ${paymentName(payment)} arrived later in this round.` };
+  const text = `${paymentName(payment)} was waiting for a block. ${told.text}`;
+  return { ...told, text, ...(pooled && { moment: pooled }) };
+}
+
+/** @param view at the end of the explained round */
+function withFate(step: RoundStep, payment: Followed, view: View): RoundStep {
+  const fate =
+    STAGES[step.stage] < STAGES.end ? null : fateWords(payment, step.stage === "end" ? view : payment.newest);
+  return fate === null ? step : { ...step, text: `${step.text.replace(/ Block #\d+ is final\.$/, "")} ${fate}` };
+}
+
+/** " of 5". Empty while it is unknown whether the round will fail. An open round that has failed has one more step to come. */
+export const stepCount = ({ steps, failure, isOpen }: RoundSteps & { readonly isOpen: boolean }): string =>
+  isOpen && failure === null ? "" : ` of ${steps.length + Number(isOpen)}`;
+
+/** The first step comes before the draw, also if the commitment had arrived early (P5). */
+export const beforeDraw = (view: View, height: number): View =>
+  view.height === height
+    ? {
+        ...view,
+        rounds: view.rounds.map((it) => (it === currentRound(view) && !it.proposal ? { ...it, drawn: null } : it)),
+      }
+    : view;
 
 const clearedAt = ({ enteredAt, clearingMs }: RoundView): number => enteredAt + clearingMs;
 
 export function beginning(view: View, { committer, drawn }: RoundView, seen: RoundEvents): Told[] {
   const name = (seat: number) => withSeat(seatName(view, seat), seat);
-  const text = `The round began; it was the turn of ${name(committer)} to commit.`;
-  const told: Told[] = [{ text, topic: "turn", event: seen.entered }];
+  const text = `The round began; it was the turn of ${name(committer)} to commit a random value.`;
+  const told: Told[] = [{ stage: "begin", text, topic: "turn", event: seen.entered }];
   if (drawn !== null)
     told.push({
+      stage: "draw",
       text: `The commitment arrived and drew ${name(drawn.proposer)} to propose.`,
       topic: "draw",
       event: seen.drawn,
@@ -107,8 +149,9 @@ export function failing(
   const end = { seq: view.seq, at: view.at };
   if (round.certificates.attest && !round.certificates.nullify)
     return [
-      { text, topic, event: votedFinal.at(-1), moment: end },
+      { stage: "failure", text, topic, event: votedFinal.at(-1), moment: end },
       {
+        stage: "end",
         text: "A quorum had attested the block, so the next proposer must propose it again.",
         topic: "carried",
         event: attested.at(-1),
@@ -128,8 +171,8 @@ export function failing(
       ? `${voters(view, givenUpBy)} voted to give up the round, so the next seat has its turn.`
       : "The table went on to a later round. This tab did not see how this one ended.";
   return [
-    { text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },
-    { text: ending, topic: hasEnded ? "giveUp" : "wait", event: nullified.at(-1), moment: end },
+    { stage: "failure", text, topic, event: fault ?? attested.at(-1), moment: { seq, at: (firstVote ?? view).at } },
+    { stage: "end", text: ending, topic: hasEnded ? "giveUp" : "wait", event: nullified.at(-1), moment: end },
   ];
 }
 
@@ -141,9 +184,18 @@ function injected(view: View, faults: readonly ActiveFault[]): string[] {
   };
   return [
     ...told("paused", "pause"),
-    ...told("cut links of", "cut"),
+    ...(splitWords(view, faults) ?? told("cut links of", "cut")),
     ...told("delayed or dropped messages of", "delay", "loss"),
   ];
+}
+
+/** Null unless the cuts divide the whole table in two. */
+function splitWords(view: View, faults: readonly ActiveFault[]): string[] | null {
+  const cuts = faults.flatMap(({ seat, fault }) => (fault.type === "cut" ? [{ seat, seats: fault.seats }] : []));
+  const other = cuts[0]?.seats ?? [];
+  const side = new Set(cuts.flatMap(({ seat, seats }) => (String(seats) === String(other) ? [seat] : [])));
+  if (side.size + other.length !== view.table?.n) return null;
+  return [`The table was split: ${someNames(view, [...side])} could not reach ${someNames(view, other)}.`];
 }
 
 function succeeding(view: View, round: RoundView, seen: RoundEvents): Told[] {
@@ -153,16 +205,27 @@ function succeeding(view: View, round: RoundView, seen: RoundEvents): Told[] {
     const block = proposal.txCount === 0 ? "an empty block" : `a block of ${countOf(proposal.txCount, "transaction")}`;
     const again = proposal.carriedFrom === null ? "" : `, which a quorum had attested in round ${proposal.carriedFrom}`;
     const text = `${seatName(view, proposal.proposer)} proposed ${block}${again}.`;
-    told.push({ text, topic: again === "" ? "propose" : "carried", event: seen.proposed });
+    told.push({ stage: "proposal", text, topic: again === "" ? "propose" : "carried", event: seen.proposed });
   }
-  if (certificates.attest)
-    told.push({ text: attestedWords(view, round), topic: "quorum", event: seen.attested.at(-1) });
+  if (certificates.attest) told.push(attesting(view, round, seen));
   const moment = { seq: view.seq, at: view.at };
   if (certificates.finality) {
     const text = `${voters(view, finality)} voted for finality. Block #${view.height} is final.`;
-    told.push({ text, topic: "finality", moment });
-  } else told.push(...fetched(view).map((text): Told => ({ text, topic: "fetched", moment })));
+    told.push({ stage: "final", text, topic: "finality", moment });
+  } else told.push(...fetched(view).map((text): Told => ({ stage: "final", text, topic: "fetched", moment })));
   return told;
+}
+
+/** The step ends before the first finality vote if it can, and leaves out attestations that came later. */
+function attesting(view: View, round: RoundView, { all, attested, votedFinal }: RoundEvents): Told {
+  const certified = all.find((event) => event.type === "certified" && event.certificate.type === "attest");
+  const untilSeq = Math.max(certified?.seq ?? 0, votedFinal[0]?.seq ?? Number.POSITIVE_INFINITY);
+  const late = sidesOf(round.attested).length > 1 ? [] : attested.filter(({ seq }) => seq > untilSeq);
+  const shown = round.attested.filter(({ seat }) => !late.some((vote) => vote.seat === seat));
+  const event = attested.findLast((vote) => !late.includes(vote));
+  const moment = certified !== undefined && certified.seq > (event?.seq ?? 0) ? certified : event;
+  const text = attestedWords(view, { ...round, attested: shown });
+  return { stage: "attestations", text, topic: "quorum", event, ...(moment && { moment }) };
 }
 
 function attestedWords(view: View, { attested, signedTwice = [] }: RoundView): string {
@@ -179,11 +242,12 @@ function attestedWords(view: View, { attested, signedTwice = [] }: RoundView): s
 function recovery(view: View): RoundStep[] {
   const round = currentRound(view);
   if (round === undefined) return [];
+  const common = { round: round.round, stage: "final", seq: view.seq } as const;
   if (!round.certificates.finality)
-    return fetched(view).map((text) => ({ round: round.round, text, topic: "fetched", seq: view.seq, atMs: view.at }));
+    return fetched(view).map((text) => ({ ...common, text, topic: "fetched", atMs: view.at }));
   const proposed = round.proposal === null ? "" : `, ${seatName(view, round.proposal.proposer)} proposed`;
-  const text = `Then round ${round.round} finalized block #${view.height}: ${seatName(view, round.committer)} committed${proposed}, and ${voters(view, round.finality)} voted for finality.`;
-  return [{ round: round.round, text, topic: "again", seq: view.seq, atMs: Math.max(view.at, clearedAt(round)) }];
+  const text = `Then round ${round.round} finalized block #${view.height}: ${seatName(view, round.committer)} committed${proposed}, and a quorum signed.`;
+  return [{ ...common, text, topic: "again", atMs: Math.max(view.at, clearedAt(round)) }];
 }
 
 /** A slow tab can get the final block without following the round that decided it. */

@@ -19,6 +19,7 @@ import { createPace, measureFrame } from "@/lib/page/state/display/pace";
 import { watchForEthereum } from "@/lib/page/state/ethereum/lazyNode";
 import type { EthereumNode } from "@/lib/page/state/ethereum/node";
 import { quarterHost } from "@/lib/page/state/four/quarter";
+import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import type { Player } from "@/lib/page/state/history/player";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
@@ -45,7 +46,7 @@ import { watchClock } from "@/lib/page/state/notices/clockWatch";
 import { keepStorage } from "@/lib/page/state/notices/keepStorage";
 import { watchLosses } from "@/lib/page/state/notices/lossWatch";
 import { noteMissingSeat } from "@/lib/page/state/notices/missingSeat";
-import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
+import { freshSalt, sendText } from "@/lib/page/state/transactions/draft";
 import { followOwn } from "@/lib/page/state/transactions/followOwn";
 import { createPayments, type Payments } from "@/lib/page/state/transactions/payments";
 import { type Accepted, createSubmissions, type Submissions } from "@/lib/page/state/transactions/submissions";
@@ -121,15 +122,16 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
   const visibility = pageVisibility(page.document);
   const pace = createPace(Date.now, measureFrame(page));
   const displayed = createDisplayedView(session.store, clock, visibility, pace.untilDrawnMs);
-  const timeTravel = createTimeTravel(session, displayed, clock, databases(), visibility);
   const submissions = createSubmissions();
+  const reader = paymentReader(session, submissions);
+  const timeTravel = createTimeTravel(session, displayed, clock, databases(), reader, visibility);
   const practice = createPractice(
     session,
     (called, key) => openSession(page, roomCode, { name: called, watch: false, another: false, practice: true }, key),
     createPracticeMemory(localMemory(), page.navigator.locks, roomCode),
   );
   const load = createLoad({ submit: submitTo(session), ...loadClock(page) });
-  const payments = createPayments(session.store, submitTo(session), clock, quarterHost()?.paysAfter);
+  const payments = createPayments(session.store, submitTo(session, noSalt), clock, quarterHost()?.paysAfter);
   const devnet = secret === null ? null : openDevnet({ ...clock, fetch: page.fetch.bind(page) }, session, secret);
   const starter = starterOf(roomCode);
   const ethereum = watchForEthereum(page, session, practice.sessions);
@@ -177,12 +179,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     load,
     payments,
     meter: timeTravel.meter,
-    submit: (text) =>
-      sendDraft(
-        { session, submissions },
-        { payload: new TextEncoder().encode(text), namespace: 0, salt: freshSalt() },
-        text,
-      ),
+    submit: (text) => sendText({ session, submissions }, text),
     close() {
       controls.lab.clear();
       devnet?.close();
@@ -228,9 +225,14 @@ function keepPlace(page: Window, store: TabStore): () => void {
 }
 
 /** Submits a generated transaction. */
-const submitTo = (session: Session) => async (payload: Uint8Array<ArrayBuffer>) => {
-  await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
-};
+const submitTo =
+  (session: Session, salt = freshSalt) =>
+  async (payload: Uint8Array<ArrayBuffer>) => {
+    await session.node().ask({ type: "submit", payload, namespace: 0, salt: salt() });
+  };
+
+/** A height's sample payment is one transaction, also if an edge case or another tab submits it too (P19). */
+const noSalt = () => new Uint8Array(0);
 
 /**
  * A page that the browser restores from its back-forward cache has lost its event stream and links, so it rejoins,

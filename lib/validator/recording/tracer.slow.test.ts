@@ -178,13 +178,14 @@ describe("additions to the mempool", () => {
     tell(node.link(3));
     for (let i = 0; i < 5; i++) tell(node.dispatch({ type: "submit", request: i, txs: [txOf(`${i}`)] }));
     tell(node.hear(3, { type: "transactions", txs: [txOf("x"), txOf("y")] }));
-    expect([calls > 0, ofType(tracer, "pooled").length]).toEqual([true, 0]);
+    expect([calls > 0, ofType(tracer, "pooled").length]).toEqual([true, 1]);
     tracer.settle();
     expect(ofType(tracer, "pooled").map(({ count, own }) => [count, own])).toEqual([
-      [5, true],
+      [1, true],
+      [4, true],
       [2, false],
     ]);
-    // The first event is recorded at once, when the mempool stops being empty.
+    // The first transaction is recorded at once, when the mempool stops being empty.
     expect(ofType(tracer, "pool")).toMatchObject([{ waiting: 1 }, { waiting: 7, own: 5 }]);
     tracer.settle();
     expect(ofType(tracer, "pool")).toHaveLength(2);

@@ -112,7 +112,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       if (mode !== null) record({ type: "mode", mode });
       // An anchor can skip several validator sets, and `seated` names only the newest.
       if (note.type === "checkpoint") record(setsFact(node.table, node.sets));
-      if (gathered.startsWait(node, note)) record(poolFact(node));
+      if (gathered.startsWait(node, note)) tracer.settle();
       for (const fact of followed(node, note, tracer.details.has("tx"))) record(fact);
     },
     message(passage) {
@@ -181,7 +181,7 @@ function createGathered() {
   return {
     /**
      * Returns true if transactions begin to wait for the next block. That moment is recorded at once, because proposal
-     * delays are measured from it (lib/trace/reduceDelays.ts), and a hidden tab records a batch only once a second.
+     * delays are measured from it (lib/trace/reduceDelays.ts), and a held round shows the transaction before its proposal.
      */
     startsWait({ pool }: NodeState, note: NodeNote): boolean {
       if (note.type !== "pooled" && note.type !== "final" && note.type !== "expired") return false;

@@ -51,7 +51,7 @@ function open(reporting = [...STARTS.keys()]) {
   const tell = (index: number, changes: Partial<Report> = {}): void =>
     host(index).tell({
       ...{ signingKey: keyOf(index), name: "Ada", hasLeft: false, height: 8, shownHeight: 8, takesTransactions: true },
-      ...{ names: {}, isPaused: false },
+      ...{ validators: [], isPaused: false, hasRound: true, cuts: [] },
       ...{ table: { name: "Demo", identity: "" }, obstacle: null, playing: null, ...changes },
     });
   for (const index of reporting) tell(index);
@@ -70,7 +70,7 @@ test("after a reload, a quarter whose seat runs in a tab has its validator's nam
   const { four, tell, answer } = open([]);
   answer(keyOf(2));
   expect(quarterName(four.store.getState(), 2)).toBe("Quarter 3");
-  tell(0, { names: { "00000000": "Ada", "22222222": "Vivid Vole" } });
+  tell(0, { validators: [{ keyStart: "22222222", name: "Vivid Vole" }] });
   expect(quarterName(four.store.getState(), 2)).toBe("Vivid Vole");
 });
 

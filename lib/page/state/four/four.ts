@@ -1,39 +1,28 @@
 /**
- * The state of the page "Four side by side": where the seat of each quarter runs, and what its frame last reported. The
- * validators run in the frames, so this page works only when a frame reports, or while a quarter lacks its seat.
+ * The page "Four side by side": takes the reports of its frames, and passes the bar's commands to them. The validators run in
+ * the frames, so this page works only when a frame reports, or while a quarter lacks its seat.
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
-import type { Timers } from "@/lib/page/state/browser/timers";
 import { keyStartOf, seatIn } from "@/lib/page/state/joining/seatAddress";
-import type { listenForSeats } from "@/lib/page/state/joining/secondScan";
-import type { PublicKey } from "@/lib/protocol/chain/ids";
 import type { KeyStarts } from "./fourAddress";
-import type { Guest, Host, KeptBlock, Report } from "./quarter";
+import type { FourState, Quarter } from "./fourState";
+import { pressKey } from "./keys";
+import type { Guest, Host, Report } from "./quarter";
 import type { Samples } from "./samples";
-
-export interface Quarter {
-  /** Null until its frame has made a key. */
-  readonly keyStart: string | null;
-  /** The quarter has a frame only while this is "here". */
-  readonly place: "here" | "tab" | "closed";
-  /** The newest report of the present frame. */
-  readonly report: Report | null;
-  /** The newest report of the seat's validator, which outlasts the frame. */
-  readonly last: Report | null;
-  /** The blocks that the validator had when its frame was closed. Null if it has run elsewhere since. */
-  readonly row: readonly KeptBlock[] | null;
-}
-
-export interface FourState {
-  readonly quarters: readonly Quarter[];
-  readonly enlarged: number | null;
-  readonly isInviting: boolean;
-}
+import { type TabsDeps, watchTabs } from "./seatTabs";
+import { halvesOf, isSplit } from "./split";
+import { createStepper, type Stepper, stepOf } from "./stepper";
 
 export interface Four {
   readonly store: StoreApi<FourState>;
   readonly samples: Samples;
+  readonly stepper: Stepper;
   readonly hosts: readonly Host[];
+  /** Cuts the links between the upper and the lower quarters, or restores them. */
+  split(isSplit: boolean): void;
+  /** The quarter's frame has loaded something other than the table's page. */
+  block(index: number): void;
+  pressKey(event: KeyboardEvent): void;
   /** Loads the quarter's frame again, and takes its seat back from a tab that has it. */
   reopen(index: number): void;
   /** As {@link Guest.play}. */
@@ -41,33 +30,34 @@ export interface Four {
   close(): void;
 }
 
-export interface FourDeps extends Timers {
+export interface FourDeps extends TabsDeps {
   readonly samples: Samples;
-  readonly listen: (onHeld: (signingKey: PublicKey) => void) => ReturnType<typeof listenForSeats>;
-  readonly openTab: (keyStart: string) => void;
 }
 
-/** Interval at which the other tabs are asked for the missing seats, because a tab that closes says nothing. */
-const ASK_MS = 1_000;
-/** A tab counts as closed after this many questions without an answer. A new tab needs time to load. */
-const UNANSWERED_MAX = { known: 3, new: 15 };
+const UNREPORTED = { place: "here", before: "here", report: null, last: null, row: null } as const;
 
 export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
   const { samples } = deps;
   const store = createStore<FourState>(() => ({
-    quarters: keyStarts.map((keyStart) => ({ keyStart, place: "here", report: null, last: null, row: null })),
+    quarters: keyStarts.map((keyStart) => ({ keyStart, ...UNREPORTED })),
     enlarged: null,
     isInviting: false,
   }));
   const guests = new Map<number, Guest>();
   /** A validator that reopens at a stalled table would otherwise repeat the newest payment. */
   let paidAfter = -1;
-  const tabs = watchTabs(store, deps);
+  const tabs = watchTabs(store, (index, place) => unload(store, index, place), deps);
+  const stepper = createStepper(() => keyStarts.map((_, index) => guests.get(index) ?? null), deps);
+  const onKey = (event: KeyboardEvent): void => void (store.getState().enlarged === null && pressKey(event, stepper));
 
   function show(): void {
-    const { enlarged } = store.getState();
     for (const [index, guest] of guests)
-      guest.show({ isEnlarged: enlarged === index, isPaying: samples.store.getState() });
+      guest.show({
+        isEnlarged: store.getState().enlarged === index,
+        isPaying: samples.store.getState(),
+        isSplit: isSplit(store.getState()),
+        step: stepOf(stepper.store.getState(), index),
+      });
   }
 
   function close(index: number): void {
@@ -80,7 +70,7 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
 
   function reopen(index: number): void {
     tabs.release(index);
-    change(store, index, { place: "here" });
+    change(store, index, { place: "here", before: store.getState().quarters[index]?.place ?? "here" });
   }
 
   const hostOf = (index: number): Host => ({
@@ -88,7 +78,8 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     attach(guest) {
       if (guest === null) guests.delete(index);
       else guests.set(index, guest);
-      change(store, index, { report: null });
+      change(store, index, { report: null, ...(guest === null && { before: "here" }) });
+      stepper.forget(index);
       show();
     },
     tell: (report) => (report.hasLeft ? close(index) : take(store, index, structuredClone(report))),
@@ -96,6 +87,9 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     moveToTab: () => tabs.open(index),
     enlarge: (isEnlarged) => store.setState({ enlarged: isEnlarged ? index : null }),
     invite: () => store.setState({ isInviting: true }),
+    hold: stepper.hold,
+    live: stepper.live,
+    pressKey: onKey,
     hasSeat: (query) => indexOf(query) >= 0,
     reopen: (query) => reopen(indexOf(query)),
     setPaying: samples.set,
@@ -107,23 +101,50 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     noteSubmission: samples.giveWay,
   });
 
-  store.subscribe(({ enlarged }, before) => enlarged !== before.enlarged && show());
+  store.subscribe((now, before) => (now.enlarged !== before.enlarged || isSplit(now) !== isSplit(before)) && show());
   samples.store.subscribe(show);
+  stepper.store.subscribe(show);
   return {
     store,
     samples,
     hosts: keyStarts.map((_, index) => hostOf(index)),
+    stepper,
     reopen,
-    play(id) {
-      const { quarters } = store.getState();
-      for (const guest of guests.values()) guest.play(null);
-      if (id !== null) guests.get(quarters.findIndex(({ report }) => report?.obstacle === null))?.play(id);
-    },
+    block: (index) => unload(store, index, "blocked"),
+    pressKey: onKey,
+    play: (id) => play(store.getState(), guests, id),
+    // A fault is refused only if its validator has just left.
+    split: (isOn) => void split(store.getState(), guests, isOn, samples.store.getState()).catch(() => undefined),
     close() {
+      stepper.live();
       tabs.close();
       samples.close();
     },
   };
+}
+
+type Guests = ReadonlyMap<number, Guest>;
+
+function play({ quarters }: FourState, guests: Guests, id: string | null): void {
+  for (const guest of guests.values()) guest.play(null);
+  if (id !== null) guests.get(quarters.findIndex(({ report }) => report?.obstacle === null))?.play(id);
+}
+
+/** Far from the height, so that no sample payment in the row has the same text. */
+const SPLIT_PAYMENT_OFFSET = 970;
+
+async function split(state: FourState, guests: Guests, isOn: boolean, isPaying: boolean): Promise<void> {
+  const { quarters } = state;
+  const halves = isOn ? halvesOf(state) : null;
+  play(state, guests, null);
+  // A paused quarter does not learn of a validator that has returned.
+  const running = quarters.findIndex(({ report }) => report?.table && !report.isPaused);
+  await (guests.get(running) ?? [...guests.values()][0])?.split(halves);
+  if (halves === null || !isPaying) return;
+  for (const half of [0, 1]) {
+    const payer = [2 * half, 2 * half + 1].find((index) => quarters[index]?.report?.takesTransactions);
+    guests.get(payer ?? -1)?.pay(heightOf(state) + SPLIT_PAYMENT_OFFSET + half);
+  }
 }
 
 /** The greatest height that a validator of this page has finalized. */
@@ -140,7 +161,8 @@ export const tableOf = ({ quarters }: FourState): Report["table"] =>
 /** After a reload, a seat that runs in a tab has sent no report, so the other quarters supply its name. */
 export function quarterName({ quarters }: FourState, index: number): string {
   const { keyStart, last } = quarters[index] ?? {};
-  return last?.name ?? quarters.map((it) => it.last?.names[keyStart ?? ""]).find(Boolean) ?? `Quarter ${index + 1}`;
+  const validators = quarters.flatMap((it) => it.last?.validators ?? []);
+  return last?.name ?? validators.find((it) => it.keyStart === keyStart)?.name ?? `Quarter ${index + 1}`;
 }
 
 /** The quarters take turns. One that is paused or behind is left out, so that each block has a payment. */
@@ -156,7 +178,12 @@ function change(store: StoreApi<FourState>, index: number, changes: Partial<Quar
   store.setState({ quarters: quarters.map((it, at) => (at === index ? { ...it, ...changes } : it)) });
 }
 
-function unload(store: StoreApi<FourState>, index: number, place: "tab" | "closed", row: Quarter["row"] = null): void {
+function unload(
+  store: StoreApi<FourState>,
+  index: number,
+  place: Exclude<Quarter["place"], "here">,
+  row: Quarter["row"] = null,
+): void {
   if (store.getState().enlarged === index) store.setState({ enlarged: null });
   change(store, index, { place, report: null, row });
 }
@@ -169,59 +196,4 @@ function take(store: StoreApi<FourState>, index: number, report: Report): void {
   // A validator that has just loaded reports no table at first.
   const isNews = own === keyStart && (report.table !== null || !quarter.last?.table);
   change(store, index, { keyStart, report, ...(isNews && { last: report }) });
-}
-
-const lacksSeat = ({ keyStart, report }: Quarter): boolean =>
-  keyStart !== null && !report?.signingKey?.startsWith(keyStart);
-
-/** Finds the seats of the quarters in other tabs of this browser, and unloads a frame whose seat is there. */
-function watchTabs(store: StoreApi<FourState>, { listen, after, openTab }: FourDeps) {
-  const found = new Map<number, { readonly signingKey: PublicKey | null; asksLeft: number }>();
-  /** Quarters whose frame is loading to take its seat back. An answer for that seat is out of date. */
-  const claiming = new Set<number>();
-  let cancel: (() => void) | null = null;
-
-  const seats = listen((signingKey) => {
-    const { quarters } = store.getState();
-    const index = quarters.findIndex((it) => it.keyStart === keyStartOf(signingKey) && lacksSeat(it));
-    if (index < 0 || claiming.has(index)) return;
-    found.set(index, { signingKey, asksLeft: UNANSWERED_MAX.known });
-    if (quarters[index]?.place !== "tab") unload(store, index, "tab");
-  });
-
-  function ask(): void {
-    for (const [index, tab] of found) {
-      if (tab.asksLeft-- > 0) continue;
-      found.delete(index);
-      unload(store, index, "closed");
-    }
-    cancel = store.getState().quarters.some(lacksSeat) ? after(ASK_MS, ask) : null;
-    if (cancel !== null) seats.ask();
-  }
-
-  const stop = store.subscribe(({ quarters }) => {
-    for (const index of claiming) if (quarters[index]?.report) claiming.delete(index);
-    if (quarters.some(lacksSeat)) cancel ??= after(ASK_MS, ask);
-  });
-  ask();
-  return {
-    open(index: number): void {
-      const { keyStart = null, report } = store.getState().quarters[index] ?? {};
-      if (keyStart === null) return;
-      found.set(index, { signingKey: report?.signingKey ?? null, asksLeft: UNANSWERED_MAX.new });
-      unload(store, index, "tab");
-      openTab(keyStart);
-    },
-    release(index: number): void {
-      const signingKey = found.get(index)?.signingKey ?? null;
-      if (signingKey !== null) seats.release(signingKey);
-      found.delete(index);
-      claiming.add(index);
-    },
-    close(): void {
-      stop();
-      cancel?.();
-      seats.close();
-    },
-  };
 }

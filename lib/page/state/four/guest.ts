@@ -2,22 +2,28 @@
 
 import { present } from "@/lib/base/assert";
 import { ROW_PLACES } from "@/lib/page/selectors/blockRow";
+import { newestRound } from "@/lib/page/selectors/newestRound";
 import { isEqual } from "@/lib/page/state/display/sharing";
+import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { identityOf } from "@/lib/page/state/joining/invite";
 import { keyStartOf } from "@/lib/page/state/joining/seatAddress";
 import { edgeObstacle, isEdgeCase, runEdgeCase } from "@/lib/page/state/lab/edgeCases";
 import type { Tab } from "@/lib/page/state/tab";
 import { firstLinesOf } from "@/lib/page/state/tile/firstLines";
-import { draftRefusal } from "@/lib/page/state/transactions/draft";
+import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
+import { paymentOf } from "@/lib/port/samplePayments";
 import type { RoundtableApi } from "@/lib/validator/session/api";
-import { type KeptBlock, quarterHost, type Report } from "./quarter";
-import { enlarged } from "./useQuarter";
+import { followHost } from "./guestSteps";
+import { listenForKeys } from "./keys";
+import { type Halves, type KeptBlock, quarterHost, type Report } from "./quarter";
+import { around } from "./useQuarter";
 
 /** Returns the tab with a switch for sample payments that is the host's. */
 export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }): Tab {
   const host = present(quarterHost(), "the page around a quarter");
   const { session, lab, payments, submissions } = tab;
+  const steps = followHost(host, tab);
   let told: Report | null = null;
 
   function tell(): void {
@@ -30,10 +36,16 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
   function attach(): void {
     told = null;
     host.attach({
-      show({ isEnlarged, isPaying }) {
-        enlarged.setState(isEnlarged, true);
+      recording: { history: tab.history, payments: paymentReader(session, submissions) },
+      show(shown) {
+        const { isEnlarged, isPaying, isSplit, step } = shown;
+        around.setState({ isEnlarged, isSplit, isLed: step !== null });
         if (isPaying !== payments.isOn()) payments.set(isPaying);
+        steps.show(shown);
       },
+      newestRound: () => newestRound(session.store.getState().view),
+      split: (halves) => split(tab, halves),
+      pay: (count) => void pay(tab, count).catch(() => undefined),
       row: () => rowOf(tab),
       play: (id) => (id === null ? lab.clear() : void runEdgeCase(tab, id)),
     });
@@ -43,6 +55,8 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
   // A page that returns from the back-forward cache leaves and rejoins in one task, which must not close its quarter.
   const tellSoon = (): void => queueMicrotask(tell);
   const stops = [
+    steps.stop,
+    listenForKeys(page, host.pressKey),
     session.store.subscribe(tellSoon),
     lab.store.subscribe(tellSoon),
     tab.displayed.store.subscribe(tellSoon),
@@ -76,15 +90,18 @@ function reportOf({ session, displayed, lab }: Tab): Report | null {
   if (self === null) return null;
   const identity = identityOf(state);
   const { play } = lab.store.getState();
+  const shown = displayed.store.getState().view;
   return {
     signingKey: self.why === null ? self.signingKey : null,
     name: view.table?.validators[view.seat ?? -1]?.name ?? name,
-    names: Object.fromEntries(view.table?.validators.map((it) => [keyStartOf(it.signingKey), it.name]) ?? []),
+    validators: view.table?.validators.map((it) => ({ keyStart: keyStartOf(it.signingKey), name: it.name })) ?? [],
     hasLeft: left,
     isPaused: view.mode.type === "paused",
     height: view.tip.height,
-    shownHeight: displayed.store.getState().view.tip.height,
+    shownHeight: shown.tip.height,
     takesTransactions: view.table !== null && draftRefusal(state) === null,
+    hasRound: view.decided.length > 0 || newestRound(view) !== null,
+    cuts: shown.faults.flatMap(({ seat, fault }) => (fault.type === "cut" ? [{ seat, seats: fault.seats }] : [])),
     table: view.table === null || identity === null ? null : { name: view.table.name, identity },
     obstacle: view.table === null ? "The validators are joining." : edgeObstacle(state),
     playing:
@@ -92,6 +109,21 @@ function reportOf({ session, displayed, lab }: Tab): Report | null {
         ? { id: play.scenario.id, wait: play.failed === null ? play.wait : null }
         : null,
   };
+}
+
+/** Observers are cut off too, because they would relay between the halves. */
+async function split({ faults, session }: Tab, halves: Halves | null): Promise<void> {
+  // P14: in idle mode, the round would take a minute to time out.
+  session.rouse();
+  if (halves === null) return void (await faults.healAll());
+  const cuts = halves.flatMap((half, at) => half.map((seat) => ({ seat, seats: halves[1 - at] ?? [] })));
+  const own = cuts.filter(({ seat }) => faults.seats().includes(seat));
+  await Promise.all(own.map(({ seat, seats }) => faults.inject({ type: "cut", seats, observers: true }, seat)));
+}
+
+async function pay({ session }: Tab, count: number): Promise<void> {
+  const payload = new TextEncoder().encode(paymentOf(count));
+  await session.node().ask({ type: "submit", payload, namespace: 0, salt: freshSalt() });
 }
 
 function rowOf({ session }: Tab): readonly KeptBlock[] {

@@ -1,8 +1,12 @@
 /**
  * What the page "Four side by side" (the host) and the table page in one of its frames (a guest) call on each other. They have
- * one origin, so the calls are direct. No state of a validator passes between the frames.
+ * one origin, so the calls are direct. The host reads the traces to align their steps, and passes no state of a validator
+ * between the frames.
  */
 import type { TxLine } from "@/lib/page/selectors/blockRow";
+import type { Explained } from "@/lib/page/state/history/explainRound";
+import type { Recording } from "@/lib/page/state/history/explainTogether";
+import type { RoundPlace } from "@/lib/page/state/history/looks";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 
 export interface Host {
@@ -15,6 +19,11 @@ export interface Host {
   moveToTab(): void;
   enlarge(isEnlarged: boolean): void;
   invite(): void;
+  /** Holds all four on that round, at that step. */
+  hold(of: RoundPlace, at: number): void;
+  live(): void;
+  /** Takes the keys of the four quarters' clock (keys.ts). */
+  pressKey(event: KeyboardEvent): void;
   /** Whether one of the quarters has that seat. @param query see `ClosedSeat` */
   hasSeat(query: string): boolean;
   reopen(query: string): void;
@@ -26,12 +35,22 @@ export interface Host {
 }
 
 export interface Guest {
+  readonly recording: Recording;
   show(shown: Shown): void;
+  /** The round that Freeze would hold; null if there is none yet. */
+  newestRound(): RoundPlace | null;
+  /** Cuts the links between those seats of this browser; null ends every fault. */
+  split(halves: Halves | null): Promise<void>;
+  /** Submits a sample payment. @param count chooses its text */
+  pay(count: number): void;
   /** Its newest blocks, which the quarter goes on showing when it is closed. */
   row(): readonly KeptBlock[];
   /** @param id the scenario of an edge case; null cancels the one that runs */
   play(id: string | null): void;
 }
+
+/** The seats of the upper quarters, and those of the lower quarters. */
+export type Halves = readonly [readonly number[], readonly number[]];
 
 export interface KeptBlock {
   readonly height: number;
@@ -43,6 +62,9 @@ export interface KeptBlock {
 export interface Shown {
   readonly isEnlarged: boolean;
   readonly isPaying: boolean;
+  readonly isSplit: boolean;
+  /** The held round with this quarter's own moments, and the index of its displayed step. */
+  readonly step: { readonly explained: Explained; readonly at: number } | null;
 }
 
 /** A guest reports only when one of these changes, which is about twice for each block. */
@@ -50,14 +72,18 @@ export interface Report {
   /** Null if the guest only watches. */
   readonly signingKey: PublicKey | null;
   readonly name: string;
-  /** The names of the table's validators, by the first digits of their keys. */
-  readonly names: Readonly<Record<string, string>>;
+  /** The table's validators in seat order, with the first digits of their keys. */
+  readonly validators: readonly { readonly keyStart: string; readonly name: string }[];
   readonly hasLeft: boolean;
   readonly isPaused: boolean;
   readonly height: number;
   /** The height that the guest displays, which follows its validator's height at intervals. */
   readonly shownHeight: number;
   readonly takesTransactions: boolean;
+  /** True if it has a round that Freeze can hold. */
+  readonly hasRound: boolean;
+  /** The cut links of this browser's validators, at the displayed moment. */
+  readonly cuts: readonly { readonly seat: number; readonly seats: readonly number[] }[];
   /** Null in the lobby. */
   readonly table: { readonly name: string; readonly identity: string } | null;
   /** Why this guest cannot play an edge case, as a sentence; null if it can. */

@@ -7,6 +7,7 @@ import type { DisplayClock, DisplayedView } from "@/lib/page/state/display/displ
 import type { History } from "@/lib/trace/history";
 import { nextMark } from "@/lib/trace/roundMarks";
 import type { TraceEvent } from "@/lib/trace/trace";
+import type { View } from "@/lib/trace/view";
 
 export interface PlayerState {
   readonly mode: "live" | "held" | "playing";
@@ -18,10 +19,19 @@ export interface PlayerState {
 export const SPEEDS = [0.1, 0.25, 0.5, 1, 2, 4, 16] as const;
 export type Speed = (typeof SPEEDS)[number];
 
+/** How a moment is displayed. */
+interface Shown {
+  /** The displayed time, if later than the event. */
+  readonly atMs?: number;
+  readonly mayLinger?: boolean;
+  /** Leaves out parts of the view. */
+  readonly trim?: (view: View) => View;
+}
+
 export interface Player {
   readonly store: StoreApi<PlayerState>;
-  /** Holds the view after that event, or the nearest one. False if there is none. @param atMs the displayed time, if later */
-  seek(seq: number, atMs?: number): Promise<boolean>;
+  /** Holds the view after that event, or the nearest one. False if there is none. */
+  seek(seq: number, shown?: Shown): Promise<boolean>;
   live(): void;
   /** Freezes a live or playing view, or resumes playback from a held one. */
   toggle(): void;
@@ -71,10 +81,10 @@ export function createPlayer(
 
   return {
     store,
-    seek(seq, atMs) {
+    seek(seq, shown) {
       reel.stop();
       const { first, last } = history.range();
-      return seq < first - 1 || seq > last ? Promise.resolve(false) : reel.show(seq, "held", atMs);
+      return seq < first - 1 || seq > last ? Promise.resolve(false) : reel.show(seq, "held", shown);
     },
     live,
     toggle() {
@@ -82,7 +92,7 @@ export function createPlayer(
       const { view, lingers } = displayed.store.getState();
       reel.stop();
       // Freezing keeps a finished round on the ring.
-      void reel.show(view.seq, "held", view.at, lingers);
+      void reel.show(view.seq, "held", { atMs: view.at, mayLinger: lingers });
     },
     stepEvent,
     stepRound: (step) => go(nextMark(history.marks(), here(), step)?.seq),
@@ -98,8 +108,8 @@ export function createPlayer(
 }
 
 interface Reel {
-  /** Holds the view after that event, or the nearest one. @param atMs the displayed time, if later than the event */
-  show(seq: number, mode: "held" | "playing", atMs?: number, mayLinger?: boolean): Promise<boolean>;
+  /** Holds the view after that event, or the nearest one. */
+  show(seq: number, mode: "held" | "playing", shown?: Shown): Promise<boolean>;
   play(): void;
   stop(): void;
 }
@@ -116,18 +126,12 @@ function createReel(
   /** Request counter, used to discard a late response from the archive. */
   let asked = 0;
 
-  async function show(seq: number, mode: "held" | "playing", atMs?: number, mayLinger?: boolean): Promise<boolean> {
+  async function show(seq: number, mode: "held" | "playing", { atMs, mayLinger, trim }: Shown = {}): Promise<boolean> {
     const wanted = Math.min(Math.max(seq, history.opening()), history.range().last);
     const ask = ++asked;
     const view = history.stateAt(wanted) ?? (await history.load(wanted));
     if (view === null || ask !== asked) return false;
-    // A step of an explanation shows its round, even if the validator read that round from old messages.
-    const isStep = mode === "held" && atMs !== undefined && mayLinger === undefined;
-    displayed.hold(
-      isStep && view.catchUp ? { ...view, catchUp: undefined } : view,
-      atMs,
-      mayLinger ?? mode === "playing",
-    );
+    displayed.hold(trim?.(view) ?? view, atMs, mayLinger ?? mode === "playing");
     store.setState({ mode, seq: wanted });
     return true;
   }
@@ -151,7 +155,7 @@ function createReel(
     if (!isThere) return store.setState({ mode: "held" });
     const following = history.eventAt(next + 1)?.at ?? untilMs;
     const atMs = following - untilMs > SILENCE_MAX_MS ? following - SILENCE_MAX_MS / 2 : untilMs;
-    if (await show(next, "playing", atMs)) play();
+    if (await show(next, "playing", { atMs })) play();
   }
 
   return {

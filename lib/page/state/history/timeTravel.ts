@@ -13,6 +13,7 @@ import { createHistory, type History } from "@/lib/trace/history";
 import { BEFORE_ALL } from "@/lib/trace/reduce";
 import { createTraceLog, type TraceLog } from "@/lib/trace/traceLog";
 import type { Session } from "@/lib/validator/session/session";
+import type { PaymentReader } from "./explainRound";
 import { createPlayer, type Player } from "./player";
 import { createWalk, type Walk } from "./walk";
 
@@ -34,6 +35,7 @@ export function createTimeTravel(
   displayed: DisplayedView,
   clock: DisplayClock,
   databases: IDBFactory | null,
+  payments?: PaymentReader,
   visibility: Visibility = ALWAYS_VISIBLE,
 ): TimeTravel {
   const page = `${session.store.getState().roomCode}/${pageName()}`;
@@ -46,7 +48,7 @@ export function createTimeTravel(
   });
   const meter = createPoolMeter();
   const player = createPlayer(history, displayed, clock, true);
-  const walk = createWalk(history, player);
+  const walk = createWalk(history, player, payments);
   // Between two sessions `session.node()` throws; `async` turns that into a rejection, which the backfill handles.
   const ask = async (fromSeq: number) => session.node().ask({ type: "trace", fromSeq });
   const backfill = createBackfill(history, BEFORE_ALL, ask, log.take);

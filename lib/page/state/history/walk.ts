@@ -1,7 +1,9 @@
 /** Holds the view on one round, and steps through its explanation. Each step displays the moment that its text describes. */
 import { createStore, type StoreApi } from "zustand/vanilla";
+import { beforeDraw, type Stage } from "@/lib/page/selectors/roundSteps";
 import type { History } from "@/lib/trace/history";
-import { type Explained, explainRound } from "./explainRound";
+import type { View } from "@/lib/trace/view";
+import { type Explained, explainRound, type PaymentReader, readPayment } from "./explainRound";
 import type { RoundPlace } from "./looks";
 import type { Player } from "./player";
 
@@ -9,6 +11,8 @@ import type { Player } from "./player";
 export interface Held extends Explained, RoundPlace {
   /** The index of the displayed step. */
   readonly at: number;
+  /** True if the steps come from the page around this one (four/stepper.ts). */
+  readonly isLed: boolean;
 }
 
 export interface WalkState {
@@ -19,7 +23,10 @@ export interface WalkState {
 
 export interface Walk {
   readonly store: StoreApi<WalkState>;
-  hold(height: number, round: number): void;
+  /** @param at the index of the displayed step. Default: 0. */
+  hold(height: number, round: number, at?: number): void;
+  /** Displays one of the given steps, which are not extended. */
+  follow(explained: Explained, at: number): void;
   /** False if there is no such step. */
   step(step: 1 | -1): boolean;
   live(): void;
@@ -31,28 +38,31 @@ const ADDS_STEPS: ReadonlySet<string | undefined> = new Set(["entered", "drawn",
 
 const NOTHING: WalkState = { held: null, missing: null };
 
-export function createWalk(history: History, player: Player): Walk {
+/** @param payments absent for a recording, which has no transactions */
+export function createWalk(history: History, player: Player, payments?: PaymentReader): Walk {
   const store = createStore(() => NOTHING);
   /** Request counter, used to discard a late response from the archive. */
   let asked = 0;
   /** The last event that the held steps cover. */
   let readSeq = 0;
 
-  function show(explained: Explained, at: number): boolean {
+  function show(explained: Explained, at: number, isLed = false): boolean {
     const step = explained.steps[at];
     if (step === undefined) return false;
-    store.setState({ held: { ...explained, height: explained.of.height, round: step.round, at }, missing: null });
-    void player.seek(step.seq, step.atMs);
+    const { height } = explained.of;
+    store.setState({ held: { ...explained, height, round: step.round, at, isLed }, missing: null });
+    void player.seek(step.seq, { atMs: step.atMs, trim: (view) => viewAtStep(view, height, step.stage) });
     return true;
   }
 
-  async function read(of: RoundPlace): Promise<void> {
+  async function read(of: RoundPlace, at = 0): Promise<void> {
     const ask = ++asked;
     readSeq = history.range().last;
-    const explained = await explainRound(history, of);
+    const explained = await explainRound(history, of, payments ? await readPayment(history, of, payments) : null);
     if (ask !== asked) return;
     const { held } = store.getState();
-    if (explained !== null && show(explained, held?.of === of ? held.at : 0)) return;
+    if (explained !== null && show(explained, held?.of === of ? held.at : Math.min(at, explained.steps.length - 1)))
+      return;
     if (held !== null) player.live();
     store.setState({ missing: of });
   }
@@ -66,7 +76,11 @@ export function createWalk(history: History, player: Player): Walk {
   });
   return {
     store,
-    hold: (height, round) => void read({ height, round }),
+    hold: (height, round, at) => void read({ height, round }, at),
+    follow(explained, at) {
+      asked++;
+      show(explained, at, true);
+    },
     step(step) {
       const { held } = store.getState();
       return held !== null && show(held, held.at + step);
@@ -74,9 +88,15 @@ export function createWalk(history: History, player: Player): Walk {
     live: player.live,
     extend() {
       const { held } = store.getState();
-      if (!held?.isOpen) return;
+      if (!held?.isOpen || held.isLed) return;
       for (; readSeq < history.range().last; readSeq++)
         if (ADDS_STEPS.has(history.eventAt(readSeq + 1)?.type)) return void read(held.of);
     },
   };
 }
+
+/** A step shows its round, even if the validator read that round from old messages. */
+export const viewAtStep = (view: View, height: number, stage: Stage): View => ({
+  ...(stage === "begin" ? beforeDraw(view, height) : view),
+  catchUp: undefined,
+});

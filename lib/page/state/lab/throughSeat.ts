@@ -6,9 +6,10 @@
 import { pageTimers } from "@/lib/page/state/browser/timers";
 import { pageVisibility } from "@/lib/page/state/browser/visibility";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
+import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import type { Tab } from "@/lib/page/state/tab";
-import { freshSalt, sendDraft } from "@/lib/page/state/transactions/draft";
+import { sendText } from "@/lib/page/state/transactions/draft";
 import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import type { Session } from "@/lib/validator/session/session";
 import { holdFailures } from "./holdFailures";
@@ -22,8 +23,8 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
   const clock = { dateMs: Date.now, after: pageTimers.after };
   const visibility = pageVisibility(page);
   const displayed = createDisplayedView(session.store, clock, visibility);
-  const timeTravel = createTimeTravel(session, displayed, clock, null, visibility);
   const submissions = createSubmissions();
+  const timeTravel = createTimeTravel(session, displayed, clock, null, paymentReader(session, submissions), visibility);
   const stops = [session.onEvents(submissions.take), holdFailures(own.lab, timeTravel.walk)];
   // Practice validators report rarely unless their view is displayed.
   const report = (visible: boolean) => session.node().post({ type: "visible", visible });
@@ -38,12 +39,7 @@ export function throughSeat(own: Tab, session: Session, page: Document): Tab {
     walk: timeTravel.walk,
     player: timeTravel.player,
     meter: timeTravel.meter,
-    submit: (text) =>
-      sendDraft(
-        { session, submissions },
-        { payload: new TextEncoder().encode(text), namespace: 0, salt: freshSalt() },
-        text,
-      ),
+    submit: (text) => sendText({ session, submissions }, text),
     close() {
       for (const stop of stops) stop();
       timeTravel.close();

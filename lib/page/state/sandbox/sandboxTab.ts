@@ -5,6 +5,7 @@ import { lacksGpu } from "@/lib/page/state/browser/gpu";
 import { watched } from "@/lib/page/state/browser/outdated";
 import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { measureFrame } from "@/lib/page/state/display/pace";
+import { paymentReader } from "@/lib/page/state/history/paymentReader";
 import { traceTextOf } from "@/lib/page/state/history/tabTrace";
 import { createTimeTravel } from "@/lib/page/state/history/timeTravel";
 import { holdFailures } from "@/lib/page/state/lab/holdFailures";
@@ -42,8 +43,14 @@ export function openSandboxTab(page: Window & typeof globalThis, { instant, prob
     pace: () => sandbox.pace(),
     after,
   });
-  const timeTravel = createTimeTravel(session, displayed, { dateMs: Date.now, after }, null);
   const submissions = createSubmissions();
+  const timeTravel = createTimeTravel(
+    session,
+    displayed,
+    { dateMs: Date.now, after },
+    null,
+    paymentReader(session, submissions),
+  );
   const lab = createLab(createSandboxStage(sandbox, session), after);
   const seat = (): number => sandbox.store.getState().standing?.seat ?? 0;
   // Equal texts are the same transaction in a sandbox, and a link may contain load from another page, so texts are made

@@ -2,14 +2,10 @@
 /** The transactions that the row shows as waiting. */
 import { useEffect, useState } from "react";
 import { isDelayed, type TxLine, waitingIn } from "@/lib/page/selectors/blockRow";
+import type { NamedTx } from "@/lib/page/selectors/roundPayment";
 import { useDisplayed, useTab } from "@/lib/page/state/useTab";
 import type { TxId } from "@/lib/protocol/chain/ids";
 import { readWaiting } from "./readWaiting";
-
-export interface NamedTx {
-  readonly id: TxId;
-  readonly line: TxLine;
-}
 
 /**
  * A healthy live table shows only the person's own transactions, because the others would cost a render and a request each.

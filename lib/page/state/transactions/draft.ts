@@ -78,3 +78,7 @@ export const sendDraft = (
   text: string,
 ): Promise<Result<Accepted, UserError>> =>
   submitted(submissions, text, Date.now, () => session.node().ask({ type: "submit", payload, namespace, salt }));
+
+/** Submits a typed text. A random salt makes equal texts different transactions (P19). */
+export const sendText = (to: Parameters<typeof sendDraft>[0], text: string) =>
+  sendDraft(to, { payload: new TextEncoder().encode(text), namespace: 0, salt: freshSalt() }, text);
