@@ -24,7 +24,7 @@ export function createFourTable(settings: Partial<Settings>, skewsMs: readonly n
   const sandbox = createSandbox({ ...SETTINGS, seats: 4, named: true, ...settings });
   const { world } = sandbox;
   present(world.recording, "a recorded world").messagesOf = null;
-  for (const host of world.hosts) host.clock = { ...host.clock, offsetMs: skewsMs[host.index] ?? 0 };
+  for (const host of world.hosts) Object.assign(host.clock, { offsetMs: skewsMs[host.index] ?? 0 });
   const viewOf = (seat: number): View => present(sandbox.views[seat], "a view");
   const histories = SEATS.map(() => createHistory(null));
   const reload = (seat: number): void => histories[seat]?.restart(viewOf(seat));
