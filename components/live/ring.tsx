@@ -3,7 +3,7 @@
  * The table as a ring: seats in order, with the clock of the round in the middle. Seats and links are
  * buttons; arrow keys move between seats. Geometry and animation are in lib/page/ring.
  */
-import { useCallback, useRef, useState } from "react";
+import { useCallback, useMemo, useRef, useState } from "react";
 import { isCutBetween } from "@/components/faults/links";
 import { SeatMenu, SplitDialog } from "@/components/faults/parts";
 import { useSelection } from "@/components/shell/address";
@@ -104,6 +104,11 @@ interface SeatsProps {
 function Seats({ selected, onSelect, onMenu }: SeatsProps) {
   const seats = useShownSeats();
   const linkWords = useLinkWords();
+  // A seat behind a cut link may well be voting.
+  const cutWords = useMemo(() => ({ ...linkWords, suspect: "cut off" }), [linkWords]);
+  const cut = useView(({ seat: self, faults }) =>
+    seats.flatMap(({ seat }) => (self !== null && isCutBetween(faults, self, seat) !== undefined ? [seat] : [])),
+  );
   const liars = useLab(({ play }) => play?.chains?.liars);
   const focus = useLab(({ play }) => (play?.state === "running" ? play.focus : null));
   const paused = usePausedSeats();
@@ -135,7 +140,7 @@ function Seats({ selected, onSelect, onMenu }: SeatsProps) {
         <SeatNode
           key={summary.seat}
           summary={summary}
-          linkWords={linkWords}
+          linkWords={cut.includes(summary.seat) ? cutWords : linkWords}
           n={seats.length}
           isSelected={summary.seat === selected}
           isLiar={liars?.includes(summary.seat) === true}
