@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createStore } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { storeNameOf } from "@/lib/base/storeNames";
 import { memoryStorage } from "@/lib/base/testing/memoryStorage";
@@ -7,8 +8,11 @@ import { EDGE_CASES } from "@/lib/page/state/lab/edgeCases";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { createFour, quarterName } from "./four";
 import { fourPath, isOwnFour, keyStartsIn } from "./fourAddress";
+import { type KeyPress, pressKey } from "./keys";
 import type { Report } from "./quarter";
 import { createSamples, UNASKED_MS } from "./samples";
+import { isSplit } from "./split";
+import type { HeldTogether, Stepper } from "./stepper";
 
 const CODE = "7QK4MZ2X";
 const keyOf = (index: number) => String(index).repeat(64) as PublicKey;
@@ -166,4 +170,44 @@ test.each([
 
 test("the buttons of the edge cases name their scenarios", () => {
   expect(EDGE_CASES.map(({ scenario: { id }, label, sign }) => ({ id, label, sign }))).toEqual(EDGE_BUTTONS);
+});
+
+test("the table is split only while every link between the upper and the lower quarters is cut at one end", () => {
+  const { four, tell } = open();
+  // The quarters are not in seat order: the upper ones have the seats 3 and 1.
+  const validators = [2, 1, 3, 0].map((index) => ({ keyStart: STARTS[index] ?? "", name: "" }));
+  const splitBy = (...cuts: Report["cuts"]): boolean => {
+    tell(0, { validators, cuts });
+    return isSplit(four.store.getState());
+  };
+  expect(splitBy({ seat: 3, seats: [0, 2] }, { seat: 1, seats: [0, 2] })).toBe(true);
+  expect(splitBy({ seat: 3, seats: [0, 2] }, { seat: 0, seats: [1] })).toBe(false);
+  expect(splitBy({ seat: 0, seats: [2, 3] }, { seat: 1, seats: [2, 3] })).toBe(false);
+});
+
+test.each([
+  [" ", "button", false, ["freeze"]],
+  [" ", "textarea", false, []],
+  ["ArrowRight", "button", false, []],
+  ["ArrowRight", "button", true, ["step 1"]],
+  ["PageUp", "button", true, ["step -1"]],
+  ["ArrowRight", "[role=dialog]", true, []],
+  [" ", "[data-steps] button", true, []],
+  ["Escape", "button", true, ["live"]],
+])("the key “%s” in a %s, with a held round: %s, does %j once", (key, place, isHeld, wanted) => {
+  const done: string[] = [];
+  const stepper: Stepper = {
+    store: createStore(() => (isHeld ? ({ at: 0 } as HeldTogether) : null)),
+    freeze: () => done.push("freeze"),
+    step: (step) => done.push(`step ${step}`),
+    live: () => done.push("live"),
+    hold: () => undefined,
+    forget: () => undefined,
+  };
+  const target = Object.assign(new EventTarget(), { closest: (all: string) => all.split(", ").includes(place) });
+  const keys = { shiftKey: false, altKey: false, ctrlKey: false, metaKey: false, repeat: false };
+  const ignore = { preventDefault: () => undefined, stopPropagation: () => undefined };
+  for (const type of ["keydown", "keyup"])
+    pressKey({ type, key, target, ...keys, ...ignore } satisfies KeyPress, stepper);
+  expect(done).toEqual(wanted);
 });
