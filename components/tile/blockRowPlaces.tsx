@@ -1,5 +1,5 @@
 /** What stands at a place of the row of blocks. A block has the colour of its ID, so that windows that agree look the same. */
-import { Hourglass, X } from "lucide-react";
+import { Hourglass, RotateCw } from "lucide-react";
 import { type CSSProperties, memo } from "react";
 import { BlockLink } from "@/components/chain/blockLink";
 import { SignaturePips, type SignaturePipsProps } from "@/components/chain/signaturePips";
@@ -95,7 +95,7 @@ const Filled = ({ height, id, txCount, first, hasId, failures = 0 }: BlockProps)
   <>
     <span className={LINE}>
       <b className={HEIGHT}>{`#${height}`}</b>
-      {failures > 0 && <Failures rounds={failures} />}
+      {failures > 0 && <Failures rounds={failures} hasWords={txCount === 1} />}
       {first !== undefined && <More count={txCount} isShort={failures > 0} className={hasId ? "" : "ml-auto"} />}
       {hasId && <Id id={id} />}
     </span>
@@ -105,10 +105,19 @@ const Filled = ({ height, id, txCount, first, hasId, failures = 0 }: BlockProps)
 
 const Id = ({ id }: { readonly id: string }) => <span className="ml-auto font-mono text-xs">{shortHash(id)}</span>;
 
-const Failures = ({ rounds, className }: { readonly rounds: number; readonly className?: string }) => (
+interface FailuresProps {
+  readonly rounds: number;
+  /** False where there is room only for a sign. */
+  readonly hasWords?: boolean;
+  readonly className?: string;
+}
+
+const TRIES = ["2nd try", "3rd try"];
+
+/** The block is final, so it must not look as if it had failed. */
+const Failures = ({ rounds, hasWords = false, className }: FailuresProps) => (
   <span title={`After ${countOf(rounds, "failed round")}`} className={cn("flex items-center", SMALL, className)}>
-    <X aria-hidden strokeWidth={3} className={ICON} />
-    {rounds > 1 && rounds}
+    {hasWords ? (TRIES[rounds - 1] ?? `try ${rounds + 1}`) : <RotateCw aria-hidden strokeWidth={3} className={ICON} />}
   </span>
 );
 
