@@ -131,7 +131,7 @@ function play({ quarters }: FourState, guests: Guests, id: string | null): void 
 }
 
 /** Far from the height, so that no sample payment in the row has the same text. */
-const SPLIT_PAYMENT_OFFSET = 970;
+const SPLIT_PAYMENT_OFFSET = 1_000;
 
 async function split(state: FourState, guests: Guests, isOn: boolean, isPaying: boolean): Promise<void> {
   const { quarters } = state;

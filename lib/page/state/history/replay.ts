@@ -10,7 +10,8 @@ import { createDisplayedView } from "@/lib/page/state/display/displayedView";
 import { createLab } from "@/lib/page/state/lab/lab";
 import { createLoad } from "@/lib/page/state/lab/load";
 import { NO_PRACTICE } from "@/lib/page/state/lab/practice";
-import type { Tab } from "@/lib/page/state/tab";
+import type { Replay, Tab } from "@/lib/page/state/tab";
+import { readWaiting } from "@/lib/page/state/tile/readWaiting";
 import { createSubmissions } from "@/lib/page/state/transactions/submissions";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { createHistory, SEGMENT_EVENTS_MAX } from "@/lib/trace/history";
@@ -60,6 +61,7 @@ export async function openReplay(
   const player = createPlayer(history, displayed, clock, false);
   // Starts at the first round, after the lobby.
   void player.seek(history.marks()[0]?.seq ?? history.range().first);
+  const replay: Replay = { file, perspective, proof, transactionOf: async (id) => (await transactions)?.get(id) };
   return {
     roomCode,
     session,
@@ -67,7 +69,7 @@ export async function openReplay(
     log,
     history,
     player,
-    walk: createWalk(history, player),
+    walk: createWalk(history, player, { typed: () => [], read: (id) => readWaiting(session, id, replay) }),
     submissions: createSubmissions(),
     practice: NO_PRACTICE,
     faults: NO_FAULTS,
@@ -80,7 +82,7 @@ export async function openReplay(
     },
     isSandbox: false,
     submit: () => Promise.resolve(err(userErrorOf("left", ABSENT))),
-    replay: { file, perspective, proof, transactionOf: async (id) => (await transactions)?.get(id) },
+    replay,
     close() {
       player.close();
       displayed.close();

@@ -38,7 +38,7 @@ const ADDS_STEPS: ReadonlySet<string | undefined> = new Set(["entered", "drawn",
 
 const NOTHING: WalkState = { held: null, missing: null };
 
-/** @param payments absent for a recording, which has no transactions */
+/** @param payments without it, the steps name no payment */
 export function createWalk(history: History, player: Player, payments?: PaymentReader): Walk {
   const store = createStore(() => NOTHING);
   /** Request counter, used to discard a late response from the archive. */
