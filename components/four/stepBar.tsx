@@ -68,8 +68,8 @@ export function StepBar({ four, held }: { readonly four: Four; readonly held: He
           <Radio /> Go live
         </Button>
         <p className={`${NOTE} min-w-[8em]`}>
-          {isLast && isOpen ? "The next step" : "The table is"} <br />
-          {isLast && isOpen ? "is still to come." : `now at #${height}.`}
+          {isLast && isOpen ? "The next step" : "The newest final"} <br />
+          {isLast && isOpen ? "is still to come." : `block is #${height}.`}
         </p>
       </div>
     </section>

@@ -47,7 +47,7 @@ const REASONS = {
   giveUp: [
     "P10",
     ({ n, q, f }) =>
-      `Giving up a round takes the votes of ${q} of ${n}, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a proposer that wakes up cannot fork the chain.`,
+      `Giving up a round takes the votes of ${q} of ${n}, and no honest voter then votes for that round's finality. ${f === 0 ? `Finality needs ${q} too` : `Even with ${countOf(f, "liar")}, finality gets at most ${n - q + f} of the ${q} that it needs`}, so a late block cannot fork the chain.`,
   ],
   carried: [
     "P7",
@@ -79,7 +79,7 @@ function quorumWords({ n, q, f, shared }: Numbers): string {
   if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
   if (f === 0)
     return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
-  return `Two groups of ${q} among ${n} share at least ${countOf(shared, "validator")}. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+  return `A block needs ${q} signatures, because two groups of ${q} among ${n} share at least ${countOf(shared, "validator")}. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
 }
 
 /** Only a fork within one round is sure to leave two conflicting signatures of each liar. */

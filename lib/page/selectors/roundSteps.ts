@@ -72,7 +72,9 @@ export function roundSteps(recorded: RecordedRound, newest: View, payment: Follo
   const isStalled = isUndecided && round.nullified.length > 0 && hasTimedOut(view, round);
   const faults = [...first.faults, ...events.filter((event) => event.type === "fault")];
   const told = [
-    ...beginning(view, round, seen).map((it, at) => (at === 0 && payment ? naming(it, payment, recorded, seen) : it)),
+    ...beginning(view, round, seen, faults).map((it, at) =>
+      at === 0 && payment ? naming(it, payment, recorded, seen) : it,
+    ),
     ...(hasFailed || isStalled ? failing(view, round, seen, hasFailed, faults) : succeeding(last, round, seen)),
   ];
   // Nothing is due before the clearing phase ends, but a round may be skipped earlier (P44).
@@ -119,14 +121,21 @@ export const beforeDraw = (view: View, height: number): View =>
 
 const clearedAt = ({ enteredAt, clearingMs }: RoundView): number => enteredAt + clearingMs;
 
-export function beginning(view: View, { committer, drawn }: RoundView, seen: RoundEvents): Told[] {
+export function beginning(
+  view: View,
+  { committer, drawn }: RoundView,
+  seen: RoundEvents,
+  faults: readonly ActiveFault[] = [],
+): Told[] {
+  const cuts = faults.filter(({ fault }) => fault.type === "cut");
+  const isBeforeCut = drawn !== null && cuts.length > 0 && cuts.every(({ sinceMs }) => sinceMs > drawn.at);
   const name = (seat: number) => withSeat(seatName(view, seat), seat);
   const text = `The round began; it was the turn of ${name(committer)} to commit a random value.`;
   const told: Told[] = [{ stage: "begin", text, topic: "turn", event: seen.entered }];
   if (drawn !== null)
     told.push({
       stage: "draw",
-      text: `The commitment arrived and drew ${name(drawn.proposer)} to propose.`,
+      text: `The commitment arrived${isBeforeCut ? " before the links were cut," : ""} and drew ${name(drawn.proposer)} to propose.`,
       topic: "draw",
       event: seen.drawn,
     });

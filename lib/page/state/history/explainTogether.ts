@@ -78,7 +78,11 @@ async function narratorOf(recordings: readonly (Recording | null)[], of: RoundPl
       const [first, last] = await Promise.all([0, -1].map((at) => viewAt(recording?.history, steps.at(at)?.seq)));
       if (!first || !last) return 0;
       const wasThere = first.catchUp === undefined && last.interruptedAt === first.interruptedAt;
-      return steps.length + (wasThere && last.mode.type !== "paused" ? Object.keys(STAGES).length : 0);
+      // At a split table, the half that has the block can say more.
+      const hasBlock = last.rounds.some(({ round, proposal }) => round === of.round && proposal !== null);
+      return (
+        steps.length + Number(hasBlock) + (wasThere && last.mode.type !== "paused" ? Object.keys(STAGES).length : 0)
+      );
     }),
   );
   const best = Math.max(...scores);
