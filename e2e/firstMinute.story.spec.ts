@@ -35,6 +35,7 @@ test("the Live view labels the roles and votes of a round, and has at most 30 co
 test("one click triggers and explains each kind of failed round", async () => {
   const { actors } = await table.begin();
   const [ada] = actors as Four;
+  await expect(ada.page.getByRole("switch", { name: "Sample payments" })).not.toBeChecked();
   for (const edgeCase of EDGE_CASES)
     await test.step(edgeCase.label, async () => {
       const { height } = await ada.status();

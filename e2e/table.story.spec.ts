@@ -1,11 +1,24 @@
-/** The main job after one press of "Four side by side": order what is typed, prove it, pause, close and reopen. */
+/** The main job after one press of "Four side by side": watch a round fail, order what is typed, prove it, pause and close. */
 import { expect } from "@playwright/test";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { JOIN_MS, test } from "./actors";
-import { expectSeats, frameOf, openFour, QUARTERS, quarter, tileOf, typeIn } from "./four";
+import {
+  expectHeld,
+  expectLive,
+  expectSeats,
+  frameOf,
+  heldBar,
+  openFour,
+  QUARTERS,
+  quarter,
+  rowOf,
+  sentenceOf,
+  tileOf,
+  typeIn,
+} from "./four";
 import { shareTable } from "./oneTable";
 import { runInPage } from "./pageProgram";
-import { press } from "./visitor";
+import { EDGE_CASES, namedPayment, press } from "./visitor";
 import { STEADY_BLOCK_MS } from "./waits";
 
 declare const roundtable: RoundtableApi;
@@ -13,6 +26,44 @@ declare const roundtable: RoundtableApi;
 const CHECKER = "e2e/checker.page.ts";
 
 const table = shareTable(({ network }) => openFour(network));
+
+test("one press holds all four on a failed round, whose payment waits and is then final at the same place", async () => {
+  const { page } = table();
+  const [{ label, says }] = EDGE_CASES;
+  await press(page, label);
+  const count = await expectHeld(page);
+  const payment = await namedPayment(sentenceOf(page));
+  const held = Number(/Block #(\d+)/.exec((await heldBar(page).textContent()) ?? "")?.[1]);
+  for (const index of QUARTERS) {
+    await expect(rowOf(page, index).getByLabel(`Waiting: ${payment}`)).toBeVisible();
+    await expect(tileOf(page, index).getByText(/must commit/i)).toBeVisible();
+  }
+
+  await tileOf(page, 2).getByRole("main").press("ArrowRight");
+  await expect(sentenceOf(page)).toContainText(says);
+  for (const index of QUARTERS)
+    await expect(tileOf(page, index).getByText(/^(Has no commitment from|Withholds its commitment)/)).toBeVisible();
+  for (const frame of await Promise.all(QUARTERS.map((index) => frameOf(page, index)))) {
+    const liveHeight = () => frame.evaluate(() => roundtable.status().tip.height);
+    await expect.poll(liveHeight, { timeout: STEADY_BLOCK_MS }).toBeGreaterThanOrEqual(held);
+  }
+  for (const index of QUARTERS) await expect(rowOf(page, index).getByLabel(`Waiting: ${payment}`)).toBeVisible();
+
+  await expect(async () => {
+    await page.keyboard.press("ArrowRight");
+    expect(await heldBar(page).textContent()).toContain(`Step ${count} of`);
+  }).toPass({ intervals: [100], timeout: STEADY_BLOCK_MS });
+  await expect(sentenceOf(page)).toContainText(`“${payment}” is final in block #${held}.`);
+  const places = new Set<number>();
+  for (const index of QUARTERS) {
+    const block = rowOf(page, index).getByLabel(new RegExp(`^Block ${held},`));
+    await expect(block).toContainText(payment);
+    places.add(await block.evaluate((it) => Math.round(it.getBoundingClientRect().left)));
+  }
+  expect(places.size, "one place in all four rows").toBe(1);
+  await page.keyboard.press("Escape");
+  await expectLive(page);
+});
 
 test("one press starts four validators, which finalize transactions in the same order, and verify inclusion proofs", async () => {
   const { page } = table();

@@ -51,6 +51,7 @@ test("a tile shows its pause and its catching up, plays an edge case, and opens 
   await expect(page.getByText(`Caught up: fetched and verified blocks ${height} to`)).toBeInViewport();
   await press(page, "Edge cases");
   await expect(page.getByRole("region", { name: "Rounds", exact: true })).toBeVisible();
+  await page.getByRole("switch", { name: "Sample payments" }).click();
   await playEdgeCase(page, EDGE_CASES[0]);
   await choose(page, "Validators");
   await expect(page.getByRole("main", { name: "Validators" })).toBeVisible();

@@ -68,17 +68,19 @@ export async function playEdgeCase(page: Page, edgeCase: (typeof EDGE_CASES)[num
   await press(lastFailure(page), "Go live");
 }
 
-/** Steps from the start of the held round to the round that succeeded. @param says what did not arrive */
+/** Steps from the start of the held round until its payment is final. @param says what did not arrive */
 export async function readHeldRound(page: Page | FrameLocator, says: RegExp): Promise<void> {
   const card = lastFailure(page);
   const step = card.getByRole("status");
   await expect(step).toContainText(/^Step 1 of \d: .+ turn of/, { timeout: JOIN_MS });
+  const payment = await namedPayment(step);
   const draw = (await step.textContent())?.includes("of 5") ? [/drew .+ to propose/] : [];
   for (const text of [...draw, says, /voted to give up/, /(round \d+|the table) finalized block/]) {
     await press(card, "Next");
     await expect(step).toContainText(text);
     await expect(step).toBeInViewport({ ratio: 1 });
   }
+  await expect(step).toContainText(`“${payment}” is final in block #`);
 }
 
 /** The controls that are in the window and not covered. */
@@ -94,3 +96,10 @@ export const controlsIn = (page: Page): Promise<string[]> =>
       return isShown ? [control.ariaLabel ?? control.textContent] : [];
     }),
   );
+
+/** The payment that the first step of a held round names. */
+export async function namedPayment(step: Locator): Promise<string> {
+  const named = /“(.+?)” was waiting for a block/;
+  await expect(step).toContainText(named, { timeout: JOIN_MS });
+  return named.exec((await step.textContent()) ?? "")?.[1] ?? "";
+}
