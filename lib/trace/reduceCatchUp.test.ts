@@ -1,16 +1,19 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { present } from "@/lib/base/assert";
 import { STARTED_MS } from "@/lib/protocol/chain/testing/samples";
 import { presentUnknown } from "./phase";
-import { reduce } from "./reduce";
+import { reduce, reduceAll } from "./reduce";
 import { passTime } from "./reduceCatchUp";
 import { block, entered, heard, peerUp, tableOf, viewOf } from "./testing/samples";
 import type { MessageFact, TraceFact } from "./trace";
-import { readBase } from "./traceBase";
+import { readTraceFile } from "./traceFile";
 import type { View } from "./view";
 
 /** An event, the milliseconds that pass, or a vote of a seat for a height that has waited so many milliseconds. */
 type Step = TraceFact | number | readonly [seat: number, height: number, waitedMs: number];
 
+const LATE_MS = Math.max(2_000, tableOf().params.roundMs) + 1;
 const LINKS = [1, 2, 3].map(peerUp);
 const PAUSED: TraceFact = { type: "mode", mode: { type: "paused" } };
 const PAUSE: Step[] = [PAUSED, 20_000, { type: "mode", mode: { type: "validating" } }];
@@ -53,8 +56,8 @@ describe("a validator", () => {
     [
       "when the messages of two peers have waited for more than a round",
       [
-        [1, 1, 30_000],
-        [2, 1, 30_000],
+        [1, 1, LATE_MS],
+        [2, 1, LATE_MS],
       ],
     ],
   ])("is catching up %s", (_, steps) => expect(presentUnknown(viewAfter(...steps))).toBe("catching up"));
@@ -119,16 +122,23 @@ test.each<[string, (height: number) => Step[]]>([
   expect(presentUnknown(viewAfter(...joined, ...blocks))).toBeNull();
 });
 
-test("a trace of release 1.7.0 that begins while its node catches up opens whole, and the state ends", () => {
-  const view = viewAfter();
-  const { at } = view;
-  const news = [{ peer: view.peers[0]?.peer, height: 2, arrivedAt: at - 9_000 }];
-  const old = {
-    ...view,
-    peers: view.peers.map((peer) => ({ ...peer, isLate: true })),
-    catchUp: { from: 1, hasMissed: true, activeAt: at, resumedAt: at - 500, isStalled: false, news },
-  };
-  const base = readBase(JSON.parse(JSON.stringify(old)));
-  expect(base).toEqual({ ok: true, value: old });
-  expect(base.ok && stepsFrom(base.value, [...final(1), 1_000]).caughtUp).toMatchObject({ from: 1, to: 1 });
+test("tells programs when the pause ended, and the greatest height that each peer has named", () => {
+  const { catchUp, peers, at } = viewAfter(...PAUSE, 200, [1, 3, 900], [1, 2, 800], [2, 1, 700], [2, 1, 600]);
+  expect(catchUp).toMatchObject({
+    resumedAt: at - 200,
+    news: [
+      { peer: peers[0]?.peer, height: 3, arrivedAt: at - 900 },
+      { peer: peers[1]?.peer, height: 1, arrivedAt: at - 600 },
+    ],
+  });
+});
+
+test("a trace of release 1.7.0 that begins while its node catches up opens, and the state ends", async () => {
+  const file = await readTraceFile(readFileSync(new URL("testing/catchingUp.ndjson", import.meta.url), "utf8"));
+  const { base, events } = present(file.ok ? file.value.perspectives[0] : undefined, "a perspective");
+  expect(presentUnknown(base)).toBe("catching up");
+  expect(base.catchUp?.news).not.toEqual([]);
+  const last = reduceAll(base, events);
+  expect(presentUnknown(last)).toBeNull();
+  expect(last.caughtUp).toMatchObject({ from: 1, to: 3 });
 });

@@ -24,7 +24,7 @@ export function followCatchUp(view: DraftView, event: TraceEvent, before: Before
   if (event.type === "message") noteLateness(view, event);
   if (isSignOfLag(view, event, before)) {
     const known = view.catchUp ?? { from: view.tip.height + 1, hasMissed: false, news: [] };
-    view.catchUp = { ...known, activeAt: event.at, isStalled: false };
+    view.catchUp = { ...known, activeAt: event.at, isStalled: false, ...(before.hasWoken && { resumedAt: event.at }) };
     if (view.caughtUp !== undefined) view.caughtUp = undefined;
   }
   if (view.catchUp !== undefined && event.type === "final" && (event.synced || areMostLate(view))) {
@@ -32,6 +32,7 @@ export function followCatchUp(view: DraftView, event: TraceEvent, before: Before
     const from = event.block.height > before.tip.height + 1 ? event.block.height : view.catchUp.from;
     view.catchUp = { ...view.catchUp, from, hasMissed: true };
   }
+  if (event.type === "message") noteNews(view, event);
   settle(view);
 }
 
@@ -88,7 +89,7 @@ function settle(view: DraftView): void {
  * state, a message must have waited much longer than to prolong it, so that a busy page does not flicker.
  */
 const isLate = ({ table, catchUp }: View, { at, recvAt }: EventOf<"message">): boolean =>
-  at - (recvAt ?? at) > (catchUp === undefined ? QUIET_MS + (table?.params.roundMs ?? 0) : QUIET_MS / 2);
+  at - (recvAt ?? at) > (catchUp === undefined ? Math.max(2 * QUIET_MS, table?.params.roundMs ?? 0) : QUIET_MS / 2);
 
 /** Transactions have a lower priority, and wait under load although the node keeps up with the rounds. */
 const isAboutRounds = ({ direction, kind }: EventOf<"message">): boolean =>
@@ -99,6 +100,16 @@ function noteLateness(view: DraftView, event: EventOf<"message">): void {
   const late = isLate(view, event);
   const hasChanged = (it: PeerView) => it.peer === event.peer && (it.isLate ?? false) !== late;
   if (view.peers.some(hasChanged)) view.peers = view.peers.map((it) => (hasChanged(it) ? { ...it, isLate: late } : it));
+}
+
+/** Programs read `news` through `window.roundtable`. The state does not depend on it. */
+function noteNews(view: DraftView, event: EventOf<"message">): void {
+  const { catchUp, peers } = view;
+  if (catchUp === undefined || !isAboutRounds(event) || event.verified === false) return;
+  const latest = { peer: event.peer, height: event.height ?? 0, arrivedAt: event.recvAt ?? event.at };
+  const higher = catchUp.news.find((it) => it.peer === latest.peer && it.height > latest.height);
+  const others = catchUp.news.filter((it) => it.peer !== latest.peer && peers.some(({ peer }) => peer === it.peer));
+  view.catchUp = { ...catchUp, news: [...others, higher ?? latest] };
 }
 
 /** One peer's messages also wait if that peer floods this node. Observers count only if no validator is linked. */

@@ -94,11 +94,11 @@ export interface CatchUpView {
   readonly hasMissed: boolean;
   /** The time of the last sign of a lag. */
   readonly activeAt: number;
-  /** @deprecated Present only in the first view of a trace of release 1.7.0. */
+  /** When its pause or freeze ended, if it had one. */
   readonly resumedAt?: number | undefined;
   /** True while it cannot go on, because it has no peer, or no peer sends the blocks. */
   readonly isStalled: boolean;
-  /** @deprecated Empty, except in the first view of a trace of release 1.7.0. */
+  /** For each peer, the greatest height that it has named, and when the last message for that height had arrived. */
   readonly news: readonly { readonly peer: string; readonly height: Height; readonly arrivedAt: number }[];
 }
 
@@ -243,7 +243,7 @@ export interface PeerView {
   readonly state: "connected" | "suspect";
   /** The start of this peer's silence, to a second: its last protocol message, or the last moment at which none was expected. */
   readonly heardAt: number;
-  /** True if its last message waited here for a round and a second, or for half a second while this node caught up. */
+  /** True if its last message waited here for a round (at least two seconds), or for half a second while this node caught up. */
   readonly isLate?: boolean | undefined;
   readonly rttMs: number | null;
   readonly bytesIn: number;

@@ -7,7 +7,7 @@ import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { faultyMax } from "@/lib/lab/simulator/oracle/ownCodec";
 import { sizeAt } from "@/lib/lab/simulator/oracle/setBooks";
 import { type Delivery, type Host, isCorrect, type World } from "@/lib/lab/simulator/world/world";
-import type { TraceEvent } from "@/lib/trace/trace";
+import type { EventOf, TraceEvent } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 
 /** Times are those of the world. */
@@ -20,7 +20,7 @@ export interface Lag {
   returnedMs: number;
   /** The table's height at that time. */
   missedUntil: number;
-  /** When the node last had a reason to catch up: a return, the first link after it, a lag, or a backlog. */
+  /** When the node last had a reason to catch up: a return, the first link after it, a lag, or a message that had waited. */
   disturbedMs: number;
   /** False from a return until the node reads a message or gets a link. */
   isReached: boolean;
@@ -52,10 +52,8 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   const hasWoken = event.type === "mode" && lag.isPaused && event.mode.type !== "paused";
   if (hasWoken) Object.assign(lag, { wokeMs: nowMs, wokeAt: event.at });
   if (event.type === "began" || hasWoken) {
-    // No founder can tell that it is the last to start.
-    const isFounding = !hasWoken && host.incarnation === 1 && host.node?.core.seat !== null && tip === 0;
     Object.assign(lag, {
-      returnedMs: isFounding ? Number.NEGATIVE_INFINITY : nowMs,
+      returnedMs: event.type === "began" && isFounding(host, event) ? Number.NEGATIVE_INFINITY : nowMs,
       missedUntil: oracle.chain.size,
       disturbedMs: nowMs,
       isReached: false,
@@ -67,10 +65,17 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   // Until then, the node cannot know whether it has missed any block.
   if (!lag.isReached && (isRead || event.type === "peerUp"))
     Object.assign(lag, { isReached: true, disturbedMs: nowMs });
-  if (oracle.chain.size - tip >= LAG_MIN || host.backlog.length > 0) lag.disturbedMs = nowMs;
+  const hasWaited = isRead && event.at - (event.recvAt ?? event.at) > GLANCE_MS;
+  if (oracle.chain.size - tip >= LAG_MIN || hasWaited) lag.disturbedMs = nowMs;
   const sender = isRead && event.kind === "status" && event.verified && world.hosts[indexOfPeer(event.peer as PeerId)];
   if (sender && isCorrect(sender)) lag.proved = Math.max(lag.proved, (event.height ?? 0) - 1);
 }
+
+/** The founders of a table start within a few seconds, and none can tell that it is the last. */
+const FOUNDING_MS = 5_000;
+
+const isFounding = ({ incarnation }: Host, { seat, tip, at, table }: EventOf<"began">): boolean =>
+  incarnation === 1 && seat !== null && tip.height === 0 && at - table.genesisTimeMs <= FOUNDING_MS;
 
 /** Whether the node has long been level with the table, with nothing left to read. */
 export const isStuck = ({ nowMs }: World, { node }: Host, { disturbedMs }: Lag): boolean =>
@@ -84,8 +89,8 @@ export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boo
   if (lag.isPaused) return false;
   const isReturning = lag.missedUntil - tip.height >= LAG_MIN;
   if (isReturning && world.nowMs - lag.returnedMs < GLANCE_MS) return true;
-  // A node that has not been away may take a round and another glance to notice that it is overloaded.
-  const waitedMs = GLANCE_MS + (isReturning ? 0 : world.dials.params.roundMs + GLANCE_MS);
+  // A node that has not been away may take a round, or two glances, to notice that it is overloaded.
+  const waitedMs = GLANCE_MS + (isReturning ? 0 : Math.max(2 * GLANCE_MS, world.dials.params.roundMs));
   return Math.max(lag.proved, unreadHeight(world, host, world.nowMs - waitedMs)) - tip.height >= LAG_MIN;
 }
 

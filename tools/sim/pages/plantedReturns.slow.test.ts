@@ -1,12 +1,15 @@
 /** The page oracle finds the false claims about a returning validator that release 1.6.0 made, and a state that never ends. */
 import { afterEach, expect, test, vi } from "vitest";
+import { gridRows } from "@/lib/page/selectors/gridRows";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { hasOnlyOldNews, isCatchingUp } from "@/lib/trace/phase";
 import { followCatchUp, wakesAt } from "@/lib/trace/reduceCatchUp";
 import { endAbsence } from "@/lib/trace/reduceSeats";
+import type { View } from "@/lib/trace/view";
 import { type Return, returnWithPages } from "./returns";
 
 vi.mock("@/lib/trace/reduceCatchUp", { spy: true });
+vi.mock("@/lib/page/selectors/gridRows", { spy: true });
 vi.mock("@/lib/trace/phase", { spy: true });
 vi.mock("@/lib/trace/reduceSeats", { spy: true });
 afterEach(() => vi.resetAllMocks());
@@ -42,4 +45,17 @@ test("the oracle finds a paused page that counts the voters", () => {
 test("the oracle finds a page that takes its own freeze for the silence of the others", () => {
   vi.mocked(wakesAt).mockReturnValue(false);
   expect(found({ how: "freeze", absentMs: 30_000 })).toMatch(/rule 10: .* has an absent seat/);
+});
+
+const grid = await vi.importActual<{ gridRows: typeof gridRows }>("@/lib/page/selectors/gridRows");
+
+test.each<[string, (view: View) => string | false]>([
+  ["calls itself offline during its pause", (view) => view.mode.type === "paused" && "offline"],
+  ["dates its pause wrongly", (view) => view.mode.type === "paused" && `paused since #${view.height + 1}`],
+  ["calls itself paused after its pause", (view) => isCatchingUp(view) && `paused since #${view.height}`],
+])("the oracle finds a page that %s", (_, noteIn) => {
+  vi.mocked(gridRows).mockImplementation((view, ...rest) =>
+    grid.gridRows(view, ...rest).map((row) => ({ ...row, note: (row.isSelf && noteIn(view)) || row.note })),
+  );
+  expect(found({ absentMs: 5_000 })).toContain("has an absent row");
 });

@@ -42,13 +42,14 @@ export function* falsePresent(world: World, state: TabState, page: Witness): Cla
   if (behind || isCatchingUp(view))
     for (const what of narration(state, page.checked)) yield [7, `a page that is behind shows ${what}`, where];
   if (isCatchingUp(view)) {
-    for (const what of verdicts(state)) yield [7, `a page that catches up has ${what}`, where];
+    for (const what of verdicts(state, lag)) yield [7, `a page that catches up has ${what}`, where];
     if (!state.left && !tabTitle(state).includes("Catching up"))
       yield [7, "a page that catches up has another title", where];
   }
   // A peer that refuses to serve blocks has answered, and the page must say so.
   if (isOutOfTouch(world, host, lag) && (lag.isPaused || !view.unserved))
-    for (const what of verdicts(state)) yield [10, `a page that stands still or has just woken has ${what}`, where];
+    for (const what of verdicts(state, lag))
+      yield [10, `a page that stands still or has just woken has ${what}`, where];
   if (isCatchingUp(view) && isStuck(world, host, lag)) yield [7, "a page is catching up without a reason", where];
   yield* fetched(world, view, page, behind);
   yield* newest(world, view);
@@ -76,15 +77,17 @@ function narration(state: TabState, before: View): readonly string[] {
 
 const ABSENT = /offline|not voting|no link|since/;
 
-/** What a page with only old news must leave unsaid. */
-function verdicts(state: TabState): readonly string[] {
+/** What a page with only old news must leave unsaid. It knows since when its own node is paused. */
+function verdicts(state: TabState, { isPaused }: Lag): readonly string[] {
   const { view } = state;
   const voting = votingOf(state);
   const health = healthOf(view, voting, rosterOf(view, state, null), new Set());
   const notices = noticesOf(state);
   const parts = {
     "an absent seat": seatSummaries(view, state).some((it) => ABSENT.test(seatWords(it))),
-    "an absent row": gridRows(view, view, state, []).some(({ note, isSelf }) => !isSelf && ABSENT.test(note)),
+    "an absent row": gridRows(view, view, state, []).some(
+      ({ note, isSelf }) => ABSENT.test(note) && !(isSelf && isPaused && note === `paused since #${view.height}`),
+    ),
     "a count of voters": /\d/.test(
       `${votingWords(voting)} ${votingShare(voting)} ${spareWords(health)} ${browserWords(health)}`,
     ),
