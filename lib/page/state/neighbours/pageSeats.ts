@@ -31,7 +31,10 @@ export function watchPageSeats(sessions: () => readonly Session[], onChange: () 
         take(view.seq >= seen.view.seq || view.seq < before.view.seq ? view : seen.view);
       }),
       ...(["mode", "fault", "healed"] as const).map((type) =>
-        session.onEvent(type, (event) => void (event.seq > seen.view.seq && take(reduce(seen.view, event)))),
+        session.onEvent(type, (event) => {
+          // The events in between are still to come, so the gap is no freeze.
+          if (event.seq > seen.view.seq) take(reduce({ ...seen.view, at: event.at }, event));
+        }),
       ),
     ];
     const seen = { view: session.store.getState().view, stops };
