@@ -60,12 +60,7 @@ function Controls({ four, canInvite }: { readonly four: Four; readonly canInvite
         <Mark /> <span className="max-[90rem]:hidden">Roundtable</span>
       </a>
       <Failures four={four} />
-      <Button
-        size="sm"
-        disabled={!canFreeze}
-        title="Step through the newest round (Space)"
-        onClick={four.stepper.freeze}
-      >
+      <Button size="sm" disabled={!canFreeze} title="Step through the newest round (Space)" onClick={four.freeze}>
         <Snowflake /> Freeze
       </Button>
       <Switch

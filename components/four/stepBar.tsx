@@ -17,6 +17,11 @@ const WHY = "mt-[0.2em] text-[0.95em]/[1.25] text-muted";
 const NOTE = "mt-[0.35em] whitespace-nowrap text-[0.9em]/[1.25] text-muted tabular-nums";
 const BUTTON = "h-[2.3em]! text-[1em]!";
 
+/** Whether a quarter's field has the focus, and a text that is not yet submitted. */
+const isTyping = ({ activeElement }: Document = document): boolean =>
+  activeElement instanceof HTMLIFrameElement &&
+  activeElement.contentDocument?.activeElement?.matches("textarea:not(:placeholder-shown)") === true;
+
 export function StepBar({ four, held }: { readonly four: Four; readonly held: HeldTogether }) {
   const { stepper } = four;
   const { at, explained } = held;
@@ -34,7 +39,7 @@ export function StepBar({ four, held }: { readonly four: Four; readonly held: He
           </Button>
           {/* The control that had the focus has gone with the other bar. */}
           <Button
-            autoFocus
+            autoFocus={!isTyping()}
             className={BUTTON}
             variant={isLast ? "secondary" : "primary"}
             aria-disabled={isLast}

@@ -39,6 +39,9 @@ const TILE_RING = "absolute inset-0 px-15 py-1 contain-layout not-flat:bottom-56
 const TILE_TEXT =
   "absolute inset-x-2 bottom-0 mx-auto flex h-56 max-w-md flex-col justify-center-safe overflow-y-auto px-1 contain-strict [scrollbar-width:none] ample:right-3 flat:left-[calc(100%-var(--text))] flat:h-full";
 
+/** A round may be held while the person types. */
+const UNLESS_TYPING = "not-has-[textarea:focus:not(:placeholder-shown)]:hidden";
+
 export function LiveView() {
   const { isSeatTable, isPresenting } = useShell();
   const place = useWalk(({ held }) => held && `${held.height}/${held.round}`);
@@ -83,7 +86,12 @@ export function LiveView() {
         {isSeatTable ? <AsTable /> : isTile ? <TileRing /> : <AsRing isHeld={isHeld} />}
         <div className={isTile && !isSeatTable ? TILE_TEXT : "contents"}>
           {isTile && (isHeld ? <TileStep /> : <TileRound />)}
-          <div className={cn("mx-auto w-full max-w-3xl shrink-0 md:mt-2 low:max-w-none", isTile && isHeld && "hidden")}>
+          <div
+            className={cn(
+              "mx-auto w-full max-w-3xl shrink-0 md:mt-2 low:max-w-none",
+              isTile && isHeld && UNLESS_TYPING,
+            )}
+          >
             <OwnTransactions takesAny={takesAny}>
               {isTile && !isBeside && <BelowButton panel={panel} />}
             </OwnTransactions>
@@ -152,7 +160,9 @@ const AsRing = ({ isHeld }: { readonly isHeld: boolean }) => (
       className={cn(
         "aspect-square w-full presenting:mb-7 md:mb-5 md:aspect-auto md:max-h-none md:flex-1",
         // On a phone, the card of a held round stands above the ring.
-        isHeld ? "max-h-[min(100vw-1rem,max(16rem,100dvh-25rem))]" : "max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))]",
+        isHeld
+          ? "max-h-[min(100vw-1rem,max(16rem,100dvh-28.5rem))]"
+          : "max-h-[min(100vw-1rem,max(19rem,100dvh-20rem))]",
       )}
     />
     <div className="flex justify-between gap-4 pt-3 *:max-w-48 md:pointer-events-none md:inset-x-0 md:bottom-0 md:pt-0 md:@max-[38rem]:-mt-7 md:@max-[38rem]:h-19 md:@min-[38rem]:absolute">

@@ -9,7 +9,7 @@ import { useDisplayed, useLab, useTab, useTabState } from "@/lib/page/state/useT
 import { useViewId } from "./address";
 
 export function LiveRegion() {
-  const { displayed } = useTab();
+  const { displayed, walk } = useTab();
   const [sentence, say] = useState("");
   const stoppedWhy = useTabState((state) => (state.view.mode.type === "stopped" ? state.view.mode.detail : null));
   const [view] = useViewId();
@@ -19,10 +19,11 @@ export function LiveRegion() {
   useEffect(
     () =>
       displayed.store.subscribe(({ view: now }, { view: before }) => {
-        const words = isNarrated ? null : announcement(before, now);
+        // The steps of a held round have their own sentences.
+        const words = walk.store.getState().held !== null ? "" : isNarrated ? null : announcement(before, now);
         if (words !== null) say(words);
       }),
-    [displayed, isNarrated],
+    [displayed, walk, isNarrated],
   );
   return (
     <>

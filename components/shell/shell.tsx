@@ -13,6 +13,7 @@ import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
+import { useWalk } from "@/lib/page/state/history/useWalk";
 import type { Tab } from "@/lib/page/state/tab";
 import { useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
 import { loadProofWriters } from "@/lib/validator/session/api";
@@ -100,6 +101,7 @@ function TableBody() {
   const turn = useTurns(PANEL_TURN);
   // The ring and the grid get the whole projector.
   const isBare = useShell().isPresenting && id === "live";
+  const isHeld = useWalk(({ held }) => held !== null);
   const view = VIEWS.find((it) => it.id === id);
   const View = view?.view;
   useEffect(() => {
@@ -138,11 +140,11 @@ function TableBody() {
           <SidePanel isDrawn={turn >= PANEL_TURN} />
         </Guarded>
       </div>
-      {/* On a small phone the Live view needs the height, so only the tabs stay in sight. */}
+      {/* On a small phone the Live view needs the height, so only the tabs stay in sight. A held round needs the row for its payment. */}
       <div
         className={cn(
           "sticky bottom-0 z-20 shrink-0 bg-page md:static",
-          id === "live" && "upright:low:contents",
+          id === "live" && (isHeld ? "upright:[@media(max-height:44.99rem)]:contents" : "upright:low:contents"),
           isBare && "md:hidden",
         )}
       >

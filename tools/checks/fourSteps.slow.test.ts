@@ -79,6 +79,16 @@ test("a validator that was paused says so at every step, although it has read th
   expect(isSettled).toBe(true);
 });
 
+test("the step of a failure names the validators that were paused", async () => {
+  const table = createFourTable({ seed: 5, preset: "steady" });
+  table.pass(2 * idleMs);
+  table.untilNextBlock();
+  for (const seat of [1, 2]) table.order({ type: "inject", seat, fault: { type: "pause" } });
+  table.pass(2 * roundMs);
+  const { steps } = await holdOn(table, table.tip() + 1, 0);
+  expect(steps.at(-2)?.text).toMatch(/paused Ben and Cai\.$|Ben and Cai were paused\.$/);
+});
+
 test("a validator without a recording has no moments, and the other three step", async () => {
   const table = createFourTable({ seed: 5, preset: "steady" });
   table.pass(4 * idleMs);

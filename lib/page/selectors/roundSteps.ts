@@ -96,7 +96,9 @@ function naming(told: Told, payment: NamedTx, { events }: RecordedRound, seen: R
   if (pooled !== undefined && pooled.seq > Math.min(...next))
     return { ...told, text: `${told.text} ${paymentName(payment)} arrived later in this round.` };
   const text = `${paymentName(payment)} was waiting for a block. ${told.text}`;
-  return { ...told, text, ...(pooled && { moment: pooled }) };
+  // The mempool's size is recorded after its transactions.
+  const moment = pooled && events.find(({ type, seq }) => type === "pool" && seq > pooled.seq);
+  return { ...told, text, ...(moment && { moment }) };
 }
 
 /** @param view at the end of the explained round */

@@ -6,6 +6,7 @@ import { memoryStorage } from "@/lib/base/testing/memoryStorage";
 import { EDGE_BUTTONS } from "@/lib/page/state/lab/edgeButtons";
 import { EDGE_CASES } from "@/lib/page/state/lab/edgeCases";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
+import { createHistory } from "@/lib/trace/history";
 import { createFour, quarterName } from "./four";
 import { fourPath, isOwnFour, keyStartsIn } from "./fourAddress";
 import { type KeyPress, pressKey } from "./keys";
@@ -183,6 +184,34 @@ test("the table is split only while every link between the upper and the lower q
   expect(splitBy({ seat: 3, seats: [0, 2] }, { seat: 1, seats: [0, 2] })).toBe(true);
   expect(splitBy({ seat: 3, seats: [0, 2] }, { seat: 0, seats: [1] })).toBe(false);
   expect(splitBy({ seat: 0, seats: [2, 3] }, { seat: 1, seats: [2, 3] })).toBe(false);
+});
+
+test("a quarter that loads at a split table gets its cut, and the table counts as split meanwhile", () => {
+  const { four, host, tell } = open();
+  const validators = STARTS.map((keyStart) => ({ keyStart, name: "" }));
+  const cut: number[] = [];
+  const attach = (index: number, isCutOff: boolean): void =>
+    host(index).attach({
+      ...{ recording: { history: createHistory(null), payments: { typed: () => [], read: async () => undefined } } },
+      ...{ show: () => undefined, newestRound: () => null, pay: () => undefined, row: () => [], play: () => undefined },
+      isCutOff: () => isCutOff,
+      split: async () => void cut.push(index),
+    });
+  attach(0, true);
+  tell(0, {
+    validators,
+    cuts: [
+      { seat: 0, seats: [2, 3] },
+      { seat: 2, seats: [0, 1] },
+    ],
+  });
+  cut.length = 0;
+  for (const index of [1, 3]) host(index).close();
+  expect(isSplit(four.store.getState())).toBe(true);
+  four.reopen(3);
+  attach(3, false);
+  for (const height of [8, 9]) tell(3, { validators, height });
+  expect(cut).toEqual([3]);
 });
 
 test.each([

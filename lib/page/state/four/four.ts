@@ -4,29 +4,26 @@
  */
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { keyStartOf, seatIn } from "@/lib/page/state/joining/seatAddress";
+import { type BarActions, createBarActions } from "./barActions";
 import type { KeyStarts } from "./fourAddress";
 import type { FourState, Quarter } from "./fourState";
 import { pressKey } from "./keys";
 import type { Guest, Host, Report } from "./quarter";
 import type { Samples } from "./samples";
 import { type TabsDeps, watchTabs } from "./seatTabs";
-import { halvesOf, isSplit } from "./split";
+import { isSplit } from "./split";
 import { createStepper, type Stepper, stepOf } from "./stepper";
 
-export interface Four {
+export interface Four extends Omit<BarActions, "rejoinSplit"> {
   readonly store: StoreApi<FourState>;
   readonly samples: Samples;
   readonly stepper: Stepper;
   readonly hosts: readonly Host[];
-  /** Cuts the links between the upper and the lower quarters, or restores them. */
-  split(isSplit: boolean): void;
   /** The quarter's frame has loaded something other than the table's page. */
   block(index: number): void;
   pressKey(event: KeyboardEvent): void;
   /** Loads the quarter's frame again, and takes its seat back from a tab that has it. */
   reopen(index: number): void;
-  /** As {@link Guest.play}. */
-  play(id: string | null): void;
   close(): void;
 }
 
@@ -48,7 +45,9 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
   let paidAfter = -1;
   const tabs = watchTabs(store, (index, place) => unload(store, index, place), deps);
   const stepper = createStepper(() => keyStarts.map((_, index) => guests.get(index) ?? null), deps);
-  const onKey = (event: KeyboardEvent): void => void (store.getState().enlarged === null && pressKey(event, stepper));
+  const { rejoinSplit, ...actions } = createBarActions(store, guests, stepper, samples);
+  const clock = { ...stepper, freeze: actions.freeze };
+  const onKey = (event: KeyboardEvent): void => void (store.getState().enlarged === null && pressKey(event, clock));
 
   function show(): void {
     for (const [index, guest] of guests)
@@ -82,7 +81,12 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
       stepper.forget(index);
       show();
     },
-    tell: (report) => (report.hasLeft ? close(index) : take(store, index, structuredClone(report))),
+    tell(report) {
+      if (report.hasLeft) return close(index);
+      const isNew = report.table !== null && !store.getState().quarters[index]?.report?.table;
+      take(store, index, structuredClone(report));
+      if (isNew) rejoinSplit(index);
+    },
     close: () => close(index),
     moveToTab: () => tabs.open(index),
     enlarge: (isEnlarged) => store.setState({ enlarged: isEnlarged ? index : null }),
@@ -112,39 +116,13 @@ export function createFour(keyStarts: KeyStarts, deps: FourDeps): Four {
     reopen,
     block: (index) => unload(store, index, "blocked"),
     pressKey: onKey,
-    play: (id) => play(store.getState(), guests, id),
-    // A fault is refused only if its validator has just left.
-    split: (isOn) => void split(store.getState(), guests, isOn, samples.store.getState()).catch(() => undefined),
+    ...actions,
     close() {
       stepper.live();
       tabs.close();
       samples.close();
     },
   };
-}
-
-type Guests = ReadonlyMap<number, Guest>;
-
-function play({ quarters }: FourState, guests: Guests, id: string | null): void {
-  for (const guest of guests.values()) guest.play(null);
-  if (id !== null) guests.get(quarters.findIndex(({ report }) => report?.obstacle === null))?.play(id);
-}
-
-/** Far from the height, so that no sample payment in the row has the same text. */
-const SPLIT_PAYMENT_OFFSET = 1_000;
-
-async function split(state: FourState, guests: Guests, isOn: boolean, isPaying: boolean): Promise<void> {
-  const { quarters } = state;
-  const halves = isOn ? halvesOf(state) : null;
-  play(state, guests, null);
-  // A paused quarter does not learn of a validator that has returned.
-  const running = quarters.findIndex(({ report }) => report?.table && !report.isPaused);
-  await (guests.get(running) ?? [...guests.values()][0])?.split(halves);
-  if (halves === null || !isPaying) return;
-  for (const half of [0, 1]) {
-    const payer = [2 * half, 2 * half + 1].find((index) => quarters[index]?.report?.takesTransactions);
-    guests.get(payer ?? -1)?.pay(heightOf(state) + SPLIT_PAYMENT_OFFSET + half);
-  }
 }
 
 /** The greatest height that a validator of this page has finalized. */

@@ -13,6 +13,7 @@ import { firstLinesOf } from "@/lib/page/state/tile/firstLines";
 import { draftRefusal, freshSalt } from "@/lib/page/state/transactions/draft";
 import type { Payments } from "@/lib/page/state/transactions/payments";
 import { paymentOf } from "@/lib/port/samplePayments";
+import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { followHost } from "./guestSteps";
 import { listenForKeys } from "./keys";
@@ -30,6 +31,8 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
     const report = reportOf(tab);
     if (report === null || isEqual(report, told)) return;
     told = report;
+    // An edge case watches the table through this validator.
+    if (report.isPaused && report.playing?.wait) lab.clear();
     host.tell(report);
   }
 
@@ -43,8 +46,9 @@ export function asGuest(page: Window, tab: Tab & { readonly payments: Payments }
         if (isPaying !== payments.isOn()) payments.set(isPaying);
         steps.show(shown);
       },
-      newestRound: () => newestRound(session.store.getState().view),
-      split: (halves) => split(tab, halves),
+      newestRound: (isJustCut) => newestRound(session.store.getState().view, isJustCut),
+      split: (halves, isOwnOnly = false) => split(tab, halves, isOwnOnly),
+      isCutOff: (halves) => isCutOff(session.store.getState().view, halves),
       pay: (count) => void pay(tab, count).catch(() => undefined),
       row: () => rowOf(tab),
       play: (id) => (id === null ? lab.clear() : void runEdgeCase(tab, id)),
@@ -112,14 +116,21 @@ function reportOf({ session, displayed, lab }: Tab): Report | null {
 }
 
 /** Observers are cut off too, because they would relay between the halves. */
-async function split({ faults, session }: Tab, halves: Halves | null): Promise<void> {
+async function split({ faults, session }: Tab, halves: Halves | null, isOwnOnly: boolean): Promise<void> {
   // P14: in idle mode, the round would take a minute to time out.
   session.rouse();
   if (halves === null) return void (await faults.healAll());
   const cuts = halves.flatMap((half, at) => half.map((seat) => ({ seat, seats: halves[1 - at] ?? [] })));
-  const own = cuts.filter(({ seat }) => faults.seats().includes(seat));
+  const reached = isOwnOnly ? [session.store.getState().view.seat] : faults.seats();
+  const own = cuts.filter(({ seat }) => reached.includes(seat));
   await Promise.all(own.map(({ seat, seats }) => faults.inject({ type: "cut", seats, observers: true }, seat)));
 }
+
+const isCutOff = ({ seat, faults }: View, halves: Halves): boolean =>
+  faults.some(
+    ({ seat: of, fault }) =>
+      of === seat && fault.type === "cut" && halves.some((half) => String(half) === String(fault.seats)),
+  );
 
 async function pay({ session }: Tab, count: number): Promise<void> {
   const payload = new TextEncoder().encode(paymentOf(count));

@@ -5,7 +5,7 @@ import type { Host, Shown } from "./quarter";
 
 export function followHost(host: Host, tab: Pick<Tab, "walk" | "player">) {
   const { walk } = tab;
-  let [isAlone, isFollowing] = [false, false];
+  let [isAlone, isFollowing, hadStep] = [false, false, false];
   const stop = walk.store.subscribe(({ held }, before) => {
     if (isAlone || isFollowing) return;
     if (held === null && before.held?.isLed) host.live();
@@ -15,10 +15,11 @@ export function followHost(host: Host, tab: Pick<Tab, "walk" | "player">) {
     stop,
     show({ isEnlarged, step }: Shown): void {
       const { held } = walk.store.getState();
-      const wasAlone = isAlone;
-      isAlone = isEnlarged;
+      const [wasAlone, isNews] = [isAlone, !(isAlone && hadStep)];
+      [isAlone, hadStep] = [isEnlarged, step !== null];
       // An enlarged quarter has its own steps, and takes the others along when it returns.
-      if (isEnlarged) return held?.isLed && !wasAlone ? walk.hold(held.of.height, held.of.round, held.at) : undefined;
+      if (isEnlarged && step !== null && isNews) walk.hold(step.explained.of.height, step.explained.of.round, step.at);
+      if (isEnlarged) return;
       if (wasAlone) return held === null ? goLive() : host.hold(held.of, held.at);
       isFollowing = true;
       if (step === null) returnToLive(tab);

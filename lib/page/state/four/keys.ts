@@ -34,7 +34,7 @@ function actOf({ key, target, shiftKey, altKey, ctrlKey, metaKey }: KeyPress, st
   // An element of a frame is no instance of this page's `Element`.
   const isIn = (selector: string): boolean => Boolean((target as Partial<Element> | null)?.closest?.(selector));
   if (shiftKey || altKey || ctrlKey || metaKey || isIn(HAS_OWN_KEYS)) return null;
-  if (stepper.store.getState() === null) return key === " " ? stepper.freeze : null;
+  if (stepper.store.getState() === null) return key === " " ? () => stepper.freeze() : null;
   if (key === "Escape") return stepper.live;
   const step = key === " " && !isIn(STEP_BUTTON) ? 1 : STEP_KEYS[key];
   return step === undefined ? null : () => stepper.step(step);

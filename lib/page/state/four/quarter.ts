@@ -38,9 +38,14 @@ export interface Guest {
   readonly recording: Recording;
   show(shown: Shown): void;
   /** The round that Freeze would hold; null if there is none yet. */
-  newestRound(): RoundPlace | null;
-  /** Cuts the links between those seats of this browser; null ends every fault. */
-  split(halves: Halves | null): Promise<void>;
+  newestRound(isJustCut: boolean): RoundPlace | null;
+  /**
+   * Cuts the links between those seats; null ends every fault.
+   * @param isOwnOnly true: only at its own validator. Default: at every validator of this browser.
+   */
+  split(halves: Halves | null, isOwnOnly?: boolean): Promise<void>;
+  /** Whether its validator now has the cut of that split. */
+  isCutOff(halves: Halves): boolean;
   /** Submits a sample payment. @param count chooses its text */
   pay(count: number): void;
   /** Its newest blocks, which the quarter goes on showing when it is closed. */

@@ -13,6 +13,13 @@ export function halvesOf({ quarters }: FourState): Halves | null {
 export function isSplit(state: FourState): boolean {
   const cuts = state.quarters.flatMap(({ report }) => report?.cuts ?? []);
   const halves = cuts.length === 0 ? null : halvesOf(state);
-  const isCut = (one: number, other: number) => cuts.some(({ seat, seats }) => seat === one && seats.includes(other));
+  // Two validators that are both closed have no link to cut.
+  const closed = (halves?.flat() ?? []).filter((_, index) => {
+    const quarter = state.quarters[index];
+    return quarter?.place !== "tab" && !quarter?.report?.table;
+  });
+  const isCut = (one: number, other: number) =>
+    (closed.includes(one) && closed.includes(other)) ||
+    cuts.some(({ seat, seats }) => seat === one && seats.includes(other));
   return halves?.[0].every((upper) => halves[1].every((lower) => isCut(upper, lower) || isCut(lower, upper))) ?? false;
 }

@@ -14,8 +14,8 @@ export interface HeldTogether extends Together {
 export interface Stepper {
   /** Null while the quarters are live. */
   readonly store: StoreApi<HeldTogether | null>;
-  /** Holds the newest round that a quarter can explain. */
-  freeze(): void;
+  /** Holds the newest round that a quarter can explain. @param isCut true if links have just been cut */
+  freeze(isCut?: boolean): void;
   hold(of: RoundPlace, at?: number): void;
   step(step: 1 | -1): void;
   live(): void;
@@ -40,12 +40,13 @@ export function createStepper(guests: () => readonly (Recorder | null)[], { afte
     return ++asked;
   }
 
-  /** @param given undefined keeps the displayed step */
+  /** @param given undefined keeps the displayed step, and its payment */
   async function read(of: RoundPlace, given?: number): Promise<void> {
     const ask = stop();
     const recordings = guests().map((guest) => guest?.recording ?? null);
     // A copy holds no object of a frame, which would keep a closed frame in memory.
-    const together = structuredClone(await explainTogether(recordings, of));
+    const named = given === undefined ? (store.getState()?.explained.payment ?? null) : null;
+    const together = structuredClone(await explainTogether(recordings, of, named));
     if (ask !== asked) return;
     if (together === null) return store.setState(null, true);
     const at = Math.min(given ?? store.getState()?.at ?? 0, together.moments.length - 1);
@@ -55,8 +56,8 @@ export function createStepper(guests: () => readonly (Recorder | null)[], { afte
 
   return {
     store,
-    freeze() {
-      const rounds = guests().flatMap((guest) => guest?.newestRound() ?? []);
+    freeze(isCut = false) {
+      const rounds = guests().flatMap((guest) => guest?.newestRound(isCut) ?? []);
       const [newest] = rounds.toSorted((a, b) => b.height - a.height || b.round - a.round);
       if (newest !== undefined) void read(newest, 0);
     },

@@ -3,8 +3,9 @@
  * for each step, and the moments of a step are consistent (selectors/consistentCut.ts).
  */
 import { type Cut, deliveriesIn, laterOf, withoutUnsent, withSenders } from "@/lib/page/selectors/consistentCut";
+import { atStart } from "@/lib/page/selectors/names";
 import { type RoundStep, STAGES } from "@/lib/page/selectors/roundSteps";
-import { seatName } from "@/lib/page/selectors/rounds";
+import { listWords, seatName } from "@/lib/page/selectors/rounds";
 import type { History } from "@/lib/trace/history";
 import type { View } from "@/lib/trace/view";
 import {
@@ -32,16 +33,21 @@ export interface Together {
   readonly isSettled: boolean;
 }
 
-/** Null if no recording has the round. @param recordings null for a validator that runs elsewhere, or not at all */
+/**
+ * Null if no recording has the round.
+ * @param recordings null for a validator that runs elsewhere, or not at all
+ * @param named the payment that an earlier explanation of this round has named
+ */
 export async function explainTogether(
   recordings: readonly (Recording | null)[],
   of: RoundPlace,
+  named: Explained["payment"] = null,
 ): Promise<Together | null> {
   const narrator = await narratorOf(recordings, of);
   const told = recordings[narrator];
   if (!told) return null;
   const typed = recordings.flatMap((it) => it?.payments.typed() ?? []);
-  const payment = await readPayment(told.history, of, { ...told.payments, typed: () => typed });
+  const payment = named ?? (await readPayment(told.history, of, { ...told.payments, typed: () => typed }));
   const histories = recordings.map((it) => it?.history ?? null);
   const accounts = await Promise.all(histories.map((it) => it && explainRound(it, of, payment)));
   const explained = accounts[narrator];
@@ -53,7 +59,13 @@ export async function explainTogether(
   );
   const moments = await consistent(histories, wanted, narrator);
   const name = await nameIn(told.history, explained);
-  const steps = explained.steps.map((step) => ({ ...step, text: step.text.replace(/this tab/gi, () => name) }));
+  const steps = await Promise.all(
+    explained.steps.map(async (step, at) => {
+      const views = await Promise.all(histories.map((history, trace) => viewAt(history, moments[at]?.[trace]?.seq)));
+      const paused = step.stage === "failure" && !step.text.includes("had paused") ? pausedWords(views) : "";
+      return { ...step, text: step.text.replace(/this tab/gi, () => name) + paused };
+    }),
+  );
   const isOver = async (history: History | null, at: number): Promise<boolean> => {
     const view = await viewAt(history, moments.at(-1)?.[at]?.seq);
     return view === null || view.mode.type === "paused" || view.tip.height >= of.height;
@@ -64,6 +76,12 @@ export async function explainTogether(
 
 const viewAt = async (history: History | null | undefined, seq: number | undefined): Promise<View | null> =>
   history && seq !== undefined ? history.load(seq) : null;
+
+/** A sentence with a space before it; empty if no validator was paused. */
+function pausedWords(views: readonly (View | null)[]): string {
+  const names = views.flatMap((it) => (it?.mode.type === "paused" && it.seat !== null ? [seatName(it, it.seat)] : []));
+  return names.length === 0 ? "" : ` ${atStart(listWords(names))} ${names.length === 1 ? "was" : "were"} paused.`;
+}
 
 async function nameIn(history: History, { steps }: Explained): Promise<string> {
   const view = await viewAt(history, steps[0]?.seq);

@@ -26,7 +26,8 @@ export function useFirstLines(blocks: readonly Wanted[], tip: number): readonly 
     () =>
       session.store.subscribe(({ view }, before) => {
         const block = view.tip.height === before.view.tip.height ? undefined : view.blocks.at(-1);
-        if (block !== undefined && !document.hidden && displayed.racingMs() === undefined) void lines.read(block);
+        const isShown = !document.hidden && !displayed.store.getState().held && displayed.racingMs() === undefined;
+        if (block !== undefined && isShown) void lines.read(block);
       }),
     [session, displayed, lines],
   );
