@@ -31,7 +31,7 @@ const LARGE = "--window-size=1440,1000";
 /** By then a page has loaded its other views, and the browser has collected the garbage of the start. */
 const SETTLE_MS = 35_000;
 
-type Scene = (url: string, options: Comparison, isHere: boolean) => Promise<readonly Figures[]>;
+type Scene = (url: string, options: Comparison) => Promise<readonly Figures[]>;
 
 /** By the name that `--rows` takes. */
 export const SCENES: Readonly<Record<string, Scene>> = { four, tiles, tabs, guest, idle };
@@ -46,9 +46,7 @@ export async function compareTabs(
   const sides = ["here", "beside"] as const;
   const scenes = Object.entries(SCENES).filter(([name]) => ["all", name].includes(options.rows));
   for (const [, measure] of scenes) {
-    const results = await Promise.all(
-      sides.map(async (side) => ({ side, runs: await measure(urls[side], options, side === "here") })),
-    );
+    const results = await Promise.all(sides.map(async (side) => ({ side, runs: await measure(urls[side], options) })));
     for (const { side, runs } of results)
       for (const [row, figure] of runs.flatMap((run) => Object.entries(run))) {
         say(`${row}, ${side}: ${rounded(figure)}`);
@@ -64,12 +62,14 @@ export async function compareTabs(
 
 const rounded = (figure: number): number => Number(figure.toFixed(3));
 
-/** Four side by side in this checkout, and four windows of the same size in the other. Both have sample payments. */
-async function four(url: string, { seconds, repeats }: Comparison, isOnePage: boolean): Promise<Figures[]> {
+/** Four side by side, with sample payments. */
+async function four(url: string, { seconds, repeats }: Comparison): Promise<Figures[]> {
   const browser = await chromium.launch(await findBrowser());
   try {
-    const context = await browser.newContext({ viewport: isOnePage ? SCREEN : TILE, reducedMotion: "no-preference" });
-    const payments = await (isOnePage ? payInOnePage : payInWindows)(context, url);
+    const context = await browser.newContext({ viewport: SCREEN, reducedMotion: "no-preference" });
+    const page = await context.newPage();
+    await startFour(page, url);
+    const payments = () => page.evaluate(() => frames[0]?.roundtable?.status().final);
     await pause(SETTLE_MS);
     const before = await payments();
     const runs: Figures[] = [];
@@ -82,22 +82,6 @@ async function four(url: string, { seconds, repeats }: Comparison, isOnePage: bo
   } finally {
     await browser.close();
   }
-}
-
-/** Resolves to a function that counts the final payments. */
-async function payInOnePage(context: BrowserContext, url: string) {
-  const page = await context.newPage();
-  await startFour(page, url);
-  return () => page.evaluate(() => frames[0]?.roundtable?.status().final);
-}
-
-async function payInWindows(context: BrowserContext, url: string) {
-  const { front } = await openBenchTable(context, url, { ...STEADY, settleMs: 0 });
-  // Only a large window has the switch.
-  await front.setViewportSize(SCREEN);
-  await front.getByRole("switch", { name: "Sample payments" }).click();
-  await front.setViewportSize(TILE);
-  return () => front.evaluate(() => window.roundtable?.status().final);
 }
 
 async function tiles(url: string, options: Comparison): Promise<Figures[]> {
