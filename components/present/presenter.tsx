@@ -9,6 +9,7 @@ import { QrCode } from "@/components/lobby/qrCode";
 import { useViewId } from "@/components/shell/address";
 import { useOrigins } from "@/components/shell/origins";
 import { useShell } from "@/components/shell/shellState";
+import { useIsTile } from "@/components/shell/useWide";
 import { Button } from "@/components/ui/button";
 import { CopyButton } from "@/components/ui/copyButton";
 import { Dialog } from "@/components/ui/dialog";
@@ -27,6 +28,12 @@ export function Presenter() {
   const isPhoneHere = useLesson(id);
   const { dialog, open } = useShell();
   const [view, go] = useViewId();
+  // A tile has no room for larger type.
+  const fontSize = useIsTile() ? "100%" : FONT_SIZE;
+  useEffect(() => {
+    document.documentElement.style.fontSize = fontSize;
+    return () => void document.documentElement.style.removeProperty("font-size");
+  }, [fontSize]);
   useEffect(() => {
     if (isPhoneHere && dialog === "phone") open(null);
   }, [isPhoneHere, dialog, open]);
@@ -87,9 +94,7 @@ function useLesson(id: string): boolean {
     setPreferences({ projector: true }, null);
     lab.setAuto(false);
     go("live");
-    document.documentElement.style.fontSize = FONT_SIZE;
     return () => {
-      document.documentElement.style.fontSize = "";
       setPreferences({ projector: false }, null);
       lab.setAuto(true);
     };

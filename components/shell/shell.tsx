@@ -36,6 +36,7 @@ import { ShellProvider, useShell } from "./shellState";
 import { Shortcuts } from "./shortcuts";
 import { SidePanel } from "./sidePanel";
 import { TopBar } from "./topBar";
+import { useIsTile } from "./useWide";
 import { loadEthereumView, VIEWS } from "./views";
 
 const MomentDialog = later(
@@ -99,9 +100,10 @@ function TableBody() {
   const tab = useTab();
   const [id] = useViewId();
   const turn = useTurns(PANEL_TURN);
-  // The ring and the grid get the whole projector.
-  const isBare = useShell().isPresenting && id === "live";
   const isHeld = useWalk(({ held }) => held !== null);
+  const isTile = useIsTile();
+  // The ring and the grid get the whole projector. A tile shows no grid, and keeps its row of blocks.
+  const isBare = useShell().isPresenting && id === "live" && !isTile;
   const view = VIEWS.find((it) => it.id === id);
   const View = view?.view;
   useEffect(() => {

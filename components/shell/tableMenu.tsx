@@ -40,7 +40,7 @@ export function TableMenu() {
             if (chosen.current !== null) queueMicrotask(chosen.current);
             chosen.current = null;
           }}
-          className="z-50 max-h-(--radix-dropdown-menu-content-available-height) min-w-56 tile:grid tile:grid-cols-3 overflow-y-auto rounded-lg border border-line bg-raised p-1 text-sm shadow-pop"
+          className="z-50 max-h-(--radix-dropdown-menu-content-available-height) min-w-56 max-w-(--radix-dropdown-menu-content-available-width) tile:grid tile:grid-cols-[repeat(3,auto)] overflow-y-auto rounded-lg border border-line bg-raised p-1 text-sm shadow-pop"
         >
           <Items
             onChoose={(run) => {

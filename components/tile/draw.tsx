@@ -5,7 +5,7 @@ import type { ShownDraw } from "@/lib/page/selectors/drawWords";
 const CAPTION = "truncate text-xs ample:text-base/5";
 
 export const Draw = ({ height, committer, value, modulus, seat, proposer }: ShownDraw) => (
-  <p className="grid grid-flow-col grid-cols-[minmax(min-content,auto)_minmax(0,1fr)] grid-rows-[auto_auto] gap-x-1.5 whitespace-nowrap text-[1rem]/5.5 ample:text-[1.25rem]/7">
+  <p className="grid grid-flow-col grid-cols-[minmax(min-content,auto)_minmax(0,1fr)] grid-rows-[auto_auto] gap-x-1.5 whitespace-nowrap text-[1rem]/5.5 max-[42rem]:text-[0.9375rem]/5.5 ample:text-[1.25rem]/7">
     <span className={`${CAPTION} text-commit contain-inline-size`}>{`VRF commitment of ${committer}`}</span>
     <span className="flex items-center gap-1.5">
       <span>

@@ -31,7 +31,9 @@ export function HeldPart({ held: { height, steps, at } }: { readonly held: Held 
       >
         {text}
       </p>
-      <div className="h-10 px-3 ample:h-12 ample:px-4">{isInRound && (draw ? <Draw {...draw} /> : <Votes />)}</div>
+      <div className={cn("h-10 ample:h-12", !draw && "px-3 ample:px-4")}>
+        {isInRound && (draw ? <Draw {...draw} /> : <Votes />)}
+      </div>
     </div>
   );
 }

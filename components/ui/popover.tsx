@@ -36,7 +36,7 @@ export function Popover({
           sideOffset={6}
           collisionPadding={12}
           className={cn(
-            "z-50 w-72 animate-[fade-in_120ms_ease-out] rounded-lg border border-line bg-raised p-4 shadow-pop outline-none",
+            "z-50 max-h-(--radix-popover-content-available-height) w-72 animate-[fade-in_120ms_ease-out] overflow-y-auto rounded-lg border border-line bg-raised p-4 shadow-pop outline-none",
             className,
           )}
         >
