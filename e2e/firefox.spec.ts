@@ -5,7 +5,9 @@ import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Actor, expectFinal, expectRole, JOIN_MS, test as network } from "./actors";
 import { type FirefoxBrowser, type FirefoxPage, findFirefox, startFirefox } from "./firefoxBrowser";
 import { seatsInFrames } from "./four";
+import { EDGE_CASES } from "./visitor";
 
+const ROW = "[aria-label='Newest blocks']";
 const MISSING = "No Firefox is on the PATH: that it validates beside Chromium is not tested.";
 
 const test = network.extend<{ firefox: FirefoxBrowser }>({
@@ -65,6 +67,46 @@ test("in Firefox, one press shows four validators, and a reload and a restart br
   const stateInLast = () => next.evaluate(async (it) => (await window[3]?.roundtable?.transaction(it))?.type, id);
   await expectIn("has it final", stateInLast, "final");
 });
+
+test("in Firefox, an edge case holds all four, and the keys step them until its payment is final", {
+  tag: "@long",
+}, async ({ firefox, baseURL }) => {
+  const page = await firefox.open(`${baseURL}/`);
+  const [, , { label, says }] = EDGE_CASES;
+  // A page that is loading answers with an error.
+  const press = (name: string) => page.evaluate(pressIfShown, name).catch(() => false);
+  for (const name of ["Four side by side", label])
+    await expect.poll(() => press(name), { timeout: JOIN_MS }).toBe(true);
+  const bar = () => page.evaluate(() => document.querySelector("header")?.textContent ?? "", null);
+  const expectInAll = (selector: string, text: RegExp) =>
+    expect.poll(() => page.evaluate(textsInFrames, selector)).toEqual(Array(4).fill(expect.stringMatching(text)));
+  await expect.poll(bar, { timeout: JOIN_MS }).toMatch(/Step 1 of 5/);
+  const payment = /“(.+?)” was waiting/.exec(await bar())?.[1];
+  await expectInAll(ROW, new RegExp(`waits.*${payment}$`));
+  await expect.poll(() => page.evaluate(isPastHeldRound, null), { timeout: JOIN_MS }).toBe(true);
+  for (const text of [/drew .+ to propose/, says, /voted to give up/, `“${payment}” is final in block`]) {
+    await page.press("ArrowRight");
+    await expect.poll(bar).toMatch(text);
+  }
+  await expectInAll("main", /is final/);
+  await expectInAll(ROW, new RegExp(`2nd try.*${payment}$`));
+  await page.press("Escape");
+  await expectInAll("header", /Pause/);
+  // Firefox presses the button that has the focus when Space is released.
+  await page.evaluate(() => document.querySelector<HTMLElement>("[role=group] button")?.focus(), null);
+  await page.press("Space");
+  await expect.poll(bar).toMatch(/Step 1 of/);
+});
+
+/** Runs in the page. */
+const textsInFrames = (selector: string) =>
+  [...document.querySelectorAll("iframe")].map((it) => it.contentDocument?.querySelector(selector)?.textContent);
+
+/** Runs in the page. */
+function isPastHeldRound(): boolean {
+  const text = document.querySelector("header")?.textContent ?? "";
+  return Number(/block is #(\d+)/.exec(text)?.[1]) > Number(/Block #(\d+)/.exec(text)?.[1]);
+}
 
 /** Runs in the page. */
 function pressIfShown(name: string): boolean {

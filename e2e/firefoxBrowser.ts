@@ -1,7 +1,7 @@
 /**
  * The machine's own Firefox, spoken to by WebDriver BiDi (https://w3c.github.io/webdriver-bidi/) over the WebSocket that
  * it opens itself: no driver program and no download. Only what a test of validating tabs needs is here: opening pages,
- * running functions in them, and hearing what goes wrong there. Playwright speaks this protocol too, but asks for
+ * running functions in them, pressing keys, and hearing what goes wrong there. Playwright speaks this protocol too, but asks for
  * emulations that Debian's Firefox does not know.
  */
 import { type ChildProcess, spawn } from "node:child_process";
@@ -29,7 +29,11 @@ export interface FirefoxBrowser {
 export interface FirefoxPage {
   /** Runs a function in the page. What goes in and comes out is JSON; `undefined` comes out as null. */
   evaluate<Argument, Reply>(run: (argument: Argument) => Reply | Promise<Reply>, argument: Argument): Promise<Reply>;
+  press(key: keyof typeof KEYS): Promise<void>;
 }
+
+/** https://w3c.github.io/webdriver/#keyboard-actions */
+const KEYS = { ArrowRight: "\uE014", Escape: "\uE00C", Space: " " } as const;
 
 /** The first Firefox on the PATH. */
 export function findFirefox(path = process.env.PATH ?? ""): string | undefined {
@@ -96,6 +100,10 @@ async function openPage({ ask }: Connection, url: string): Promise<FirefoxPage> 
       })) as Evaluated;
       if (response.type === "exception") throw new Error(`in Firefox: ${response.exceptionDetails.text}`);
       return JSON.parse(response.result.value);
+    },
+    async press(key) {
+      const actions = ["keyDown", "keyUp"].map((type) => ({ type, value: KEYS[key] }));
+      await ask("input.performActions", { context, actions: [{ type: "key", id: "keyboard", actions }] });
     },
   };
 }
