@@ -1,12 +1,22 @@
 /** "Four side by side": its bar, the buttons of a quarter, its address, and what its frames share. */
 import { expect, type Page } from "@playwright/test";
 import { createNetwork, expectRole, JOIN_MS } from "./actors";
-import { expectAccessible } from "./axe";
-import { expectSeats, frameOf, openFour, QUARTERS, quarter, SCREENS, tileOf, typeIn } from "./four";
+import {
+  expectHeld,
+  expectSeats,
+  frameOf,
+  openFour,
+  QUARTERS,
+  quarter,
+  SCREENS,
+  sentenceOf,
+  tileOf,
+  typeIn,
+} from "./four";
 import { layoutFaults } from "./layout";
 import { shareTable } from "./oneTable";
 import { test } from "./ownBrowsers";
-import { button, EDGE_CASES, lastFailure, notices, press, readHeldRound } from "./visitor";
+import { button, EDGE_CASES, notices, press } from "./visitor";
 import { STEADY_BLOCK_MS, WEAKENED_BLOCK_MS } from "./waits";
 
 const payments = (page: Page) => page.getByRole("switch", { name: "Sample payments" });
@@ -40,11 +50,14 @@ test.describe("at one table", () => {
     const [{ label, says }] = EDGE_CASES;
     for (const index of QUARTERS) await expect(button(tileOf(page, index), label)).toHaveCount(0);
     await press(page, label);
-    await readHeldRound(tileOf(page, 0), says);
-    await expect(button(tileOf(page, 0), "Go live")).toBeInViewport({ ratio: 1 });
-    await press(lastFailure(tileOf(page, 0)), "Go live");
+    await expectHeld(page);
+    await press(page, "Next");
+    await expect(sentenceOf(page)).toContainText(says);
+    for (const index of QUARTERS)
+      await expect(button(tileOf(page, index), /^(Next|Go live|Table menu)$/)).toHaveCount(0);
+    await press(page, "Go live");
 
-    await tileOf(page, 1).getByRole("banner").getByRole("button", { name: "Table menu" }).press("s");
+    await button(tileOf(page, 1), "Enlarge").press("s");
     await expect(button(page.getByRole("dialog"), "Copy a link to watch")).toBeVisible();
     await expect(tileOf(page, 1).getByRole("dialog")).toHaveCount(0);
     await page.keyboard.press("Escape");
@@ -54,6 +67,8 @@ test.describe("at one table", () => {
     await guest.page.goto(page.url());
     await guest.page.waitForURL(/\/r\//);
     await expectRole(guest, "observing");
+    await expect(guest.page.getByRole("region", { name: "Rounds", exact: true })).toBeVisible();
+    await expect(guest.page.getByRole("group", { name: "Edge cases" }), "a watcher can play none").toHaveCount(0);
     await visitor.context.close();
   });
 
@@ -72,8 +87,8 @@ test.describe("at one table", () => {
     await field.press("Escape");
     await page.keyboard.type("gc");
     await expect(tileOf(page, 1).getByRole("main", { name: "Chain" })).toBeVisible();
-    for (const index of [0, 2, 3]) await expect(tileOf(page, index).getByRole("main", { name: "Live" })).toBeVisible();
-    await page.keyboard.type("gl");
+    await press(tileOf(page, 1), "All four");
+    for (const index of QUARTERS) await expect(tileOf(page, index).getByRole("main", { name: "Live" })).toBeVisible();
     await expect(field).toBeVisible();
     await expectSeats(page, seats);
   });
@@ -121,45 +136,23 @@ test.describe("at one table", () => {
   });
 });
 
-test("no part is covered or cut off on any screen, with a paused and a closed quarter", async ({ network }) => {
-  const { page } = await openFour(network);
-  async function expectWhole(frames: readonly number[]): Promise<void> {
-    for (const size of SCREENS)
-      for (const colorScheme of ["dark", "light"] as const) {
-        await page.setViewportSize(size);
-        await page.emulateMedia({ colorScheme });
-        for (const part of [page, ...(await Promise.all(frames.map((index) => frameOf(page, index))))])
-          await expect.poll(() => layoutFaults(part), `${size.width} × ${size.height}, ${colorScheme}`).toEqual([]);
-        for (const index of QUARTERS) await expect(quarter(page, index)).toBeInViewport({ ratio: 1 });
-        for (const index of frames)
-          for (const part of [button(tileOf(page, index), "Close"), tileOf(page, index).getByRole("textbox")])
-            await expect(part).toBeInViewport({ ratio: 1 });
-      }
-  }
-  await expect(tileOf(page, 3).getByLabel("Newest blocks")).toContainText(" pays ", { timeout: STEADY_BLOCK_MS });
-  await press(tileOf(page, 1).getByRole("banner"), "Pause");
-  await expectWhole(QUARTERS);
-  await press(tileOf(page, 3), "Close");
-  await expect(tileOf(page, 0).getByRole("region", { name: "Notices" })).toContainText("the table waits", {
-    timeout: JOIN_MS,
+test("a frame that a proxy's header blocks says so, and loads when the header is gone", async ({ page }) => {
+  const isTable = ({ pathname }: URL) => pathname.startsWith("/r/");
+  await page.route(isTable, async (route) => {
+    const response = await route.fetch();
+    const headers = { ...response.headers(), "content-security-policy": "frame-ancestors 'none'" };
+    await route.fulfill({ response, headers });
   });
-  await expectWhole([0, 1, 2]);
-  for (const index of [0, 1, 2]) await press(tileOf(page, index), "Close");
-  await expectAccessible(page, "four closed quarters");
-});
-
-test("the start page offers four side by side only where four tiles fit", async ({ page }) => {
+  await page.setViewportSize(SCREENS[2]);
   await page.goto("/");
-  for (const [width, height, visible] of [
-    [1_366, 650, true],
-    [390, 844, false],
-    [844, 340, false],
-    [1_024, 768, false],
-    [1_366, 560, false],
-  ] as const) {
-    await page.setViewportSize({ width, height });
-    await expect(button(page, "Four side by side"), `${width} × ${height}`).toBeVisible({ visible });
-  }
+  await press(page, "Four side by side");
+  for (const index of QUARTERS)
+    await expect(quarter(page, index)).toContainText("frame-ancestors", { timeout: JOIN_MS });
+  await expect(page.getByRole("banner")).toContainText("could not load");
+  expect(await layoutFaults(page)).toEqual([]);
+  await page.unroute(isTable);
+  for (const index of QUARTERS) await press(quarter(page, index), "Try again");
+  await expect(button(page, "Split")).toBeEnabled({ timeout: JOIN_MS });
 });
 
 test("the title changes while the page is hidden, and the address restores four seats after the browser is killed", {

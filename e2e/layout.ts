@@ -1,5 +1,5 @@
 /** Finds the parts of a first screen that are cut off, or that cover each other. */
-import type { Frame, Page } from "@playwright/test";
+import type { Frame, Locator, Page } from "@playwright/test";
 
 /** Sizes inside a browser's frame: two quarters of a screen, a half, a phone on its side, and a laptop. */
 export const WINDOWS = [
@@ -22,6 +22,8 @@ interface Part {
   readonly box: Box;
   /** What the window and the part's scrolling ancestors leave in sight. */
   readonly clip: Box;
+  /** The same, with what a person can bring into sight by scrolling, and without an intended ellipsis. */
+  readonly reach: Box;
 }
 
 type Box = Pick<DOMRect, "left" | "right" | "top" | "bottom">;
@@ -35,38 +37,98 @@ const sharedOf = (a: Box, b: Box) => ({
 });
 const meets = (a: Box, b: Box): boolean => Math.min(...Object.values(sharedOf(a, b))) > SLACK_PX;
 
-function isCut({ box, clip }: Part): boolean {
+function isCut(box: Box, clip: Box): boolean {
   const { width, height } = sharedOf(box, clip);
   return box.right - box.left - width > 1 || box.bottom - box.top - height > SLACK_PX;
 }
 
-/** Checks each line of text, each seat and each field. */
-export async function layoutFaults(page: Page | Frame): Promise<string[]> {
-  const parts = (await partsOf(page)).filter(({ box, clip }) => meets(box, clip));
+const inSight = ({ box, clip }: Part): Box => ({
+  left: Math.max(box.left, clip.left),
+  top: Math.max(box.top, clip.top),
+  right: Math.min(box.right, clip.right),
+  bottom: Math.min(box.bottom, clip.bottom),
+});
+
+function faultsOf(all: readonly Part[], limit: "clip" | "reach"): string[] {
+  const parts = all.filter(({ box, clip }) => meets(box, clip));
   return parts.flatMap((part, at) => [
-    ...(isCut(part) ? [`“${part.name}” is cut off`] : []),
-    ...parts.slice(0, at).flatMap(({ name, box }) => (meets(box, part.box) ? [`“${part.name}” covers “${name}”`] : [])),
+    ...(isCut(part.box, part[limit]) ? [`“${part.name}” is cut off`] : []),
+    ...parts
+      .slice(0, at)
+      .flatMap((other) => (meets(inSight(other), inSight(part)) ? [`“${part.name}” covers “${other.name}”`] : [])),
   ]);
 }
 
-const partsOf = (page: Page | Frame): Promise<Part[]> =>
-  page.locator("body *").evaluateAll((all) =>
-    all.flatMap((element) => {
-      if (!element.checkVisibility({ visibilityProperty: true }) || element.closest("svg, [role=tooltip]")) return [];
-      const clip = { left: 0, top: 0, right: window.innerWidth, bottom: window.innerHeight };
-      for (let outer: Element | null = element; outer !== null; outer = outer.parentElement) {
-        if (getComputedStyle(outer).overflow === "visible") continue;
-        const { left, top, right, bottom } = outer.getBoundingClientRect();
-        [clip.left, clip.top] = [Math.max(clip.left, left), Math.max(clip.top, top)];
-        [clip.right, clip.bottom] = [Math.min(clip.right, right), Math.min(clip.bottom, bottom)];
+/** Checks each line of text, each seat and each field. */
+export const layoutFaults = async (page: Page | Frame): Promise<string[]> =>
+  faultsOf(await partsOf(page.locator("body")), "clip");
+
+/** Menus, dialogs, toasts and the bars that stay in sight, which may cover what lies below them. */
+const LAYERS = "[role=dialog], [role=alertdialog], [role=menu], [data-sonner-toast], .sticky";
+
+/**
+ * As {@link layoutFaults}, for any state of a page. Layers and views may scroll, but not a tile's first screen. The whole page
+ * may scroll only downwards, in a view other than Live.
+ */
+export async function stateFaults(page: Page | Frame): Promise<string[]> {
+  const outer = await page.evaluate(outerFaults);
+  const layers = await Promise.all([page.locator("body"), ...(await page.locator(LAYERS).all())].map(partsOf));
+  return [...outer, ...layers.flatMap((parts) => faultsOf(parts, "reach"))];
+}
+
+/** Runs in the page. */
+function outerFaults(): string[] {
+  const { scrollWidth, scrollHeight } = document.documentElement;
+  const mayScroll = document.querySelector("[data-live], main > section > :is(iframe, [data-quarter])") === null;
+  const scrolls = scrollWidth > window.innerWidth || (scrollHeight > window.innerHeight && !mayScroll);
+  const outside = [...document.querySelectorAll("[role=dialog], [role=menu]")].filter((layer) => {
+    const { left, top, right, bottom } = layer.getBoundingClientRect();
+    return Math.min(left, top, window.innerWidth - right, window.innerHeight - bottom) < -1;
+  });
+  return [...(scrolls ? ["the page scrolls"] : []), ...outside.map(({ role }) => `a ${role} leaves the window`)];
+}
+
+/** Empty if the layer has closed meanwhile. */
+const partsOf = (layer: Locator): Promise<Part[]> => layer.evaluateAll(partsIn, LAYERS);
+
+/** Runs in the page. */
+function partsIn([layer]: Element[], layers: string): Part[] {
+  function limitsOf(element: Element): Pick<Part, "clip" | "reach"> {
+    const [clip, reach] = [{ ...whole }, { ...whole }];
+    reach.bottom = Math.max(whole.bottom, document.documentElement.scrollHeight);
+    const outers: Element[] = [];
+    for (let outer: Element | null = element; outer !== null; outer = outer.parentElement) outers.unshift(outer);
+    const isFirstScreen = element.closest("[data-tiled], [aria-label='Newest blocks']") && !element.closest("table");
+    for (const outer of outers) {
+      const { overflowX, overflowY, textOverflow, position } = getComputedStyle(outer);
+      if (position === "fixed") for (const it of [clip, reach]) Object.assign(it, whole);
+      const box = outer.getBoundingClientRect();
+      const isShortened = textOverflow === "ellipsis";
+      for (const [start, end, overflow, mayGoOn] of [
+        ["left", "right", overflowX, isShortened || (outer.scrollWidth > outer.clientWidth && overflowX === "auto")],
+        ["top", "bottom", overflowY, overflowY === "auto"],
+      ] as const) {
+        if (overflow === "visible") continue;
+        const fits = box[start] >= reach[start] - 1 && box[end] <= reach[end] + 1;
+        for (const it of [clip, reach])
+          [it[start], it[end]] = [Math.max(it[start], box[start]), Math.min(it[end], box[end])];
+        if (mayGoOn && fits && (!isFirstScreen || outer.scrollTop > 0)) [reach[start], reach[end]] = [-1e6, 1e6];
       }
-      if (element.matches("button[data-seat], textarea"))
-        return [{ name: element.ariaLabel ?? "", box: element.getBoundingClientRect().toJSON(), clip }];
-      return [...element.childNodes].flatMap((node) => {
-        if (!(node instanceof Text) || node.data.trim() === "") return [];
-        const range = document.createRange();
-        range.selectNode(node);
-        return [...range.getClientRects()].map((box) => ({ name: node.data, box: box.toJSON(), clip }));
-      });
-    }),
-  );
+    }
+    return { clip, reach };
+  }
+  const whole = { left: 0, top: 0, right: window.innerWidth, bottom: window.innerHeight };
+  return [...(layer?.querySelectorAll("*") ?? [])].flatMap((element) => {
+    if (!element.checkVisibility({ visibilityProperty: true }) || element.closest("svg, [role=tooltip]")) return [];
+    if (element.closest(`body, ${layers}`) !== layer) return [];
+    if (element.matches("button[data-seat], textarea"))
+      return [{ name: element.ariaLabel ?? "", box: element.getBoundingClientRect().toJSON(), ...limitsOf(element) }];
+    return [...element.childNodes].flatMap((node) => {
+      if (!(node instanceof Text) || node.data.trim() === "") return [];
+      const range = document.createRange();
+      range.selectNode(node);
+      const limits = limitsOf(element);
+      return [...range.getClientRects()].map((box) => ({ name: node.data, box: box.toJSON(), ...limits }));
+    });
+  });
+}

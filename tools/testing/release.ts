@@ -38,7 +38,7 @@ export const RELEASE_FILES = {
   ],
   /** The web UI's layout, accessibility and secondary views. */
   pages:
-    specs(`accessible bar blockRow checkpoint events find incident invitation loading lobby looks misbehave moment notices
+    specs(`accessible bar blockRow checkpoint events find fourLayout incident invitation loading lobby looks misbehave moment notices
     obstacles preferences presenter returning signaling views`),
   firefox: specs("firefox"),
   webkit: specs("webkit"),
