@@ -73,11 +73,13 @@ test("in Firefox, an edge case holds all four, and the keys step them until its 
 }, async ({ firefox, baseURL }) => {
   const page = await firefox.open(`${baseURL}/`);
   const [, , { label, says }] = EDGE_CASES;
+  const expectPressed = (name: string) =>
+    expect.poll(() => page.evaluate(pressIfShown, name), { message: name, timeout: JOIN_MS }).toBe(true);
   // A page that is loading answers with an error.
-  const press = (name: string) => page.evaluate(pressIfShown, name).catch(() => false);
-  for (const name of ["Four side by side", label])
-    await expect.poll(() => press(name), { timeout: JOIN_MS }).toBe(true);
-  const bar = () => page.evaluate(() => document.querySelector("header")?.textContent ?? "", null);
+  const bar = () => page.evaluate(() => document.querySelector("header")?.textContent ?? "", null).catch(String);
+  await expectPressed("Four side by side");
+  await expect.poll(bar, { timeout: JOIN_MS }).toMatch(/Make one round fail/);
+  await expectPressed(label);
   const expectInAll = (selector: string, text: RegExp) =>
     expect.poll(() => page.evaluate(textsInFrames, selector)).toEqual(Array(4).fill(expect.stringMatching(text)));
   await expect.poll(bar, { timeout: JOIN_MS }).toMatch(/Step 1 of 5/);
@@ -111,7 +113,7 @@ function isPastHeldRound(): boolean {
 /** Runs in the page. */
 function pressIfShown(name: string): boolean {
   const found = [...document.querySelectorAll("button")].find((it) => it.textContent.trim() === name);
-  if (found === undefined || found.disabled || !found.checkVisibility()) return false;
+  if (found === undefined || found.matches(":disabled, [aria-disabled=true]") || !found.checkVisibility()) return false;
   found.click();
   return true;
 }

@@ -67,8 +67,9 @@ test.describe("at one table", () => {
     await guest.page.goto(page.url());
     await guest.page.waitForURL(/\/r\//);
     await expectRole(guest, "observing");
-    await expect(guest.page.getByRole("region", { name: "Rounds", exact: true })).toBeVisible();
-    await expect(guest.page.getByRole("group", { name: "Edge cases" }), "a watcher can play none").toHaveCount(0);
+    const offered = guest.page.getByRole("group", { name: "Edge cases" });
+    await expect(offered.getByRole("button", { disabled: false })).not.toHaveCount(0);
+    await expect(offered.getByRole("button", { disabled: true }), "a watcher can play all that it sees").toHaveCount(0);
     await visitor.context.close();
   });
 

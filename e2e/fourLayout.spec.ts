@@ -131,7 +131,7 @@ test("in a tile of 640 × 280, no button, menu item or key covers or cuts off a 
   await expect(page.getByLabel("Newest blocks").getByRole("button").last()).toContainText(" pays ", {
     timeout: JOIN_MS,
   });
-  const address = page.url();
+  const [address, live] = [page.url(), page.getByRole("main", { name: "Live" })];
   const controls = await controlsOf(page.locator("body"));
   await press(page, "Table menu");
   const items = await page
@@ -144,7 +144,7 @@ test("in a tile of 640 × 280, no button, menu item or key covers or cuts off a 
     await pressIt();
     await pause(SHOWN_MS);
     if (page.url().includes("/r/")) await expectWhole(page, `a tile: ${name}`);
-    else await page.goto(address);
+    else await page.goto(address).then(() => live.waitFor());
     for (const other of network.context.pages()) if (other !== page) await other.close();
     if (await page.getByRole("dialog").or(page.getByRole("menu")).first().isVisible())
       await page.keyboard.press("Escape");
@@ -152,7 +152,7 @@ test("in a tile of 640 × 280, no button, menu item or key covers or cuts off a 
     if (await waysBack.isVisible()) await waysBack.click();
     await expect(waysBack).toBeHidden();
     await page.keyboard.press("Escape");
-    if (!(await page.getByRole("main", { name: "Live" }).isVisible())) await choose(page, "Live");
+    if (!(await live.isVisible())) await choose(page, "Live");
     await page.locator("[data-tiled]").evaluate((it) => it.parentElement?.scrollTo(0, 0));
   }
 });
