@@ -2,7 +2,7 @@
 import { ArrowRight } from "lucide-react";
 import type { ShownDraw } from "@/lib/page/selectors/drawWords";
 
-const CAPTION = "truncate text-xs ample:text-base/5";
+const CAPTION = "truncate text-xs max-[42rem]:text-[0.6875rem]/4 ample:text-base/5";
 
 export const Draw = ({ height, committer, value, modulus, seat, proposer }: ShownDraw) => (
   <p className="grid grid-flow-col grid-cols-[minmax(min-content,auto)_minmax(0,1fr)] grid-rows-[auto_auto] gap-x-1.5 whitespace-nowrap text-[1rem]/5.5 max-[42rem]:text-[0.9375rem]/5.5 ample:text-[1.25rem]/7">
