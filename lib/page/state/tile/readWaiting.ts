@@ -1,12 +1,16 @@
 /** Reads the line of one transaction from the tab's own validator, or from a recording. */
 import { type TxLine, txLine } from "@/lib/page/selectors/blockRow";
 import { sealingAt } from "@/lib/page/selectors/envelopeWords";
-import type { Replay } from "@/lib/page/state/tab";
 import type { TxId } from "@/lib/protocol/chain/ids";
+import type { Transaction } from "@/lib/protocol/chain/transaction";
 import type { Session } from "@/lib/validator/session/session";
 
+interface Recorded {
+  transactionOf(id: TxId): Promise<Transaction | undefined>;
+}
+
 /** Undefined if the transaction is neither in the validator's mempool nor in its chain, or if no validator runs. */
-export async function readWaiting(session: Session, txId: TxId, replay?: Replay): Promise<TxLine | undefined> {
+export async function readWaiting(session: Session, txId: TxId, replay?: Recorded): Promise<TxLine | undefined> {
   const { view } = session.store.getState();
   try {
     const tx = await replay?.transactionOf(txId);
