@@ -6,6 +6,7 @@ import { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
+import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { NO_PLUG_AND_PLAY } from "@/lib/base/npmCommands";
 import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 
@@ -47,7 +48,14 @@ export function startCommand(
   const note = (line: string): void => void (lines.push(line) > LOG_LINES_MAX && lines.shift());
   const log = (): string => lines.join("\n");
   function start(moreArgs: readonly string[] = []): Run {
-    const env = { ...inherited, ...LOOPBACK, ...more, ...owned, ROUNDTABLE_ENV_FILES: "0" };
+    const env = {
+      ...inherited,
+      ...LOOPBACK,
+      API_ORIGINS: LOOPBACK_ORIGINS,
+      ...more,
+      ...owned,
+      ROUNDTABLE_ENV_FILES: "0",
+    };
     const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, windowsHide: true });
     return runOf(child, isReady, note, () => `roundtable ${name} has ended before it was ready:\n${log()}`);
   }

@@ -13,7 +13,7 @@ import { tables } from "./matchers";
 import { reportFailure } from "./report";
 import { DEVNET_TITLES, type Titles, validatorTitles, withSteps } from "./steps";
 import { JOIN_MS, type Tab } from "./tab";
-import { createTable, nameAt, namedTab, type TableOptions, untilRole, visit } from "./tabs";
+import { createTable, nameAt, namedTab, type TableOptions, untilRole, untilServed, visit } from "./tabs";
 import { isTab } from "./waiting";
 
 export interface Roundtable {
@@ -72,6 +72,7 @@ export async function withRoundtable(
     opened.push(table);
     while (table.length < seats) await addTab(`${origin}/r/${code}?new`, code, table);
     await untilRole(table, "validating");
+    if (options?.api) await untilServed(origin, code, options);
     return [...table];
   }
   async function watch(at: Parameters<Roundtable["watch"]>[0]): Promise<Tab> {

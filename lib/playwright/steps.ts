@@ -73,6 +73,7 @@ export const validatorTitles = ({ name }: Validator): Titles<Tab> => ({
   round: (height) => `Wait for the round that finalizes block ${height} at ${name}`,
   rounds: () => `Read the rounds of ${name}`,
   status: () => `Read the status of ${name}`,
+  link: () => `Read the table's link at ${name}`,
   view: () => `Read the view of ${name}`,
   trace: () => `Read the trace of ${name}`,
   order: (height) => `Read the order of ${name} up to block ${height}`,

@@ -15,6 +15,8 @@ export interface Tab extends Validator {
   readonly page: Page;
   /** The summary that `window.roundtable.status()` returns. */
   status(): Promise<Status>;
+  /** The table's link, for the SDK's `createClient` or for another browser. It has the network ID, and names no seat. */
+  link(): Promise<string>;
   /** The tab keeps its seat and its votes, but not its pause or its faults. Resolves when it validates again, or when it listens for validators that are not running. */
   reload(): Promise<void>;
   /** Closes the tab, as a person who leaves does. */
@@ -89,6 +91,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     inject,
     delay: (delayMs) => inject({ type: "delay", delayMs }),
     status: () => page.evaluate(() => roundtable.status()),
+    link: () => linkOf(page),
     view,
     round: (height) => finalRound({ name, view, stored }, height),
     rounds: () => view().then(roundsIn),
@@ -131,6 +134,12 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
       return JSON.parse(events);
     },
   };
+}
+
+async function linkOf(page: Page): Promise<string> {
+  const { room, networkId } = await page.evaluate(() => roundtable.status());
+  if (networkId === null) throw new Error("The table has not started, so it has no network ID yet.");
+  return `${new URL(page.url()).origin}/r/${room}#${networkId}`;
 }
 
 /** Resolves to a file that `/replay` opens. */

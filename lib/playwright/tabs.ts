@@ -1,4 +1,5 @@
 /** Creates tables on a server, and opens their tabs. */
+import { setTimeout } from "node:timers/promises";
 import type { Page } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { isHealedBy, isOpen } from "@/lib/devnet/validator";
@@ -6,8 +7,8 @@ import type { Params, Preset } from "@/lib/protocol/chain/params";
 import type { ActiveFault, Fault } from "@/lib/trace/fault";
 import type { View } from "@/lib/trace/view";
 import type { Status } from "@/lib/validator/session/api";
-import { inTime } from "./inTime";
-import { type Tab, tabOf, untilLoaded, untilTab } from "./tab";
+import { inTime, POLL_MS } from "./inTime";
+import { JOIN_MS, type Tab, tabOf, untilLoaded, untilTab } from "./tab";
 import { waitingOf } from "./waiting";
 
 /** The fields of `POST /api/rooms`. */
@@ -18,7 +19,7 @@ export interface TableOptions {
   readonly params?: { readonly [Name in keyof Params]?: unknown };
   /** The genesis version. Default: the oldest that has the parameters. */
   readonly version?: 2 | 3;
-  /** Opens the table to programs over HTTP. */
+  /** Opens the table to programs over HTTP. `open` then also waits until the HTTP API accepts transactions. */
   readonly api?: boolean;
 }
 
@@ -40,6 +41,21 @@ export async function createTable(origin: string, options: TableOptions & { seat
   const text = await response.text();
   if (response.status !== 201) throw new Error(`The server did not create the table: ${response.status} ${text}`);
   return JSON.parse(text).code;
+}
+
+/** Waits until the server's gateway follows the table, and runs its Ethereum chain if it has one. */
+export async function untilServed(origin: string, code: string, { params }: TableOptions): Promise<void> {
+  const endMs = performance.now() + JOIN_MS;
+  for (;;) {
+    const response = await fetch(`${origin}/api/v1/ready?table=${code}`, { signal: AbortSignal.timeout(JOIN_MS) });
+    const text = await response.text();
+    // A gateway that has archived every block refuses only for reasons that a test has chosen, such as `submitters`.
+    if (response.ok || (params?.evm === undefined && text.includes('"archived":true'))) return;
+    if (performance.now() > endMs)
+      throw new Error(`The table's HTTP API is not ready after ${JOIN_MS} ms: ${response.status} ${text}`);
+    // Each request counts against the rate limit that the test's app needs.
+    await setTimeout(5 * POLL_MS);
+  }
 }
 
 export async function visit({ page }: Tab, link: string): Promise<void> {

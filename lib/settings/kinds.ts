@@ -2,6 +2,7 @@
  * The kinds of value that a variable can have, each with its usual spellings. The command `health` uses them without the
  * schemas, because it runs all the time in a container, and loading the schemas would add half to its cost.
  */
+import { LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 
@@ -94,7 +95,8 @@ export function apiKeys(list: string): Result<ReadonlyMap<string, string>, strin
 export function origins(list: string): Result<readonly string[] | "*", string> {
   const parts = partsOf(list);
   if (parts.includes("*")) return parts.length === 1 ? ok("*") : err("want either * or a list of origins");
-  const wrong = parts.find((part) => !URL.canParse(part) || new URL(part).href !== `${new URL(part).origin}/`);
+  const named = parts.filter((part) => part !== LOOPBACK_ORIGINS);
+  const wrong = named.find((part) => !URL.canParse(part) || new URL(part).href !== `${new URL(part).origin}/`);
   if (wrong !== undefined) return err(`got ${wrong} in API_ORIGINS, want an origin such as https://app.example.org`);
-  return ok(parts.map((part) => new URL(part).origin));
+  return ok(parts.map((part) => (part === LOOPBACK_ORIGINS ? part : new URL(part).origin)));
 }

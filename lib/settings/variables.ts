@@ -147,7 +147,7 @@ export const GATEWAY = {
     schema: kind(oneOf(["all", "keys"]), "all"),
   },
   API_ORIGINS: {
-    what: "origins allowed by CORS, comma-separated, such as https://app.example.org, or *",
+    what: "origins allowed by CORS, comma-separated, such as https://app.example.org or loopback (any local port), or *",
     schema: kind(origins, []),
   },
   ...SHARED,

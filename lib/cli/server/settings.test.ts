@@ -131,6 +131,7 @@ test.each([
   [{ TRUST_PROXY: "2" }, { TRUST_PROXY: false, warnings: [expect.stringContaining("got TRUST_PROXY 2")] }],
   [{ ICE_SERVERS: "[]", STUN_PORT: "3479" }, { stunPort: null }],
   [{ HSTS: "max-age=1;\u00a0preload" }, { HSTS: "max-age=1; preload" }],
+  [{ API_ORIGINS: "loopback, https://app.example" }, { API_ORIGINS: ["loopback", "https://app.example"] }],
   [{ API_ORIGINS: "https://App.example/" }, { API_ORIGINS: ["https://app.example"] }],
 ])("the environment %j is understood", (env, meant) => expect(read(env)).toMatchObject(meant));
 

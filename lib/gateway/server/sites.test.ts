@@ -1,6 +1,6 @@
 /** Which pages count as the server's own, behind a proxy that rewrites Host to the server's local address. */
 import { expect, test } from "vitest";
-import { siteRefusal } from "./sites";
+import { siteHeaders, siteRefusal } from "./sites";
 
 const PROXIED = { host: "localhost:3000", "x-forwarded-host": "table.example" };
 
@@ -32,4 +32,21 @@ test.each([
     "x-forwarded-proto": "https",
   };
   expect(siteRefusal([], { url: "/api/v1/health", headers })?.code).toBe(code);
+});
+
+test.each([
+  ["http://localhost:5173", true],
+  ["https://localhost", true],
+  ["http://127.0.0.1:8080", true],
+  ["http://[::1]:8080", true],
+  ["http://localhost.example:5173", false],
+  ["http://127.0.0.1.example", false],
+  ["http://192.168.1.5:5173", false],
+  ["loopback", false],
+  ["null", false],
+])("API_ORIGINS=loopback allows only local pages, and the default allows none (%s: %s)", (origin, isAllowed) => {
+  const request = { url: "/api/v1/health", headers: { host: "127.0.0.1:3000", origin } };
+  expect(siteRefusal(["loopback"], request)?.code).toBe(isAllowed ? undefined : "foreign-origin");
+  expect(siteHeaders(["loopback"], request)["access-control-allow-origin"]).toBe(isAllowed ? origin : undefined);
+  expect(siteRefusal([], request)?.code).toBe("foreign-origin");
 });

@@ -3,7 +3,7 @@
  * names get CORS headers. Requests from other sites are refused before they have an effect (CSRF).
  */
 
-import { isLoopback } from "@/lib/base/loopback";
+import { isLoopback, LOOPBACK_ORIGINS } from "@/lib/base/loopback";
 import { type ApiRefusal, refuse } from "@/lib/gateway/problems";
 import type { Settings } from "@/lib/gateway/settings";
 import { KEY_HEADER } from "@/lib/network/http/credential";
@@ -52,7 +52,11 @@ export const mayCauseFaults = (origins: Origins, { headers: { origin }, url }: R
   origin === undefined || isAllowed(origins, origin, url);
 
 const isAllowed = (origins: Origins, origin: string, url = ""): boolean =>
-  origins === "*" || origins.includes(origin) || (isRpcUrl(url) && isUsersOwn(origin));
+  origins === "*" ||
+  origins.some((listed) => (listed === LOOPBACK_ORIGINS ? LOCAL_PAGE.test(origin) : listed === origin)) ||
+  (isRpcUrl(url) && isUsersOwn(origin));
+
+const LOCAL_PAGE = /^https?:\/\/(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/;
 
 const EXTENSIONS = ["chrome-extension:", "moz-extension:", "safari-web-extension:"];
 
