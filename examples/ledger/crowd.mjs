@@ -19,7 +19,7 @@ if (!["submit", "follow"].includes(task) || !(Number(number) > 0)) {
   console.error("Usage: node crowd.mjs submit LINK COUNT, or node crowd.mjs follow LINK HEIGHT");
   process.exit(1);
 }
-const client = createClient({ url: link, table: link, networkId: link, timeoutMs: 120_000 });
+const client = createClient(link, { timeoutMs: 120_000 });
 const { networkId } = await client.getTable();
 const state = emptyState(networkId);
 const receiver = keyOf(generateKeyPairSync("ed25519"));

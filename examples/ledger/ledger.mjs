@@ -20,7 +20,7 @@ const saved = readState();
 // With the checkpoint, the client refuses a chain that does not continue the saved state.
 let point = saved !== null && link.includes(saved.networkId) ? saved.checkpoint : null;
 const checkpoint = { load: () => point, save: (newer) => (point = newer) };
-const client = createClient({ url: link, table: link, networkId: link, checkpoint });
+const client = createClient(link, { checkpoint });
 const { networkId } = await client.getTable();
 const state = saved?.networkId === networkId ? saved : emptyState(networkId);
 

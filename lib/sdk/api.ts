@@ -4,7 +4,7 @@
  */
 import type { Block, Checkpoint, Head, Opening, Receipt, Submitted, Table, TransactionState } from "./values";
 
-/** The options of `createClient`. */
+/** The options of `createClient`. After a link, leave out `url` and `table`. */
 export interface ClientOptions {
   /**
    * The server's URL, such as `https://table.example.org`, or the link of a table on that server. The URL may include a
@@ -22,7 +22,7 @@ export interface ClientOptions {
    * and the SDK warns once on the console.
    */
   readonly networkId?: string;
-  /** Set it to trust the server's network ID without a warning. Default: false. */
+  /** Set it to trust the server's network ID, without an error or a warning, if the link has none. Default: false. */
   readonly allowUnknownNetwork?: boolean;
   /**
    * An API key, for gateways that require one. The client sends it as `Authorization: Bearer`, or as `X-API-Key` if
@@ -44,6 +44,9 @@ export interface ClientOptions {
   /** Called with the error each time a failed request is about to be retried. */
   readonly onRetry?: (error: Error) => void;
 }
+
+/** The options that can follow a table's link, which gives `url` and `table`. */
+export type LinkOptions<Options extends ClientOptions = ClientOptions> = Omit<Options, "url" | "table">;
 
 /** Storage for one checkpoint, which your program provides. */
 export interface CheckpointStore {

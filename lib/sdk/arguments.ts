@@ -1,9 +1,9 @@
 /** Validates the arguments of the SDK's calls. Every function throws a RoundtableError with the code `malformed`. */
 import { withoutPassword } from "@/lib/base/address";
-import { hexIn, identityIn, tableLinkIn } from "@/lib/base/pasted";
+import { hexIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import { fields, id, integer, Misformed, orNull } from "@/lib/protocol/lightClient/forms";
-import type { ClientOptions, RangeOptions, WatchOptions } from "./api";
+import type { ClientOptions, LinkOptions, RangeOptions, WatchOptions } from "./api";
 import type { Range } from "./blocks";
 import { malformed } from "./refusals";
 import type { Checkpoint } from "./values";
@@ -20,6 +20,21 @@ export interface WantedTable {
   readonly networkId?: string;
   /** A block that its chain has to have, if its link names one. */
   readonly block?: { readonly height: number; readonly blockId: string };
+}
+
+/** The options that a table's link stands for. An options object is returned as it is. */
+export function optionsOf<T extends ClientOptions>(given: string | T, more?: LinkOptions<T>): T {
+  if (typeof given === "object" && given !== null) return given;
+  const url = typeof given === "string" ? serverIn(given) : undefined;
+  if (url === undefined || tableLinkIn(given) === null)
+    throw malformed(`got link ${shown(given)}, want a table's link, such as https://<server>/r/<code>#<network ID>`);
+  const options = { ...more, url, table: given } as T;
+  const { table, networkId } = tableOf(options);
+  if (networkId === undefined && options.allowUnknownNetwork !== true)
+    throw malformed(
+      `got a link to table ${table} without a network ID after its #, want the whole link. ${QUOTE_THE_LINK}`,
+    );
+  return options;
 }
 
 export function tableOf({

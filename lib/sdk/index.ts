@@ -1,5 +1,6 @@
 /** `roundtable-sdk`: submits transactions to a Roundtable table, and reads and verifies its blocks. */
-import type { Client, ClientOptions } from "./api";
+import type { Client, ClientOptions, LinkOptions } from "./api";
+import { optionsOf } from "./arguments";
 import * as client from "./client";
 import * as receipt from "./receipt";
 import type { Receipt } from "./values";
@@ -13,13 +14,21 @@ export type * from "./values";
  * Creates a client for one table. The client sends no request until you call one of its methods.
  *
  * @example
- * const client = createClient({ url: link, table: link, timeoutMs: 10_000 });
+ * const client = createClient(link, { timeoutMs: 10_000 });
  * console.log((await client.getTable()).networkId);
- * @param options A `ClientOptions`. `url` and `table` are required, and both accept the table's link.
+ * @param link The table's link. The client verifies every response against the network ID after the link's `#`, and
+ * against the block that the link names, if any. To name the server and the table separately, pass a `ClientOptions`
+ * as the only argument.
+ * @param options A `ClientOptions` without `url` and `table`.
  * @returns A client with the methods described below.
- * @throws `malformed` if an option is invalid.
+ * @throws `malformed` if an option is invalid, or if the link lacks its network ID and the options have neither
+ * `networkId` nor `allowUnknownNetwork`.
  */
-export const createClient: (options: ClientOptions) => Client = client.createClient;
+export function createClient(link: string, options?: LinkOptions): Client;
+export function createClient(options: ClientOptions): Client;
+export function createClient(given: string | ClientOptions, more?: LinkOptions): Client {
+  return client.createClient(optionsOf(given, more));
+}
 
 /**
  * Verifies a saved receipt offline. A valid receipt proves that some transaction is final, so compare the returned

@@ -1,6 +1,6 @@
 /** A link in a .env file loses its network ID at the #. */
 import { afterEach, expect, test, vi } from "vitest";
-import type { ClientOptions } from "./api";
+import type { ClientOptions, LinkOptions } from "./api";
 // Compiled here, so that no test spends its time on that.
 import "./viem";
 
@@ -13,16 +13,20 @@ afterEach(() => {
 });
 
 /** Each is loaded anew, as by a program that has not been warned yet. */
-async function entryPoint(name: string): Promise<(options: ClientOptions) => Promise<unknown>> {
+async function entryPoint(
+  name: string,
+): Promise<(given: ClientOptions | string, more?: LinkOptions) => Promise<unknown>> {
   vi.resetModules();
   vi.stubGlobal("fetch", async () =>
     Response.json({ code: "unknown-table", detail: "", retryable: false }, { status: 404 }),
   );
   const call = Object({ ...(await import("./index")), ...(await import("./viem")) })[name];
-  return async (options) => call(options);
+  return async (given, more) => call(given, more);
 }
 
-test.each(["createClient", "verifyingTransport", "sealedTransport", "getChain", "getSettledChain"])(
+const ENTRY_POINTS = ["createClient", "verifyingTransport", "sealedTransport", "getChain", "getSettledChain"];
+
+test.each(ENTRY_POINTS)(
   "%s warns once if its URL lacks a network ID, and throws if such a URL is passed as networkId",
   async (name) => {
     const [call, warn] = [await entryPoint(name), vi.spyOn(console, "warn").mockReturnValue()];
@@ -41,3 +45,19 @@ test.each(["createClient", "verifyingTransport", "sealedTransport", "getChain", 
     expect(warn.mock.calls).toEqual([[expect.stringContaining("no network ID for table 7QK4MZ2X")]]);
   },
 );
+
+test.each(ENTRY_POINTS)("%s takes a link alone, and throws if the link lacks a network ID", async (name) => {
+  const [call, warn] = [await entryPoint(name), vi.spyOn(console, "warn").mockReturnValue()];
+  const codeOf = (...given: Parameters<typeof call>) =>
+    call(...given).then(
+      () => "none",
+      ({ code }) => code,
+    );
+  const usual = await codeOf({ url: WHOLE, table: WHOLE, networkId: WHOLE });
+  expect(await codeOf(WHOLE)).toBe(usual);
+  expect(await codeOf(CUT, { allowUnknownNetwork: true })).toBe(usual);
+  expect(await codeOf(CUT, { networkId: "ab".repeat(32) })).toBe(usual);
+  expect(await codeOf(WHOLE, { timeoutMs: Number.NaN })).toBe("malformed");
+  await expect(call(CUT)).rejects.toThrow(/^malformed.*without a network ID.*quotes/);
+  expect(warn).not.toHaveBeenCalled();
+});

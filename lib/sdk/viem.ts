@@ -7,9 +7,9 @@ import {
   MethodNotSupportedRpcError,
   type Transport,
 } from "viem";
-import { durationOf } from "./arguments";
+import { durationOf, optionsOf } from "./arguments";
 import { RoundtableError } from "./error";
-import { type ClientOptions, createClient } from "./index";
+import { type ClientOptions, createClient, type LinkOptions } from "./index";
 import { malformed, stale } from "./refusals";
 import { settlementOf } from "./viemBridge";
 import { endpointOf, evmOf } from "./viemEndpoint";
@@ -25,10 +25,13 @@ const MULTICALL3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
  * Reads the viem definition of a table's Ethereum chain. With it, viem polls every 500 ms instead of every 4 seconds.
  * If the chain settles on a Layer 1, the definition is that of `getSettledChain`, but lacks the portal until that is deployed.
  *
- * @param options As for `createClient`. The definition's RPC URL has neither `key` nor a password.
+ * @param link With `options`, as for `createClient`. The definition's RPC URL has neither `key` nor a password.
  * @throws RoundtableError `no-ethereum` if the table has no Ethereum chain, and otherwise as `getTable`.
  */
-export async function getChain(options: ClientOptions): Promise<Chain> {
+export function getChain(link: string, options?: LinkOptions): Promise<Chain>;
+export function getChain(options: ClientOptions): Promise<Chain>;
+export async function getChain(given: string | ClientOptions, more?: LinkOptions): Promise<Chain> {
+  const options = optionsOf(given, more);
   const table = await createClient(options).getTable();
   const { rules, chainId, l1 } = evmOf(table);
   // Unlike the table's code, the network ID never names another chain later.
@@ -59,7 +62,10 @@ export type SettledChain = Chain & {
  *
  * @throws RoundtableError `no-ethereum` if the table has no such chain, and `stale` until the validators have seen the portal on the L1.
  */
-export async function getSettledChain(options: ClientOptions): Promise<SettledChain> {
+export function getSettledChain(link: string, options?: LinkOptions): Promise<SettledChain>;
+export function getSettledChain(options: ClientOptions): Promise<SettledChain>;
+export async function getSettledChain(given: string | ClientOptions, more?: LinkOptions): Promise<SettledChain> {
+  const options = optionsOf(given, more);
   const chain = await getChain(options);
   if (chain.sourceId === undefined)
     throw new RoundtableError("no-ethereum", "this table's Ethereum chain has no Layer 1");
@@ -88,10 +94,13 @@ export interface VerifyingOptions extends ClientOptions {
  * A viem transport that checks accounts, `eth_call`, blocks, transactions, receipts and logs against what a quorum has signed.
  * After a failed check, `error.walk()` returns a `RoundtableError`.
  *
- * @param options As for `createClient`. `timeoutMs` also bounds the wait for a certificate.
+ * @param link With `options`, as for `createClient`. `timeoutMs` also bounds the wait for a certificate.
  * @throws RoundtableError `malformed` if an option is invalid.
  */
-export function verifyingTransport(options: VerifyingOptions): Transport {
+export function verifyingTransport(link: string, options?: LinkOptions<VerifyingOptions>): Transport;
+export function verifyingTransport(options: VerifyingOptions): Transport;
+export function verifyingTransport(given: string | VerifyingOptions, more?: LinkOptions<VerifyingOptions>): Transport {
+  const options = optionsOf(given, more);
   const { stateAgeMaxMs: ageMs } = options;
   // This only checks the options, so that a mistake shows before the first read.
   createClient(options);
@@ -141,10 +150,13 @@ const OTHER_SENDING = /_send/;
  * A viem transport that seals each signed transaction in this process, and resolves when the transaction has been executed.
  * Other requests go to the gateway's JSON-RPC endpoint, so `eth_call` and `simulateContract` reveal their call.
  *
- * @param options As for `createClient`. `timeoutMs` also bounds each wait of a transaction.
+ * @param link With `options`, as for `createClient`. `timeoutMs` also bounds each wait of a transaction.
  * @throws RoundtableError `malformed` if an option is invalid.
  */
-export function sealedTransport(options: SealedOptions): Transport {
+export function sealedTransport(link: string, options?: LinkOptions<SealedOptions>): Transport;
+export function sealedTransport(options: SealedOptions): Transport;
+export function sealedTransport(given: string | SealedOptions, more?: LinkOptions<SealedOptions>): Transport {
+  const options = optionsOf(given, more);
   const rpc = endpointOf(options).transport({}).request;
   const sender = createSender(createClient(options), rpc, options.timeoutMs);
 
