@@ -13,7 +13,10 @@ test("each edge case fails one round for its reason, and no transaction is lost 
     ["sign", { reason: "no-quorum", proposer: expect.any(String), signers: [] }],
   ] as const) {
     for (const tab of tabs) sent.push((await tab.submit(`${tab.name} before ${step}`)).id);
-    const failed = await roundtable.failRound(step);
+    const during = async () => void sent.push((await ada.submit(`during ${step}`)).id);
+    const failed = await roundtable.failRound(step, { during });
+    expect(failed.waiting).toContain(sent.at(-1));
+    await expect.poll(() => ada.transaction(failed.waiting[0] ?? "")).toMatchObject({ height: failed.height });
     for (const tab of tabs) sent.push((await tab.submit(`${tab.name} after ${step}`)).id);
     expect(failed).toMatchObject(wanted);
     const next = await ada.round(failed.height);

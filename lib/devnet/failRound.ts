@@ -1,15 +1,17 @@
-/** Makes one round fail, by playing the lab's scenario for an edge case of the whitepaper up to the failure. */
+/** Makes one round fail. Without an action of the test (failDuring.ts), it plays the lab's scenario for that edge case. */
 
 import { present } from "@/lib/base/assert";
 import { committerSilent } from "@/lib/lab/scenarios/committerSilent";
-import { advance, beginPlay, type Play, type Sight } from "@/lib/lab/scenarios/play";
+import { advance, beginPlay, type Sight } from "@/lib/lab/scenarios/play";
 import { proposerSilent } from "@/lib/lab/scenarios/proposerSilent";
 import { type Scenario, unmet } from "@/lib/lab/scenarios/scenario";
 import { shortOfQuorum } from "@/lib/lab/scenarios/shortOfQuorum";
 import { explain, plain } from "@/lib/page/selectors/explain";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
-import { type Round, roundsIn } from "./rounds";
+import type { View } from "@/lib/trace/view";
+import { type FailedRound, type FailRoundOptions, failDuring, TIMEOUT_MS } from "./failDuring";
+import { roundsIn } from "./rounds";
 import { sleep } from "./sleep";
 import { isOpen, type Validator } from "./validator";
 
@@ -17,9 +19,9 @@ import { isOpen, type Validator } from "./validator";
 export type RoundStep = "commit" | "propose" | "sign";
 
 const EDGE_CASES = {
-  commit: { scenario: committerSilent, reason: "no-commitment" },
-  propose: { scenario: proposerSilent, reason: "no-proposal" },
-  sign: { scenario: shortOfQuorum, reason: "no-quorum" },
+  commit: { scenario: committerSilent, reason: "no-commitment", what: "commitment" },
+  propose: { scenario: proposerSilent, reason: "no-proposal", what: "proposal" },
+  sign: { scenario: shortOfQuorum, reason: "no-quorum", what: "attestation" },
 } as const;
 
 const LOOK_MS = 100;
@@ -29,20 +31,51 @@ const READY_MS = 5_000;
 const STALLED = { deadlines: 3, minMs: 10_000 };
 
 /** @throws Error with the cause, unless a round has failed for the step's reason */
-export async function failRound(validators: readonly Validator[], step: RoundStep): Promise<Round> {
+export async function failRound(
+  validators: readonly Validator[],
+  step: RoundStep,
+  { during, timeout = TIMEOUT_MS.default }: FailRoundOptions = {},
+): Promise<FailedRound> {
   if (!Object.hasOwn(EDGE_CASES, step))
     throw new TypeError(`failRound got ${JSON.stringify(step)}, want "commit", "propose" or "sign".`);
-  const { scenario, reason } = EDGE_CASES[step];
+  if (during !== undefined && typeof during !== "function")
+    throw new TypeError("The option during of failRound must be a function, such as () => button.click().");
+  if (!(timeout > 0 && timeout <= TIMEOUT_MS.max))
+    throw new TypeError(`failRound got a timeout of ${timeout} ms, want 1 to ${TIMEOUT_MS.max}.`);
+  const { scenario, reason, what } = EDGE_CASES[step];
   const refusal = (why: string) => new Error(`No round has failed with the reason ${reason}. ${why}`);
   const running = await runningOf(validators, scenario);
   if (typeof running === "string") throw refusal(running);
-  const { play, sight } = await playToFailure(running, scenario);
-  const failed = roundsIn(sight.view).find((it) => it.height === play.failed?.height && it.round === play.failed.round);
-  if (failed?.reason === reason) return failed;
-  if (failed) throw refusal(`Round ${failed.round} of block ${failed.height} has failed with ${failed.reason}.`);
-  const why = play.why === null ? "The table stands still." : `The scenario has ended (${play.why}).`;
-  throw refusal(`${why} ${plain(explain(sight.view, sight.nowMs), sight.nowMs)}`);
+  const look = watch(running, refusal);
+  const failed = during
+    ? await failDuring({ running, look }, what, during, timeout)
+    : await playToFailure(running, look, scenario, refusal);
+  if (failed.reason === reason) return failed;
+  const end = failed.reason === null ? "has become final" : `has failed with ${failed.reason}`;
+  throw refusal(`Round ${failed.round} of block ${failed.height} ${end}.`);
 }
+
+type Refusal = (why: string) => Error;
+
+/** Returns a function that reads the table, keeps it out of idle mode, and throws if it stands still. */
+function watch(running: Running, refusal: Refusal): () => Promise<View> {
+  // The first seats get the faults.
+  const observer = present([...running.values()].at(-1), "a running validator");
+  let [place, movedMs] = ["", 0];
+  return async () => {
+    const view = await observer.view();
+    const { round, deadlineMs = 0 } = currentRound(view) ?? {};
+    if (place !== `${view.height}/${round}`) {
+      [place, movedMs] = [`${view.height}/${round}`, performance.now()];
+      await observer.exitIdle();
+    }
+    if (performance.now() - movedMs > Math.max(STALLED.minMs, STALLED.deadlines * deadlineMs))
+      throw refusal(`The table stands still. ${stateWords(view)}`);
+    return view;
+  };
+}
+
+const stateWords = (view: View): string => plain(explain(view, Date.now()), Date.now());
 
 /** By seat. */
 type Running = ReadonlyMap<number, Validator>;
@@ -64,37 +97,38 @@ async function runningOf(validators: readonly Validator[], scenario: Scenario): 
 }
 
 /** The scenario's own transactions are left out, so that the log has only those of the test. */
-async function playToFailure(running: Running, scenario: Scenario): Promise<{ play: Play; sight: Sight }> {
-  // A scenario gives its faults to the first seats of the cast.
-  const observer = present([...running.values()].at(-1), "a running validator");
-  const look = async (): Promise<Sight> => ({
-    view: await observer.view(),
+async function playToFailure(
+  running: Running,
+  look: () => Promise<View>,
+  scenario: Scenario,
+  refusal: Refusal,
+): Promise<FailedRound> {
+  const sightOf = (view: View): Sight => ({
+    view,
     nowMs: Date.now(),
     cast: [...running.keys()],
     liars: [],
     views: new Map(),
   });
   const faults: (readonly [Validator, ActiveFault])[] = [];
-  let sight = await look();
-  let play = beginPlay(scenario, sight);
+  let view = await look();
+  let play = beginPlay(scenario, sightOf(view));
   try {
-    for (let place = "", movedMs = 0; ; sight = await sleep(LOOK_MS).then(look)) {
-      const next = advance(play, sight);
+    for (; ; view = await sleep(LOOK_MS).then(look)) {
+      const next = advance(play, sightOf(view));
       play = next.play;
-      if (play.failed !== null || play.state !== "running") break;
+      const { failed, state, why } = play;
+      const round = roundsIn(view).find((it) => it.height === failed?.height && it.round === failed.round);
+      // Not enumerable, so that the result equals the same round from `rounds()`.
+      if (round !== undefined)
+        return Object.defineProperty({ ...round, waiting: [] }, "waiting", { enumerable: false });
+      if (state !== "running") throw refusal(`The scenario has ended (${why}). ${stateWords(view)}`);
       for (const act of next.acts) {
         if (act.type !== "inject") continue;
         const validator = present(running.get(act.seat), "a validator of the cast");
         faults.push([validator, await validator.inject(act.fault)]);
       }
-      const { round, deadlineMs = 0 } = currentRound(sight.view) ?? {};
-      if (place !== `${sight.view.height}/${round}`) {
-        [place, movedMs] = [`${sight.view.height}/${round}`, performance.now()];
-        await observer.exitIdle();
-      }
-      if (performance.now() - movedMs > Math.max(STALLED.minMs, STALLED.deadlines * deadlineMs)) break;
     }
-    return { play, sight };
   } finally {
     await Promise.allSettled(faults.map(([validator, fault]) => validator.heal(fault)));
   }

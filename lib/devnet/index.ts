@@ -3,6 +3,7 @@ import { type Devnet, type EvmDevnet, launchDevnet } from "./devnet";
 import type { DevnetOptions } from "./options";
 
 export type { Devnet, EvmDevnet, Outage } from "./devnet";
+export type { FailedRound, FailRoundOptions } from "./failDuring";
 export type { RoundStep } from "./failRound";
 export type { DevnetOptions } from "./options";
 export type { Reason, Round } from "./rounds";

@@ -13,7 +13,17 @@ import { afterTest, withSharedDevnet } from "./devnets";
 import { allowOwnDevnet, type DevnetNames, type RoundtableTest } from "./ownDevnet";
 import { type Roundtable, withRoundtable } from "./roundtable";
 
-export type { Devnet, DevnetOptions, EvmDevnet, Outage, Reason, Round, RoundStep } from "@/lib/devnet/index";
+export type {
+  Devnet,
+  DevnetOptions,
+  EvmDevnet,
+  FailedRound,
+  FailRoundOptions,
+  Outage,
+  Reason,
+  Round,
+  RoundStep,
+} from "@/lib/devnet/index";
 export type { Validator } from "@/lib/devnet/validator";
 export type { ActiveFault, Fault } from "@/lib/trace/fault";
 export type { TraceEvent, TxStatus } from "@/lib/trace/trace";

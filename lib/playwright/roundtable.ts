@@ -3,9 +3,9 @@ import type { BrowserContext, TestInfo } from "@playwright/test";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { countOf } from "@/lib/base/words";
 import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/devnet/devnet";
+import type { FailedRound, FailRoundOptions } from "@/lib/devnet/failDuring";
 import { failRound, type RoundStep } from "@/lib/devnet/failRound";
 import type { DevnetOptions } from "@/lib/devnet/options";
-import type { Round } from "@/lib/devnet/rounds";
 import { isOpen, partition, type Several, type Validator } from "@/lib/devnet/validator";
 import { healDevnet, readyDevnet, sharedDevnets } from "./devnets";
 import { approversIn, seatLatecomer } from "./join";
@@ -23,8 +23,12 @@ export interface Roundtable {
   watch(table: Tab | Pick<Devnet, "link" | "code">): Promise<Tab>;
   /** Opens a latecomer's tab, and has the running validators approve a new seat for it. Resolves when it validates. If the test has several tables, pass a tab of one. */
   join(table?: Tab): Promise<Tab>;
-  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. Rejects with the cause if no round fails for that reason. If the test has several tables, pass a validator or a devnet. */
-  failRound(step: RoundStep, table?: Validator | Pick<Devnet, "validators">): Promise<Round>;
+  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. If the test has several tables, pass a validator or a devnet. */
+  failRound(
+    step: RoundStep,
+    tableOrOptions?: Validator | Pick<Devnet, "validators"> | FailRoundOptions,
+    options?: FailRoundOptions,
+  ): Promise<FailedRound>;
   /** Starts a devnet for this test: validators without a browser, and a gateway. */
   devnet<Seats extends number = 4, HasEvm extends boolean = false>(
     options?: DevnetOptions<Seats, HasEvm>,
@@ -95,12 +99,13 @@ export async function withRoundtable(
     await seatLatecomer(tab, approvers);
     return tab;
   }
-  async function fail(step: RoundStep, at?: Validator | Pick<Devnet, "validators">): Promise<Round> {
-    if (at && "validators" in at) return failRound(at.validators, step);
+  const fail: Roundtable["failRound"] = async (step, given, last) => {
+    if (given && "validators" in given) return failRound(given.validators, step, last);
+    const [at, options] = given && "inject" in given ? [given, last] : [undefined, given ?? last];
     const own = [...opened, ...(await validatorsOf(devnets))];
     const all = at === undefined && own.length > 0 ? own : [...own, ...(await validatorsOf(sharedDevnets()))];
-    return failRound(chosen("failRound", all, at), step);
-  }
+    return failRound(chosen("failRound", all, at), step, options);
+  };
   async function devnet(options: DevnetOptions = {}): Promise<Devnet> {
     const launched = launchDevnet(options);
     devnets.push(launched);

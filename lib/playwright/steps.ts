@@ -27,7 +27,7 @@ export function withSteps<T extends object>(
     const method: unknown = Reflect.get(target, name);
     if (typeof method !== "function") continue;
     Reflect.set(target, name, async (...args: unknown[]) => {
-      const call = () => withoutSteps(() => method(...args));
+      const call = () => withoutSteps(() => method(...args.map(withOwnSteps)));
       // A boxed step points to the line that has called this function. The `await` keeps this frame on the stack.
       return inStep.getStore() || !isInTest()
         ? call()
@@ -35,6 +35,12 @@ export function withSteps<T extends object>(
     });
   }
   return target;
+}
+
+/** The calls in the option `during` are the test's own, so they are steps again. */
+function withOwnSteps(argument: unknown): unknown {
+  const { during, timeout } = Object(argument);
+  return typeof during === "function" ? { during: () => inStep.exit(during), timeout } : argument;
 }
 
 function isInTest(): boolean {

@@ -37,6 +37,7 @@ const TYPED_FILES = [
   "lib/devnet/devnet.ts",
   "lib/devnet/options.ts",
   "lib/devnet/rounds.ts",
+  "lib/devnet/failDuring.ts",
 ];
 
 export interface Page {
