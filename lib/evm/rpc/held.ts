@@ -152,5 +152,8 @@ export function checkEntry(held: Held, entry: Entry, baseFee: bigint): void {
 /** A full pool still accepts a replacement that is only longer by its higher fees. */
 const REPLACEMENT_SLACK_BYTES = 8;
 
-/** At least 10 % more. A tip of 0 may stay 0, because tips buy nothing. */
-const outbids = (offer: bigint, old: bigint): boolean => offer * 10n >= old * 11n;
+/**
+ * As in geth: 10 % more, rounded down, and at least 1 wei more. Unlike in geth, a tip of 0 may stay 0, because tips buy
+ * nothing. A fee cap is never 0.
+ */
+const outbids = (offer: bigint, old: bigint): boolean => old === 0n || (offer > old && offer >= (old * 11n) / 10n);

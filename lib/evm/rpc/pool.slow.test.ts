@@ -264,6 +264,24 @@ test("replacing a pending transaction requires a fee that is at least 10 percent
   expect(await call("eth_getTransactionByHash", second)).toMatchObject({ hash: second });
 });
 
+test.each([
+  ["both fees 10 % higher, rounded down", [2_000_000_014n, 1_019n], [2_200_000_015n, 1_120n], true],
+  ["a fee cap 1 wei below that", [2_000_000_014n, 1_019n], [2_200_000_014n, 2_000n], false],
+  ["a tip 1 wei below that", [2_000_000_014n, 1_019n], [4_000_000_000n, 1_119n], false],
+  ["tiny fees that are 1 wei higher", [9n, 1n], [10n, 2n], true],
+  ["the same tiny fee cap", [9n, 1n], [9n, 2n], false],
+  ["the same tiny tip", [9n, 1n], [10n, 1n], false],
+  ["a tip that stays 0", [100n, 0n], [110n, 0n], true],
+] as const)("the pool decides on a replacement with %s", async (_, old, offer, isAccepted) => {
+  const { sendAll } = await setUp();
+  const offers = [old, offer].map(([maxFeePerGas, maxPriorityFeePerGas]) =>
+    pay(1, { maxFeePerGas, maxPriorityFeePerGas }),
+  );
+  const hash = expect.stringMatching(/^0x/);
+  const answers = await sendAll(...(await Promise.all(offers)));
+  expect(answers).toEqual([hash, isAccepted ? hash : "replacement transaction underpriced"]);
+});
+
 test("when eth_sendRawTransactionSync times out, it fails with code 4 and the transaction hash", async () => {
   const { call } = await setUp();
   const waiting = call("eth_sendRawTransactionSync", hexOf(await pay(1)), 500).catch((error: unknown) => error);
