@@ -55,11 +55,12 @@ export async function transact(call: Call, privateKey: Hex, request: Request): P
 /** Resolves to the transaction's hash, without waiting for its execution. */
 export async function send(call: Call, privateKey: Hex, request: Request): Promise<Hex> {
   const from = addressOf(privateKey);
-  const [gas, { fees }, chainId, nonce] = await Promise.all([
-    gasFor(call, from, request),
+  const nonce = await quantity(call, "eth_getTransactionCount", from, "pending");
+  const [gas, { fees }, chainId] = await Promise.all([
+    // With the nonce, the L2 estimates after the account's pending transactions, and refuses a call that would revert there.
+    gasFor(call, from, { ...request, nonce }),
     marketOf(call),
     quantity(call, "eth_chainId"),
-    quantity(call, "eth_getTransactionCount", from, "pending"),
   ]);
   const raw = signed(privateKey, { ...request, ...fees, gas, nonce, chainId: Number(chainId) });
   return (await call("eth_sendRawTransaction", [raw])) as Hex;
@@ -77,10 +78,11 @@ export const receiptOf = async (call: Call, hash: Hex): Promise<Receipt | null> 
 export async function gasFor(
   call: Call,
   from: Hex,
-  { to, data = "0x", value = 0n }: Request,
+  { to, data = "0x", value = 0n, nonce }: Request & { readonly nonce?: bigint },
   ...block: readonly Hex[]
 ): Promise<bigint> {
-  const estimate = await quantity(call, "eth_estimateGas", { from, to, data, value: fromNumber(value) }, ...block);
+  const fields = { from, to, data, value: fromNumber(value), ...(nonce !== undefined && { nonce: fromNumber(nonce) }) };
+  const estimate = await quantity(call, "eth_estimateGas", fields, ...block);
   const gas = (estimate * 6n) / 5n;
   return estimate <= GAS_MAX && gas > GAS_MAX ? GAS_MAX : gas;
 }

@@ -19,7 +19,8 @@ export function signRequest({ chain, pool, methods }: Extended, request: unknown
   const { call, nonce } = parseCall(chain, request);
   const given = parseRecord(request, "transaction");
   const amount = (name: string) => (isAbsent(given[name]) ? null : parseQuantity(given[name], name));
-  const wantedGas = amount("gas") ?? BigInt(String(present(methods.eth_estimateGas, "eth_estimateGas")([request])));
+  const wantedGas =
+    amount("gas") ?? BigInt(String(present(methods.eth_estimateGas, "eth_estimateGas")([request, "pending"])));
   // Hardhat 2 sends its own network's block gas limit with every transaction, and means "enough".
   const gas = Math.min(Number(wantedGas), TRANSACTION_GAS_MAX, chain.params().gasLimit);
   const [price, feeCap] = [amount("gasPrice"), amount("maxFeePerGas")];

@@ -1,7 +1,7 @@
 /** `eth_call` and `eth_estimateGas`. Both run untrusted code, so gas bounds each run and time bounds the search. */
 import type { Hex } from "ox/Hex";
 import type { EvmChain } from "@/lib/evm/chain/types";
-import type { AccountOverride, Call, CallResult, SkipReason } from "@/lib/evm/engine/types";
+import type { AccountOverride, Call, CallResult, SignedTransaction, SkipReason } from "@/lib/evm/engine/types";
 import { TARIFF } from "@/lib/evm/engine/work";
 import { SKIP_TEXTS } from "./admission";
 import { type CallChain, type CallRequest, callIn, parseCall } from "./callFields";
@@ -10,8 +10,9 @@ import { CODES, RpcError, refused } from "./errors";
 import { SUGGESTED_TIP } from "./fees";
 import { SEARCH_MS_MAX, TRANSACTION_GAS_MAX } from "./limits";
 import { type NextBlock, nextBlock, type Setting } from "./nextBlock";
-import { bytesOf, isLatest, type Methods, parseState, quantity } from "./params";
+import { bytesOf, isAbsent, isLatest, type Methods, parseState, quantity } from "./params";
 import type { Pool } from "./pool";
+import { decodeFields } from "./transaction";
 
 const TRANSFER_GAS = 21_000;
 const CALL_STIPEND = 2300;
@@ -21,43 +22,88 @@ const ESTIMATE_ERROR = 0.015;
 type Run = (gas: number) => CallResult;
 
 export function callMethods(chain: EvmChain, pool: Pool): Methods {
-  function prepare([transaction, block, ...overrides]: readonly unknown[], inNextBlock: boolean, isEstimate: boolean) {
+  function parse([transaction, block, ...overrides]: readonly unknown[]) {
     const request = parseCall(chain, transaction, overrides[0], overrides[1]);
     const { header, state } = parseState(chain, block);
     const pending = () => pool.pendingOf(request.call.from, Number(request.nonce ?? Number.POSITIVE_INFINITY));
-    const next: NextBlock | null = inNextBlock ? nextBlock(chain, state, pending()) : null;
-    // An estimate refuses a transaction that the chain would skip for its surcharge (E11).
-    const metered = isEstimate && chain.params().rules ? { tariff: TARIFF, rawBytes: rawBytesOf(chain, request) } : {};
-    const runIn = (setting: Setting) => runner(chain, request, setting, inNextBlock, metered);
-    const later = next && (() => runIn(next.later()).run);
-    return { request, later, ...runIn(next ?? { state, context: header }) };
+    return { request, block, pending, named: { state, context: header } };
   }
 
   return {
     eth_call(params) {
-      const { run, gas } = prepare(params, params[1] === "pending", false);
+      const { request, block, pending, named } = parse(params);
+      if (block !== "pending") return outputOf(callAt(chain, request, named));
+      const { run, gas } = runner(chain, request, nextBlock(chain, named.state, pending()), true, {});
       return outputOf(run(gas));
     },
     eth_estimateGas(params) {
-      const { request, balance, run, later } = prepare(params, isLatest(params[1]), true);
-      const allowance = allowanceOf(chain, request, balance);
+      const { request, block, pending, named } = parse(params);
       const deadline = performance.now() + SEARCH_MS_MAX;
-      const first = run(allowance);
-      const lacksGas =
-        (first.type === "halt" && first.detail.includes("out of gas")) ||
-        (first.type === "invalid" && first.reason === "intrinsic-gas");
-      if (lacksGas) throw refused(`gas required exceeds allowance (${allowance})`);
-      if (first.type === "invalid") throw refused(SKIP_TEXTS[first.reason]);
-      if (first.type !== "success") throw errorOf(first);
-      const gas = search(run, first, allowance, deadline);
-      // Blocks can share a second, and many contracts do more work if time has passed since their last call.
-      const runLater = later?.();
-      if (runLater === undefined || runLater(gas).type === "success") return quantity(gas);
-      const second = runLater(allowance);
-      // If no gas suffices later, for example after a deadline, the estimate is for the block in which the call can succeed.
-      return quantity(second.type === "success" ? Math.max(gas, search(runLater, second, allowance, deadline)) : gas);
+      if (!isLatest(block)) return quantity(estimate(chain, request, named, 0, deadline));
+      const places = isAbsent(block) ? placesOf(request, pending()) : [block === "pending" ? pending() : []];
+      let gas = 0;
+      let failure: RpcError | undefined;
+      for (const earlier of places) {
+        const next = nextBlock(chain, named.state, earlier);
+        try {
+          gas = estimate(chain, request, next, gas, deadline);
+        } catch (error) {
+          if (!(error instanceof RpcError)) throw error;
+          failure = error;
+        }
+      }
+      if (gas === 0) throw failure;
+      return quantity(gas);
     },
   };
+}
+
+/**
+ * Where a transaction may run, each place given as the sender's transactions that precede it. Go's ethclient sends no
+ * nonce, so such a request may replace the oldest pending transaction, speed up one with the same call, or follow them all.
+ */
+function placesOf({ call, nonce }: CallRequest, pending: readonly SignedTransaction[]) {
+  if (nonce !== null) return [pending];
+  const same = pending.findIndex(({ raw }) => {
+    const { to, input } = decodeFields(raw);
+    return to === call.to && input === call.data;
+  });
+  return [...new Set([0, Math.max(same, 0), pending.length])].map((count) => pending.slice(0, count));
+}
+
+/**
+ * The gas that the request needs in this setting, but at least `gasMin`.
+ * @throws RpcError if no gas suffices
+ */
+function estimate(
+  chain: EvmChain,
+  request: CallRequest,
+  setting: Setting | NextBlock,
+  gasMin: number,
+  deadline: number,
+): number {
+  const inNextBlock = "later" in setting;
+  // An estimate refuses a transaction that the chain would skip for its surcharge (E11).
+  const metered = chain.params().rules ? { tariff: TARIFF, rawBytes: rawBytesOf(chain, request) } : {};
+  const { run, balance } = runner(chain, request, setting, inNextBlock, metered);
+  const allowance = allowanceOf(chain, request, balance);
+  const first = run(allowance);
+  const lacksGas =
+    (first.type === "halt" && first.detail.includes("out of gas")) ||
+    (first.type === "invalid" && first.reason === "intrinsic-gas");
+  if (lacksGas) throw refused(`gas required exceeds allowance (${allowance})`);
+  if (first.type === "invalid") throw refused(SKIP_TEXTS[first.reason]);
+  if (first.type !== "success") throw errorOf(first);
+  // The deadline is shared, so a search that is not needed could end early with far too much gas.
+  const isEnough = gasMin >= first.gasUsed && run(gasMin).type === "success";
+  const gas = isEnough ? gasMin : Math.max(gasMin, search(run, first, allowance, deadline));
+  if (!inNextBlock) return gas;
+  // Blocks can share a second, and many contracts do more work if time has passed since their last call.
+  const runLater = runner(chain, request, setting.later(), true, metered).run;
+  if (runLater(gas).type === "success") return gas;
+  const second = runLater(allowance);
+  // If no gas suffices later, for example after a deadline, the estimate is for the block in which the call can succeed.
+  return second.type === "success" ? Math.max(gas, search(runLater, second, allowance, deadline)) : gas;
 }
 
 /** The run of `eth_call` after an existing block. */

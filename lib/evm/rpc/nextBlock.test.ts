@@ -91,6 +91,49 @@ test("gas estimates and calls at `pending` first apply the sender's pending tran
   expect(await succeeds(await estimate(), 1, 2)).toBe(true);
 });
 
+/** Stores the second word of the input at the slot of the first. Reverts unless the slot before that one is filled, or is slot 0. */
+const STEPS = "0x60015f350380549015176010575f5ffd5b6020355f3555";
+const step = (slot: number, value = 1) => ({ data: concat([word(slot), word(value)]) });
+
+async function setUpSteps(...pending: readonly { data: Hex }[]) {
+  const server = await setUp(STEPS);
+  for (const [i, { data }] of pending.entries())
+    await server.send(await sign(alice, { nonce: 1 + i, to: contract, data, gas: 100_000n }));
+  const at = async (tag: string, more: object) =>
+    BigInt(await server.call("eth_estimateGas", { ...use, ...more }, tag));
+  return { ...server, at };
+}
+
+test.each(["latest", "safe", "finalized"])(
+  "an estimate at `%s` ignores the pool, with or without a nonce",
+  async (tag) => {
+    const alone = await (await setUpSteps()).at(tag, step(1));
+    const { at } = await setUpSteps(step(1));
+    expect(await at(tag, step(1))).toBe(alone);
+    expect(await at("pending", step(1))).toBeLessThan(alone - 15_000n);
+    await expect(at(tag, step(2))).rejects.toThrow("execution reverted");
+    await expect(at(tag, { ...step(2), nonce: "0x2" })).rejects.toThrow("execution reverted");
+  },
+);
+
+test("an estimate without a tag and a nonce suffices for a replacement, a speed-up and a dependent call", async () => {
+  const { estimate, at } = await setUpSteps(step(1), step(2));
+  const exact = (request: object, nonce: number) => at("pending", { ...request, nonce: numberToHex(nonce) });
+  expect(await estimate(step(1, 2))).toBe(await exact(step(1, 2), 1));
+  expect(await estimate(step(2))).toBe(await exact(step(2), 2));
+  expect(await estimate(step(3))).toBe(await exact(step(3), 3));
+  await expect(estimate(step(4))).rejects.toThrow("execution reverted");
+});
+
+test("an estimate without a tag and a nonce succeeds for a speed-up of a call that works only once", async () => {
+  // Reverts if the caller's slot is filled, and else fills it.
+  const { estimate, send } = await setUp("0x3354156009575f5ffd5b60013355");
+  const alone = await estimate();
+  await send(await sign(alice, { nonce: 1, to: contract, gas: alone }));
+  expect(await estimate()).toBe(alone);
+  await expect(estimate({ nonce: "0x2" })).rejects.toThrow("execution reverted");
+});
+
 test("a call at `pending` applies several blocks' worth of pending transactions, and an estimate fails if that takes too long", async () => {
   const { call, send } = await setUp(COUNTER);
   for (const nonce of [1, 2]) await send(await sign(alice, { nonce, data: "0xfe", gas: 16_000_000n }));

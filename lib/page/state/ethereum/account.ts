@@ -71,10 +71,12 @@ async function signAndSend(
   );
   if (unpayable !== null) throw new Error(unpayable);
   const number = (method: string, ...params: unknown[]) => ask(node, quantityField, method, ...params);
+  // With its nonce, a replacement is estimated before the transaction that it replaces.
+  const place = request.nonce === undefined ? {} : { nonce: quantity(request.nonce) };
   const [chainId, nonce, gas, maxFeePerGas] = await Promise.all([
     number("eth_chainId"),
     request.nonce ?? number("eth_getTransactionCount", address, "pending"),
-    request.gas ?? number("eth_estimateGas", { from: address, to, value: quantity(value), data }),
+    request.gas ?? number("eth_estimateGas", { from: address, to, value: quantity(value), data, ...place }, "pending"),
     // The base fee can rise while the transaction waits.
     request.maxFeePerGas ?? number("eth_gasPrice").then((price) => 2n * price + maxPriorityFeePerGas),
   ]);

@@ -162,6 +162,20 @@ test("the wallet shows a failed transaction as reverted, and a replaced transact
   await expect.poll(() => state().sent.map(({ stage }) => stage.type)).toEqual(["pending", "dropped", "reverted"]);
 });
 
+test("the wallet estimates a replacement before the transaction that it replaces, and a new one after it", async () => {
+  const { wallet, server } = await fundedWallet();
+  // Reverts if the caller's slot is filled, and else fills it.
+  const deployment = await wallet.send("Deploy", { data: "0x600e8060095f395ff33354156009575f5ffd5b60013355" });
+  await expect.poll(() => server.call("eth_getTransactionReceipt", deployment)).toMatchObject({ status: "0x1" });
+  const { contractAddress: to } = await server.call("eth_getTransactionReceipt", deployment);
+  server.table.automatic = false;
+  await wallet.send("Stuck", { to });
+  await expect(wallet.send("Again", { to })).rejects.toThrow("reverted");
+  const hash = await wallet.send("Speed-up", { to, nonce: 1n, maxPriorityFeePerGas: 10n ** 10n });
+  server.order(server.table.mempool.splice(0).slice(-1));
+  await expect.poll(() => server.call("eth_getTransactionReceipt", hash)).toMatchObject({ status: "0x1" });
+});
+
 test("the search for tokens survives a flood of transfers, and ignores ERC-721 transfers", async () => {
   const { wallet, server } = await fundedWallet();
   const topics = `7f${pad(BOB).slice(2)}5f7f${toEventSelector("Transfer(address,address,uint256)").slice(2)}`;
