@@ -92,7 +92,7 @@ const OF_WINDOW = ["ActiveFault", "Fault", "RoundtableApi", "Status", "TraceEven
 const typeLines = (): readonly string[] =>
   withCompiler([SDK, WINDOW, FIXTURE, DEVNET], ({ checker, exportsOf }) => [
     ...exportsOf(SDK).flatMap((symbol) => {
-      const isValue = symbol.flags & SymbolFlags.Variable;
+      const isValue = symbol.flags & (SymbolFlags.Variable | SymbolFlags.Function);
       const type = isValue ? checker.getTypeOfSymbol(symbol) : checker.getDeclaredTypeOfSymbol(symbol);
       return [`sdk ${symbol.name}`, ...walkType(checker, type, `sdk ${symbol.name}`, false)];
     }),
