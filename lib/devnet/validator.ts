@@ -16,8 +16,8 @@ export interface Validator {
   delay(delayMs: number): Promise<ActiveFault>;
   /** Injects a fault, such as `{ type: "loss", percent: 20 }`. Of the lies, only `censor` works, and only on a devnet. */
   inject(fault: Fault): Promise<ActiveFault>;
-  /** Resumes this validator and ends its faults, or ends only one fault, or the faults of one type. */
-  heal(only?: Fault["type"] | ActiveFault): Promise<void>;
+  /** Resumes this validator and ends its faults, or ends only one fault, the faults of one type, or those that a function selects. */
+  heal(only?: Fault["type"] | ActiveFault | ((active: ActiveFault) => boolean)): Promise<void>;
   /** Takes the table out of idle mode for about a minute. After a minute without transactions, a table makes only one block a minute. */
   exitIdle(): Promise<void>;
   /** Waits until that height is final at this validator, and resolves to the round that has finalized it. Rejects if the validator gets no block for five deadlines, and at least 20 seconds. */
@@ -40,8 +40,11 @@ export type Several<T, Count extends number, Found extends readonly T[] = []> = 
     : Several<T, Count, [...Found, T]>;
 
 /** Whether `heal(only)` ends this fault. */
-export const isHealedBy = (only: Parameters<Validator["heal"]>[0], { id, sinceMs, fault }: ActiveFault): boolean =>
-  typeof only === "object" ? only.id === id && only.sinceMs === sinceMs : fault.type === (only ?? fault.type);
+export function isHealedBy(only: Parameters<Validator["heal"]>[0], active: ActiveFault): boolean {
+  if (typeof only === "function") return only(active);
+  if (typeof only === "object") return only.id === active.id && only.sinceMs === active.sinceMs;
+  return only === undefined || only === active.fault.type;
+}
 
 /** False for a tab that has been closed. */
 export const isOpen = (validator: Validator & { readonly page?: { isClosed(): boolean } }): boolean =>
@@ -60,11 +63,15 @@ export async function partition(...groups: readonly (readonly Validator[])[]): P
   const all = [...views.values()];
   if (all.some(({ seat, table }) => seat === null || table?.networkId !== all[0]?.table?.networkId))
     throw new TypeError("A partition needs validators of one table, and no observer.");
-  await Promise.all(open.map((member) => member.heal("cut")));
   const everySeat = Array.from({ length: all[0]?.table?.n ?? 0 }, (_, seat) => seat);
   const cuts = groups.flatMap((group, at) => {
     const seats = everySeat.filter((seat) => !group.some((member) => views.get(member)?.seat === seat));
-    return group.filter(isOpen).map((member) => member.inject({ type: "cut", seats, observers: at > 0 }));
+    const fault = { type: "cut", seats, observers: at > 0 } as const;
+    return group.filter(isOpen).map(async (member) => ({ member, cut: await member.inject(fault) }));
   });
-  await Promise.all(cuts);
+  // The earlier cuts end only when all new ones hold, so a link that both partitions cut is never open.
+  const healing = (await Promise.all(cuts)).map(({ member, cut }) =>
+    member.heal((active) => active.fault.type === "cut" && !isHealedBy(cut, active)),
+  );
+  await Promise.all(healing);
 }

@@ -70,7 +70,7 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     faults = [...faults.filter(({ id }) => id < active.id), active];
     return active;
   }
-  async function heal(only?: Fault["type"] | ActiveFault): Promise<void> {
+  async function heal(only?: Parameters<Validator["heal"]>[0]): Promise<void> {
     const ended = faults.filter((active) => isHealedBy(only, active));
     faults = faults.filter((active) => !ended.includes(active));
     if (only === undefined) await page.evaluate(() => roundtable.faults.healAll());

@@ -40,3 +40,10 @@ test("status shows the new role when the heal of one injected pause resolves", a
   await ada.heal(await ada.inject({ type: "pause" }));
   expect((await ada.status()).role).toBe("validating");
 });
+
+test("status shows the new role when a heal resolves whose function has selected a pause", async () => {
+  const ada = await slowTab();
+  await ada.inject({ type: "pause" });
+  await ada.heal(({ fault }) => fault.type === "pause");
+  expect((await ada.status()).role).toBe("validating");
+});

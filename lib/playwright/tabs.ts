@@ -77,6 +77,7 @@ export async function namedTab(page: Page, name: string, code: string, table: re
     untilTab(tab.page, "healed", async () => !(await tab.view()).faults.some((it) => isHealedBy(fault, it)));
   // A resume or a heal must not overtake a pause, or the wait for it.
   const inTurn = createSerialQueue();
+  const pauses: ActiveFault[] = [];
   const waiting: Partial<Tab> = {
     pause: () => inTurn(() => pause().then(untilPaused)),
     resume: () => inTurn(() => resume().then(untilResumed)),
@@ -86,12 +87,14 @@ export async function namedTab(page: Page, name: string, code: string, table: re
       inTurn(async () => {
         await heal(only);
         if (only === undefined || only === "pause") await untilResumed();
-        else if (typeof only === "object" && only.fault.type === "pause") await untilEnded(only);
+        else for (const ended of pauses.filter((it) => isHealedBy(only, it))) await untilEnded(ended);
       }),
     inject: (fault) =>
       inTurn(async () => {
         const active = await inject(fault);
-        if (fault.type === "pause") await untilPaused();
+        if (fault.type !== "pause") return active;
+        pauses.push(active);
+        await untilPaused();
         return active;
       }),
   };
