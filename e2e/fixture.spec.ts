@@ -1,9 +1,9 @@
 /** The fixture where a test could hang, or pass without having checked anything. */
-import { expect, test } from "@/lib/playwright/index";
+import { expect, test, type Validator } from "@/lib/playwright/index";
 
 const BRIEFLY = { timeout: 200 };
 
-test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}` });
+test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}`, devnetOptions: { evm: false } });
 
 test("toFinalize and its negation both fail if only some validators have finalized the transaction", async ({
   roundtable,
@@ -38,7 +38,28 @@ test("a matcher fails if it has nothing to check", async ({ roundtable }) => {
   const pruned = { ...ada, transaction: async () => ({ type: "unknown", first: 2 }) as const };
   await expect(expect(pruned).not.toFinalize(id, BRIEFLY)).rejects.toThrow("a block that is missing at Ada");
   const leaving = { ...ada, transaction: () => ada.transaction(id).finally(ada.close) };
-  await expect(expect(leaving).not.toFinalize(id, BRIEFLY)).rejects.toThrow("does not respond");
+  await expect(expect(leaving).not.toFinalize(id, BRIEFLY)).rejects.toThrow(
+    "Ada does not respond, because its tab is closed.",
+  );
+});
+
+test("toAgree needs few responses from validators that finalize a block for each response", async () => {
+  let responses = 0;
+  const racing = ["Ada", "Ben"].map((name) => ({
+    name,
+    view: async () => ({ tip: { height: 1 } }),
+    blockId: async (height: number) => (height <= 1 + ++responses ? `block ${height}` : null),
+  }));
+  await expect(racing as unknown as Validator[]).toAgree();
+  expect(responses).toBeLessThanOrEqual(2 * 6);
+});
+
+test("roundtable.heal ends a partition of the shared devnet", async ({ roundtable, devnet }) => {
+  const [alfa, ...others] = devnet.validators as [Validator, ...Validator[]];
+  await roundtable.partition(others, [alfa]);
+  await expect.poll(alfa.view).toMatchObject({ faults: [{ fault: { type: "cut" } }] });
+  await roundtable.heal();
+  await expect(devnet.validators).toFinalize((await alfa.submit("pay Ben 5")).id);
 });
 
 test("toAgree passes for a single validator once it has a final block", async ({ roundtable }) => {

@@ -1,8 +1,9 @@
 /** Gives a latecomer a new seat, as "Stand in" in its page and the approval in the validators' pages do (P31). */
 import { isOpen } from "@/lib/devnet/validator";
+import { quorum } from "@/lib/protocol/chain/quorum";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Tab, untilTab } from "./tab";
-import { untilRole } from "./tabs";
+import { waitingOf } from "./waiting";
 
 /** The page's global, for the functions that run there. */
 declare const roundtable: RoundtableApi;
@@ -11,23 +12,28 @@ declare const roundtable: RoundtableApi;
 export async function approversIn(table: readonly Tab[]): Promise<readonly [Tab, ...Tab[]]> {
   const open = table.filter(isOpen);
   const views = await Promise.all(open.map((tab) => tab.view()));
-  const [first, ...others] = open.filter((_, at) => views[at]?.mode.type === "validating");
-  const quorum = Math.max(1, ...views.map((view) => view.table?.q ?? 0));
-  if (first !== undefined && others.length + 1 >= quorum) return [first, ...others];
-  throw new Error(`A latecomer needs the approval of a quorum of ${quorum}, but fewer validators are running.`);
+  const running = open.filter((_, at) => views[at]?.mode.type === "validating");
+  const seats = Math.max(0, ...views.map((view) => view.table?.n ?? 0)) || table.length;
+  // P31: they must be a quorum of the new set too. From four seats on, the newcomer does not count.
+  const needed = quorum(seats < 3 ? seats : seats + 1);
+  const [first, ...others] = running;
+  if (first !== undefined && running.length >= needed) return [first, ...others];
+  const lack = `a quorum of ${needed} to make ${seats + 1} seats, but the table has ${running.length} of ${seats} running`;
+  throw new Error(`A latecomer needs the approval of ${lack}.\n\n${await waitingOf(table)}`);
 }
 
-/** Resolves when the latecomer validates, and all approvers know its seat. */
-export async function seatLatecomer(latecomer: Tab, approvers: readonly Tab[]): Promise<void> {
+/** Resolves when the latecomer validates, and all approvers know its seat. @param table whose state an error describes */
+export async function seatLatecomer(latecomer: Tab, approvers: readonly Tab[], table: readonly Tab[]): Promise<void> {
   const { name } = latecomer;
-  await untilTab(latecomer.page, "waiting for a seat", () => latecomer.page.evaluate(standIn));
-  await Promise.all(
-    approvers.map(({ page }) => untilTab(page, `asked by ${name}`, () => page.evaluate(approve, name))),
-  );
-  await untilRole([latecomer], "validating");
+  const until = (tab: Tab, state: string, isReached: () => Promise<boolean>) =>
+    untilTab(tab.page, state, isReached).catch(async (cause: unknown) => {
+      throw new Error(`${name} has not joined: ${tab.name} is not ${state}.\n\n${await waitingOf(table)}`, { cause });
+    });
+  await until(latecomer, "following the table", () => latecomer.page.evaluate(standIn));
+  await Promise.all(approvers.map((tab) => until(tab, "asked for a seat", () => tab.page.evaluate(approve, name))));
+  await until(latecomer, "validating", async () => (await latecomer.status()).role === "validating");
   const isSeated = (wanted: string) => roundtable.seats.list()?.seats.some((it) => it.name === wanted) === true;
-  for (const { page } of approvers)
-    await untilTab(page, `aware of ${name}'s seat`, () => page.evaluate(isSeated, name));
+  for (const tab of approvers) await until(tab, "aware of the new seat", () => tab.page.evaluate(isSeated, name));
 }
 
 /** Runs in the tab. A tab that finds all seats taken first restarts as an observer, and only then receives blocks. */

@@ -5,7 +5,7 @@ import type { Validator } from "@/lib/devnet/validator";
 import type { TxStatus } from "@/lib/trace/trace";
 import { inTime, POLL_MS } from "./inTime";
 import { namesOf, withoutSteps } from "./steps";
-import { firstLineOf, waitingOf } from "./waiting";
+import { failureWords, firstLineOf, waitingOf } from "./waiting";
 
 export interface MatcherOptions {
   /** In milliseconds. Default: 20,000, or `expect.timeout` if that is longer; with `.not`, 3,000. */
@@ -15,7 +15,7 @@ export interface MatcherOptions {
 /** Enough for several failed rounds in a row, and less than the default timeout of a test. */
 const WAIT_MS = 20_000;
 const NEGATED_MS = 3_000;
-/** Bounds the search above a view's tip, which might otherwise follow a busy table forever. */
+/** Bounds the search above a view's tip. */
 const UNSEEN_BLOCKS_MAX = 16;
 const ETHEREUM_HINT = "For the hash of an Ethereum transaction, poll eth_getTransactionReceipt.";
 
@@ -46,7 +46,7 @@ const MATCHERS = {
       );
     const { isNot } = this;
     async function look(): Promise<Finding> {
-      const states = await Promise.all(validators.map((validator) => validator.transaction(id.toLowerCase())));
+      const states = await askEach(validators, (validator) => validator.transaction(id.toLowerCase()));
       const having = validators.filter((_, at) => states[at]?.type === "final");
       const lacking = validators.filter((validator) => !having.includes(validator));
       if (isNot ? having.length > 0 : lacking.length === 0)
@@ -68,8 +68,8 @@ const MATCHERS = {
     async function look(): Promise<Finding> {
       if (new Set(validators).size === 1 && ((await validators[0]?.view())?.table?.n ?? 1) > 1)
         return { pass: null, isFinal: true, words: "Pass two or more of the table's validators to compare." };
-      height ??= Math.max(1, ...(await Promise.all(validators.map(newestHeightOf))));
-      const ids = await Promise.all(validators.map((validator) => validator.blockId(height ?? 1)));
+      height ??= Math.max(1, ...(await askEach(validators, newestHeightOf)));
+      const ids = await askEach(validators, (validator) => validator.blockId(height ?? 1));
       const lacking = validators.filter((_, at) => ids[at] === null);
       if (lacking.length === validators.length) return { pass: null, words: "None has a final block to compare." };
       if (lacking.length > 0) return { pass: false, words: `Block ${height} is not final at ${namesOf(lacking)}.` };
@@ -124,7 +124,8 @@ async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherRet
       found = await inTime(look(), Math.min(2 ** 30, Math.max(leftMs(), NEGATED_MS)));
     } catch (fault) {
       // A tab that is loading again has no validator for a moment.
-      found = { pass: null, words: `A validator does not respond: ${firstLineOf(fault)}` };
+      const words = fault instanceof Unanswered ? fault.message : `A validator does not respond: ${firstLineOf(fault)}`;
+      found = { pass: null, words };
     }
     if (found.pass || found.isFinal || (mayEnd && leftMs() <= 0)) break;
     await setTimeout(POLL_MS);
@@ -142,13 +143,31 @@ async function settle(state: ExpectMatcherState, wait: Wait): Promise<MatcherRet
 const cannotTell = (state: TxStatus): boolean =>
   state.type === "refused" ? state.code === "expired" : state.type === "unknown" && "first" in state;
 
-/** A view is updated in batches, so it may lack the block that `toFinalize` has just seen. */
+/**
+ * A view is updated in batches, so it may lack the block that `toFinalize` has just seen. The search bisects, because a slow
+ * validator can finalize a block for each response.
+ */
 async function newestHeightOf(validator: Validator): Promise<number> {
   const seen = (await validator.view()).tip.height;
-  let height = seen;
-  while (height < seen + UNSEEN_BLOCKS_MAX && (await validator.blockId(height + 1)) !== null) height++;
-  return height;
+  let [final, beyond] = [seen, seen + UNSEEN_BLOCKS_MAX + 1];
+  for (let height = seen + 1; height > final; height = Math.floor((final + beyond) / 2)) {
+    if ((await validator.blockId(height)) === null) beyond = height;
+    else final = height;
+  }
+  return final;
 }
+
+/** @throws Error whose first line names a validator that has failed */
+function askEach<T>(validators: readonly Validator[], ask: (validator: Validator) => Promise<T>): Promise<T[]> {
+  const asked = validators.map((validator) =>
+    ask(validator).catch((cause: unknown) => {
+      throw new Unanswered(`${validator.name} ${failureWords(validator, cause)}`, { cause });
+    }),
+  );
+  return Promise.all(asked);
+}
+
+class Unanswered extends Error {}
 
 const areValidators = (all: readonly unknown[]): all is readonly Validator[] =>
   all.length > 0 && all.every((it) => typeof (it as Partial<Validator> | null)?.blockId === "function");

@@ -21,7 +21,7 @@ export interface Roundtable {
   open<Seats extends number>(seats: Seats, options?: TableOptions): Promise<Several<Tab, Seats>>;
   /** Opens one more tab at the table of a tab, or of a devnet. It observes, since all seats are taken. */
   watch(table: Tab | Pick<Devnet, "link" | "code">): Promise<Tab>;
-  /** Opens a latecomer's tab, and has the running validators approve a new seat for it. Resolves when it validates. If the test has several tables, pass a tab of one. */
+  /** Opens a latecomer's tab, and has the running validators approve a new seat for it. Resolves when it validates. The running validators must be a quorum of the larger table, so a table of four needs all four. If the test has several tables, pass a tab of one. */
   join(table?: Tab): Promise<Tab>;
   /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. If the test has several tables, pass a validator or a devnet. */
   failRound(
@@ -35,7 +35,7 @@ export interface Roundtable {
   ): Promise<HasEvm extends true ? EvmDevnet<Seats> : Devnet<Seats>>;
   /** Leaves each validator only the links within its group, in place of an earlier partition. Observers stay with the first group. */
   partition(...groups: readonly (readonly Validator[])[]): Promise<void>;
-  /** Ends all faults of the tabs and devnets that this test has started. */
+  /** Ends all faults of the tabs and devnets that this test has started, and of the fixture `devnet`. */
   heal(): Promise<void>;
   /** Resolves to the origin of the server of `open`. */
   url(): Promise<string>;
@@ -96,7 +96,7 @@ export async function withRoundtable(
     const { origin, hash } = new URL(approvers[0].page.url());
     const { room } = await approvers[0].status();
     const tab = await addTab(`${origin}/r/${room}?new${hash}`, room, table);
-    await seatLatecomer(tab, approvers);
+    await seatLatecomer(tab, approvers, table);
     return tab;
   }
   const fail: Roundtable["failRound"] = async (step, given, last) => {
@@ -123,7 +123,7 @@ export async function withRoundtable(
     partition,
     async heal() {
       const openTabs = validators.filter(isTab).filter(isOpen);
-      await Promise.all([...openTabs.map((tab) => tab.heal()), ...devnets.map(healDevnet)]);
+      await Promise.all([...openTabs.map((tab) => tab.heal()), ...[...devnets, ...sharedDevnets()].map(healDevnet)]);
     },
   };
   try {

@@ -16,7 +16,7 @@ export const firstLineOf = (fault: unknown): string => messageOf(fault).split("\
 /** Resolves to one line for each validator. @param id a transaction whose state each line includes */
 export async function waitingOf(validators: readonly Validator[], id?: string): Promise<string> {
   const lines = validators.map(async (validator) => {
-    const line = await inTime(lineOf(validator, id)).catch((fault) => `does not respond (${firstLineOf(fault)}).`);
+    const line = await inTime(lineOf(validator, id)).catch((fault) => failureWords(validator, fault));
     return `${validator.name}: ${line}`;
   });
   return (await Promise.all(lines)).join("\n");
@@ -24,29 +24,54 @@ export async function waitingOf(validators: readonly Validator[], id?: string): 
 
 export const isTab = (validator: Validator): validator is Tab => "page" in validator;
 
+/** Why a request has failed. The words follow the validator's name. */
+export function failureWords(validator: Validator, fault: unknown): string {
+  if (isTab(validator) && validator.page.isClosed()) return "does not respond, because its tab is closed.";
+  const cause = firstLineOf(fault).replace(/\.$/, "");
+  // An error that comes from a page keeps only its text.
+  const isRefusal = /NodeError:|^The devnet refused \((?!unreachable)/.test(cause);
+  return `${isRefusal ? "refuses" : "does not respond"} (${cause}).`;
+}
+
 async function lineOf(validator: Validator, id: string | undefined): Promise<string> {
   if (isTab(validator) && validator.page.isClosed()) return "the tab is closed.";
-  const trouble = isTab(validator) ? (await validator.status()).trouble : null;
-  const state = id === undefined ? null : await validator.transaction(id).catch(() => null);
+  // At once, because the three share the time of one response.
+  const [view, status, state] = await Promise.all([
+    validator.view(),
+    isTab(validator) ? validator.status() : null,
+    id === undefined ? null : validator.transaction(id).catch(() => null),
+  ]);
   return [
-    viewWords(await validator.view(), Date.now()),
-    trouble && `${trouble.title}: ${trouble.detail}.`,
+    ...viewWords(view, Date.now()),
+    status?.trouble && `${status.trouble.title}: ${status.trouble.detail}.`,
     state && `The transaction is ${state.type}${"code" in state ? ` (${state.code})` : ""} here.`,
   ]
     .filter(Boolean)
     .join(" ");
 }
 
-function viewWords(view: View, nowMs: number): string {
-  if (view.table === null) return "waits for the table to start.";
-  const place = `${view.seat === null ? "observer" : `seat ${view.seat}`}, ${countOf(view.tip.height, "final block")}`;
-  if (view.mode.type === "paused") return `${place}. It is paused.`;
+function viewWords(view: View, nowMs: number): readonly (string | false)[] {
+  if (view.table === null) return ["has not received the table's genesis."];
+  const { mode, seat: own } = view;
+  const place = `${own === null ? "observer" : `seat ${own}`}, ${countOf(view.tip.height, "final block")}`;
+  // A view also lists the faults of this browser's other tabs.
+  const faults = view.faults.flatMap(({ seat, fault }) =>
+    seat === own && fault.type !== "pause" ? faultWords(fault) : [],
+  );
+  const faulty = faults.length > 0 && `Its faults: ${faults.join("; ")}.`;
+  if (mode.type === "paused") return [`${place}. It is paused.`, faulty];
   const silent = view.table.validators.flatMap((_, seat) => (isSilent(view, seat) ? seatName(view, seat) : []));
-  const faults = view.faults.map(({ fault }) => faultWords(fault));
   return [
     `${place}, round ${currentRound(view)?.round ?? 0}.`,
-    plain(explain(view, nowMs), nowMs),
-    ...(silent.length > 0 ? [`It receives nothing from ${listWords(silent)}.`] : []),
-    ...(faults.length > 0 ? [`Its faults: ${faults.join("; ")}.`] : []),
-  ].join(" ");
+    (mode.type === "listening" || mode.type === "amnesiac") && `It is ${mode.type}, and does not vote yet.`,
+    roundWords(view, nowMs),
+    silent.length > 0 && `It receives nothing from ${listWords(silent)}.`,
+    faulty,
+  ];
 }
+
+/** A devnet's validator is no tab, and a validator behind a cut or a delay still votes. */
+const roundWords = (view: View, nowMs: number): string =>
+  plain(explain(view, nowMs), nowMs)
+    .replace(/\b([Tt]his) tab\b/g, "$1 validator")
+    .replaceAll(" is not voting", " is not heard here in time");
