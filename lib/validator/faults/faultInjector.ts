@@ -5,6 +5,7 @@
  */
 import type { PeerId } from "@/lib/base/peer";
 import { err, ok, type Result } from "@/lib/base/result";
+import { seatOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId, Seat } from "@/lib/protocol/chain/ids";
 import { txIdOf } from "@/lib/protocol/chain/transaction";
 import { type SignedMessage, signedBytes, type Unsigned } from "@/lib/protocol/chain/votes";
@@ -179,7 +180,9 @@ function createCarrier(
       carryOut(act);
     });
   }
-  return ({ node, seat, keys, networkId }: Target, effect: NodeEffect, carryOut: (effect: NodeEffect) => void) => {
+  return ({ node, keys, networkId }: Target, effect: NodeEffect, carryOut: (effect: NodeEffect) => void) => {
+    // A liar that stands down has already cleared the seat in its state, but its key is still in the validator set.
+    const seat = node.core.seat ?? (node.signingKey === null ? null : seatOf(node.table, node.signingKey));
     for (const act of tamper(tampering, effect, { node, seat, memory: tampering.memory, now: clock.now(), unit })) {
       if (act.type === "forge") void forge(act, keys, networkId, carryOut);
       else if (act.type !== "later") carryOut(act);
