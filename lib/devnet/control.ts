@@ -37,23 +37,18 @@ export async function callRpc(url: string, method: string, params: readonly unkn
 }
 
 function validatorOf(ask: Ask, seat: number, name: string): Validator {
-  const inject: Validator["inject"] = async (fault) => {
-    if (fault.type === "lie" && fault.how !== "censor")
-      throw new TypeError(`A devnet's validator can censor, but got the lie "${fault.how}".`);
-    const allowed = fault.type === "lie" ? ({ ...fault, how: "censor" } as const) : fault;
-    return present((await ask({ type: "inject", seat, fault: allowed, forMs: FAULT_MS_MAX })).injected, "the fault");
-  };
+  const inject: Validator["inject"] = async (fault) =>
+    present((await ask({ type: "inject", seat, fault, forMs: FAULT_MS_MAX })).injected, "the fault");
   const view = async () => present(new Map((await ask({ type: "list", views: true })).views).get(seat), "the view");
-  /** A view is updated in batches. The wait has a limit, because another client can undo the change. */
-  async function untilShown(isPaused: boolean): Promise<void> {
-    for (let looks = 0; looks < LOOKS.max && ((await view()).mode.type === "paused") !== isPaused; looks++)
-      await sleep(LOOKS.apartMs);
-  }
+  /** A view is updated in batches. */
+  const untilShown = (isPaused: boolean) => waitFor(async () => ((await view()).mode.type === "paused") === isPaused);
   const end: Validator["heal"] = async (only) => {
     const { faults } = await ask({ type: "list" });
     const ended = faults.filter((active) => active.seat === seat && isHealedBy(only, active));
     for (const { id } of ended) await ask({ type: "heal", seat, id });
     if (ended.some(({ fault }) => fault.type === "pause")) await untilShown(false);
+    if (ended.some(({ fault }) => fault.type === "lie"))
+      await waitFor(async () => !(await ask({ type: "list" })).recovering?.includes(seat));
   };
   const stored = async (height: number) => (await ask({ type: "block", seat, height })).round ?? null;
   return {
@@ -76,7 +71,15 @@ function validatorOf(ask: Ask, seat: number, name: string): Validator {
   };
 }
 
-/** Repeats an order while the process of the validators restarts after a crash. A second `inject` would add a second fault. */
+/**
+ * Waits for the effect of a change. The wait has a limit, because another fault or client can prevent the effect. It never
+ * rejects, because the change is in force.
+ */
+async function waitFor(isReached: () => Promise<boolean>): Promise<void> {
+  for (let looks = 0; looks < LOOKS.max && !(await isReached().catch(() => true)); looks++) await sleep(LOOKS.apartMs);
+}
+
+/** Repeats an order while the process of the validators restarts after a crash. A repeated `inject` could follow a later heal. */
 async function sendPatiently(announced: Announcement, order: Order): Promise<Outcome> {
   for (const endMs = performance.now() + RESTART_MS; ; await sleep(LOOKS.apartMs)) {
     try {

@@ -14,7 +14,7 @@ export interface Validator {
   resume(): Promise<void>;
   /** Delays everything that this validator sends, by 1 to 30,000 ms. */
   delay(delayMs: number): Promise<ActiveFault>;
-  /** Injects a fault, such as `{ type: "loss", percent: 20 }`. Of the lies, only `censor` works, and only on a devnet. */
+  /** Injects a fault, such as `{ type: "loss", percent: 20 }`. A devnet's validator also accepts [a lie](devnet.md#lies). */
   inject(fault: Fault): Promise<ActiveFault>;
   /** Resumes this validator and ends its faults, or ends only one fault, the faults of one type, or those that a function selects. */
   heal(only?: Fault["type"] | ActiveFault | ((active: ActiveFault) => boolean)): Promise<void>;

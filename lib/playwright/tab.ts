@@ -13,6 +13,8 @@ import { inTime, POLL_MS } from "./inTime";
 export interface Tab extends Validator {
   /** After `reopen`, this is the new page. */
   readonly page: Page;
+  /** Injects a fault, such as `{ type: "loss", percent: 20 }`. A tab never lies, but [a devnet's validator can](devnet.md#lies). */
+  inject(fault: Exclude<Fault, { type: "lie" }>): Promise<ActiveFault>;
   /** The summary that `window.roundtable.status()` returns. */
   status(): Promise<Status>;
   /** The table's link, for the SDK's `createClient` or for another browser. It has the network ID, and names no seat. */

@@ -24,7 +24,7 @@ export type Fault =
    */
   | { readonly type: "cut"; readonly seats: readonly Seat[]; readonly observers?: boolean }
   /**
-   * Dishonest behaviour, which only practice validators may have. Some lies need a false signature, or a second one in a
+   * Dishonest behaviour, which only practice validators and those of a devnet may have. Some lies need a false signature, or a second one in a
    * slot. With `namespace`, `censor` omits that namespace instead of the transactions of other validators. With
    * `address` too, it omits only the Ethereum transactions there that name this address.
    */

@@ -60,7 +60,7 @@ describe("a devnet", { timeout: 180_000 }, () => {
   });
 });
 
-describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () => {
+describe("a devnet whose validators' process crashes or hangs", { timeout: 180_000 }, () => {
   const pause = (seat: number, forMs = FAULT_MS_MAX) =>
     order({ type: "inject", seat, fault: { type: "pause" }, forMs });
   const views = async () => (await order({ type: "list", views: true })).views?.map(([, view]) => view) ?? [];
@@ -72,11 +72,13 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     await start("--preset=fast", `--seats=${seats}`, "--data", data);
   }
 
+  /** The lock of a folder starts with the ID of its process. */
+  const validatorsPid = () => Number.parseInt(readFileSync(join(validatorFolder(data, 0), "lock"), "utf8"), 10);
+
   /** Resolves to the first outcome of the next process, whose order has waited while the validators started. */
   async function crash(first: Order = { type: "list" }, whileDown = async () => {}): Promise<Outcome> {
     const { seats } = await order({ type: "list" });
-    // The lock of a folder starts with the ID of its process.
-    const crashed = Number.parseInt(readFileSync(join(validatorFolder(data, 0), "lock"), "utf8"), 10);
+    const crashed = validatorsPid();
     process.kill(crashed, "SIGKILL");
     await whileDown();
     await until("the crash", async () => !PROCESSES.isRunning(crashed));
@@ -84,6 +86,22 @@ describe("a devnet whose validators' process crashes", { timeout: 180_000 }, () 
     expect(outcome.seats).toEqual(seats);
     return outcome;
   }
+
+  test.skipIf(process.platform === "win32")("carries out no order that has timed out, except a heal", async () => {
+    await startWith(4);
+    await pause(3);
+    const text = "sent while the validators hang";
+    process.kill(validatorsPid(), "SIGSTOP");
+    const late = await Promise.all([
+      pause(0),
+      order({ type: "submit", seat: 1, text }),
+      order({ type: "heal", seat: 3, id: 1 }),
+    ]).finally(() => process.kill(validatorsPid(), "SIGCONT"));
+    expect(late).toMatchObject(late.map(() => ({ code: "unreachable" })));
+    expect((await order({ type: "list" })).faults).toEqual([]);
+    expect((await order({ type: "submit", seat: 1, text })).sent?.duplicate).toBe(false);
+    expect((await pause(0)).injected?.id).toBe(1);
+  });
 
   // With seven seats, the first five validators are a quorum while the others still start.
   test("keeps each fault with its ID and its end, and finalizes nothing without a quorum", async () => {

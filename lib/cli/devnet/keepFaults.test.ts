@@ -23,7 +23,7 @@ test.each([
   expect(keeper.condition().hasQuorum).toBe(hasQuorum);
 });
 
-test("the devnet learns of a fault that its validators have injected after the order timed out", async () => {
+test("the devnet lists the faults again after an order has timed out", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   let faults: Outcome["faults"] = [];
@@ -40,4 +40,22 @@ test("the devnet learns of a fault that its validators have injected after the o
   await keeper.ask({ type: "inject", seat: 0, fault: { type: "pause" }, forMs: 60_000 });
   await vi.advanceTimersToNextTimerAsync();
   expect(keeper.workingSeat()).toBe(1);
+});
+
+test("a stall that one validator refuses leaves no stall and no pause", async () => {
+  let faults: Outcome["faults"] = [];
+  const keeper = keepFaults(
+    { lag: 5 },
+    async (order) => {
+      if (order.type === "heal") faults = faults.filter(({ seat }) => seat !== order.seat);
+      if (order.type !== "inject") return { seats: SEATS, faults };
+      if (order.seat === 2) return { seats: SEATS, faults, refused: { code: "too-many", detail: "too many" } };
+      const injected = { id: 1, seat: order.seat, fault: order.fault, sinceMs: 0, untilMs: order.forMs };
+      faults = [...faults, injected];
+      return { seats: SEATS, faults, injected };
+    },
+    () => undefined,
+  );
+  expect(await keeper.change({ stall: true })).toEqual({ ok: false, error: "too many" });
+  expect([keeper.condition().faults, faults]).toEqual([{ lag: 5 }, []]);
 });

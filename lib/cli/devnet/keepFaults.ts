@@ -18,7 +18,7 @@ import { until } from "./patience";
 /** `ask` also ends the devnet's faults with `healAll`. */
 export interface FaultKeeper extends Pick<Validators, "ask"> {
   condition(): Condition;
-  /** Resolves to all faults when the change is in force. */
+  /** Resolves to all faults when the change is in force. A change that fails leaves no new fault. */
   change(change: Change): Promise<Result<Faults, string>>;
   /** A seat whose transactions can become final at present. Undefined while a test makes a round fail, and waits for its own transaction. */
   workingSeat(): number | undefined;
@@ -36,7 +36,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
   const inTurn = createSerialQueue();
   let faults = first;
   let last: Outcome | null = null;
-  /** An order has got no response, and the validators may still carry it out. */
+  /** An order has got no response, and the validators may still heal or withdraw a fault. */
   let isLastStale = false;
   const workingSeat = () => (last === null || faults.stall ? undefined : workingSeatsOf(last)[0]);
   const hearsGateway = (at: number) =>
@@ -64,22 +64,42 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
   }
 
   async function enforce(more: Faults): Promise<void> {
+    const before = faults;
+    const pauses: Outcome["faults"] = [];
     faults = { ...faults, ...more };
+    try {
+      await pauseIfStalled(pauses);
+    } catch (fault) {
+      faults = before;
+      tell(condition());
+      if (!before.stall) for (const { seat, id } of pauses) await order({ type: "heal", seat, id });
+      throw fault;
+    }
+  }
+
+  /** @param pauses receives each new pause, also if another one fails */
+  async function pauseIfStalled(pauses: Outcome["faults"]): Promise<void> {
     const { seats, faults: active } = await insist({ type: "list" });
     const lasting = active.filter((it) => it.fault.type === "pause" && it.untilMs > Date.now() + FAULT_MS_MAX / 4);
     const running = faults.stall ? seats.filter((seat) => !lasting.some((it) => it.seat === seat)) : [];
-    await Promise.all(
-      running.map((seat) => insist({ type: "inject", seat, fault: { type: "pause" }, forMs: FAULT_MS_MAX })),
-    );
+    for (const seat of running) {
+      const { injected } = await insist({ type: "inject", seat, fault: { type: "pause" }, forMs: FAULT_MS_MAX });
+      if (injected !== undefined) pauses.push(injected);
+    }
   }
 
   async function heal(): Promise<void> {
-    if ((await inTurn(() => insist({ type: "healAll" }))).healed === 0) return;
+    const { healed, recovering } = await inTurn(() => insist({ type: "healAll" }));
+    if (healed === 0 && !recovering?.length) return;
     const heights = async () =>
       ((await insist({ type: "list", views: true })).views ?? []).map(([, view]) => view.tip.height);
     const before = Math.max(...(await heights()));
     // Another client may have injected a fault since.
     await until("a block", async () => Math.min(...(await heights())) > before || last?.faults.length !== 0);
+    await until("a vote of each validator that has lied", async () => {
+      const now = await insist({ type: "list" });
+      return !now.recovering?.length || now.faults.length > 0;
+    });
   }
 
   const change: FaultKeeper["change"] = (wanted) =>

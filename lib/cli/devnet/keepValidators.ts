@@ -16,7 +16,7 @@ export interface Validators {
   readonly final: Promise<NetworkId | null>;
   /** Resolves to the reason if the process keeps ending and is no longer restarted. */
   readonly failed: Promise<string>;
-  /** Resolves to null if the process does not respond. */
+  /** Resolves to null if the process does not respond. The order then leaves no fault in force. */
   ask(order: Order): Promise<Outcome | null>;
   /** The message is lost if the process is not running. */
   fromExecutor(message: FromExecutor): void;
@@ -27,6 +27,8 @@ export interface Validators {
 }
 
 const RESPONSE_MS = 5_000;
+/** An order that begins later might end after its timeout, and a submission or a restart cannot be withdrawn. */
+const BEGIN_MS = 4_000;
 
 /** @param output receives the log of the validators */
 export function keepValidators(
@@ -80,7 +82,14 @@ export function keepValidators(
     async ask(order) {
       // Also between two processes, because the devnet then forgets its stall.
       if (order.type === "healAll") faults = [];
-      return child.pid === null ? null : requests.ask((id) => child.send({ type: "order", id, order }));
+      if (child.pid === null) return null;
+      let id = 0;
+      const outcome = await requests.ask((given) => {
+        id = given;
+        child.send({ type: "order", id, order, untilMs: Date.now() + BEGIN_MS });
+      });
+      if (outcome === null && order.type === "inject") child.send({ type: "withdraw", id });
+      return outcome;
     },
     fromExecutor: (message) => void child.send({ type: "executor", message }),
     mine: (seat) => void child.send({ type: "mine", seat }),

@@ -24,7 +24,17 @@ export type ToValidators =
   | { readonly type: "earlierFaults"; readonly faults: Outcome["faults"] }
   | { readonly type: "mine"; readonly seat: number }
   | { readonly type: "executor"; readonly message: FromExecutor }
-  | { readonly type: "order"; readonly id: number; readonly order: Order };
+  | Ordered
+  /** The order has timed out, so its caller assumes that it has injected no fault. */
+  | { readonly type: "withdraw"; readonly id: number };
+
+export interface Ordered {
+  readonly type: "order";
+  readonly id: number;
+  readonly order: Order;
+  /** Milliseconds since the Unix epoch. The validators do not begin the order after this time. */
+  readonly untilMs: number;
+}
 
 export type FromValidators =
   | { readonly type: "executor"; readonly message: ToExecutor }

@@ -84,7 +84,7 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
     reportWaits(session.store, (event) => take(name, opened.value, event));
   }
   const sessions = validators.map(({ session }) => session);
-  const obey = createOrders(sessions, earlierFaults);
+  const orders = createOrders(sessions, earlierFaults);
   // One after another, so that the seats have the order of the names.
   for (const session of sessions) if (!stopping.signal.aborted) await Promise.race([session.start(), ended]);
   // Faults can keep validators from finalizing, and the parent gives up on a process that crashes without progress.
@@ -94,7 +94,10 @@ export async function runValidators(plan: Plan, log: Log): Promise<number> {
   takeMessage = (said) => {
     if (said.type === "executor") void fromExecutor(said.message);
     else if (said.type === "mine") mineAt(validators[said.seat]?.session).catch(() => undefined);
-    else void obey(said.order).then((outcome) => parent.send({ type: "outcome", id: said.id, outcome }));
+    else {
+      const done = said.type === "order" ? orders.obey(said) : orders.withdraw(said.id);
+      void done.then((outcome) => outcome && parent.send({ type: "outcome", id: said.id, outcome }));
+    }
   };
   for (const message of early.splice(0)) takeMessage(message);
 

@@ -4,14 +4,14 @@
  */
 import * as z from "zod/mini";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
-import { WITHHELD } from "@/lib/trace/fault";
+import { LIES, WITHHELD } from "@/lib/trace/fault";
 import type { TxStatus } from "@/lib/trace/trace";
 import type { View } from "@/lib/trace/view";
 import { countField, seatField } from "./fields";
 
 export const CONTROL_PATH = "/api/devnet";
 
-/** The validator checks the ranges. The only lie is censorship, because a devnet's keys never sign two values. */
+/** The validator checks the ranges. The devnet limits the number of liars. */
 const faultSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("pause") }),
   z.object({
@@ -25,7 +25,7 @@ const faultSchema = z.discriminatedUnion("type", [
   z.object({ type: z.literal("cut"), seats: z.readonly(z.array(z.number())), observers: z.exactOptional(z.boolean()) }),
   z.object({
     type: z.literal("lie"),
-    how: z.literal("censor"),
+    how: z.enum(LIES),
     namespace: z.exactOptional(z.number()),
     address: z.exactOptional(z.string()),
   }),
@@ -85,6 +85,8 @@ export const outcomeSchema = z.object({
   seats: z.array(seatField),
   /** Oldest first. */
   faults: z.array(activeSchema),
+  /** The seats whose lie has ended, and that have not voted since. */
+  recovering: z.optional(z.array(seatField)),
   /** The fault that the order has injected. */
   injected: z.optional(activeSchema),
   /** The number of faults that the order has ended. */

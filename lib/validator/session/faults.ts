@@ -24,7 +24,7 @@ export interface Faults {
    */
   seats(): readonly Seat[];
   /**
-   * Lists the seats of this page's practice validators. Only practice validators accept a fault of type `lie`.
+   * Lists the seats of this page's practice validators. Only they and a devnet's validators accept a fault of type `lie`.
    *
    * @returns The seat numbers.
    */
@@ -41,9 +41,9 @@ export interface Faults {
    * @returns The active fault: `{ id, seat, fault, sinceMs, untilMs }`.
    * @throws `not-yours` if the seat's validator does not run in this page.
    * @throws `no-seat` if the tab is an observer.
-   * @throws `not-practice` if the fault is a `lie` and the seat is not a practice validator's.
+   * @throws `not-practice` if the fault is a `lie` and the seat is neither a practice validator's nor a devnet's.
    * @throws `out-of-range` if a value of the fault is invalid.
-   * @throws `too-many` if 32 faults are already active.
+   * @throws `too-many` if 32 faults are already active, or if more of a devnet's validators would lie than its table tolerates.
    */
   inject(fault: Fault, seat?: Seat, forMs?: number): Promise<ActiveFault>;
   /**

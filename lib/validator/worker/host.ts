@@ -92,6 +92,8 @@ export async function createHost(
     (record) => void take(host, record, "peer"),
     platform.isDevnet,
     pulse.isSlow,
+    // Only a devnet's gateway has a delay.
+    platform.isDevnet || platform.delay !== undefined,
   );
   const host: Host = {
     platform,

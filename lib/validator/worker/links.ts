@@ -54,13 +54,17 @@ export const FIGURES_MS = 5_000;
 /** While the pulse is slow, nobody sees them. */
 const SLOW_FIGURES_MS = 60_000;
 
-/** @param areAllNear the validators share one thread, whose queue makes their round trips look long */
+/**
+ * @param areAllNear the validators share one thread, whose queue makes their round trips look long
+ * @param sparesSeats a blamed validator keeps its link. A devnet's validators lie on command, and a ban would outlast the heal.
+ */
 export function createLinks(
   openMesh: OpenMesh,
   tracer: Tracer,
   onGenesis: (record: SignedGenesis) => void,
   areAllNear = false,
   isPulseSlow = () => false,
+  sparesSeats = false,
 ): Links {
   const linkedPeers = new Map<PeerId, LinkedPeer>();
   /** Those that messages reach in little time (P35). */
@@ -119,7 +123,7 @@ export function createLinks(
   const tellReaders = followReaders(mesh);
 
   return {
-    link: linkOver(mesh),
+    link: linkOver(mesh, (peer) => sparesSeats && seatOf(linkedPeers.get(peer)?.seatKey ?? null) !== null),
     pulse() {
       if (attached !== null) tellReaders(attached.node);
       mesh.pulse();
@@ -140,10 +144,12 @@ export function createLinks(
   };
 }
 
-const linkOver = (mesh: MeshPort): Link => ({
+const linkOver = (mesh: MeshPort, isSpared: (peer: PeerId) => boolean): Link => ({
   send: (to, priority, bytes) => void mesh.send(to, priority, bytes),
   consumed: mesh.consumed,
-  fault: (peer, { code, detail }) => mesh.fault(peer, code, detail),
+  fault(peer, { code, detail }) {
+    if (!isSpared(peer)) mesh.fault(peer, code, detail);
+  },
 });
 
 const newcomer = ({ session, seatKey }: Extract<MeshToNode, { type: "linkUp" }>): LinkedPeer => ({

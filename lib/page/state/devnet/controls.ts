@@ -5,7 +5,6 @@ import type { Stage } from "@/lib/page/state/lab/lab";
 import { type ActiveFault, FAULT_MS_MAX } from "@/lib/trace/fault";
 import { checkActiveFault, checkFault, parseSeat } from "@/lib/validator/session/arguments";
 import type { Faults } from "@/lib/validator/session/faults";
-import { NodeError } from "@/lib/validator/session/node";
 import type { Devnet } from "./devnet";
 
 export function faultsWithDevnet(own: Faults, devnet: Devnet): Faults {
@@ -21,8 +20,6 @@ export function faultsWithDevnet(own: Faults, devnet: Devnet): Faults {
       const seat = named === undefined ? null : parseSeat(named);
       if (seat === null || !devnet.seats().includes(seat)) return own.inject(given, named, forMs);
       const fault = checkFault(given);
-      if (fault.type === "lie")
-        throw new NodeError("not-practice", "got a lie for a devnet's validator, want a practice validator");
       const { injected } = await devnet.order({ type: "inject", seat, fault, forMs });
       return present(injected, "the fault that a devnet has injected");
     },
