@@ -6,30 +6,32 @@ import { callRpc } from "./control";
 import { type EvmDevnet, launchDevnet } from "./devnet";
 import { sleep } from "./sleep";
 
+type Net = EvmDevnet<4>;
+
 const launched = launchDevnet({ evm: true, blockMs: 200, args: ["--no-webrtc"] });
-const ready = launched.ready as Promise<EvmDevnet<4>>;
+const ready = launched.ready as Promise<Net>;
 afterAll(launched.stop);
 
 const REASONS = { commit: "no-commitment", propose: "no-proposal", sign: "no-quorum" } as const;
 const PATIENT = { timeout: 20_000 };
 
-async function faultsOf({ validators }: EvmDevnet) {
+async function faultsOf({ validators }: Net) {
   return (await Promise.all(validators.map((validator) => validator.view()))).flatMap(({ faults }) => faults);
 }
 
 /** Each submits one transaction. The last two end only when it is final. */
 const ACTIONS = {
-  "the HTTP API": ({ api }: EvmDevnet, text: string) =>
+  "the HTTP API": ({ api }: Net, text: string) =>
     fetch(`${api}/transactions`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ text }),
     }),
-  async "the SDK"({ link }: EvmDevnet, text: string) {
-    const client = createClient({ url: link, table: link, networkId: link });
+  async "the SDK"({ link }: Net, text: string) {
+    const client = createClient(link);
     await client.waitForReceipt(await client.submit(text));
   },
-  async "JSON-RPC"({ rpc, accounts: [from, to] }: EvmDevnet) {
+  async "JSON-RPC"({ rpc, accounts: [from, to] }: Net) {
     const hash = await callRpc(rpc, "eth_sendTransaction", [{ from: from.address, to: to.address, gas: "0x5208" }]);
     await expect.poll(() => callRpc(rpc, "eth_getTransactionReceipt", [hash]), PATIENT).not.toBeNull();
   },

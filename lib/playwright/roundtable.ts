@@ -141,7 +141,7 @@ const TITLES: Titles<Roundtable> = {
   devnet: () => "Start a devnet",
   url: () => "Get the server's address",
   heal: () => "Heal all faults",
-  failRound: DEVNET_TITLES.failRound,
+  failRound: (step) => DEVNET_TITLES.failRound(step),
   partition: DEVNET_TITLES.partition,
 };
 

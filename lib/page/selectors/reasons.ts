@@ -79,7 +79,7 @@ function quorumWords({ n, q, f, shared }: Numbers): string {
   if (n === 1) return "A table of one has nobody to agree with, so its own signature is the quorum.";
   if (f === 0)
     return `A quorum is more than two thirds, which here is all ${n}. An honest validator attests only one block in a round, so two blocks cannot both get ${q}.`;
-  return `A block needs ${q} signatures, because two groups of ${q} among ${n} share at least ${countOf(shared, "validator")}. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
+  return `A block needs ${countOf(q, "signature")}, because two groups of ${q} among ${n} share at least ${countOf(shared, "validator")}. If at most ${countOf(f, "lies", "lie")}, a shared one is honest and attests only one block in a round. So two blocks cannot both get ${q}.`;
 }
 
 /** Only a fork within one round is sure to leave two conflicting signatures of each liar. */
