@@ -6,7 +6,7 @@ import type { FailedRound, FailRoundOptions } from "./failDuring";
 import { failRound, type RoundStep } from "./failRound";
 import { type DevnetOptions, devnetArgs } from "./options";
 import { settle } from "./settle";
-import { partition, type Several, type Validator } from "./validator";
+import { injectAll, partition, type Several, type Validator } from "./validator";
 
 export type Outage = "refuse" | "hang" | "lose-response" | 429 | 503;
 
@@ -109,5 +109,5 @@ async function leaveOut(validators: readonly Validator[], address: string): Prom
   if (!/^0x[0-9a-f]{40}$/i.test(address)) throw new TypeError(`censor got "${address}", want an Ethereum address.`);
   const namespace = (await validators[0]?.view())?.table?.params.evm?.namespace ?? 0;
   const fault = { type: "lie", how: "censor", namespace, address: address.toLowerCase() } as const;
-  await Promise.all(validators.map((validator) => validator.inject(fault)));
+  await injectAll(validators.map((validator) => [validator, fault]));
 }

@@ -10,7 +10,7 @@ import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
 import { type Round, roundsIn } from "./rounds";
 import { sleep } from "./sleep";
-import type { Validator } from "./validator";
+import { injectAll, type Validator } from "./validator";
 
 export interface FailRoundOptions {
   /** Submits a transaction, for example by a click. It may also wait until that transaction is final. */
@@ -173,13 +173,9 @@ function createFaults(running: Table["running"], { table }: View, what: Omitted,
   return {
     heal: () => heal(),
     async add(): Promise<void> {
-      const injections = holders.map(async ([, validator]) => {
-        const fault = await validator.inject({ type: "withhold", what, rounds: 1, from });
-        active = [...active, { validator, fault }];
-      });
-      // No injection may end after the healing.
-      await Promise.allSettled(injections);
-      await Promise.all(injections);
+      const fault = { type: "withhold", what, rounds: 1, from } as const;
+      const added = await injectAll(holders.map(([, validator]) => [validator, fault]));
+      active = [...active, ...added.map(([validator, fault]) => ({ validator, fault }))];
     },
     /** Heals the faults that this round does not use. Resolves to false if they are not known yet. */
     async keepOnlyFor(view: View, round: RoundView): Promise<boolean> {

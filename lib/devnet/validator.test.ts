@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { viewOf } from "@/lib/trace/testing/samples";
-import { isHealedBy, partition, type Validator } from "./validator";
+import { injectAll, isHealedBy, partition, type Validator } from "./validator";
 
 test("a new partition replaces all earlier cuts, and never opens a link that both cut", async () => {
   let [active, ids]: [ActiveFault[], number] = [[], 0];
@@ -35,4 +35,16 @@ test("a new partition replaces all earlier cuts, and never opens a link that bot
   expect(cutsIn(active)).toEqual(["0: 2,3", "1: 2,3", "2: 0,1,3", "3: 0,1,2"]);
   expect(active.map(({ fault }) => fault.type)).toContain("delay");
   for (const faults of history) expect(cutsIn(faults)).toEqual(expect.arrayContaining(cutsIn(active)));
+});
+
+test("if one validator refuses its fault, the faults of the others end, also one that is injected later", async () => {
+  const healed: unknown[] = [];
+  const late: Partial<Validator> = {
+    inject: (fault) => setTimeout(5, { id: 7, seat: 0, fault, sinceMs: 0, untilMs: 1 }),
+    heal: async (only) => void healed.push(only),
+  };
+  const refusing: Partial<Validator> = { inject: () => Promise.reject(new Error("too many")) };
+  const faults = [late, refusing].map((it) => [it as Validator, { type: "pause" }] as const);
+  await expect(injectAll(faults)).rejects.toThrow("too many");
+  expect(healed).toMatchObject([{ id: 7 }]);
 });

@@ -67,11 +67,24 @@ export async function partition(...groups: readonly (readonly Validator[])[]): P
   const cuts = groups.flatMap((group, at) => {
     const seats = everySeat.filter((seat) => !group.some((member) => views.get(member)?.seat === seat));
     const fault = { type: "cut", seats, observers: at > 0 } as const;
-    return group.filter(isOpen).map(async (member) => ({ member, cut: await member.inject(fault) }));
+    return group.filter(isOpen).map((member) => [member, fault] as const);
   });
   // The earlier cuts end only when all new ones hold, so a link that both partitions cut is never open.
-  const healing = (await Promise.all(cuts)).map(({ member, cut }) =>
+  const healing = (await injectAll(cuts)).map(([member, cut]) =>
     member.heal((active) => active.fault.type === "cut" && !isHealedBy(cut, active)),
   );
   await Promise.all(healing);
+}
+
+/** If one validator refuses its fault, the faults of the others end too. */
+export async function injectAll(
+  faults: readonly (readonly [Validator, Fault])[],
+): Promise<readonly (readonly [Validator, ActiveFault])[]> {
+  const injections = faults.map(async ([validator, fault]) => [validator, await validator.inject(fault)] as const);
+  const injected = (await Promise.allSettled(injections)).flatMap((it) =>
+    it.status === "fulfilled" ? [it.value] : [],
+  );
+  if (injected.length < faults.length)
+    await Promise.allSettled(injected.map(([validator, active]) => validator.heal(active)));
+  return Promise.all(injections);
 }

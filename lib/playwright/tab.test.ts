@@ -1,9 +1,14 @@
 import { expectTypeOf, test } from "vitest";
 import type { Validator } from "@/lib/devnet/validator";
+import type { Fault } from "@/lib/trace/fault";
 import type { Tab } from "./tab";
 
-test("the type of a tab accepts no lie, and a tab is still a validator", () => {
-  expectTypeOf<{ type: "lie"; how: "censor" }>().not.toExtend<Parameters<Tab["inject"]>[0]>();
-  expectTypeOf<{ type: "pause" }>().toExtend<Parameters<Tab["inject"]>[0]>();
+declare const tab: Tab;
+type Accepted<Given extends Fault> = Parameters<typeof tab.inject<Given>>[0];
+
+test("the type of a tab accepts no lie, but any variable of the type Fault, and a tab is still a validator", () => {
+  expectTypeOf<Accepted<{ type: "lie"; how: "censor" }>>().toBeNever();
+  expectTypeOf<{ type: "pause" }>().toExtend<Accepted<{ type: "pause" }>>();
+  expectTypeOf<Fault>().toExtend<Accepted<Fault>>();
   expectTypeOf<Tab>().toExtend<Validator>();
 });

@@ -10,11 +10,14 @@ import type { View } from "@/lib/trace/view";
 import type { RoundtableApi, Status } from "@/lib/validator/session/api";
 import { inTime, POLL_MS } from "./inTime";
 
+/** Rejects a fault that is certain to be a lie. A variable of the type `Fault` is checked when the call runs. */
+type NoLie<Given extends Fault> = Given & ([Given] extends [{ readonly type: "lie" }] ? never : unknown);
+
 export interface Tab extends Validator {
   /** After `reopen`, this is the new page. */
   readonly page: Page;
   /** Injects a fault, such as `{ type: "loss", percent: 20 }`. A tab never lies, but [a devnet's validator can](devnet.md#lies). */
-  inject(fault: Exclude<Fault, { type: "lie" }>): Promise<ActiveFault>;
+  inject<Given extends Fault>(fault: NoLie<Given>): Promise<ActiveFault>;
   /** The summary that `window.roundtable.status()` returns. */
   status(): Promise<Status>;
   /** The table's link, for the SDK's `createClient` or for another browser. It has the network ID, and names no seat. */
