@@ -22,8 +22,15 @@ export async function validatorsOf(
 ): Promise<Validator[]> {
   const ask: Ask = (order) => restarted().then(() => sendPatiently(announced, order));
   const views = ((await ask({ type: "list", views: true })).views ?? []).toSorted(([a], [b]) => a - b);
-  return views.map(([seat, view]) => validatorOf(ask, seat, seatName(view, seat)));
+  return views.map(([seat, view]) => {
+    const validator = validatorOf(ask, seat, seatName(view, seat));
+    routineChecks.set(validator, async (id) => (await ask({ type: "transaction", seat, id })).isRoutine === true);
+    return validator;
+  });
 }
+
+/** For a devnet's validator, tells whether the devnet has made a transaction itself. */
+export const routineChecks = new WeakMap<Validator, (id: string) => Promise<boolean>>();
 
 export async function callRpc(url: string, method: string, params: readonly unknown[] = []): Promise<unknown> {
   const { result, error } = await requestJson<{ result?: unknown; error?: { code: number; message: string } }>(url, {

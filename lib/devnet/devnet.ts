@@ -5,6 +5,7 @@ import { callRpc, validatorsOf } from "./control";
 import type { FailedRound, FailRoundOptions } from "./failDuring";
 import { failRound, type RoundStep } from "./failRound";
 import { type DevnetOptions, devnetArgs } from "./options";
+import type { Round } from "./rounds";
 import { settle } from "./settle";
 import { injectAll, partition, type Several, type Validator } from "./validator";
 
@@ -23,8 +24,9 @@ export interface Devnet<Seats extends number = number>
   outage(kind: Outage): Promise<void>;
   /** Leaves each validator only the links within its group. The gateway, and so every client, stays with the first group. */
   partition(...groups: readonly (readonly Validator[])[]): Promise<void>;
-  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. Needs at least four seats. */
-  failRound(step: RoundStep, options?: FailRoundOptions): Promise<FailedRound>;
+  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. Needs at least four seats. Without options, the result is a plain `Round`. */
+  failRound(step: RoundStep, options: FailRoundOptions): Promise<FailedRound>;
+  failRound(step: RoundStep): Promise<Round>;
   /** Stops all processes, and starts them with the same port, chain and pending transactions. A stall, a lag, an outage and the censorship of `from` or `to` stay in force. Other faults end. */
   restart(): Promise<void>;
   /** Resumes all validators, and ends all faults. Resolves when the chain works again. */
@@ -94,7 +96,8 @@ async function devnetOf(command: Command): Promise<Devnet> {
     heal: () => call("roundtable_heal"),
     settle: () => inTurn(() => callRpc(announced.url, "roundtable_heal").then(() => settle(announced, validators))),
     partition: (...groups) => inTurn(() => partition(...groups)),
-    failRound: (step, options) => failRound(validators, step, options),
+    failRound: ((step: RoundStep, options?: FailRoundOptions) =>
+      failRound(validators, step, options)) as Devnet["failRound"],
     restart: () =>
       inTurn(async () => {
         restarting = restart();

@@ -1,4 +1,4 @@
-/** `failRound` with `during`, on one devnet of four that also requests a block five times a second. */
+/** `failRound` with `during`, on one devnet of four whose bridge and whose requests for blocks submit transactions of their own. */
 import { afterAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createClient } from "@/lib/sdk/index";
@@ -8,7 +8,7 @@ import { sleep } from "./sleep";
 
 type Net = EvmDevnet<4>;
 
-const launched = launchDevnet({ evm: true, blockMs: 200, args: ["--no-webrtc"] });
+const launched = launchDevnet({ evm: true, blockMs: 200, args: ["--no-webrtc", "--l1"] });
 const ready = launched.ready as Promise<Net>;
 afterAll(launched.stop);
 
@@ -83,9 +83,11 @@ test.each([
   await expect.poll(() => alfa.transaction(id), PATIENT).toMatchObject({ type: "final" });
 });
 
-test("without an action, the result equals that round in the validator's list", async () => {
+test("a devnet goes on making its regular blocks while one validator withholds its votes", async () => {
   const net = await ready;
-  const failed = await net.failRound("commit");
-  expect(failed.waiting).toEqual([]);
-  expect(Object.keys(failed)).toEqual(Object.keys(present((await net.validators[0].rounds())[0], "a round")));
+  const [alfa, bravo] = net.validators;
+  const fault = await alfa.inject({ type: "withhold", what: "attestation", rounds: null, from: 1 });
+  const { final } = await bravo.view();
+  await expect.poll(async () => (await bravo.view()).final, PATIENT).toBeGreaterThan(final + 10);
+  await alfa.heal(fault);
 });

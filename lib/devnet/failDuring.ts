@@ -8,19 +8,20 @@ import { explain, plain } from "@/lib/page/selectors/explain";
 import type { ActiveFault, Withheld } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
+import { routineChecks } from "./control";
 import { type Round, roundsIn } from "./rounds";
 import { sleep } from "./sleep";
 import { injectAll, type Validator } from "./validator";
 
 export interface FailRoundOptions {
   /** Submits a transaction, for example by a click. It may also wait until that transaction is final. */
-  readonly during?: (() => unknown) | undefined;
+  readonly during: () => unknown;
   /** How long `during` may take to submit, and afterwards to end, in milliseconds. Default: 20,000. Maximum: 120,000. */
   readonly timeout?: number | undefined;
 }
 
 export interface FailedRound extends Round {
-  /** The IDs of the transactions that arrived after `during` had started, and that waited while this round failed. Empty without `during`. */
+  /** The IDs of the transactions that arrived after `during` had started, and that waited while this round failed. */
   readonly waiting: readonly string[];
 }
 
@@ -32,6 +33,8 @@ export type Omitted = Extract<Withheld, "commitment" | "proposal" | "attestation
 interface Table {
   /** The validators that vote, by seat. */
   readonly running: ReadonlyMap<number, Validator>;
+  /** The validator whose view `look` reads. */
+  readonly observer: Validator;
   /** Reads the table, and throws if it stands still. */
   look(): Promise<View>;
 }
@@ -78,19 +81,25 @@ async function untilFailed(
   timeoutMs: number,
 ): Promise<FailedRound> {
   const endMs = performance.now() + timeoutMs;
-  const waiting = new Set<string>();
+  const [seen, waiting] = [new Set<string>(), new Set<string>()];
+  const isRoutine = routineChecks.get(table.observer);
   // By their times, because a view may be a little old. The validators run on this machine.
-  const noteWaiting = ({ pool }: View): void => {
-    for (const { id, at } of pool.shown) if (at >= action.startedAt) waiting.add(id);
-  };
+  async function noteWaiting({ pool }: View): Promise<void> {
+    for (const { id, at } of pool.shown) {
+      if (at < action.startedAt || seen.has(id)) continue;
+      seen.add(id);
+      if (!(await isRoutine?.(id))) waiting.add(id);
+    }
+  }
   let [view, place] = [first, placeOf(first)];
   for (; ; view = await sleep(LOOK_MS).then(table.look)) {
     action.rethrow();
     if (placeOf(view) !== place) await faults.add();
     place = placeOf(view);
     const round = present(currentRound(view), "a round");
-    noteWaiting(view);
-    if (waiting.size === 0 && performance.now() > endMs) throw new Error(nothingWords(action, timeoutMs));
+    await noteWaiting(view);
+    if (waiting.size === 0 && performance.now() > endMs)
+      throw new Error(nothingWords(action, timeoutMs) + (isRoutine ? GATEWAY_WORDS : ""));
     // An action that waits for its transaction to become final ends only after the failure.
     const isDue = action.state === "done" || Date.now() > round.enteredAt + round.deadlineMs / 2;
     if (waiting.size > 0 && isDue && (await faults.keepOnlyFor(view, round))) break;
@@ -100,13 +109,15 @@ async function untilFailed(
   const [{ height }, { round }] = [view, present(currentRound(view), "a round")];
   for (; placeOf(view) === place; view = await sleep(LOOK_MS).then(table.look)) {
     action.rethrow();
-    noteWaiting(view);
+    await noteWaiting(view);
   }
   const ended = roundsIn(view).find((it) => it.height === height && it.round === round);
   return { ...present(ended, "the round that has ended"), waiting: [...waiting] };
 }
 
 const placeOf = (view: View): string => `${view.height}/${currentRound(view)?.round}`;
+
+const GATEWAY_WORDS = " If the devnet censors, lags or has an outage, its gateway may hold the transaction back.";
 
 const nothingWords = ({ state }: Action, timeoutMs: number): string =>
   state === "done"

@@ -10,8 +10,8 @@ import { explain, plain } from "@/lib/page/selectors/explain";
 import type { ActiveFault } from "@/lib/trace/fault";
 import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
-import { type FailedRound, type FailRoundOptions, failDuring, TIMEOUT_MS } from "./failDuring";
-import { roundsIn } from "./rounds";
+import { type FailRoundOptions, failDuring, TIMEOUT_MS } from "./failDuring";
+import { type Round, roundsIn } from "./rounds";
 import { sleep } from "./sleep";
 import { isOpen, type Validator } from "./validator";
 
@@ -34,8 +34,9 @@ const STALLED = { deadlines: 3, minMs: 10_000 };
 export async function failRound(
   validators: readonly Validator[],
   step: RoundStep,
-  { during, timeout = TIMEOUT_MS.default }: FailRoundOptions = {},
-): Promise<FailedRound> {
+  options?: FailRoundOptions,
+): Promise<Round> {
+  const { during, timeout = TIMEOUT_MS.default } = options ?? {};
   if (!Object.hasOwn(EDGE_CASES, step))
     throw new TypeError(`failRound got ${JSON.stringify(step)}, want "commit", "propose" or "sign".`);
   if (during !== undefined && typeof during !== "function")
@@ -46,9 +47,11 @@ export async function failRound(
   const refusal = (why: string) => new Error(`No round has failed with the reason ${reason}. ${why}`);
   const running = await runningOf(validators, scenario);
   if (typeof running === "string") throw refusal(running);
-  const look = watch(running, refusal);
+  // The first seats get the faults.
+  const observer = present([...running.values()].at(-1), "a running validator");
+  const look = watch(observer, refusal);
   const failed = during
-    ? await failDuring({ running, look }, what, during, timeout)
+    ? await failDuring({ running, observer, look }, what, during, timeout)
     : await playToFailure(running, look, scenario, refusal);
   if (failed.reason === reason) return failed;
   const end = failed.reason === null ? "has become final" : `has failed with ${failed.reason}`;
@@ -58,9 +61,7 @@ export async function failRound(
 type Refusal = (why: string) => Error;
 
 /** Returns a function that reads the table, keeps it out of idle mode, and throws if it stands still. */
-function watch(running: Running, refusal: Refusal): () => Promise<View> {
-  // The first seats get the faults.
-  const observer = present([...running.values()].at(-1), "a running validator");
+function watch(observer: Validator, refusal: Refusal): () => Promise<View> {
   let [place, movedMs] = ["", 0];
   return async () => {
     const view = await observer.view();
@@ -102,7 +103,7 @@ async function playToFailure(
   look: () => Promise<View>,
   scenario: Scenario,
   refusal: Refusal,
-): Promise<FailedRound> {
+): Promise<Round> {
   const sightOf = (view: View): Sight => ({
     view,
     nowMs: Date.now(),
@@ -119,9 +120,7 @@ async function playToFailure(
       play = next.play;
       const { failed, state, why } = play;
       const round = roundsIn(view).find((it) => it.height === failed?.height && it.round === failed.round);
-      // Not enumerable, so that the result equals the same round from `rounds()`.
-      if (round !== undefined)
-        return Object.defineProperty({ ...round, waiting: [] }, "waiting", { enumerable: false });
+      if (round !== undefined) return round;
       if (state !== "running") throw refusal(`The scenario has ended (${why}). ${stateWords(view)}`);
       for (const act of next.acts) {
         if (act.type !== "inject") continue;

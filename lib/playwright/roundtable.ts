@@ -6,6 +6,7 @@ import { type Devnet, type EvmDevnet, type Launched, launchDevnet } from "@/lib/
 import type { FailedRound, FailRoundOptions } from "@/lib/devnet/failDuring";
 import { failRound, type RoundStep } from "@/lib/devnet/failRound";
 import type { DevnetOptions } from "@/lib/devnet/options";
+import type { Round } from "@/lib/devnet/rounds";
 import { isOpen, partition, type Several, type Validator } from "@/lib/devnet/validator";
 import { healDevnet, readyDevnet, sharedDevnets } from "./devnets";
 import { approversIn, seatLatecomer } from "./join";
@@ -16,6 +17,8 @@ import { JOIN_MS, type Tab } from "./tab";
 import { createTable, nameAt, namedTab, type TableOptions, untilRole, untilServed, visit } from "./tabs";
 import { isTab } from "./waiting";
 
+type AtTable = Validator | Pick<Devnet, "validators">;
+
 export interface Roundtable {
   /** Creates a table, and opens a tab for each seat. Resolves when all of them validate. */
   open<Seats extends number>(seats: Seats, options?: TableOptions): Promise<Several<Tab, Seats>>;
@@ -23,12 +26,10 @@ export interface Roundtable {
   watch(table: Tab | Pick<Devnet, "link" | "code">): Promise<Tab>;
   /** Opens a latecomer's tab, and has the running validators approve a new seat for it. Resolves when it validates. The running validators must be a quorum of the larger table, so a table of four needs all four. If the test has several tables, pass a tab of one. */
   join(table?: Tab): Promise<Tab>;
-  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. If the test has several tables, pass a validator or a devnet. */
-  failRound(
-    step: RoundStep,
-    tableOrOptions?: Validator | Pick<Devnet, "validators"> | FailRoundOptions,
-    options?: FailRoundOptions,
-  ): Promise<FailedRound>;
+  /** Makes one round fail at the step `"commit"`, `"propose"` or `"sign"`, and resolves to that round. With `during`, the round fails while the transaction of that action waits. Rejects with the cause if no round fails for that reason. If the test has several tables, pass a validator or a devnet before the options. Without options, the result is a plain `Round`. */
+  failRound(step: RoundStep, options: FailRoundOptions): Promise<FailedRound>;
+  failRound(step: RoundStep, table: AtTable, options: FailRoundOptions): Promise<FailedRound>;
+  failRound(step: RoundStep, table?: AtTable): Promise<Round>;
   /** Starts a devnet for this test: validators without a browser, and a gateway. */
   devnet<Seats extends number = 4, HasEvm extends boolean = false>(
     options?: DevnetOptions<Seats, HasEvm>,
@@ -99,13 +100,13 @@ export async function withRoundtable(
     await seatLatecomer(tab, approvers, table);
     return tab;
   }
-  const fail: Roundtable["failRound"] = async (step, given, last) => {
+  async function fail(step: RoundStep, given?: AtTable | FailRoundOptions, last?: FailRoundOptions): Promise<Round> {
     if (given && "validators" in given) return failRound(given.validators, step, last);
     const [at, options] = given && "inject" in given ? [given, last] : [undefined, given ?? last];
     const own = [...opened, ...(await validatorsOf(devnets))];
     const all = at === undefined && own.length > 0 ? own : [...own, ...(await validatorsOf(sharedDevnets()))];
     return failRound(chosen("failRound", all, at), step, options);
-  };
+  }
   async function devnet(options: DevnetOptions = {}): Promise<Devnet> {
     const launched = launchDevnet(options);
     devnets.push(launched);
@@ -117,7 +118,7 @@ export async function withRoundtable(
     open: apart(open) as Roundtable["open"],
     watch: apart(watch),
     join: apart((at) => inTurn(() => join(at))),
-    failRound: apart(fail),
+    failRound: apart(fail) as Roundtable["failRound"],
     devnet: apart(devnet) as Roundtable["devnet"],
     url: apart(url),
     partition,

@@ -9,7 +9,6 @@ import { err, ok, type Result } from "@/lib/base/result";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import type { Change, Condition, Faults } from "@/lib/gateway/devnet/faults";
 import type { Order, Outcome } from "@/lib/network/signaling/devnet";
-import { isStaged } from "@/lib/page/selectors/withholding";
 import { quorum } from "@/lib/protocol/chain/quorum";
 import { FAULT_MS_MAX } from "@/lib/trace/fault";
 import type { Validators } from "./keepValidators";
@@ -20,7 +19,7 @@ export interface FaultKeeper extends Pick<Validators, "ask"> {
   condition(): Condition;
   /** Resolves to all faults when the change is in force. A change that fails leaves no new fault. */
   change(change: Change): Promise<Result<Faults, string>>;
-  /** A seat whose transactions can become final at present. Undefined while a test makes a round fail, and waits for its own transaction. */
+  /** A seat whose transactions can become final at present. */
   workingSeat(): number | undefined;
   /** Call when the devnet is ready. Until then the validators must run, also in a stall. */
   start(): Promise<unknown>;
@@ -116,7 +115,7 @@ export function keepFaults(first: Faults, ask: Validators["ask"], tell: (conditi
   return {
     condition,
     change,
-    workingSeat: () => (last?.faults.some(isStaged) ? undefined : workingSeat()),
+    workingSeat,
     ask: (given) => (given.type === "healAll" ? inTurn(() => order(given)) : order(given)),
     start: look,
   };

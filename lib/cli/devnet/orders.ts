@@ -8,6 +8,7 @@ import { NodeError } from "@/lib/validator/session/node";
 import { createOwnSeats } from "@/lib/validator/session/ownSeats";
 import type { Session } from "@/lib/validator/session/session";
 import { createLiars } from "./liars";
+import { lookUp } from "./lookUp";
 import type { Ordered } from "./messages";
 
 export interface Orders {
@@ -99,10 +100,8 @@ function createPerformer(sessions: readonly Session[], earlier: readonly ActiveF
       case "rouse":
         own.sessionOf(order.seat).node().post({ type: order.type });
         return {};
-      case "transaction": {
-        const node = own.sessionOf(order.seat).node();
-        return { transaction: (await node.ask({ type: "transaction", txId: parseTxId(order.id) })).status };
-      }
+      case "transaction":
+        return lookUp(own.sessionOf(order.seat), parseTxId(order.id));
       case "block": {
         const node = own.sessionOf(order.seat).node();
         const { block } = await node.ask({ type: "block", height: order.height });

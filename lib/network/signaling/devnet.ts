@@ -95,6 +95,8 @@ export const outcomeSchema = z.object({
   sent: z.optional(z.object({ seat: seatField, id: z.string(), duplicate: z.boolean() })),
   /** The state of the transaction that the order names. */
   transaction: z.optional(z.custom<TxStatus>()),
+  /** True if the devnet has made that transaction itself: a request for a block, or a message of the bridge. */
+  isRoutine: z.optional(z.boolean()),
   /** The ID of the final block at the height that the order names; null if the validator has none. */
   blockId: z.optional(z.nullable(z.string())),
   /** The round of that block. */
