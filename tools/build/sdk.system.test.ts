@@ -86,7 +86,7 @@ test("the ledger example prints its usage for wrong arguments, and an error for 
     );
   const usage = "Usage: node ledger.mjs LINK [ACCOUNT AMOUNT]\n";
   expect([await said(), await said(link, "ben", "30")]).toEqual([usage, usage]);
-  expect(await said("somewhere")).toMatch(/^malformed: got table somewhere, want .+\n$/);
+  expect(await said("somewhere")).toMatch(/^malformed: got link somewhere, want .+\n$/);
 });
 
 /** What each program of the SDK's reference prints, by the heading above it. */
