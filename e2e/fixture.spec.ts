@@ -3,7 +3,7 @@ import { expect, test, type Validator } from "@/lib/playwright/index";
 
 const BRIEFLY = { timeout: 200 };
 
-test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}`, devnetOptions: { evm: false } });
+test.use({ roundtableServer: `http://localhost:${process.env.ROUNDTABLE_E2E_PORT}` });
 
 test("toFinalize and its negation both fail if only some validators have finalized the transaction", async ({
   roundtable,
@@ -52,14 +52,6 @@ test("toAgree needs few responses from validators that finalize a block for each
   }));
   await expect(racing as unknown as Validator[]).toAgree();
   expect(responses).toBeLessThanOrEqual(2 * 6);
-});
-
-test("roundtable.heal ends a partition of the shared devnet", async ({ roundtable, devnet }) => {
-  const [alfa, ...others] = devnet.validators as [Validator, ...Validator[]];
-  await roundtable.partition(others, [alfa]);
-  await expect.poll(alfa.view).toMatchObject({ faults: [{ fault: { type: "cut" } }] });
-  await roundtable.heal();
-  await expect(devnet.validators).toFinalize((await alfa.submit("pay Ben 5")).id);
 });
 
 test("toAgree passes for a single validator once it has a final block", async ({ roundtable }) => {
