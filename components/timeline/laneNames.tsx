@@ -23,7 +23,9 @@ export function LaneNames({ seats }: { readonly seats: readonly number[] }) {
           )}
         >
           <span className="font-mono text-faint text-xs">{seat}</span>
-          <span className="truncate">{seat === self ? `${names[i]}, you` : names[i]}</span>
+          <span className="truncate tile:line-clamp-2 tile:whitespace-normal">
+            {seat === self ? `${names[i]}, you` : names[i]}
+          </span>
         </button>
       ))}
     </div>
