@@ -1,6 +1,7 @@
 /** Nothing is covered or cut off in "Four side by side" and in a small tile, in any state that one press reaches. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, type Locator, type Page } from "@playwright/test";
+import { present } from "@/lib/base/assert";
 import { choose, expectRole, JOIN_MS, test } from "./actors";
 import { expectAccessible } from "./axe";
 import {
@@ -110,6 +111,11 @@ test("at 1280 × 585, no press in the bar or in a quarter covers or cuts off a p
       await stepThrough(page, (step) => expectWhole(page, `${name}, step ${step}`));
     else if (page.url().includes("/four/")) await expectWhole(page, name);
     else await page.goBack();
+    // A tab that is still loading has no seat to give back.
+    if (name === "Move to a tab") {
+      await expect.poll(() => network.context.pages().length).toBe(2);
+      await expectRole(network.adopt(present(network.context.pages()[1], "the new tab")), "validating");
+    }
     await page.keyboard.press("Escape");
     await expect(heldBar(page)).toBeHidden();
     for (const way of waysBack) if (await way.isVisible()) await way.click();
