@@ -35,6 +35,18 @@ describe("P14: round timeouts", () => {
     expect(scheduled(createTestSeat({ seat: 1, params: { clearingMs: 200 } }).began)).toMatchObject({ clearing: 200 });
   });
 
+  test("P13: a long deadline does not delay the first Status, which is repeated whenever the round's age has doubled", () => {
+    const seat = createTestSeat({ seat: 1, poolWaiting: 1 });
+    deadlines(seat, 8);
+    expect(seat.pending("deadline")?.delayMs).toBe(16 * roundMs);
+    const waits: number[] = [];
+    for (let timer = seat.pending("half"); timer !== undefined; timer = seat.pending("half")) {
+      waits.push(timer.delayMs / roundMs);
+      expect(broadcasts(seat.fire("half"))).toMatchObject([{ type: "status" }]);
+    }
+    expect(waits).toEqual([1, 1, 2, 4]);
+  });
+
   test.each([
     [1, [1, 2, 4, 8, 16, 16]],
     [4, [1, 1, 2, 2, 4, 4, 8, 8, 16, 16, 16]],
@@ -106,18 +118,22 @@ describe("P14: the timeout with which a height starts", () => {
   /** Decides heights, and returns the next one's deadline in multiples of `roundMs` after each. */
   function factors(...blocks: readonly Decided[]): number[] {
     const seat = createTestSeat({ seat: null, poolWaiting: 1 });
-    return blocks.map(([proposer, votes, before = 0]) => {
-      const at = { round: 0, height: seat.state.current.height };
-      const next = block(table, proposer, at, { parent: seat.state.tip, txIds: [hashOf<TxId>(`of ${at.height}`)] });
-      const certificate = finalized(next.blockId, QUORUM, at);
-      seat.wait(before * roundMs);
-      seat.hear(proposer, proposal(table, proposer, next, at));
-      seat.wait(votes * roundMs);
-      seat.hear(2, certificate);
-      seat.check(next);
-      seat.dispatch({ type: "decided", tip: tipAfter(next), certificate });
+    return blocks.map((decided) => {
+      decide(seat, decided);
       return deadlineMs(table, seat.state.current, 0) / roundMs;
     });
+  }
+
+  function decide(seat: TestSeat, [proposer, votes, before = 0]: Decided, round = 0): void {
+    const at = { round, height: seat.state.current.height };
+    const next = block(table, proposer, at, { parent: seat.state.tip, txIds: [hashOf<TxId>(`of ${at.height}`)] });
+    const certificate = finalized(next.blockId, QUORUM, at);
+    seat.wait(before * roundMs);
+    seat.hear(proposer, proposal(table, proposer, next, at));
+    seat.wait(votes * roundMs);
+    seat.hear(2, certificate);
+    seat.check(next);
+    seat.dispatch({ type: "decided", tip: tipAfter(next), certificate });
   }
 
   const inTurn = (count: number, votes: number, before = 0): Decided[] =>
@@ -148,6 +164,17 @@ describe("P14: the timeout with which a height starts", () => {
   test("shrinks gradually once the blocks are fast again", () => {
     const byTurn = factors(...inTurn(4, 0.9), ...inTurn(20, 0)).filter((_, at) => at % 4 === 3);
     expect(byTurn).toEqual([4, 4, 4, 2, 2, 1]);
+  });
+
+  test("stays as long as the last height needed, although the older blocks were fast", () => {
+    const seat = createTestSeat({ seat: null, poolWaiting: 1 });
+    for (const [proposer, votes] of [...inTurn(4, 0), [0, 1.9]] as const) {
+      const { height } = seat.state.current;
+      const round = votes === 0 ? 0 : 2;
+      if (round > 0) seat.hear(2, nullified(QUORUM, { height, round: round - 1 }));
+      decide(seat, [proposer, votes], round);
+    }
+    expect(deadlineMs(table, seat.state.current, 0) / roundMs).toBe(8);
   });
 
   test("grows only to four rounds if long pauses interrupt two blocks", () => {

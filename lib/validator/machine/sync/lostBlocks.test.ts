@@ -98,6 +98,7 @@ test.each<Case>([
 test.each<Case>([
   ["an observer never responds", {}, { 0: pruned, 2: skipped, 9: silent }],
   ["an observer never responds, and all validators have pruned them", {}, { 0: pruned, 2: pruned, 9: silent }],
+  ["more than f validators lack them, and another never responds", {}, { 0: pruned, 2: skipped, 3: silent }],
   ["three observers never respond", {}, { 0: pruned, 2: skipped, 7: silent, 8: silent, 9: silent }],
   ["an observer keeps reconnecting", {}, { 0: pruned, 2: skipped, 9: { ...silent, relinkSeconds: 7 } }],
   ["it is the only validator, and an observer never responds", ALONE, { 8: pruned, 9: silent }],
@@ -115,14 +116,15 @@ test("P22: a node without a seat reports what its only validator has pruned, alt
 
 test.each<Case>([
   ["the validators lack them", {}, { 0: pruned, 2: skipped, 9: slowArchive }],
+  ["that peer is a validator, and more than f others lack them", {}, { 0: pruned, 2: skipped, 3: slowArchive }],
   ["another observer claims to have pruned them", {}, { 0: skipped, 2: skipped, 8: pruned, 9: slowArchive }],
   [
-    "that observer has hung for minutes, and then restarts",
+    "that peer has hung for minutes, and then restarts",
     {},
     { 0: pruned, 2: skipped, 8: { ...silent, leaveSecond: 200 }, 9: { ...slowArchive, linkSecond: 220 } },
   ],
   ["it connects late to the only validator", ALONE, { 8: pruned, 9: { ...slowArchive, linkSecond: 50 } }],
-])("P22: a validator gets skipped blocks from a slow observer if %s", (_, options, peers) => {
+])("P22: a validator gets skipped blocks from a slow peer if %s", (_, options, peers) => {
   expect(run(options, peers)).toEqual({ givenUp: null, isReported: false, isServed: true });
 });
 
