@@ -131,7 +131,7 @@ function addTableGauges(registry: Registry, tables: Tables): void {
   });
   gauge(
     "silent_seats",
-    "Validators that have let a round time out, and whose votes have not arrived in time since",
+    "Validators that have not voted in a failed round, and whose votes have not arrived in time since",
     ({ observer }) => silentSeats(observer.view()),
   );
   gauge("mempool_transactions", "Pending transactions in the mempool", ({ observer }) => observer.view().pool.waiting);

@@ -44,7 +44,9 @@ export function reduceRounds(known: Known, event: RoundEvent): readonly RoundVie
       return patch(known, event, (round) => withVote(round, event));
     case "skipped": {
       const { seat, height, round } = event;
-      return patch(known, event, () => ({ skipped: known.seats?.[seat]?.silence ?? { seat, height, round } }));
+      // P44: a node may skip along with the others, before it has a mark of its own.
+      const silence = known.seats?.[seat]?.silence ?? { seat, height, round: Math.max(0, round - 1) };
+      return patch(known, event, () => ({ skipped: silence }));
     }
     case "certified": {
       const { type } = event.certificate;

@@ -253,7 +253,7 @@ const PEER_EVENTS = {
   limited: peer,
   /** Two signed values in one slot (P18). */
   accused: { ...slot, seat, signingKey: maybe(hash as Shape<PublicKey>) },
-  /** This leader has let this round time out, so its rounds may be skipped until `heardAgain` (P44). */
+  /** No vote of this seat has arrived in this failed round, so its rounds may be skipped until `heardAgain` (P44). */
   silent: { ...slot, seat },
   heardAgain: { seat },
 };

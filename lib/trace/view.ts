@@ -133,7 +133,7 @@ export interface RoundView {
 
 export type LeaderMessage = "commitment" | "proposal";
 
-/** A leader from which no vote has arrived in time since it let this round time out. */
+/** A validator from which no vote has arrived in time since this failed round. */
 export interface Silence {
   readonly seat: Seat;
   readonly height: Height;

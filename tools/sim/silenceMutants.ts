@@ -52,6 +52,20 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
     edits: [edit(SILENT, "mark.markedMs >= enteredAtMs", "mark.markedMs > enteredAtMs")],
   },
   {
+    name: "validator marked as absent although no round was overdue",
+    edits: [edit("protocol/consensus/rounds", "overdue: null", "overdue: 0")],
+  },
+  {
+    name: "validator marked as absent although it has voted",
+    edits: [
+      edit(SILENT, "at.finalities[seat] === null && at.nullifications[seat] === null", "at.finalities[seat] === null"),
+    ],
+  },
+  {
+    name: "absent validator marked only at its turn",
+    edits: [edit("protocol/consensus/timers", "return markAbsent(context);", "return;")],
+  },
+  {
     name: "silent leader skipped in round 16",
     edits: [edit(SILENT, "current.round >= SKIPPED_ROUNDS_MAX", "current.round > SKIPPED_ROUNDS_MAX")],
   },

@@ -112,7 +112,7 @@ const LABELLED: readonly (readonly [string, string, readonly string[], (vitals: 
   ],
   [
     "seat_silent",
-    "1 if the validator with this `seat` and `name` has let a round time out, and no later vote has arrived in time",
+    "1 if the validator with this `seat` and `name` has not voted in a failed round, and no later vote has arrived in time",
     ["seat", "name"],
     (vitals) =>
       bySeat(

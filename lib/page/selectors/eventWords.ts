@@ -158,7 +158,7 @@ type Other = Exclude<
 function otherWords(event: Other, name: (seat: number | null) => string): string {
   switch (event.type) {
     case "silent":
-      return `${name(event.seat)} let round ${event.height}/${event.round} time out, and now counts as silent`;
+      return `${name(event.seat)} now counts as silent, because its vote in round ${event.height}/${event.round} has not arrived`;
     case "skipped":
       return `Round ${event.height}/${event.round} is skipped, because no vote from ${name(event.seat)} has arrived in time`;
     case "heardAgain":

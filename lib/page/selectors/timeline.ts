@@ -120,6 +120,7 @@ function column(open: Open, event: TraceEvent, at: number): void {
     open.byRound.set(`${height}/${round}`, open.columns.length);
     open.columns.push({ height, round, startMs: event.at, endMs: null, outcome: "open", words: "…", seq: event.seq });
   } else if (event.type === "silent") open.silentSince.set(event.seat, `round ${event.height}/${event.round}`);
+  else if (event.type === "heardAgain") open.silentSince.delete(event.seat);
   else if (event.type === "skipped") {
     const since = open.silentSince.get(event.seat) ?? "an earlier round";
     const words = `Skipped: no vote from ${calledIn(table?.validators, event.seat)} in time since ${since}`;

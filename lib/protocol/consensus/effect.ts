@@ -127,7 +127,7 @@ type RoundNote =
       readonly reason: NullifyReason | null;
     }
   | { readonly type: "refused"; readonly blockId: BlockId; readonly code: string; readonly detail: string }
-  /** P44: this leader has let this round time out, and is skipped from now on. */
+  /** P44: this seat did not vote in this failed round, and is skipped from now on. */
   | { readonly type: "silent"; readonly seat: Seat }
   /** P44: the nullification certificate that follows ends this silent leader's round early. */
   | { readonly type: "skipped"; readonly seat: Seat };

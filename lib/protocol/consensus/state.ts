@@ -50,7 +50,7 @@ export interface State {
 
 /** What the core knows by seat number beyond one height. A change of the validator set replaces this object (P28). */
 export interface BySeat {
-  /** P44: the leaders that have let a round time out, and have not been heard since. */
+  /** P44: the validators that did not vote in a round that timed out, and have not been heard since. */
   readonly silent: readonly SilentMark[];
   /** P44: the tick in which each seat last lost its mark while it still had many blocks to fetch. */
   readonly returned?: ReadonlyMap<Seat, number> | undefined;
@@ -91,6 +91,8 @@ export interface HeightState {
   readonly baseStep: number;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
+  /** P44: the first round of this height that lasted long enough for a Status before its deadline; null if none did. */
+  readonly overdue: Round | null;
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;
   readonly blocks: ReadonlyMap<BlockId, BlockState>;

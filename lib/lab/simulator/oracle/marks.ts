@@ -20,6 +20,7 @@ export const MARKS = [
   "a round was nullified: followed the others",
   "a silent leader was skipped",
   "a silent leader was heard again",
+  "an absent validator was marked before its turn",
   "a correct leader was skipped",
   "round 16 was reached with a silent leader",
   "a block was attested although a higher attestation was known",

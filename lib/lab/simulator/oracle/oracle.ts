@@ -31,7 +31,7 @@ import { judgeRevival, noteRevivalRequest } from "./revivals";
 import { judgeApproval, noteDecision, noteSharedVouches, noteVoice } from "./seating";
 import { latestSet } from "./setBooks";
 import { judgeSet } from "./sets";
-import { judgeSilence, noteSilence, noteStatus } from "./silence";
+import { judgeSilence, noteSilence, noteStatus, noteTimer } from "./silence";
 import { fail, freshHostBook, hostBook } from "./state";
 import { judgeAgenda, judgeTraces } from "./traces";
 import {
@@ -85,6 +85,7 @@ export const observe = {
     if (input.type === "envelopesAnswered") markAnswered(world, input.height);
     noteVoice(world, host, input);
     noteStatus(world, host, input);
+    noteTimer(world, host, input);
     noteDecision(world, host, input);
     noteRequest(world, host, input);
     noteRevivalRequest(world, host, input);

@@ -7,8 +7,9 @@ import { type Host, mark, type World } from "@/lib/lab/simulator/world/world";
 import type { Seat } from "@/lib/protocol/chain/ids";
 import type { NodeInput, NodeNote } from "@/lib/validator/machine/state/effect";
 import { drawOf } from "./ownCodec";
-import { paramsAt, seatAt, setAt } from "./setBooks";
-import { fail, hostBook, type SeenRound, type SilenceBook } from "./state";
+import { paramsAt, seatAt, setAt, sizeAt } from "./setBooks";
+import type { SeenRound, SilenceBook } from "./silenceBook";
+import { fail, hostBook } from "./state";
 
 const SKIPPED_ROUNDS_MAX = 16;
 const LAG_MAX = 16;
@@ -29,6 +30,33 @@ export function noteStatus(world: World, host: Host, input: NodeInput): void {
   if (isRecent && own - height > LAG_MAX) silence.returned.set(seat, tickOf(world, host, own));
 }
 
+/** Call before the host gets the input. */
+export function noteTimer(world: World, host: Host, input: NodeInput): void {
+  const core = host.node?.core;
+  if (core === undefined || input.type !== "timer" || input.timer.type !== "consensus") return;
+  const { kind, height, round, entry } = input.timer.timer;
+  const book = hostBook(world.oracle, host.index);
+  if (height !== book.height || round !== book.round || entry !== core.current.entry) return;
+  if (core.mode.type === "stopped") return;
+  const { silence } = book;
+  if (kind === "half") silence.overdue ??= round;
+  if (kind !== "clearing" || core.seat === null || silence.overdue === null || silence.overdue === round) return;
+  const voters = [...silence.rounds.values()].flatMap((seen) => (seen.height === height ? [...seen.voters] : []));
+  for (let seat = 0; seat < sizeAt(world, height); seat++)
+    if (seat !== core.seat && !voters.includes(seat) && addMark(world, host, seat))
+      mark(world, "an absent validator was marked before its turn");
+}
+
+/** False if the seat has a mark, or has just returned. */
+function addMark(world: World, host: Host, seat: Seat): boolean {
+  const { silence, height } = hostBook(world.oracle, host.index);
+  const isReturning = tickOf(world, host, height) - (silence.returned.get(seat) ?? -Infinity) <= LAG_TICKS_MAX;
+  if (isReturning || silence.marks.has(seat)) return false;
+  silence.marks.set(seat, new Map());
+  silence.markedMs.set(seat, instantOf(world, host).monotonicMs);
+  return true;
+}
+
 const tickOf = (world: World, host: Host, height: number): number =>
   Math.floor((2 * instantOf(world, host).monotonicMs) / paramsAt(world, height).roundMs);
 
@@ -38,6 +66,7 @@ export function noteSilence(world: World, host: Host, note: NodeNote): void {
   switch (note.type) {
     case "counted":
       if (note.kind === "nullify") seenOf(silence, note).nullifiers.add(note.seat);
+      seenOf(silence, note).voters.add(note.seat);
       return clear(world, silence, note.seat);
     case "drawn":
       seenOf(silence, note).proposer = note.proposer;
@@ -65,14 +94,10 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
     const own = host.node?.core.seat;
     const isMissed = own === null && seen.proposer === null && seen.reasons?.includes(2);
     const isSilent = leader !== null && leader !== own && seen.reasons !== null && !seen.nullifiers.has(leader);
-    const isReturning =
-      isSilent && tickOf(world, host, height) - (silence.returned.get(leader) ?? -Infinity) <= LAG_TICKS_MAX;
-    if (isSilent && !isMissed && !isReturning && !silence.marks.has(leader)) {
-      silence.marks.set(leader, new Map());
-      silence.markedMs.set(leader, instantOf(world, host).monotonicMs);
-    }
+    if (isSilent && !isMissed) addMark(world, host, leader);
   }
   if (note.height !== height) {
+    silence.overdue = null;
     if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) {
       silence.marks.clear();
       silence.returned.clear();
@@ -100,6 +125,7 @@ function seenOf({ rounds }: SilenceBook, { height, round }: { height: number; ro
     hasBlock: false,
     reasons: null,
     nullifiers: new Set(),
+    voters: new Set(),
   };
   rounds.set(key, seen);
   return seen;

@@ -9,6 +9,7 @@ import type { OpenerBlock } from "@/lib/protocol/envelope/opener";
 import type { ClientId, RequestId } from "@/lib/validator/machine/state/admissionState";
 import type { FinalBlock } from "@/lib/validator/records/blocks";
 import { createRequestBook, type RequestBook } from "./requestBook";
+import { newSilenceBook, type SilenceBook } from "./silenceBook";
 
 export interface Oracle {
   /** The validator sets so far, starting with the genesis set, as derived from the final blocks (sets.ts). */
@@ -264,28 +265,6 @@ export interface HostBook {
   readonly answered: Map<string, readonly number[]>;
 }
 
-/** What a host knows about silent leaders (silence.ts). */
-export interface SilenceBook {
-  /** For each silent seat, the tick in which the host has left each height since it marked that seat. */
-  readonly marks: Map<Seat, Map<Height, number>>;
-  /** The tick in which each seat last lost its mark by a Status that was many heights behind. */
-  readonly returned: Map<Seat, number>;
-  /** When each seat was last marked, on the host's clock. */
-  readonly markedMs: Map<Seat, number>;
-  isIdle: boolean;
-  /** By "height/round". */
-  readonly rounds: Map<string, SeenRound>;
-}
-
-export interface SeenRound {
-  readonly height: Height;
-  proposer: Seat | null;
-  hasBlock: boolean;
-  /** The reasons in its nullification certificate; null if the host has none. */
-  reasons: readonly number[] | null;
-  readonly nullifiers: Set<Seat>;
-}
-
 export const createOracle = (judging: boolean, first: SetBook): Oracle => ({
   sets: [first],
   effected: new Set(),
@@ -371,7 +350,7 @@ export const freshHostBook = (): HostBook => ({
   baseStep: null,
   excused: 0,
   skipped: 0,
-  silence: { marks: new Map(), returned: new Map(), markedMs: new Map(), isIdle: false, rounds: new Map() },
+  silence: newSilenceBook(),
   proposed: new Set(),
   heard: new Map(),
   conflicts: new Set(),

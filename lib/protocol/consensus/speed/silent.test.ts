@@ -86,6 +86,45 @@ describe("P44: after a failed round", () => {
   });
 });
 
+describe("P44: when several validators leave together", () => {
+  /** Seats 0 and 1 commit in rounds 0 and 1, and are away. The others have nullified round 0. */
+  function inRoundOne(own: number | null, isOverdue = true): TestSeat {
+    const seat = createTestSeat({ seat: own, n: N, params: { clearingMs: 200 } });
+    seat.fire("clearing");
+    if (isOverdue) seat.fire("half");
+    seat.fire("deadline");
+    if (own !== null) seat.store();
+    seat.hear(3, nullified(OTHERS, { round: 0 }));
+    return seat;
+  }
+
+  test("a validator skips the next absent leader after the clearing phase, and says so", () => {
+    const seat = inRoundOne(2);
+    expect(marked(seat)).toEqual([0]);
+    const effects = seat.fire("clearing");
+    expect([marked(seat), notes(effects), reasons(effects)]).toEqual([[0, 1], ["silent"], [1]]);
+    expect(notes(jumpTo(seat, 2))).toEqual(["skipped"]);
+  });
+
+  test("a slow validator keeps its turn if its vote arrives within the clearing phase", () => {
+    const seat = inRoundOne(2);
+    seat.hear(1, nullifyVote(1, { round: 0 }));
+    expect([reasons(seat.fire("clearing")), marked(seat)]).toEqual([[], [0]]);
+  });
+
+  test("a slow validator keeps its turn after a round that ended too soon for its vote", () => {
+    const seat = inRoundOne(2, false);
+    expect([reasons(seat.fire("clearing")), marked(seat)]).toEqual([[], [0]]);
+  });
+
+  test("an observer, which sees few votes, marks only the leader, and still knows that a round was skipped", () => {
+    const observer = inRoundOne(null);
+    observer.fire("clearing");
+    expect(marked(observer)).toEqual([0]);
+    expect(notes(jumpTo(observer, 2))).toEqual(["skipped", "silent"]);
+  });
+});
+
 describe("P44: a validator that is marked as silent", () => {
   test.each<[string, (seat: TestSeat) => Parameters<TestSeat["hear"]>[1]]>([
     ["a vote", (seat) => attestation(SILENT, block(seat.table, 2, { round: 1 }).blockId, { round: 1 })],

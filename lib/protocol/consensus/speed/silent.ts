@@ -1,12 +1,12 @@
 /**
- * P44: a leader that has let a round time out is marked as silent until it is heard again. Its rounds are nullified at once,
+ * P44: a validator that misses a round which times out is marked as silent until it is heard again. Its rounds are nullified at once,
  * so a validator that is down costs one message delay for each of its turns. A table for teaching still waits out round 0, so
  * that the audience sees one failure at each height. Marks are local, and no draw or validity check depends on them.
  */
 
 import { committerOf, proposerOf } from "@/lib/protocol/chain/delegation";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
-import type { Height, Seat } from "@/lib/protocol/chain/ids";
+import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
 import { SKIPPED_ROUNDS_MAX } from "@/lib/protocol/chain/status";
 import { REASON } from "@/lib/protocol/chain/votes";
 import { emptyRound, type SilentMark, type State } from "@/lib/protocol/consensus/state";
@@ -42,18 +42,47 @@ export function isSkipping(table: ChainConfig, state: State): boolean {
 
 /** Call when a nullification certificate moves this validator out of its current round. */
 export function markSilent(context: StepContext): void {
-  const { state, table, now } = context;
+  const seat = missedLeader(context);
+  if (seat !== null) addMark(context, seat, context.state.current.round);
+}
+
+/** The awaited leader of the current round, if the round was nullified without its vote. */
+function missedLeader(context: StepContext): Seat | null {
+  const { state, table } = context;
   const { nullified, nullifications, commitment } = currentRound(context);
   const seat = awaitedLeader(table, state);
-  if (nullified === null || seat === null || seat === state.seat) return;
-  if (nullifications[seat] !== null || state.bySeat.silent.some((mark) => mark.seat === seat)) return;
-  // A returning validator needs as long to reach the tip as it may lag. A new mark would let the quorum outrun it again.
-  if (tickOf(context) - (state.bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
+  if (nullified === null || seat === null || seat === state.seat) return null;
+  if (nullifications[seat] !== null || nullified.signers.includes(seat)) return null;
   // An observer is not linked with every committer, and may only have missed the commitment.
-  if (state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal)) return;
-  const { height, round } = state.current;
-  const mark = { seat, height, markedMs: now.monotonicMs, toldMs: now.monotonicMs };
-  changeBySeat(context, { silent: [...state.bySeat.silent, mark] });
+  return state.seat === null && commitment === null && nullified.reasons.includes(REASON.noProposal) ? null : seat;
+}
+
+/**
+ * Call when a clearing phase ends. After an overdue round, every running validator has had time to vote. Without these marks, each
+ * of several validators that leave together would cost a deadline of its own. An observer sees too few votes to tell.
+ */
+export function markAbsent(context: StepContext): void {
+  const { table, state } = context;
+  const { overdue } = state.current;
+  if (state.seat === null || overdue === null) return;
+  for (let seat = 0; seat < table.n; seat++)
+    if (seat !== state.seat && isAbsent(state, seat)) addMark(context, seat, overdue);
+}
+
+/** True if the seat has cast no vote at this height, although an earlier round was overdue. */
+const isAbsent = ({ current }: State, seat: Seat): boolean =>
+  (current.overdue ?? current.round) < current.round &&
+  [...current.rounds.values()].every(
+    (at) => at.attestations[seat] === null && at.finalities[seat] === null && at.nullifications[seat] === null,
+  );
+
+function addMark(context: StepContext, seat: Seat, round: Round): void {
+  const { bySeat, current } = context.state;
+  if (bySeat.silent.some((each) => each.seat === seat)) return;
+  // A returning validator needs as long to reach the tip as it may lag. A new mark would let the quorum outrun it again.
+  if (tickOf(context) - (bySeat.returned?.get(seat) ?? -Infinity) <= LAG_TICKS_MAX) return;
+  const [height, nowMs] = [current.height, context.now.monotonicMs];
+  changeBySeat(context, { silent: [...bySeat.silent, { seat, height, markedMs: nowMs, toldMs: nowMs }] });
   note(context, { type: "silent", height, round, seat });
 }
 
@@ -64,9 +93,11 @@ export function markSilent(context: StepContext): void {
 export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { table, state, now } = context;
   const { height, round, enteredAtMs } = state.current;
-  const seat = awaitedMark(table, state)?.seat;
-  if (seat !== undefined && now.monotonicMs - enteredAtMs < (table.params.clearingMs + deadlineMs) / 2)
-    note(context, { type: "skipped", height, round, seat });
+  if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
+  // The others may have marked an absent leader before this node's own clearing phase has ended.
+  const missed = table.params.clearingMs > 0 ? missedLeader(context) : null;
+  const seat = awaitedMark(table, state)?.seat ?? (missed !== null && isAbsent(state, missed) ? missed : null);
+  if (seat !== null) note(context, { type: "skipped", height, round, seat });
 }
 
 export function changeMark(context: StepContext, mark: SilentMark, change: Partial<SilentMark>): void {
