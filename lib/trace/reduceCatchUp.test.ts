@@ -65,6 +65,7 @@ describe("a validator", () => {
   test.each<[string, Step[]]>([
     ["when it founds the table", began(0)],
     ["when its table is revived", [...final(1), entered(1, "restart", 2)]],
+    ["when its table is revived before the first block", [entered(0, "restart", 2)]],
     ["for a lag of two blocks", [{ type: "behind", by: 2 }]],
     ["because the messages of one flooding peer have to wait", [[1, 1, 60_000]]],
     ["a second after the last old message", [...BACKLOG, ...freshAt(2), 1_000]],

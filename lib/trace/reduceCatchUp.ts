@@ -58,8 +58,8 @@ function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
       // The founders of a table start together.
       return event.seat === null || event.tip.height > 0 || event.at - event.table.genesisTimeMs > LINKING_MS;
     case "entered":
-      // A founder that has restarted at once. A revival has the same cause, but interrupts no node.
-      return event.cause === "restart" && view.tip.height === 0;
+      // A founder that has restarted at once. A revival has the same cause, but its node has links, and has missed nothing.
+      return event.cause === "restart" && view.tip.height === 0 && view.peers.length === 0;
     case "peerUp":
       return view.catchUp !== undefined && view.peers.length === 1;
     case "final":
