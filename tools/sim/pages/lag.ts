@@ -16,6 +16,8 @@ export interface Lag {
   /** When its last pause or freeze ended, and the same moment on its own clock. */
   wokeMs: number;
   wokeAt: number;
+  /** True if it was then the only validator of its table. It may seat a second one right afterwards. */
+  wokeAlone: boolean;
   /** When the node last restarted, joined or resumed. */
   returnedMs: number;
   /** The table's height at that time. */
@@ -33,6 +35,7 @@ export const noLag = (): Lag => ({
   returnedMs: Number.NEGATIVE_INFINITY,
   wokeMs: Number.NEGATIVE_INFINITY,
   wokeAt: 0,
+  wokeAlone: false,
   missedUntil: 0,
   disturbedMs: Number.NEGATIVE_INFINITY,
   isReached: true,
@@ -50,7 +53,7 @@ export function followLag(world: World, host: Host, lag: Lag, event: TraceEvent)
   const { nowMs, oracle } = world;
   const tip = host.node?.core.tip.height ?? 0;
   const hasWoken = event.type === "mode" && lag.isPaused && event.mode.type !== "paused";
-  if (hasWoken) Object.assign(lag, { wokeMs: nowMs, wokeAt: event.at });
+  if (hasWoken) Object.assign(lag, { wokeMs: nowMs, wokeAt: event.at, wokeAlone: isOnlyValidator(host) });
   if (event.type === "began" || hasWoken) {
     Object.assign(lag, {
       returnedMs: event.type === "began" && isFounding(host, event) ? Number.NEGATIVE_INFINITY : nowMs,
@@ -82,8 +85,10 @@ export const isStuck = ({ nowMs }: World, { node }: Host, { disturbedMs }: Lag):
   nowMs - disturbedMs > PATIENCE_MS[node?.peers.size ? "linked" : "alone"];
 
 /** Whether the node receives nothing, or has just begun to receive again. The only validator of a table misses nothing. */
-export const isOutOfTouch = ({ nowMs }: World, { node }: Host, { isPaused, wokeMs }: Lag): boolean =>
-  isPaused || ((node?.table.n !== 1 || node.core.seat === null) && nowMs - wokeMs < GLANCE_MS / 2);
+export const isOutOfTouch = ({ nowMs }: World, host: Host, { isPaused, wokeMs, wokeAlone }: Lag): boolean =>
+  isPaused || (!wokeAlone && !isOnlyValidator(host) && nowMs - wokeMs < GLANCE_MS / 2);
+
+const isOnlyValidator = ({ node }: Host): boolean => node?.table.n === 1 && node.core.seat !== null;
 
 export function isBehind(world: World, host: Host, lag: Lag, { tip }: View): boolean {
   if (lag.isPaused) return false;
