@@ -11,6 +11,7 @@ import type { EvmResults } from "@/tools/bench/evm/results";
 import type { RelayResults } from "@/tools/bench/relay/results";
 import type { SealedResults } from "@/tools/bench/sealed/results";
 import type { SeatsResults } from "@/tools/bench/seats/results";
+import type { DrawnResults } from "@/tools/bench/timing/groups";
 import type { TimingResults } from "@/tools/bench/timing/results";
 import type { BesideResults } from "./beside";
 import type { BridgeResults } from "./bridge";
@@ -34,6 +35,8 @@ export interface Stored {
   readonly sealed: SealedResults;
   readonly seats: SeatsResults;
   readonly timing: TimingResults;
+  /** The release tier compares the code with these figures, so `bench:all` must not replace them. */
+  readonly timingDrawn: DrawnResults;
   readonly relay: RelayResults;
   readonly bridge: BridgeResults;
 }
@@ -46,8 +49,10 @@ const pathOf = (name: keyof Stored | Local): string => resolve(ROOT, "bench", `$
 export const readFigures = <K extends keyof Stored>(name: K): Stored[K] =>
   JSON.parse(readFileSync(pathOf(name), "utf8")) as Stored[K];
 
+/** A list of numbers takes one line. */
 export function writeFigures(name: keyof Stored | Local, figures: object): void {
-  writeDurablySync(pathOf(name), `${JSON.stringify(figures, null, 2)}\n`);
+  const text = JSON.stringify(figures, null, 2).replace(/\[\n[\d\s,.]+\]/g, (list) => list.replace(/\s/g, ""));
+  writeDurablySync(pathOf(name), `${text}\n`);
 }
 
 /** A file whose runs are saved one at a time has a source in each run. */

@@ -4,7 +4,9 @@ import { EXIT_USAGE } from "@/lib/cli/command";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { commandNow, sourceNow } from "@/tools/bench/origin";
 import { keepFigures } from "@/tools/bench/pages";
-import { readFigures } from "@/tools/bench/stored";
+import { readFigures, writeFigures } from "@/tools/bench/stored";
+import { drawSituations } from "@/tools/bench/timing/draw";
+import { compareGroups, groupsTable, measureDrawn, STORED_DRAW, worseGroups } from "@/tools/bench/timing/groups";
 import { brokenLimits, regressions } from "@/tools/bench/timing/judge";
 import { measure } from "@/tools/bench/timing/measure";
 import { type TimingRow, timingTable } from "@/tools/bench/timing/results";
@@ -12,14 +14,17 @@ import { SITUATIONS } from "@/tools/bench/timing/situations";
 import { runWith } from "@/tools/help";
 
 const OPTIONS = {
+  drawn: { type: "flag", what: "play 100 drawn situations instead, three times each, and judge them in groups" },
   only: { type: "text", what: "play only the situations whose name contains this text", default: "" },
-  seeds: { type: "integer", what: "runs of each situation", min: 1, max: 1_000, default: 10 },
+  seeds: { type: "integer", what: "runs of each situation, without --drawn", min: 1, max: 1_000, default: 10 },
   from: { type: "integer", what: "the first seed", min: 0, max: 1_000_000_000, default: 1 },
   json: { type: "flag", what: "print the results as JSON" },
   save: { type: "flag", what: "store the results in bench/ and update the docs, unless a row breaks a limit" },
 } as const satisfies Record<string, OptionSpec>;
 
-process.exitCode = await runWith("bench:timing", OPTIONS, benchTiming);
+process.exitCode = await runWith("bench:timing", OPTIONS, (options) =>
+  options.drawn ? benchDrawn(options) : benchTiming(options),
+);
 
 function benchTiming({ only, seeds, from, json, save }: Options<typeof OPTIONS>): number {
   const chosen = SITUATIONS.filter(({ name }) => name.includes(only));
@@ -45,4 +50,21 @@ function benchTiming({ only, seeds, from, json, save }: Options<typeof OPTIONS>)
   if (faults.length > 0) return 1;
   if (save) keepFigures("timing", results);
   return 0;
+}
+
+function benchDrawn({ only, from, json, save }: Options<typeof OPTIONS>): number {
+  if (only !== "") {
+    console.error("--drawn cannot be combined with --only.");
+    return EXIT_USAGE;
+  }
+  const situations = drawSituations(STORED_DRAW);
+  const results = { ...sourceNow(), command: commandNow("bench:timing"), rows: measureDrawn(situations, from) };
+  if (save) writeFigures("timingDrawn", results);
+  if (json) console.log(JSON.stringify(results, null, 1));
+  if (save) return 0;
+  const comparisons = compareGroups(situations, results.rows, readFigures("timingDrawn").rows);
+  if (!json) console.log(groupsTable(comparisons));
+  const faults = worseGroups(comparisons);
+  for (const fault of faults) console.error(fault);
+  return faults.length > 0 ? 1 : 0;
 }

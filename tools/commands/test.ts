@@ -122,6 +122,7 @@ const OPTIONAL: readonly Step[] = [
 const PARTS: readonly Step[] = [
   ...Object.entries(RELEASE_FILES).map(([name, files]) => ({ name, run: testsIn(files) })),
   { name: "variants", run: (log) => testsIn(mainFiles().filter(isSpec), "--grep=@long")(log) },
+  { name: "timing", run: script("tools/commands/benchTiming.ts", "--drawn") },
   { name: "kills", run: chaos(KILLS) },
   { name: "older", run: chaos(OLDER_PROGRAMS) },
 ];

@@ -5,7 +5,15 @@ import { brokenLimits, regressions } from "./judge";
 import type { Figures } from "./measure";
 import { SITUATIONS } from "./situations";
 
-const STORED: Figures = { p50Ms: 200, p99Ms: 600, waitMs: 400, failed: 0, shares: [25, 25, 25, 25], blocks: 400 };
+const STORED: Figures = {
+  p50Ms: 200,
+  p99Ms: 600,
+  waitMs: 400,
+  playMs: 9_000,
+  failed: 0,
+  shares: [25, 25, 25, 25],
+  blocks: 400,
+};
 
 test("a starved validator is a regression, although the latency improves", () => {
   const starving = { ...STORED, p50Ms: 42, shares: [33, 33, 34, 0] };
@@ -27,6 +35,7 @@ test("a limit holds up to its value", () => {
   expect(brokenLimits(STORED, { p50Ms: 200, waitMs: 399 })).toEqual([
     "the longest wait in ms is 400, above the limit of 399",
   ]);
+  expect(brokenLimits(STORED, { playMs: 8_000 })).toEqual(["the duration in ms is 9,000, above the limit of 8,000"]);
 });
 
 test("the stored table has a row for each situation, and keeps its limits", () => {

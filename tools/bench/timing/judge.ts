@@ -9,6 +9,7 @@ const NAMES = {
   p50Ms: "the p50 in ms",
   p99Ms: "the p99 in ms",
   waitMs: "the longest wait in ms",
+  playMs: "the duration in ms",
   failed: "the number of failed rounds per 100 blocks",
 } as const;
 
@@ -27,7 +28,7 @@ const FEWER_TURNS = { factor: 0.5, margin: 3 } as const;
 
 /** One sentence for each limit that the figures break. */
 export function brokenLimits(figures: Figures, limits: Limits): readonly string[] {
-  const over = (["p50Ms", "p99Ms", "waitMs"] as const)
+  const over = (["p50Ms", "p99Ms", "waitMs", "playMs"] as const)
     .filter((key) => figures[key] > (limits[key] ?? Number.POSITIVE_INFINITY))
     .map((key) => `${NAMES[key]} is ${figure(figures[key])}, above the limit of ${figure(limits[key] ?? 0)}`);
   const starved = figures.shares.flatMap((share, seat) =>

@@ -9,6 +9,8 @@ export interface Figures {
   readonly p99Ms: number;
   /** The longest wait for a block. */
   readonly waitMs: number;
+  /** The longest duration of the script. It varies only if the script waits for blocks. */
+  readonly playMs: number;
   /** Failed rounds in a hundred blocks, skipped ones included. */
   readonly failed: number;
   /** The percentage of the blocks that each seat has proposed. */
@@ -29,6 +31,7 @@ export function measure(situation: Situation, seeds: readonly number[]): Figures
     p50Ms: nearestRank(latenciesMs, 50) ?? 0,
     p99Ms: nearestRank(latenciesMs, 99) ?? 0,
     waitMs: Math.max(...runs.map(({ waitMs }) => waitMs)),
+    playMs: Math.max(...runs.map(({ playMs }) => playMs)),
     failed: percent(blocks.reduce((sum, { round }) => sum + round, 0)),
     shares: Array.from({ length: situation.setup.seats ?? 4 }, (_, seat) =>
       percent(blocks.filter(({ proposer }) => proposer === seat).length),
@@ -46,10 +49,11 @@ function play(situation: Situation, seed: number) {
   latenciesMs.length = 0;
   for (const [id, { host }] of pending) pending.set(id, { host, atMs: startMs });
   situation.play(table);
+  const playMs = world.nowMs - startMs;
   for (const endMs = world.nowMs + DRAIN_MS; pending.size > 0 && world.nowMs < endMs; ) table.pass(10);
   for (const { atMs } of pending.values()) latenciesMs.push(world.nowMs - atMs);
   const blocks = table.blocks.slice(before);
-  return { latenciesMs, blocks, waitMs: longestWaitMs(blocks, startMs, world.nowMs) };
+  return { latenciesMs, blocks, playMs, waitMs: longestWaitMs(blocks, startMs, world.nowMs) };
 }
 
 function longestWaitMs(blocks: readonly FinalBlock[], startMs: number, endMs: number): number {

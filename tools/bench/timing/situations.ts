@@ -1,10 +1,7 @@
 /** The situations that people meet at a table, each with the limits that the product must keep in it. */
-import { crash, resume } from "@/lib/lab/simulator/faults/failures";
 import { put } from "@/lib/lab/simulator/world/heap";
-import type { Host } from "@/lib/lab/simulator/world/world";
 import type { Preset } from "@/lib/protocol/chain/params";
-import type { Fault } from "@/lib/trace/fault";
-import { addFault, createTampering } from "@/lib/validator/faults/tamper";
+import { apart, bringBack, healEverywhere, inject, injectEverywhere, pause, takeAway } from "./actions";
 import type { Setup, Table } from "./table";
 
 export interface Situation {
@@ -21,11 +18,12 @@ export interface Limits {
   readonly p99Ms?: number;
   /** The longest wait for a block. */
   readonly waitMs?: number;
+  /** The duration of a script that waits for a number of blocks. */
+  readonly playMs?: number;
   /** The least percentage of the blocks that each seat proposes. */
   readonly share?: number;
 }
 
-const apart = (seats: number): number[] => Array.from({ length: seats }, (_, seat) => seat);
 const FOUR_SITES = apart(4);
 const LARGE = 60_000;
 
@@ -34,28 +32,6 @@ const stream =
   (seconds: number, perSecond: number, hosts: number, bytes?: number) =>
   (table: Table): void =>
     table.load(seconds * 1_000, perSecond, () => table.submit(table.any(hosts), bytes));
-
-function pause({ world, host }: Table, index: number): void {
-  Object.assign(host(index), { paused: [], pausedAtMs: world.nowMs });
-}
-
-function inject(host: Host, fault: Fault): void {
-  host.tampering = createTampering();
-  addFault(host.tampering, host.index, fault, 0, Number.MAX_SAFE_INTEGER);
-}
-
-/** Even seeds pause the tabs, and odd seeds close them. */
-function takeAway(table: Table, ...indexes: readonly number[]): void {
-  for (const index of indexes) {
-    if (table.world.seed % 2 === 0) pause(table, index);
-    else crash(table.world, table.host(index));
-  }
-}
-
-function bringBack({ world, host }: Table, index: number): void {
-  if (host(index).node === null) put(world.heap, world.nowMs, { type: "restart", host: index });
-  else resume(world, host(index));
-}
 
 /** Most blocks are empty, as in a demo. The few transactions keep the table out of idle mode. */
 const oneAway = (pace: Preset, seconds: number, waitMs: number): Situation => ({
@@ -196,9 +172,9 @@ export const SITUATIONS: readonly Situation[] = [
     ...oneAway("steady", 60, 15_000),
     name: "one of four away after a slow minute, steady",
     prepare(table) {
-      for (const host of table.world.hosts) inject(host, { type: "delay", delayMs: 2_000 });
+      injectEverywhere(table, { type: "delay", delayMs: 2_000 });
       stream(60, 0.1, 4)(table);
-      for (const host of table.world.hosts) host.tampering = null;
+      healEverywhere(table);
       stream(20, 0.1, 4)(table);
       takeAway(table, 3);
     },

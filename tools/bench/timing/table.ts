@@ -68,13 +68,14 @@ export function createTable(setup: Setup, seed: number) {
     }
   }
 
-  function pass(ms: number): void {
+  function pass(ms: number, isDone?: () => boolean): void {
     const endMs = world.nowMs + ms;
     while (peekMs(world.heap) <= endMs) {
       const { atMs, event } = present(take(world.heap), "an event that is due");
       world.nowMs = atMs;
       happen(world, event);
       if (event.type === "written" || event.type === "work") look(host(event.host));
+      if (isDone?.()) return;
     }
     world.nowMs = endMs;
   }
@@ -90,11 +91,11 @@ export function createTable(setup: Setup, seed: number) {
     dispatch(world, host(index), { type: "submit", request: host(index).nextRequest++, txs });
   }
 
-  /** Calls `each` at random moments. Equal gaps would fall into step with the rounds. */
-  function load(ms: number, perSecond: number, each: () => void): void {
-    for (const endMs = world.nowMs + ms; world.nowMs < endMs; ) {
+  /** Calls `each` at random moments, for `ms` or until `isDone`. Equal gaps would fall into step with the rounds. */
+  function load(ms: number, perSecond: number, each: () => void, isDone?: () => boolean): void {
+    for (const endMs = world.nowMs + ms; world.nowMs < endMs && !isDone?.(); ) {
       each();
-      pass(Math.min(endMs - world.nowMs, integer(random, 0, Math.round(2_000 / perSecond))));
+      pass(Math.min(endMs - world.nowMs, integer(random, 0, Math.round(2_000 / perSecond))), isDone);
     }
   }
 
