@@ -1,7 +1,8 @@
 /** The situations that people meet at a table, each with the limits that the product must keep in it. */
 import { put } from "@/lib/lab/simulator/world/heap";
+import { randomStream, shuffled } from "@/lib/lab/simulator/world/random";
 import type { Preset } from "@/lib/protocol/chain/params";
-import { apart, bringBack, healEverywhere, inject, injectEverywhere, pause, takeAway } from "./actions";
+import { apart, bringBack, healEverywhere, inject, injectEverywhere, loadForBlocks, pause, takeAway } from "./actions";
 import type { Setup, Table } from "./table";
 
 export interface Situation {
@@ -120,6 +121,23 @@ export const SITUATIONS: readonly Situation[] = [
     limits: { share: 6 },
   },
   {
+    name: "the lab's 200 ms and 10 % loss",
+    setup: {},
+    prepare: (table) => injectEverywhere(table, { type: "delay", delayMs: 200 }, { type: "loss", percent: 10 }),
+    play: stream(120, 1, 4),
+    limits: { p50Ms: 2_500, waitMs: 6_000 },
+  },
+  {
+    name: "8 blocks after a sudden 1 s delay, 10 seats",
+    setup: { seats: 10 },
+    prepare(table) {
+      table.pass(8_000);
+      injectEverywhere(table, { type: "delay", delayMs: 1_000 });
+    },
+    play: (table) => loadForBlocks(table, 8, 0.5, () => table.submit(table.any(10))),
+    limits: { playMs: 50_000 },
+  },
+  {
     name: "thin: 3 Mbit/s, 300 kB/s",
     setup: { sites: FOUR_SITES, megabits: 3 },
     play: stream(25, 5, 4, LARGE),
@@ -184,6 +202,19 @@ export const SITUATIONS: readonly Situation[] = [
     setup: { seats: 7, pace: "steady" },
     prepare: (table) => takeAway(table, 1, 2 + (table.world.seed % 5)),
     play: stream(150, 0.05, 1),
+    limits: { waitMs: 20_000 },
+  },
+  {
+    name: "nine of 30 paused, lecture",
+    setup: { seats: 30, sites: apart(30), farMs: 15, pace: "lecture" },
+    prepare(table) {
+      const [{ seed }, others] = [table.world, apart(30).slice(1)];
+      table.pass(4_000);
+      // Even seeds pause nine neighbours, whose turns follow each other.
+      const order = seed % 2 === 0 ? others.slice(table.any(21)) : shuffled(randomStream(seed, "paused"), others);
+      for (const index of order.slice(0, 9)) pause(table, index);
+    },
+    play: stream(60, 0.1, 1),
     limits: { waitMs: 20_000 },
   },
   {
