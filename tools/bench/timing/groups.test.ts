@@ -9,12 +9,21 @@ const rowsOf = (msOf: (traits: Traits, at: number) => number): DrawnRows =>
   Object.fromEntries(SITUATIONS.map(({ name, traits }, at) => [name, Array<number>(4).fill(msOf(traits, at))]));
 
 function worse(rows: DrawnRows, stored = rowsOf(() => 2_000)): readonly string[] {
-  return worseGroups(compareGroups(SITUATIONS, rows, stored)).map((sentence) => sentence.replace(/:.*/, ""));
+  const sentences = worseGroups(compareGroups(SITUATIONS, rows, stored));
+  return [...new Set(sentences.map((sentence) => sentence.replace(/:.*/, "")))];
 }
 
 test("a group that is clearly slower fails, although the other situations gain as much", () => {
   const groups = worse(rowsOf(({ pace }) => (pace === "steady" ? 3_000 : 1_800)));
   expect(groups).toEqual(["steady"]);
+});
+
+test("one figure is enough to fail a group", () => {
+  const rows = Object.fromEntries(SITUATIONS.map(({ name }) => [name, [1_000, 2_400, 1_000, 1_000]]));
+  const stored = rowsOf(() => 2_000);
+  expect(worseGroups(compareGroups(SITUATIONS, rows, stored))).toEqual([
+    "all: the p99 is 1.19 times the stored one, above the bound of 1.16.",
+  ]);
 });
 
 test("a single situation that takes twice as long fails no group", () => {

@@ -21,9 +21,7 @@ export interface Comparison {
   readonly size: number;
   /** For each of the {@link FIGURES}, the geometric mean of the ratios of the new figure to the stored one. */
   readonly ratios: readonly number[];
-  /** The geometric mean of `ratios`. */
-  readonly ratio: number;
-  /** The group is clearly worse above this ratio. */
+  /** A figure is clearly worse above this ratio. */
   readonly bound: number;
 }
 
@@ -33,7 +31,7 @@ const RUNS = 3;
 /** Added to both sides of a ratio, because nobody notices that 20 ms have become 40. */
 const UNNOTICED_MS = 100;
 /** The bound of a group lies `spread / √size` above `floor`, which is more than other seeds change on the same code. */
-const WORSE_AT = { floor: 1.05, spread: 0.6 } as const;
+const WORSE_AT = { floor: 1.05, spread: 1.1 } as const;
 
 type Group = readonly [name: string, has: (traits: Traits) => boolean];
 
@@ -54,8 +52,8 @@ export const GROUPS: readonly Group[] = [
   ...each("load", (load) => `${load} load`),
   ...each("away", (away) => `${away} away`),
   ...each("change", String),
-  // Only at this pace does the sudden delay exceed the first deadline.
-  ["delay begins, fast", ({ change, pace }) => change === "delay begins" && pace === "fast"],
+  // Only at these paces does the sudden delay make a round exceed the first deadline.
+  ["delay begins, fast or live", ({ change, pace }) => change === "delay begins" && ["fast", "live"].includes(pace)],
 ];
 
 /** No two situations share a seed, so their chances do not add up in a group. */
@@ -78,26 +76,26 @@ export function compareGroups(situations: readonly Drawn[], rows: DrawnRows, sto
       geometricMean(names.map((name) => msOf(rows, name, at) / msOf(stored, name, at))),
     );
     const bound = WORSE_AT.floor + WORSE_AT.spread / Math.sqrt(names.length);
-    return { group, size: names.length, ratios, ratio: geometricMean(ratios), bound };
+    return { group, size: names.length, ratios, bound };
   });
 }
 
-/** One sentence for each group that is clearly worse than its stored figures. */
+/** One sentence for each figure of a group that is clearly worse than the stored one. */
 export const worseGroups = (comparisons: readonly Comparison[]): readonly string[] =>
-  comparisons
-    .filter(({ ratio, bound }) => ratio > bound)
-    .map(
-      ({ group, ratio, bound }) =>
-        `${group}: takes ${ratio.toFixed(2)} times as long as stored, above the bound of ${bound.toFixed(2)}.`,
-    );
+  comparisons.flatMap(({ group, ratios, bound }) =>
+    ratios.flatMap((ratio, at) => {
+      const times = `${ratio.toFixed(2)} times the stored one, above the bound of ${bound.toFixed(2)}`;
+      return ratio > bound ? [`${group}: the ${FIGURES[at]} is ${times}.`] : [];
+    }),
+  );
 
 export const groupsTable = (comparisons: readonly Comparison[]): string =>
   markdownTable([
-    ["group, new / stored", "situations", ...FIGURES, "mean", "bound"],
-    ...comparisons.map(({ group, size, ratios, ratio, bound }) => [
+    ["group, new / stored", "situations", ...FIGURES, "bound"],
+    ...comparisons.map(({ group, size, ratios, bound }) => [
       group,
       String(size),
-      ...[...ratios, ratio, bound].map((value) => value.toFixed(2)),
+      ...[...ratios, bound].map((value) => value.toFixed(2)),
     ]),
   ]);
 
