@@ -52,14 +52,12 @@ export const SILENCE_MUTANTS: readonly Mutant[] = [
     edits: [edit(SILENT, "mark.markedMs >= enteredAtMs", "mark.markedMs > enteredAtMs")],
   },
   {
-    name: "validator marked as absent although no round was overdue",
-    edits: [edit("protocol/consensus/rounds", "overdue: null", "overdue: 0")],
+    name: "validator marked as absent beside an old mark",
+    edits: [edit(SILENT, "height === current.height);", "height <= current.height);")],
   },
   {
     name: "validator marked as absent although it has voted",
-    edits: [
-      edit(SILENT, "at.finalities[seat] === null && at.nullifications[seat] === null", "at.finalities[seat] === null"),
-    ],
+    edits: [edit(SILENT, " || at.nullifications[seat] !== null,", ",")],
   },
   {
     name: "absent validator marked only at its turn",

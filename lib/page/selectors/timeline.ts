@@ -122,7 +122,7 @@ function column(open: Open, event: TraceEvent, at: number): void {
   } else if (event.type === "silent") open.silentSince.set(event.seat, `round ${event.height}/${event.round}`);
   else if (event.type === "heardAgain") open.silentSince.delete(event.seat);
   else if (event.type === "skipped") {
-    const since = open.silentSince.get(event.seat) ?? "an earlier round";
+    const since = open.silentSince.get(event.seat) ?? `round ${event.height}/${Math.max(0, event.round - 1)}`;
     const words = `Skipped: no vote from ${calledIn(table?.validators, event.seat)} in time since ${since}`;
     end(open, open.byRound.get(`${event.height}/${event.round}`) ?? -1, event.at, "skipped", words);
   } else if (event.type === "final" && last >= 0 && open.columns[last]?.height === event.block.height) {

@@ -91,8 +91,6 @@ export interface HeightState {
   readonly baseStep: number;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
-  /** P44: the first round of this height that lasted long enough for a Status before its deadline; null if none did. */
-  readonly overdue: Round | null;
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;
   readonly blocks: ReadonlyMap<BlockId, BlockState>;

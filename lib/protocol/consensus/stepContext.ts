@@ -151,7 +151,6 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
   enteredAtMs: current.enteredAtMs,
   baseStep: current.baseStep,
   leaderless: current.leaderless,
-  overdue: current.overdue,
   phase: current.phase,
   rounds: current.rounds,
   blocks: current.blocks,

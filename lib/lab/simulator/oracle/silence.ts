@@ -39,8 +39,12 @@ export function noteTimer(world: World, host: Host, input: NodeInput): void {
   if (height !== book.height || round !== book.round || entry !== core.current.entry) return;
   if (core.mode.type === "stopped") return;
   const { silence } = book;
-  if (kind === "half") silence.overdue ??= round;
-  if (kind !== "clearing" || core.seat === null || silence.overdue === null || silence.overdue === round) return;
+  if (
+    kind !== "clearing" ||
+    core.seat === null ||
+    ![...silence.marks.keys()].some((seat) => silence.markedAt.get(seat) === height)
+  )
+    return;
   const voters = [...silence.rounds.values()].flatMap((seen) => (seen.height === height ? [...seen.voters] : []));
   for (let seat = 0; seat < sizeAt(world, height); seat++)
     if (seat !== core.seat && !voters.includes(seat) && addMark(world, host, seat))
@@ -53,6 +57,7 @@ function addMark(world: World, host: Host, seat: Seat): boolean {
   const isReturning = tickOf(world, host, height) - (silence.returned.get(seat) ?? -Infinity) <= LAG_TICKS_MAX;
   if (isReturning || silence.marks.has(seat)) return false;
   silence.marks.set(seat, new Map());
+  silence.markedAt.set(seat, height);
   silence.markedMs.set(seat, instantOf(world, host).monotonicMs);
   return true;
 }
@@ -97,7 +102,6 @@ function onEntered(world: World, host: Host, note: Extract<NodeNote, { type: "en
     if (isSilent && !isMissed) addMark(world, host, leader);
   }
   if (note.height !== height) {
-    silence.overdue = null;
     if (height > 0 && setAt(world.oracle, note.height) !== setAt(world.oracle, height)) {
       silence.marks.clear();
       silence.returned.clear();

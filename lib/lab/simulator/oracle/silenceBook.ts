@@ -1,5 +1,5 @@
 /** P44: what the oracle records of one host, to work out its marks of silent validators. */
-import type { Height, Round, Seat } from "@/lib/protocol/chain/ids";
+import type { Height, Seat } from "@/lib/protocol/chain/ids";
 
 /** What a host knows about silent leaders (silence.ts). */
 export interface SilenceBook {
@@ -10,8 +10,8 @@ export interface SilenceBook {
   /** When each seat was last marked, on the host's clock. */
   readonly markedMs: Map<Seat, number>;
   isIdle: boolean;
-  /** The first round of its height in which the host has asked for a repair before the deadline. */
-  overdue: Round | null;
+  /** The height at which each seat was last marked. */
+  readonly markedAt: Map<Seat, Height>;
   /** By "height/round". */
   readonly rounds: Map<string, SeenRound>;
 }
@@ -32,6 +32,6 @@ export const newSilenceBook = (): SilenceBook => ({
   returned: new Map(),
   markedMs: new Map(),
   isIdle: false,
-  overdue: null,
+  markedAt: new Map(),
   rounds: new Map(),
 });

@@ -88,10 +88,9 @@ describe("P44: after a failed round", () => {
 
 describe("P44: when several validators leave together", () => {
   /** Seats 0 and 1 commit in rounds 0 and 1, and are away. The others have nullified round 0. */
-  function inRoundOne(own: number | null, isOverdue = true): TestSeat {
+  function inRoundOne(own: number | null): TestSeat {
     const seat = createTestSeat({ seat: own, n: N, params: { clearingMs: 200 } });
     seat.fire("clearing");
-    if (isOverdue) seat.fire("half");
     seat.fire("deadline");
     if (own !== null) seat.store();
     seat.hear(3, nullified(OTHERS, { round: 0 }));
@@ -112,9 +111,14 @@ describe("P44: when several validators leave together", () => {
     expect([reasons(seat.fire("clearing")), marked(seat)]).toEqual([[], [0]]);
   });
 
-  test("a slow validator keeps its turn after a round that ended too soon for its vote", () => {
-    const seat = inRoundOne(2, false);
-    expect([reasons(seat.fire("clearing")), marked(seat)]).toEqual([[], [0]]);
+  test("a slow validator is not marked when a leader that is known to be silent fails again", () => {
+    const seat = inRoundOne(2);
+    const height = 1 + N;
+    seat.dispatch({ type: "decided", tip: { ...seat.state.tip, height: height - 1 }, certificate: null });
+    seat.fire("deadline");
+    seat.store();
+    seat.hear(3, nullified(OTHERS, { height, round: 0 }));
+    expect([reasons(seat.fire("clearing")), seat.state.current.round, marked(seat)]).toEqual([[], 1, [0]]);
   });
 
   test("an observer, which sees few votes, marks only the leader, and still knows that a round was skipped", () => {

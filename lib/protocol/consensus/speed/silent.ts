@@ -58,22 +58,23 @@ function missedLeader(context: StepContext): Seat | null {
 }
 
 /**
- * Call when a clearing phase ends. After an overdue round, every running validator has had time to vote. Without these marks, each
+ * Call when a clearing phase ends, and so every running validator has had time to vote in the failed round. Without these marks, each
  * of several validators that leave together would cost a deadline of its own. An observer sees too few votes to tell.
  */
 export function markAbsent(context: StepContext): void {
   const { table, state } = context;
-  const { overdue } = state.current;
-  if (state.seat === null || overdue === null) return;
+  if (state.seat === null || !hasNewMark(state)) return;
   for (let seat = 0; seat < table.n; seat++)
-    if (seat !== state.seat && isAbsent(state, seat)) addMark(context, seat, overdue);
+    if (seat !== state.seat && !hasVoted(state, seat)) addMark(context, seat, state.current.round - 1);
 }
 
-/** True if the seat has cast no vote at this height, although an earlier round was overdue. */
-const isAbsent = ({ current }: State, seat: Seat): boolean =>
-  (current.overdue ?? current.round) < current.round &&
-  [...current.rounds.values()].every(
-    (at) => at.attestations[seat] === null && at.finalities[seat] === null && at.nullifications[seat] === null,
+/** Only a new absence casts doubt on other seats. Otherwise each turn of a seat that is down would get the slowest validator marked. */
+const hasNewMark = ({ bySeat, current }: State): boolean =>
+  bySeat.silent.some(({ height }) => height === current.height);
+
+const hasVoted = ({ current }: State, seat: Seat): boolean =>
+  [...current.rounds.values()].some(
+    (at) => at.attestations[seat] !== null || at.finalities[seat] !== null || at.nullifications[seat] !== null,
   );
 
 function addMark(context: StepContext, seat: Seat, round: Round): void {
@@ -95,8 +96,8 @@ export function noteSkipped(context: StepContext, deadlineMs: number): void {
   const { height, round, enteredAtMs } = state.current;
   if (now.monotonicMs - enteredAtMs >= (table.params.clearingMs + deadlineMs) / 2) return;
   // The others may have marked an absent leader before this node's own clearing phase has ended.
-  const missed = table.params.clearingMs > 0 ? missedLeader(context) : null;
-  const seat = awaitedMark(table, state)?.seat ?? (missed !== null && isAbsent(state, missed) ? missed : null);
+  const missed = table.params.clearingMs > 0 && hasNewMark(state) ? missedLeader(context) : null;
+  const seat = awaitedMark(table, state)?.seat ?? (missed !== null && !hasVoted(state, missed) ? missed : null);
   if (seat !== null) note(context, { type: "skipped", height, round, seat });
 }
 
