@@ -4,7 +4,16 @@ import type { TxId } from "@/lib/protocol/chain/ids";
 import { hashOf, sampleTable } from "@/lib/protocol/chain/testing/samples";
 import { deadlineMs } from "./clock";
 import type { Effect } from "./effect";
-import { block, commitment, finalized, nullified, peerOf, proposal, tipAfter } from "./testing/testMessages";
+import {
+  block,
+  commitment,
+  finalized,
+  nullified,
+  nullifyVote,
+  peerOf,
+  proposal,
+  tipAfter,
+} from "./testing/testMessages";
 import { broadcasts, createTestSeat, type TestSeat, votesAsked } from "./testing/testSeat";
 
 const QUORUM = [0, 2, 3];
@@ -45,6 +54,16 @@ describe("P14: round timeouts", () => {
       expect(broadcasts(seat.fire("half"))).toMatchObject([{ type: "status" }]);
     }
     expect(waits).toEqual([1, 1, 2, 4]);
+  });
+
+  test("P13: while votes keep coming, an early Status waits until they have paused for a round", () => {
+    const seat = createTestSeat({ seat: 1, poolWaiting: 1 });
+    deadlines(seat, 8);
+    seat.wait(roundMs / 2);
+    seat.hear(2, nullifyVote(2, { round: 8 }));
+    expect(broadcasts(seat.fire("half"))).toEqual([]);
+    expect(seat.pending("half")?.delayMs).toBe(roundMs / 2);
+    expect(broadcasts(seat.fire("half"))).toMatchObject([{ type: "status" }]);
   });
 
   test.each([

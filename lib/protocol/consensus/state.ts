@@ -91,6 +91,8 @@ export interface HeightState {
   readonly baseStep: number;
   /** P14: how many rounds of this height failed while their leader was disconnected or silent (P44). */
   readonly leaderless: number;
+  /** P13: when the newest vote of this height was counted. */
+  readonly heardMs: number;
   readonly phase: RoundPhase;
   readonly rounds: ReadonlyMap<Round, RoundState>;
   readonly blocks: ReadonlyMap<BlockId, BlockState>;

@@ -87,6 +87,11 @@ export function draftMine(context: StepContext, round: Round): Draft<OwnRound> {
   return mine;
 }
 
+/** Only a timer reads this time, so no rule needs to run. */
+export function keepHeardMs(context: StepContext): void {
+  copiedHeight(context).heardMs = context.now.monotonicMs;
+}
+
 /** For votes that are no certificate yet: no rule depends on how many attestations or finality votes there are. */
 export const draftVotes = (
   context: StepContext,
@@ -151,6 +156,7 @@ const copyOfHeight = (current: HeightState): Draft<HeightState> => ({
   enteredAtMs: current.enteredAtMs,
   baseStep: current.baseStep,
   leaderless: current.leaderless,
+  heardMs: current.heardMs,
   phase: current.phase,
   rounds: current.rounds,
   blocks: current.blocks,

@@ -14,7 +14,17 @@ import { failsDoubleSignCheck } from "./recovery/memory";
 import { sendCertificate } from "./speed/collect";
 import { clearSilent, noteSkipped } from "./speed/silent";
 import { certificateIn, FUTURE_ROUNDS_MAX, type RoundState, type State, withSeat } from "./state";
-import { type Draft, draftHeight, draftRound, draftVotes, emit, note, roundOf, type StepContext } from "./stepContext";
+import {
+  type Draft,
+  draftHeight,
+  draftRound,
+  draftVotes,
+  emit,
+  keepHeardMs,
+  note,
+  roundOf,
+  type StepContext,
+} from "./stepContext";
 
 /** Counts a vote of the current height, or sets it aside if its round is too far ahead (P23). */
 export function countVote(context: StepContext, vote: Vote): void {
@@ -32,6 +42,7 @@ function tally(context: StepContext, vote: Vote): void {
   const votes = withSeat<Vote | null>(votesBySeat(at, vote.type), vote.seat, vote);
   keepVotes(context, vote, votes);
   noteCounted(context, vote);
+  keepHeardMs(context);
   clearSilent(context, vote.seat);
   if (certificateIn(at, vote.type) === null) certify(context, vote, votes);
 }
