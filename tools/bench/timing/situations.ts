@@ -177,6 +177,15 @@ export const SITUATIONS: readonly Situation[] = [
     limits: { p50Ms: 2_200 },
   },
   {
+    name: "heavily overloaded CPUs, 7 seats",
+    setup: { seats: 7 },
+    prepare({ world }) {
+      for (const host of world.hosts) Object.assign(host, { cpuMs: 60 });
+    },
+    play: stream(60, 1, 7),
+    limits: { p50Ms: 6_500 },
+  },
+  {
     name: "one of four away, fast",
     setup: { sites: FOUR_SITES },
     prepare: (table) => takeAway(table, 3),
@@ -252,6 +261,16 @@ export const SITUATIONS: readonly Situation[] = [
     },
     play: stream(5, 15, 1),
     limits: { p50Ms: 200 },
+  },
+  {
+    name: "slow CPU beside one away, 7 seats, live",
+    setup: { seats: 7, pace: "live" },
+    prepare(table) {
+      Object.assign(table.host(6), { cpuMs: 30 });
+      takeAway(table, 5);
+    },
+    play: stream(40, 2, 1, 16),
+    limits: {},
   },
   {
     name: "distant validator that returns",
