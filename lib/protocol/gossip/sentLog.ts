@@ -44,7 +44,10 @@ export function noteSent(log: SentLog, id: TxId | BlockId, after: Copy["after"],
   log.drainedAtMs = nowMs + queuedMs;
   if (queuedMs < QUEUED_MIN_MS) return;
   log.keptUntilMs = log.drainedAtMs + QUEUED_MAX_MS;
-  remember(log.copies, id, { after, untilMs: log.drainedAtMs, isRepeated: log.copies.has(id) }, COPIES_MAX);
+  const isRepeated = log.copies.has(id);
+  // The need for a second copy suggests a link that is slower than assumed.
+  const untilMs = nowMs + (isRepeated ? Math.min(QUEUED_MAX_MS, 2 * queuedMs) : queuedMs);
+  remember(log.copies, id, { after, untilMs, isRepeated }, COPIES_MAX);
 }
 
 /**
@@ -61,7 +64,9 @@ export function takeRequest(
 ): boolean {
   const copy = log.copies.get(id);
   if (copy === undefined || nowMs >= copy.untilMs || isNews(copy.after)) return true;
-  if (isUrgent && !copy.isRepeated) return true;
+  // A link that has delivered neither of two copies is slow, and a third would only slow it further.
+  if (copy.isRepeated) return false;
+  if (isUrgent) return true;
   copy.untilMs = Math.min(copy.untilMs, nowMs + LOST_AFTER_MS);
   return false;
 }

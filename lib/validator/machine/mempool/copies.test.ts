@@ -70,6 +70,15 @@ describe("P19: a transaction that may be on its way", () => {
     expect([servedAfter(5_000), servedAfter(LOST_AFTER_MS - 1), servedAfter(1)]).toEqual([0, 0, 1]);
   });
 
+  test("is not sent a third time while a link of half the assumed speed would still hold the second copy", () => {
+    const log = createSentLog();
+    const id = "repeated" as TxId;
+    // Each copy takes 2.5 s on the assumed link.
+    for (const atMs of [0, 0]) noteSent(log, id, null, 62_500, atMs);
+    const served = [1_000, 1_000 + LOST_AFTER_MS, 9_999, 10_000].map((atMs) => takeRequest(log, id, atMs, () => false));
+    expect(served).toEqual([false, false, false, true]);
+  });
+
   test("is announced again in case the peer has lost it", () => {
     const { node, last } = origin(40, 10_000);
     const isRemindedAfter = (ms: number) => {
