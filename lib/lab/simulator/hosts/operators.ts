@@ -3,12 +3,14 @@
  * validators one after another. They revive the table when their validator says that it is stuck. After healing they finish what
  * they have begun, and begin nothing new.
  */
+import type { PeerId } from "@/lib/base/peer";
 import { injectFault } from "@/lib/lab/simulator/faults/draws";
 import { crashAndReturn } from "@/lib/lab/simulator/faults/failures";
 import { loseWhenCalm } from "@/lib/lab/simulator/faults/lostStores";
 import { drawAmendment } from "@/lib/lab/simulator/faults/motionDraws";
 import { lieInStanding, replayApprovals, submitAtLimit } from "@/lib/lab/simulator/faults/motionLies";
 import { lieInRevival } from "@/lib/lab/simulator/faults/revivalLies";
+import { indexOfPeer } from "@/lib/lab/simulator/network/network";
 import { follows } from "@/lib/lab/simulator/oracle/access";
 import { isDone, isRival } from "@/lib/lab/simulator/oracle/motions";
 import { quorumOf } from "@/lib/lab/simulator/oracle/ownCodec";
@@ -21,6 +23,7 @@ import { chance, integer, pick, type Random, shuffled } from "@/lib/lab/simulato
 import { streamOf } from "@/lib/lab/simulator/world/streams";
 import { type Host, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
+import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { stuckOf } from "@/lib/validator/machine/requests/reviving";
 import type { NodeState } from "@/lib/validator/machine/state/state";
 import { dispatch } from "./host";
@@ -91,8 +94,11 @@ function agree(world: World, random: Random, { topics, motionEveryMs, removal }:
 const isRemoval = ({ motion }: { readonly motion: Motion }): boolean => motion.type === "remove";
 
 function askForMotions(world: World, host: Host, node: NodeState): void {
-  // Operators wait for an upgrade, but not for a validator that only pretends to need one.
-  const ignoreOlder = world.hosts.some(({ liar, index }) => liar && isOlder(world, index));
+  // Operators wait for an upgrade, but not for a validator that only pretends to need one, or withholds its level.
+  const isWithheld = ([peer, { level, seat }]: [PeerId, { level: number; seat: number | null }]): boolean =>
+    world.healed && seat !== null && level < WIRE_LEVEL.amendments && Boolean(world.hosts[indexOfPeer(peer)]?.liar);
+  const ignoreOlder =
+    world.hosts.some(({ liar, index }) => liar && isOlder(world, index)) || [...node.peers].some(isWithheld);
   for (const plan of world.operators.plans) {
     const { motion, supporters } = plan;
     plan.isOver ||= isDone(latestSet(world.oracle), motion);
