@@ -76,8 +76,11 @@ interface Part {
   heldBytes: number;
 }
 
-/** @param seq the number of the trace's last event */
-export function createRecorder(seq: () => number): Recorder {
+/**
+ * @param seq the number of the trace's last event
+ * @param isRacing recording stops meanwhile, because the garbage collector would have to copy every recorded message
+ */
+export function createRecorder(seq: () => number, isRacing = (): boolean => false): Recorder {
   /** The part being recorded, and the completed part before it. */
   let current: Part | null = null;
   let before: Part | null = null;
@@ -95,7 +98,7 @@ export function createRecorder(seq: () => number): Recorder {
     before(node) {
       const hasOutline = node.applying?.skipped != null || node.writing?.skipped != null;
       const isLoaded = poolSize(node.pool) > POOL_MAX || node.admission.own.txs > WAITING_MAX;
-      if (isLoaded || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
+      if (isLoaded || isRacing() || node.sync.ranges.size >= RANGES_MIN || hasOutline) {
         busyMs = lastMs;
         [before, current] = [null, null];
       }

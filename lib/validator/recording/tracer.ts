@@ -18,6 +18,7 @@ import type { NodeState } from "@/lib/validator/machine/state/state";
 import { UNSENDABLE } from "@/lib/validator/machine/state/submitters";
 import { agendaViewOf } from "./agenda";
 import { factOf, idsOf, messageFact, setsFact } from "./describe";
+import { createRaceWatch } from "./race";
 import type { Watch } from "./watch";
 
 /** Events kept for export and for pages that ask for them again: about 10 MB. */
@@ -32,6 +33,8 @@ export interface Tracer extends Watch {
   /** The view before the first retained event. Applying the retained events to it gives the current view. */
   readonly base: View;
   record(fact: TraceFact): void;
+  /** True while blocks come faster than anybody can watch (race.ts). */
+  isRacing(): boolean;
   /** Switches to this state object. Call after every restart, which creates a new one. */
   follow(node: NodeState): void;
   /** Records the mempool changes batched since the last call: the new transactions and the mempool's size. */
@@ -59,6 +62,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
   /** The event of the message being handled. It is the cause of all events recorded meanwhile. */
   let cause: number | null = null;
   const gathered = createGathered();
+  const race = createRaceWatch();
   const modeAfter = createFloorWatch();
   const agendaNews = createAgendaWatch(wallMs);
 
@@ -83,6 +87,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
       return view;
     },
     seq: () => seq,
+    isRacing: () => race.isRacing(wallMs()),
     get base() {
       return base;
     },
@@ -105,6 +110,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     note(note) {
       if (node === null) return;
       const at = wallMs();
+      if (note.type === "final" && !note.synced) race.noteBlock(at);
       if (gathered.add(note)) tracer.onGathered?.();
       if (note.type !== "pooled" && note.type !== "voting") append(factOf(node, note, at), at);
       if (note.type === "standIns" || note.type === "seated") tracer.review();

@@ -1,5 +1,5 @@
 /**
- * Sends the trace to the page in batches: about 30 a second while the page is visible, one a second while it is hidden,
+ * Sends the trace to the page in batches: about 30 a second while the page is visible, ten if the table races, one a second while it is hidden,
  * and never more than two that the page has not acknowledged. A page that lags gets a snapshot instead of a backlog.
  */
 
@@ -10,6 +10,8 @@ import type { Clock } from "@/lib/validator/runtime/timers";
 import { type Defer, gather } from "./gather";
 
 const VISIBLE_MS = 33;
+/** Each batch makes the page run all its selectors, although it draws a racing table only once a second. */
+const RACING_MS = 100;
 const HIDDEN_MS = 1_000;
 const UNDRAWN_MAX = 2;
 /** With more events than this waiting, a snapshot is cheaper: about ten frames at full load. */
@@ -53,7 +55,8 @@ export function createBatches(
   }
 
   function schedule(): void {
-    if (cancel === null && undrawn < UNDRAWN_MAX) cancel = clock.schedule(periodMs, flush);
+    if (cancel !== null || undrawn >= UNDRAWN_MAX) return;
+    cancel = clock.schedule(!isHeadless && tracer.isRacing() ? Math.max(RACING_MS, periodMs) : periodMs, flush);
   }
 
   tracer.onEvent = (event) => {

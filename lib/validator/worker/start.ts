@@ -120,7 +120,7 @@ export async function startValidator(deps: StartDeps): Promise<Runner> {
     clock,
     link,
     watch: watchSeat(deps, node),
-    ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq) }),
+    ...(deps.isRecorded !== false && { recorder: createRecorder(tracer.seq, tracer.isRacing) }),
     ...(table.params.evm && { executor: createExecutorPort(node, clock, deps.toExecutor) }),
     onStop: stopped,
     interference,
