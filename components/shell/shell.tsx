@@ -12,11 +12,14 @@ import { fetchParts, later, loadedAhead } from "@/components/ui/later";
 import { LoadingAbove } from "@/components/ui/loading";
 import { Sheet } from "@/components/ui/sheet";
 import { loadToasts } from "@/components/ui/toaster";
+import { sessionMemory } from "@/lib/page/state/browser/storages";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useWalk } from "@/lib/page/state/history/useWalk";
+import { isSeatedByScript } from "@/lib/page/state/joining/scripted";
 import type { Tab } from "@/lib/page/state/tab";
-import { useOwnTransactions, useTab, useView } from "@/lib/page/state/useTab";
+import { useOwnTransactions, useTab, useTabState, useView } from "@/lib/page/state/useTab";
 import { loadProofWriters } from "@/lib/validator/session/api";
+import { keptOut } from "@/lib/validator/session/userError";
 import { useViewId } from "./address";
 import { Bars } from "./bars";
 import { BottomTabs } from "./bottomTabs";
@@ -86,8 +89,18 @@ function Presenting() {
 
 function Body() {
   const hasTable = useView(({ table }) => table !== null);
-  return hasTable ? <TableBody /> : <Lobby />;
+  const { roomCode } = useTab();
+  const mayJoin = useTabState((state) => keptOut(state) === null);
+  if (hasTable) return <TableBody />;
+  return mayJoin && isSeatedByScript(sessionMemory(), roomCode) ? <ScriptedWait /> : <Lobby />;
 }
+
+/** A script fills the table within seconds, and a lobby would cost an eighth of the CPU time until the first block. */
+const ScriptedWait = () => (
+  <main className="flex flex-1 items-center justify-center text-muted">
+    <p role="status">Waiting for the other validators …</p>
+  </main>
+);
 
 /** The order in which the parts are rendered: the layout, the view, the chain below, the details. */
 const VIEW_TURN = 1;
@@ -170,10 +183,11 @@ function Dialogs() {
   const { dialog, open } = useShell();
   return (
     <>
-      <ShareDialog />
-      <HelpDialog />
-      <DisplayDialog />
-      <MoreSheet />
+      {/* A closed dialog would still list all commands whenever the table changes. */}
+      {dialog === "share" && <ShareDialog />}
+      {dialog === "help" && <HelpDialog />}
+      {dialog === "display" && <DisplayDialog />}
+      {dialog === "more" && <MoreSheet />}
       <SubmitSheet />
       {dialog === "split" && <SplitDialog onClose={() => open(null)} />}
       {dialog === "startOver" && <StartOverDialog onClose={() => open(null)} />}

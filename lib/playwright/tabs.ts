@@ -124,11 +124,15 @@ async function prepare(page: Page, name: string, code: string): Promise<void> {
   // Animations would take more CPU time than the validator.
   await page.emulateMedia({ reducedMotion: "reduce" });
   await page.addInitScript(
-    ([key, value]) => {
-      if (location.pathname.startsWith("/r/") && sessionStorage.getItem(key) === null)
-        sessionStorage.setItem(key, value);
+    (items) => {
+      if (!location.pathname.startsWith("/r/")) return;
+      for (const [key, value] of items) if (sessionStorage.getItem(key) === null) sessionStorage.setItem(key, value);
     },
-    [`roundtable/name/${code}`, name] as const,
+    // The second item spares the tab the lobby, which no test sees.
+    [
+      [`roundtable/name/${code}`, name],
+      [`roundtable/scripted/${code}`, "true"],
+    ] as const,
   );
 }
 
