@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { createTestNode } from "@/lib/validator/machine/testing/testNode";
+import { createRaceWatch, RACE } from "./race";
+import { createRecorder } from "./recorder";
+
+function watchAfter(count: number, gapMs: number) {
+  const watch = createRaceWatch();
+  for (let block = 1; block <= count; block++) watch.noteBlock(block * gapMs);
+  return (afterMs: number) => watch.isRacing(count * gapMs + afterMs);
+}
+
+test("a table races at more than ten blocks a second, but not with the Fast pace's empty blocks or a short burst", () => {
+  expect([watchAfter(100, 90)(0), watchAfter(100, 250)(0), watchAfter(RACE.blocks - 1, 1)(0)]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
+test("a race ends when the blocks stop, and when the clock is set back", () => {
+  const isRacing = watchAfter(100, 40);
+  expect([isRacing(500), isRacing(RACE.withinMs), isRacing(-60_000)]).toEqual([true, false, false]);
+});
+
+test("a validator records no inputs during a race, and resumes five seconds after it", () => {
+  const { node } = createTestNode();
+  let isRacing = false;
+  const recorder = createRecorder(
+    () => 0,
+    () => isRacing,
+  );
+  function stepsAt(monotonicMs: number, races: boolean): number {
+    isRacing = races;
+    recorder.before(node);
+    recorder.after({ monotonicMs, wallMs: 0 }, { type: "woke" }, []);
+    return recorder.recording()?.steps.length ?? 0;
+  }
+  expect([stepsAt(0, false), stepsAt(1, true), stepsAt(5_001, false), stepsAt(5_002, false)]).toEqual([1, 0, 0, 1]);
+});
