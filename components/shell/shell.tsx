@@ -55,16 +55,15 @@ loadedAhead(loadProofWriters);
 
 export function Shell() {
   useEffect(prepareRingThread, []);
-  useEffect(loadToasts, []);
+  const isWaiting = useIsScriptedWait();
+  useEffect(() => (isWaiting ? undefined : loadToasts()), [isWaiting]);
   return (
     <ShellProvider>
       <div className="flex min-h-dvh flex-col md:h-dvh md:min-h-0 md:overflow-hidden tile:has-[>[data-live]]:h-dvh">
-        <Guarded what="The top bar">
-          <TopBar />
-        </Guarded>
+        <Guarded what="The top bar">{!isWaiting && <TopBar />}</Guarded>
         <Bars />
         <Presenting />
-        <Body />
+        {isWaiting ? <ScriptedWait /> : <Body />}
       </div>
       <Frames />
       <Dialogs />
@@ -89,15 +88,19 @@ function Presenting() {
 
 function Body() {
   const hasTable = useView(({ table }) => table !== null);
-  const { roomCode } = useTab();
-  const mayJoin = useTabState((state) => keptOut(state) === null);
-  if (hasTable) return <TableBody />;
-  return mayJoin && isSeatedByScript(sessionMemory(), roomCode) ? <ScriptedWait /> : <Lobby />;
+  return hasTable ? <TableBody /> : <Lobby />;
 }
 
-/** A script fills the table within seconds, and a lobby would cost an eighth of the CPU time until the first block. */
+/** True while a script fills the table. That takes seconds, and a lobby would cost an eighth of the CPU time until the first block. */
+function useIsScriptedWait(): boolean {
+  const { roomCode } = useTab();
+  const hasTable = useView(({ table }) => table !== null);
+  const mayJoin = useTabState((state) => keptOut(state) === null);
+  return !hasTable && mayJoin && isSeatedByScript(sessionMemory(), roomCode);
+}
+
 const ScriptedWait = () => (
-  <main className="flex flex-1 items-center justify-center text-muted">
+  <main className="flex flex-1 items-center justify-center font-[system-ui] text-muted">
     <p role="status">Waiting for the other validators …</p>
   </main>
 );
