@@ -1,44 +1,60 @@
 /** Opens empty pages that only hold WebRTC links to each other. They show what the browser itself spends on the links. */
 import type { BrowserContext, JSHandle, Page } from "playwright";
 
-interface End {
-  readonly connection: RTCPeerConnection;
-  readonly opened: Promise<unknown>;
-}
-
-/** Resolves when every pair of pages has an open data channel. */
-export async function openBareLinks(context: BrowserContext, count: number): Promise<void> {
-  const pages: Page[] = [];
-  while (pages.length < count) {
-    const page = await context.newPage();
-    for (const other of pages) await link(await page.evaluateHandle(createEnd), await other.evaluateHandle(createEnd));
-    pages.push(page);
+declare global {
+  interface Window {
+    /** Gets each channel in the task that has created it, which is the only time at which it can be transferred. */
+    takeChannel?(channel: RTCDataChannel, peer: number): void;
   }
 }
 
-async function link(caller: JSHandle<End>, callee: JSHandle<End>): Promise<void> {
+/**
+ * Resolves when every pair of pages has an open data channel.
+ * @param prepare runs for each page before its first link
+ */
+export async function openBareLinks(
+  context: BrowserContext,
+  count: number,
+  prepare?: (page: Page, index: number) => Promise<void>,
+): Promise<readonly Page[]> {
+  const pages: Page[] = [];
+  while (pages.length < count) {
+    const page = await context.newPage();
+    await prepare?.(page, pages.length);
+    for (const [index, other] of pages.entries())
+      await link(await page.evaluateHandle(createEnd, index), await other.evaluateHandle(createEnd, pages.length));
+    pages.push(page);
+  }
+  return pages;
+}
+
+async function link(caller: JSHandle<RTCPeerConnection>, callee: JSHandle<RTCPeerConnection>): Promise<void> {
   const answer = await callee.evaluate(describe, await caller.evaluate(describe, null));
-  await caller.evaluate(async ({ connection, opened }, remote) => {
-    await connection.setRemoteDescription(remote);
-    await opened;
-  }, answer);
+  await caller.evaluate((connection, remote) => connection.setRemoteDescription(remote), answer);
+  await Promise.all([caller, callee].map((end) => end.evaluate(untilOpen)));
 }
 
 /** Runs inside the page. */
-function createEnd(): End {
+function createEnd(peer: number): RTCPeerConnection {
   const connection = new RTCPeerConnection();
   const channel = connection.createDataChannel("data", { negotiated: true, id: 0 });
-  const opened = new Promise((resolve, reject) => {
-    channel.addEventListener("open", resolve);
-    connection.addEventListener("connectionstatechange", () => {
-      if (connection.connectionState === "failed") reject(new Error("Two empty pages could not connect."));
+  window.takeChannel?.(channel, peer);
+  return connection;
+}
+
+/** Runs inside the page. */
+async function untilOpen(connection: RTCPeerConnection): Promise<void> {
+  while (connection.sctp?.state !== "connected") {
+    if (connection.connectionState === "failed") throw new Error("Two empty pages could not connect.");
+    await new Promise((resolve) => {
+      connection.sctp?.addEventListener("statechange", resolve, { once: true });
+      connection.addEventListener("connectionstatechange", resolve, { once: true });
     });
-  });
-  return { connection, opened };
+  }
 }
 
 /** Runs inside the page. Resolves to an offer, or to the answer to `offer`, with all candidates. */
-async function describe({ connection }: End, offer: RTCSessionDescriptionInit | null) {
+async function describe(connection: RTCPeerConnection, offer: RTCSessionDescriptionInit | null) {
   if (offer !== null) await connection.setRemoteDescription(offer);
   await connection.setLocalDescription();
   while (connection.iceGatheringState !== "complete")

@@ -20,6 +20,7 @@ import { headlineChart } from "./chart";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
+import { tabCostsTable } from "./tabCosts";
 import { type ThinResults, thinTable } from "./thin";
 
 /** Stores a result and regenerates the tables. */
@@ -38,6 +39,7 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
       distance: comparison(besideTable, readFigures("distance")),
       thin: comparison(thinTable, readFigures("thin")),
       demo: captioned(demoTable, readFigures("demo")),
+      tabs: captioned(tabCostsTable, readFigures("tabs")),
       api: captioned(apiTable, readFigures("api")),
       evm: captioned(evmTable, readFigures("evm")),
       sealed: captioned(sealedTable, readFigures("sealed")),

@@ -18,6 +18,7 @@ import type { BridgeResults } from "./bridge";
 import type { Source } from "./origin";
 import { type CampaignResults, type DemoResults, isOutdated } from "./results";
 import { BENCHMARKS, type Benchmark } from "./suite";
+import type { TabCosts } from "./tabCosts";
 import { markdownTable } from "./table";
 import type { ThinResults } from "./thin";
 
@@ -30,6 +31,7 @@ export interface Stored {
   /** Measured with the newest Node LTS, so `bench:all` leaves it out. */
   readonly headless: BesideResults;
   readonly demo: DemoResults;
+  readonly tabs: TabCosts;
   readonly api: ApiResults;
   readonly evm: EvmResults;
   readonly sealed: SealedResults;

@@ -9,6 +9,7 @@ export const BENCHMARKS = [
   "distance",
   "thin",
   "demo",
+  "tabs",
   "api",
   "evm",
   "sealed",
@@ -58,6 +59,7 @@ export const SUITE: Readonly<Record<Benchmark, Plan>> = {
     ],
     smoke: "demo --seconds 1 --rate 50",
   },
+  tabs: { minutes: 9, commands: ["bench:ui --costs"], smoke: "bench:ui --costs --rows blocks --repeats 1 --seconds 2" },
   api: {
     minutes: 8,
     commands: [`bench:api ${API_PARTS} --rates 500 --overload-seconds 120`],

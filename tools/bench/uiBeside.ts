@@ -1,4 +1,4 @@
-/** Compares what tabs cost in two checkouts. Both run at once, so noise affects them alike. */
+/** Measures what tabs cost, alone or beside another checkout. Both checkouts run at once, so noise affects them alike. */
 import { setTimeout as pause } from "node:timers/promises";
 import { type BrowserContext, chromium } from "playwright";
 import { present } from "@/lib/base/assert";
@@ -8,6 +8,7 @@ import { emptyForm } from "@/lib/page/state/joining/tableForm";
 import { findBrowser } from "@/tools/browser/browser";
 import { startFour } from "@/tools/browser/four";
 import { startOwnBrowser } from "@/tools/browser/ownBrowser";
+import { blocks, opening } from "./uiBlocks";
 import { cpuShares, tabShares } from "./uiCost";
 import { guest } from "./uiGuest";
 import { idle } from "./uiIdle";
@@ -34,7 +35,7 @@ const SETTLE_MS = 35_000;
 type Scene = (url: string, options: Comparison) => Promise<readonly Figures[]>;
 
 /** By the name that `--rows` takes. */
-export const SCENES: Readonly<Record<string, Scene>> = { four, tiles, tabs, guest, idle };
+export const SCENES: Readonly<Record<string, Scene>> = { four, tiles, tabs, guest, opening, blocks, idle };
 
 /** @returns for each row, the median in both checkouts, their ratio, and the single runs */
 export async function compareTabs(
@@ -58,6 +59,24 @@ export async function compareTabs(
     const [here, beside] = [median(runs.here), median(runs.beside)];
     return { row, here: rounded(here), beside: rounded(beside), ratio: rounded(here / beside), runs };
   });
+}
+
+/** @returns the median of each row of these scenes, which run one after the other in this checkout alone */
+export async function measureScenes(
+  url: string,
+  names: readonly string[],
+  options: Comparison,
+  say: (line: string) => void,
+) {
+  const medians: Record<string, number> = {};
+  for (const name of names) {
+    const runs = await present(SCENES[name], "a scene")(url, options);
+    for (const row of new Set(runs.flatMap(Object.keys))) {
+      medians[row] = rounded(median(runs.flatMap((run) => run[row] ?? [])));
+      say(`${row}: ${medians[row]}`);
+    }
+  }
+  return medians;
 }
 
 const rounded = (figure: number): number => Number(figure.toFixed(3));

@@ -6,9 +6,12 @@ import { resolve } from "node:path";
 import { type Browser, chromium } from "playwright";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { originNow } from "@/tools/bench/origin";
+import { EXIT_USAGE } from "@/lib/cli/command";
+import { commandNow, originNow } from "@/tools/bench/origin";
+import { keepFigures } from "@/tools/bench/pages";
 import { writeFigures } from "@/tools/bench/stored";
-import { compareTabs, SCENES } from "@/tools/bench/uiBeside";
+import { COST_SCENES } from "@/tools/bench/tabCosts";
+import { compareTabs, measureScenes, SCENES } from "@/tools/bench/uiBeside";
 import {
   cpuShares,
   eventsPerSecond,
@@ -38,6 +41,7 @@ const OPTIONS = {
   },
   sandbox: { type: "flag", what: "measure the sandbox only" },
   weight: { type: "flag", what: "measure only the script size of the landing page and a table's page" },
+  costs: { type: "flag", what: "measure only the table of what a tab costs, and its floors" },
   beside: {
     type: "text",
     what: "folder of another built checkout; only compare the CPU use and the loading time of tabs with it",
@@ -45,13 +49,22 @@ const OPTIONS = {
   },
   rows: {
     type: "choice",
-    what: "with --beside: the scene to compare",
+    what: "with --beside or --costs: the scene to measure",
     of: ["all", ...Object.keys(SCENES)],
     default: "all",
   },
-  repeats: { type: "integer", what: "with --beside: runs of each row in each checkout", min: 1, max: 99, default: 3 },
+  repeats: {
+    type: "integer",
+    what: "with --beside or --costs: runs of each row in each checkout",
+    min: 1,
+    max: 99,
+    default: 3,
+  },
   json: { type: "flag", what: "print only the results, as JSON" },
-  save: { type: "flag", what: "store the results in bench/page.json, which git ignores" },
+  save: {
+    type: "flag",
+    what: "store the results in bench/page.json, which git ignores; with --costs, in bench/tabs.json and the docs",
+  },
 } as const satisfies Record<string, OptionSpec>;
 
 interface BenchOptions {
@@ -88,8 +101,17 @@ const MINUTE_MS = 60 * SECOND_MS;
 
 process.exitCode = await runWith("bench:ui", OPTIONS, benchUi);
 
-async function benchUi({ save, weight, beside, rows, repeats, ...options }: Options<typeof OPTIONS>): Promise<number> {
+async function benchUi({
+  save,
+  weight,
+  costs,
+  beside,
+  rows,
+  repeats,
+  ...options
+}: Options<typeof OPTIONS>): Promise<number> {
   const say = options.json ? () => {} : (line: string) => console.error(line);
+  if (costs) return benchCosts({ rows, repeats, seconds: options.seconds, rate: 0 }, save, say);
   if (beside !== "")
     return onStage((here) =>
       onServer(
@@ -131,6 +153,23 @@ async function benchUi({ save, weight, beside, rows, repeats, ...options }: Opti
 }
 
 type Say = (line: string) => void;
+
+async function benchCosts(runs: Parameters<typeof measureScenes>[2], save: boolean, say: Say): Promise<number> {
+  if (save && runs.rows !== "all") {
+    console.error("--costs --save cannot be combined with --rows.");
+    return EXIT_USAGE;
+  }
+  return onStage(async ({ url }, launch) => {
+    const launched = await chromium.launch(launch);
+    const browser = `Chromium ${launched.version().split(".")[0]}`;
+    await launched.close();
+    const medians = await measureScenes(url, runs.rows === "all" ? COST_SCENES : [runs.rows], runs, say);
+    const results = { ...originNow(), browser, command: commandNow("bench:ui"), medians };
+    console.log(JSON.stringify(results, null, 2));
+    if (save) keepFigures("tabs", results);
+    return 0;
+  });
+}
 
 async function measureSandbox(
   browser: Browser,
