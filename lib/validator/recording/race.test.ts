@@ -3,9 +3,9 @@ import { createTestNode } from "@/lib/validator/machine/testing/testNode";
 import { createRaceWatch, RACE } from "./race";
 import { createRecorder } from "./recorder";
 
-function watchAfter(count: number, gapMs: number) {
+function watchAfter(count: number, gapMs: number, txCount = 100) {
   const watch = createRaceWatch();
-  for (let block = 1; block <= count; block++) watch.noteBlock(block * gapMs);
+  for (let block = 1; block <= count; block++) watch.noteBlock(block * gapMs, txCount);
   return (afterMs: number) => watch.isRacing(count * gapMs + afterMs);
 }
 
@@ -15,6 +15,10 @@ test("a table races at more than ten blocks a second, but not with the Fast pace
     false,
     false,
   ]);
+});
+
+test("a program that awaits each transaction makes no race, however quick the blocks are", () => {
+  expect([watchAfter(100, 15, 1)(0), watchAfter(100, 40, 20)(0)]).toEqual([false, true]);
 });
 
 test("a race ends when the blocks stop, and when the clock is set back", () => {

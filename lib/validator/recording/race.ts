@@ -1,21 +1,32 @@
-/** Notices a table that finalizes blocks faster than anybody can watch. Its validator then records no inputs, and reports to its page less often. */
+/**
+ * Notices a table whose blocks and transactions come faster than anybody can watch. Its validator then records no inputs, and
+ * reports to its page less often.
+ */
 
-/** Ten blocks a second. The Fast pace makes four empty ones, and the other paces at most five of any size. */
-export const RACE = { blocks: 20, withinMs: 2_000 } as const;
+/**
+ * Ten blocks a second, which only the Fast pace reaches. A test that awaits each transaction reaches them too, but not this
+ * volume, and its trace must keep its inputs.
+ */
+export const RACE = { blocks: 20, withinMs: 2_000, txsPerSecond: 200 } as const;
 
 export interface RaceWatch {
   /** Call for each block that this node has decided by votes. */
-  noteBlock(atMs: number): void;
+  noteBlock(atMs: number, txCount: number): void;
   isRacing(nowMs: number): boolean;
 }
 
 export function createRaceWatch(): RaceWatch {
-  const times: number[] = [];
+  const blocks: { readonly atMs: number; readonly txCount: number }[] = [];
+  let txs = 0;
   return {
-    noteBlock(atMs) {
-      if (times.push(atMs) > RACE.blocks) times.shift();
+    noteBlock(atMs, txCount) {
+      txs += txCount;
+      if (blocks.push({ atMs, txCount }) > RACE.blocks) txs -= blocks.shift()?.txCount ?? 0;
     },
-    // The wall clock may have been set back.
-    isRacing: (nowMs) => times.length === RACE.blocks && Math.abs(nowMs - (times[0] ?? 0)) < RACE.withinMs,
+    isRacing(nowMs) {
+      // The wall clock may have been set back.
+      const ms = Math.abs(nowMs - (blocks[0]?.atMs ?? 0));
+      return blocks.length === RACE.blocks && ms < RACE.withinMs && 1_000 * txs >= RACE.txsPerSecond * ms;
+    },
   };
 }

@@ -110,7 +110,7 @@ export function createTracer(first: View, wallMs: () => number): Tracer {
     note(note) {
       if (node === null) return;
       const at = wallMs();
-      if (note.type === "final" && !note.synced) race.noteBlock(at);
+      if (note.type === "final" && !note.synced) race.noteBlock(at, note.txIds.length);
       if (gathered.add(note)) tracer.onGathered?.();
       if (note.type !== "pooled" && note.type !== "voting") append(factOf(node, note, at), at);
       if (note.type === "standIns" || note.type === "seated") tracer.review();
