@@ -140,3 +140,10 @@ test("reload resolves for a tab that the test has cut off from the signaling API
   await ada.reload();
   expect((await ada.status()).online).toBe(false);
 });
+
+test("open resolves only when every tab shows its table, so that a key press is not lost", async ({ roundtable }) => {
+  const tabs = await roundtable.open(4);
+  const isDrawn = () =>
+    document.querySelector("main[aria-label]") !== null && document.querySelector("header") !== null;
+  expect(await Promise.all(tabs.map(({ page }) => page.evaluate(isDrawn)))).toEqual([true, true, true, true]);
+});

@@ -100,7 +100,7 @@ function useIsScriptedWait(): boolean {
 }
 
 const ScriptedWait = () => (
-  <main className="flex flex-1 items-center justify-center font-[system-ui] text-muted">
+  <main data-scripted-wait className="flex flex-1 items-center justify-center font-[system-ui] text-muted">
     <p role="status">Waiting for the other validators …</p>
   </main>
 );

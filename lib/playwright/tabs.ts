@@ -160,7 +160,9 @@ function keepRealTime(): void {
 
 /** @throws Error with what the tabs are waiting for, if one of them does not reach any of these roles in time */
 export async function untilRole(tabs: readonly Tab[], ...roles: readonly Status["role"][]): Promise<void> {
-  const hasRole = (wanted: readonly string[]) => wanted.includes(window.roundtable?.status().role ?? "");
+  const hasRole = (wanted: readonly string[]) =>
+    // A test may press a key next, so the page must have replaced its placeholder.
+    wanted.includes(window.roundtable?.status().role ?? "") && document.querySelector("[data-scripted-wait]") === null;
   const state = roles.join(" or ");
   try {
     await Promise.all(tabs.map(({ page }) => untilTab(page, state, () => page.evaluate(hasRole, roles))));
