@@ -26,6 +26,17 @@ test("a race ends when the blocks stop, and when the clock is set back", () => {
   expect([isRacing(500), isRacing(RACE.withinMs), isRacing(-60_000)]).toEqual([true, false, false]);
 });
 
+test("a slow table does not seem to race when the clock is set back to the time of its earlier blocks", () => {
+  const watch = createRaceWatch();
+  const times = Array.from({ length: 2 * RACE.blocks }, (_, block) => 3_000 * (block % (RACE.blocks - 1)));
+  const seen = times.flatMap((atMs) => {
+    const before = watch.isRacing(atMs);
+    watch.noteBlock(atMs, 100);
+    return [before, watch.isRacing(atMs)];
+  });
+  expect(seen).not.toContain(true);
+});
+
 test("a validator records no inputs during a race, and resumes five seconds after it", () => {
   const { node } = createTestNode();
   let isRacing = false;

@@ -18,15 +18,17 @@ export interface RaceWatch {
 export function createRaceWatch(): RaceWatch {
   const blocks: { readonly atMs: number; readonly txCount: number }[] = [];
   let txs = 0;
+  const isSetBack = (nowMs: number): boolean => nowMs < (blocks.at(-1)?.atMs ?? nowMs);
   return {
     noteBlock(atMs, txCount) {
+      if (isSetBack(atMs)) [blocks.length, txs] = [0, 0];
       txs += txCount;
       if (blocks.push({ atMs, txCount }) > RACE.blocks) txs -= blocks.shift()?.txCount ?? 0;
     },
     isRacing(nowMs) {
-      // The wall clock may have been set back.
-      const ms = Math.abs(nowMs - (blocks[0]?.atMs ?? 0));
-      return blocks.length === RACE.blocks && ms < RACE.withinMs && 1_000 * txs >= RACE.txsPerSecond * ms;
+      if (blocks.length < RACE.blocks || isSetBack(nowMs)) return false;
+      const ms = nowMs - (blocks[0]?.atMs ?? 0);
+      return ms < RACE.withinMs && 1_000 * txs >= RACE.txsPerSecond * ms;
     },
   };
 }
