@@ -3,7 +3,6 @@
  * validators one after another. They revive the table when their validator says that it is stuck. After healing they finish what
  * they have begun, and begin nothing new.
  */
-import type { PeerId } from "@/lib/base/peer";
 import { injectFault } from "@/lib/lab/simulator/faults/draws";
 import { crashAndReturn } from "@/lib/lab/simulator/faults/failures";
 import { loseWhenCalm } from "@/lib/lab/simulator/faults/lostStores";
@@ -21,7 +20,7 @@ import { put } from "@/lib/lab/simulator/world/heap";
 import { signerOf } from "@/lib/lab/simulator/world/keys";
 import { chance, integer, pick, type Random, shuffled } from "@/lib/lab/simulator/world/random";
 import { streamOf } from "@/lib/lab/simulator/world/streams";
-import { type Host, isOlder, mark, type World } from "@/lib/lab/simulator/world/world";
+import { type Host, isOlder, isTwin, mark, type World } from "@/lib/lab/simulator/world/world";
 import { type Motion, motionIdOf } from "@/lib/protocol/chain/standing";
 import { WIRE_LEVEL } from "@/lib/protocol/wire/limits";
 import { stuckOf } from "@/lib/validator/machine/requests/reviving";
@@ -95,10 +94,12 @@ const isRemoval = ({ motion }: { readonly motion: Motion }): boolean => motion.t
 
 function askForMotions(world: World, host: Host, node: NodeState): void {
   // Operators wait for an upgrade, but not for a validator that only pretends to need one, or withholds its level.
-  const isWithheld = ([peer, { level, seat }]: [PeerId, { level: number; seat: number | null }]): boolean =>
-    world.healed && seat !== null && level < WIRE_LEVEL.amendments && Boolean(world.hosts[indexOfPeer(peer)]?.liar);
-  const ignoreOlder =
-    world.hosts.some(({ liar, index }) => liar && isOlder(world, index)) || [...node.peers].some(isWithheld);
+  const isWithheld = [...node.peers].some(([peer, { level, seat, network }]) => {
+    const other = world.hosts[indexOfPeer(peer)];
+    const seemsOlder = network === "ours" && seat !== null && level < WIRE_LEVEL.amendments;
+    return world.healed && seemsOlder && other?.liar && !isTwin(world, other);
+  });
+  const ignoreOlder = isWithheld || world.hosts.some(({ liar, index }) => liar && isOlder(world, index));
   for (const plan of world.operators.plans) {
     const { motion, supporters } = plan;
     plan.isOver ||= isDone(latestSet(world.oracle), motion);
