@@ -73,8 +73,9 @@ export function DropZone({ fault, reading, dropped = null, onText }: DropZonePro
         <h1 className="font-semibold text-2xl">Replay a trace</h1>
       </div>
       <p className="text-muted">
-        A trace records everything one validator saw, including its inputs. This page replays it, and verifies the
-        validator's decisions by running the same code on the same inputs. The file does not leave your browser.
+        A trace has one validator's events, and its inputs except under heavy load. This page replays the events, and
+        verifies the validator's decisions by running the same code on the recorded inputs. The file does not leave your
+        browser.
       </p>
       {/* biome-ignore lint/a11y/noStaticElementInteractions: Dropping is the shortcut; the button inside does the same. */}
       <div
