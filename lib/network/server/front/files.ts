@@ -30,8 +30,11 @@ const HEADERS = {
   "cache-control": "public, max-age=31536000, immutable",
 };
 
-/** Higher qualities take seconds, for which a server's first visitor would wait. */
-const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
+/**
+ * A small host pays for this at the first visit after every start. Quality 6 costs about as much as gzip. Quality 9 saves half a
+ * per cent more, for nine times the CPU time and over 30 MiB for each file in progress.
+ */
+const BROTLI = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
 
 /** The smaller encoding first. A weight of 0 means "not acceptable" (RFC 9110 §12.4.2). */
 const ENCODINGS = Object.entries({
