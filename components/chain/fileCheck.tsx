@@ -1,4 +1,5 @@
 "use client";
+
 /** Verifies a proof file that was pasted or dropped, without asking any server or validator. */
 
 import { useEffect, useId, useState } from "react";
@@ -6,10 +7,11 @@ import { Button } from "@/components/ui/button";
 import { VERBATIM } from "@/components/ui/field";
 import { Scroller } from "@/components/ui/scroller";
 import type { Result } from "@/lib/base/result";
-import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof, textOfFile } from "@/lib/page/state/chain/checking";
+import { textOfFile } from "@/lib/base/savedText";
+import { PROOF_FILE_BYTES_MAX, type ProofFile, readProof } from "@/lib/page/state/chain/checking";
 import { ProofCheck } from "./proofCheck";
 
-const textOf = (content: ArrayBuffer): string => textOfFile(new Uint8Array(content));
+const textOf = (content: ArrayBuffer): Result<string, string> => textOfFile(new Uint8Array(content));
 
 export function FileCheck({ dropped }: { readonly dropped: File | null }) {
   const [text, setText] = useState("");
@@ -25,8 +27,9 @@ export function FileCheck({ dropped }: { readonly dropped: File | null }) {
     const isFit = file.size > 0 && file.size <= PROOF_FILE_BYTES_MAX;
     // The file may be deleted or unreadable.
     const content = isFit ? await file.arrayBuffer().then(textOf, () => null) : null;
-    if (content !== null) return take(content);
+    if (content?.ok) return take(content.value);
     setText("");
+    if (content !== null) return setRead(content);
     const unfit = file.size === 0 ? "an empty or deleted file" : `a file of ${file.size} bytes`;
     const found = isFit ? "an unreadable file" : unfit;
     setRead({ ok: false, error: `want a file of 1 to ${PROOF_FILE_BYTES_MAX} bytes, got ${found}` });

@@ -1,5 +1,4 @@
 "use client";
-/** The field where a trace file is dropped or chosen. */
 import { FileWarning, FolderOpen } from "lucide-react";
 import Link from "next/link";
 import { useEffect, useRef, useState } from "react";
@@ -8,6 +7,9 @@ import { Button } from "@/components/ui/button";
 import { cn } from "@/components/ui/cn";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
 import { messageOf } from "@/lib/base/messageOf";
+import { err } from "@/lib/base/result";
+/** The field where a trace file is dropped or chosen. */
+import { textOfFile } from "@/lib/base/savedText";
 import { FILE_BYTES_MAX } from "@/lib/trace/traceFile";
 
 export interface FileFault {
@@ -47,14 +49,12 @@ export function DropZone({ fault, reading, dropped = null, onText }: DropZonePro
       return setRefused({ title: `${name} is too large`, detail: `got ${size} bytes, want at most ${FILE_BYTES_MAX}` });
     setRefused(null);
     // The file may be deleted, unreadable, or a folder.
-    const text = await file.text().catch((reason: unknown) => {
-      setRefused({
-        title: `${name} cannot be read`,
-        detail: messageOf(reason),
-      });
-      return null;
-    });
-    if (text !== null) await onText(name, text);
+    const text = await file.arrayBuffer().then(
+      (content) => textOfFile(new Uint8Array(content)),
+      (reason: unknown) => err(messageOf(reason)),
+    );
+    if (text.ok) await onText(name, text.value);
+    else setRefused({ title: `${name} cannot be read`, detail: text.error });
   }
   useDroppedFile((file) => {
     setOver(false);

@@ -1,8 +1,4 @@
 "use client";
-/**
- * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
- * contract's artifact in the Ethereum view.
- */
 import { useState } from "react";
 import { useReplayActions } from "@/components/replay/replayControls";
 import { Dialog } from "@/components/ui/dialog";
@@ -10,6 +6,11 @@ import { later } from "@/components/ui/later";
 import { Loading } from "@/components/ui/loading";
 import { toast } from "@/components/ui/toaster";
 import { useDroppedFile } from "@/components/ui/useDroppedFile";
+/**
+ * Handles files that are dropped anywhere else on the page: a proof is verified, a trace is opened on its page, and a
+ * contract's artifact in the Ethereum view.
+ */
+import { uncheckedTextOf } from "@/lib/base/savedText";
 import { beginsLikeArtifact, offerArtifact } from "@/lib/page/state/ethereum/artifactFile";
 import { useHasEthereum } from "@/lib/page/state/ethereum/useEthereum";
 import { useViewId } from "./address";
@@ -62,7 +63,8 @@ async function kindOf(file: File): Promise<"trace" | "artifact" | "proof"> {
   if (/\.ndjson$/i.test(file.name)) return "trace";
   const start = await file
     .slice(0, 1_000)
-    .text()
+    .arrayBuffer()
+    .then((content) => uncheckedTextOf(new Uint8Array(content)))
     .catch(() => "");
   // Before traces, because a contract can have a function "run".
   if (beginsLikeArtifact(start)) return "artifact";

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { concatBytes } from "@/lib/base/bytes";
 import { linesOf } from "./lines";
+import { APPENDED } from "./testing/appended";
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -54,6 +55,12 @@ describe("the line reader", () => {
     const bytes = utf16("\uFEFFpay é 5\r\n∑\n", isLittle);
     expect(await read(bytes)).toEqual(["pay é 5", "∑"]);
     expect(await read(bytes, Array.from(bytes.keys()))).toEqual(["pay é 5", "∑"]);
+  });
+
+  test.each(APPENDED)("refuses %s at the first appended line", async (_, append) => {
+    const bytes = append("pay 1\r\npay 2\r\n", "pay 3");
+    for (const cuts of [[], Array.from(bytes.keys())])
+      await expect(read(bytes, cuts)).rejects.toThrow("line 3: got UTF-8 mixed with UTF-16");
   });
 
   test("returns exactly the bytes between newlines, wherever the stream is split into chunks", async () => {

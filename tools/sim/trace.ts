@@ -1,8 +1,10 @@
 /** Minimises a failing run and writes it as a trace file that the page can show. Also replays such a file. */
+
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { ROOT } from "@/lib/cli/tools";
 import { dialsFor, type Failure } from "@/lib/lab/simulator/campaigns/campaign";
 import { type Replayed, replay, traceOfFailure } from "@/lib/lab/simulator/traces/traceFile";
@@ -30,12 +32,12 @@ export function writeTrace({ kind, seed, seats, invariant }: Failure): WrittenTr
 
 /** Replays a trace file. Returns an error if the file cannot be read or is not a trace. */
 export function replayFile(path: string): Result<Replayed, string> {
-  let text: string;
+  let text: Result<string, string>;
   try {
-    text = readFileSync(path, "utf8");
+    text = textOfFile(readFileSync(path));
   } catch (fault) {
     return err(messageOf(fault));
   }
-  const replayed = replay(text);
+  const replayed = text.ok ? replay(text.value) : text;
   return replayed.ok ? replayed : err(`${path}, ${replayed.error}`);
 }

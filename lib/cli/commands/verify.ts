@@ -4,6 +4,7 @@
  * `--network` is a link with a checkpoint, the proof must belong to the checkpoint's chain, which may require a gateway
  * to show (P34).
  */
+
 import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
@@ -11,6 +12,7 @@ import { fileFault } from "@/lib/base/fileFault";
 import { messageOf } from "@/lib/base/messageOf";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { checkpointFault } from "@/lib/cli/client/checkpoint";
 import { KEY_VARIABLE } from "@/lib/cli/client/options";
 import { onUnread, runCommand } from "@/lib/cli/command";
@@ -28,7 +30,6 @@ import {
   provesEnvelope,
   verifyProof,
 } from "@/lib/protocol/lightClient/proofFile";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { codeOf } from "@/lib/validator/headless/processes";
 
 const USAGE = helpText(
@@ -72,8 +73,10 @@ function readWanted(args: readonly string[]): Result<Wanted, string> {
     if (file === "-" && isatty(STDIN)) console.error("Paste the proof. Ctrl+D ends the input.");
     const bytes = readFile(file);
     if (!bytes.ok) return bytes;
+    const text = textOfFile(bytes.value);
+    if (!text.ok) return text;
     return ok({
-      text: textOfFile(bytes.value),
+      text: text.value,
       network: network.value,
       server: values.server ?? serverIn(values.network ?? ""),
     });

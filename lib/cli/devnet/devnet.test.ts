@@ -19,7 +19,7 @@ const KEPT = readFileSync(join(import.meta.dirname, "testing", "devnet.json"), "
 const WITH_L1 = readFileSync(join(import.meta.dirname, "testing", "devnetWithL1.json"), "utf8");
 const VERSION_2 = readFileSync(join(import.meta.dirname, "testing", "devnetVersion2.json"), "utf8");
 const L1_URL = ["--evm", "--l1-url=http://127.0.0.1:8545"];
-const table = taken(readKept(KEPT));
+const table = taken(readKept(Buffer.from(KEPT)));
 
 const home = suiteFolder();
 

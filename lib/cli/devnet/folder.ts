@@ -56,7 +56,7 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
     return kept;
   }
   const keep = (table: KeptTable): void => writeDurablySync(file, keptText(table), FILE_MODE);
-  if (kept.value !== null && needsLaterVersion(readFileSync(file, "utf8"), kept.value)) keep(kept.value);
+  if (kept.value !== null && needsLaterVersion(readFileSync(file), kept.value)) keep(kept.value);
   if (kept.value !== null) forgetPeers(path);
   return ok({
     path,
@@ -86,7 +86,7 @@ function forgetPeers(root: string): void {
 export const removeFolder = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
 function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
-  const kept = readKept(readFileSync(join(path, FILE), "utf8"));
+  const kept = readKept(readFileSync(join(path, FILE)));
   if (!kept.ok) return err(`${join(path, FILE)} cannot be read: ${kept.error}. ${ELSEWHERE}`);
   const table = kept.value;
   const other = wanted.given.find(({ field }) => wanted[field] !== table[field]);

@@ -1,6 +1,8 @@
 /** The format of `devnet.json`: the table that a devnet resumes. */
+
 import * as z from "zod/mini";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile, uncheckedTextOf } from "@/lib/base/savedText";
 import { networkField, parse, roomField, starterField } from "@/lib/network/signaling/fields";
 import { PRESETS } from "@/lib/protocol/chain/params";
 import { SEATS_MAX } from "./options";
@@ -35,11 +37,13 @@ export const keptText = (table: KeptTable): string =>
   `${JSON.stringify({ version: versionOf(table), ...table }, null, 2)}\n`;
 
 /** @param text the file from which the table was read */
-export const needsLaterVersion = (text: string, table: KeptTable): boolean =>
-  Object(jsonIn(text)).version < versionOf(table);
+export const needsLaterVersion = (file: Uint8Array, table: KeptTable): boolean =>
+  Object(jsonIn(uncheckedTextOf(file))).version < versionOf(table);
 
-export function readKept(text: string): Result<KeptTable, string> {
-  const json = jsonIn(text);
+export function readKept(file: Uint8Array): Result<KeptTable, string> {
+  const text = textOfFile(file);
+  if (!text.ok) return text;
+  const json = jsonIn(text.value);
   if (typeof json !== "object" || json === null) return err("got text that is not a JSON object");
   const version = "version" in json ? json.version : undefined;
   if (version !== 1 && version !== DEVNET_VERSION)

@@ -1,8 +1,9 @@
 /** Reads the file of `roundtable genesis --alloc`: a genesis file or a dump of geth, a state of anvil, or only their accounts. */
+
 import { gunzipSync } from "node:zlib";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { readAlloc } from "@/lib/validator/headless/keys/allocJson";
 import { FILE_BYTES_MAX, parseJson, readBounded } from "@/lib/validator/headless/keys/document";
 import { dumpOfLines, isDump, isDumpLine, readDump } from "./gethDump";
@@ -40,7 +41,8 @@ export function readAllocFile(path: string): Result<Allocated, string> {
 /** Takes the state out of gzip, hexadecimal digits, lines of JSON or a JSON-RPC response. */
 function jsonIn(bytes: Uint8Array): Result<unknown, string> {
   if (bytes[0] === 0x1f && bytes[1] === 0x8b) return unzipped(bytes);
-  const json = jsonOfText(textOfFile(bytes));
+  const text = textOfFile(bytes);
+  const json = text.ok ? jsonOfText(text.value) : text;
   if (!json.ok || !("jsonrpc" in Object(json.value))) return json;
   const { result } = Object(json.value);
   if (result === undefined || result === null) return err(`got a JSON-RPC response without a result, want ${KIND}`);
@@ -54,7 +56,8 @@ function jsonOfText(text: string): Result<unknown, string> {
 
 function unzipped(bytes: Uint8Array): Result<unknown, string> {
   try {
-    return jsonOrLines(textOfFile(gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX })));
+    const text = textOfFile(gunzipSync(bytes, { maxOutputLength: FILE_BYTES_MAX }));
+    return text.ok ? jsonOrLines(text.value) : text;
   } catch {
     return err(`got gzip data that is cut short or damaged, or that unpacks to more than ${FILE_BYTES_MAX} bytes`);
   }

@@ -2,12 +2,13 @@
  * The passphrase of a key file comes from a file, an environment variable or a terminal prompt. It is never an argument,
  * because other users of the machine can read the arguments of a process.
  */
+
 import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
+import { uncheckedTextOf } from "@/lib/base/savedText";
 import { type KeyPair, readKeyFile } from "@/lib/validator/headless/keys/keyFile";
 
 export const PASSPHRASE_VARIABLES = [
@@ -49,7 +50,8 @@ async function readPassphrase(variable: Variable, prompts: readonly string[]): P
 
 async function firstLineOf(file: string): Promise<Result<string, string>> {
   try {
-    const [line = ""] = textOfFile(await readFile(file)).split(/\r?\n/);
+    // A key may have been encrypted with a misread line, so the line is checked only where it is used (MISREAD).
+    const [line = ""] = uncheckedTextOf(await readFile(file)).split(/\r?\n/);
     return line === "" ? err(`the first line of the passphrase file ${file} is empty`) : ok(line);
   } catch (fault) {
     return err(`the passphrase file ${file} cannot be read: ${fileFault(fault)}`);

@@ -4,10 +4,10 @@ import type { Hex } from "ox/Hex";
 import { decrypt, type Keystore, toKeyAsync } from "ox/Keystore";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
-import { savedText } from "@/lib/base/savedText";
+import { textOfFile } from "@/lib/base/savedText";
 import { addressOf } from "@/lib/bridge/user/sender";
 import { readPassphraseOf } from "@/lib/cli/keys/passphrase";
-import { MISREAD, withoutLineEnd } from "@/lib/validator/headless/keys/keyFile";
+import { MISREAD, NOT_UTF8, withoutLineEnd } from "@/lib/validator/headless/keys/keyFile";
 
 export type RelayerKey = Hex | { readonly file: string; readonly keystore: Keystore };
 
@@ -15,14 +15,9 @@ const KEY = /^(?:0x)?([\da-f]{64})$/i;
 
 export function readKey(file: string, variable = ""): Result<RelayerKey, string> {
   if (file === "" && variable === "") return err("want the relayer's key in RELAYER_KEY, or --key-file");
-  let text = variable;
-  try {
-    if (file !== "") text = readFileSync(file, "utf8");
-  } catch (fault) {
-    return err(`cannot read --key-file ${file}: ${fileFault(fault)}`);
-  }
-  const saved = savedText(text);
-  if (!saved.ok) return err(`cannot read --key-file ${file}: ${saved.error}`);
+  const read = file === "" ? ok(variable) : readText(file);
+  if (!read.ok) return err(`cannot read --key-file ${file}: ${read.error}`);
+  const text = read.value;
   if (file !== "" && text.trim().startsWith("{")) return keystoreIn(file, text.trim());
   try {
     const key: Hex = `0x${KEY.exec(text.trim())?.[1]}`;
@@ -30,6 +25,14 @@ export function readKey(file: string, variable = ""): Result<RelayerKey, string>
     return ok(key);
   } catch {
     return err(`${file || "RELAYER_KEY"} does not hold a secp256k1 private key of 64 hexadecimal digits`);
+  }
+}
+
+function readText(file: string): Result<string, string> {
+  try {
+    return textOfFile(readFileSync(file));
+  } catch (fault) {
+    return err(fileFault(fault));
   }
 }
 
@@ -60,7 +63,7 @@ export async function unlock(key: RelayerKey): Promise<Result<Hex, string>> {
     }
   }
   if (!passphrase.ok) return err(`Cannot open ${key.file}: ${passphrase.error}.`);
-  const hint = MISREAD.test(passphrase.value) ? " The given passphrase is not UTF-8 text." : "";
+  const hint = MISREAD.test(passphrase.value) ? ` The given passphrase ${NOT_UTF8}.` : "";
   return err(`Cannot open ${key.file}: the passphrase is wrong, or the file is damaged.${hint}`);
 }
 

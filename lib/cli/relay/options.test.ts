@@ -48,10 +48,9 @@ test.each([
   expect(httpCall).toHaveBeenCalledWith("http://ada:pw@127.0.0.1:2/chain/api/v1/tables/7QK4MZ2X/rpc");
 });
 
-test("`relay` refuses a UTF-16 key file from PowerShell, and asks for UTF-8", () => {
+test("`relay` reads a UTF-16 key file from PowerShell", () => {
   const folder = testFolder();
   const file = join(folder, "relayer.hex");
   writeFileSync(file, `\uFEFF${KEY}\r\n`, "utf16le");
-  const error = expect.stringContaining("save the file as UTF-8");
-  expect(readWanted([...URLS.split(" "), "--key-file", file], {})).toEqual({ ok: false, error });
+  expect(readWanted([...URLS.split(" "), "--key-file", file], {})).toMatchObject({ value: { key: `0x${KEY}` } });
 });

@@ -2,14 +2,15 @@
  * Reads a checkout's .env files, with the names, the order and the parser of Next.js. The installed command reads none,
  * because a project's PORT and DATABASE_URL belong to another app.
  */
+
 import { readFileSync, statSync } from "node:fs";
 import Module from "node:module";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { IS_PACKAGE, ROOT } from "@/lib/cli/tools";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { isServiceLink, onOrOff, unquoted } from "@/lib/settings/kinds";
 import type { Environment } from "@/lib/settings/read";
 
@@ -45,7 +46,9 @@ export function readEnvFiles(
     try {
       // A folder named .env is usually a virtual environment of Python.
       if (statSync(join(folder, file), { throwIfNoEntry: false })?.isDirectory() !== false) continue;
-      const text = textOfFile(readFileSync(join(folder, file)));
+      const read = textOfFile(readFileSync(join(folder, file)));
+      if (!read.ok) return err(`${file} cannot be read: ${read.error}`);
+      const text = read.value;
       // A file that chooses no address can still refer to the machine's name.
       const known = !given.HOSTNAME || SETS_HOSTNAME.test(text) ? env : { HOSTNAME: given.HOSTNAME, ...env };
       const values = parse(text, known);

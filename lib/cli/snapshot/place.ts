@@ -43,7 +43,7 @@ export function placeIn(data: string, genesis: Genesis): Place {
 }
 
 function ofDevnet(data: string, genesis: Genesis): Place {
-  const kept = readKept(readFileSync(join(data, DEVNET_FILE), "utf8"));
+  const kept = readKept(readFileSync(join(data, DEVNET_FILE)));
   if (!kept.ok) throw new SnapshotError(`${join(data, DEVNET_FILE)} cannot be read: ${kept.error}.`);
   if (kept.value.networkId !== networkIdOf(genesis))
     throw new SnapshotError(`The devnet in ${data} has another network than the snapshot's.`);

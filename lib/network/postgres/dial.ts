@@ -1,10 +1,12 @@
 /** Finds the host of DATABASE_URL that accepts writes, and the encryption with which that host can be reached. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { isIP, Socket } from "node:net";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import type { ConnectionOptions } from "node:tls";
 import type { Client, ClientConfig } from "pg";
+import { textOfFile } from "@/lib/base/savedText";
 import { codeIn, connectFault, messageIn, NO_TLS } from "./faults";
 import { DatabaseFault } from "./health";
 import type { Host, Target, Tls } from "./target";
@@ -155,7 +157,9 @@ function readFile(files: Tls["files"], keyword: keyof Tls["files"], usual: strin
   const path = files[keyword] ?? join(homedir(), ".postgresql", usual);
   if (files[keyword] === undefined && !existsSync(path)) return undefined;
   try {
-    return readFileSync(path, "utf8");
+    const text = textOfFile(readFileSync(path));
+    if (!text.ok) throw new Error(text.error);
+    return text.value;
   } catch (error) {
     const reason = codeIn(error) || messageIn(error);
     // As in libpq, a backslash in keyword=value escapes the next character.

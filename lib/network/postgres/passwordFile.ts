@@ -2,8 +2,10 @@
  * Reads the file that PGPASSFILE names (https://www.postgresql.org/docs/current/libpq-pgpass.html). The driver would
  * ignore that file unless only its owner can read it, which is not how systemd and Kubernetes mount a secret.
  */
+
 import { readFileSync } from "node:fs";
 import type { ClientConfig } from "pg";
+import { textOfFile } from "@/lib/base/savedText";
 
 const FIELD = String.raw`((?:[^:\\]|\\.)*)`;
 const ENTRY = new RegExp(`^${Array(4).fill(FIELD).join(":")}:(.+)`);
@@ -12,9 +14,9 @@ const ENTRY = new RegExp(`^${Array(4).fill(FIELD).join(":")}:(.+)`);
 export function passwordFromFile(path: string): () => string {
   return ({ host, port, database, user }: ClientConfig = {}) => {
     const wanted = [host, String(port), database, user];
-    for (const line of readFileSync(path, "utf8")
-      .replace(/^\uFEFF/, "")
-      .split(/\r?\n/)) {
+    const text = textOfFile(readFileSync(path));
+    if (!text.ok) throw new Error(`the password file ${path} cannot be read: ${text.error}`);
+    for (const line of text.value.split(/\r?\n/)) {
       const [, ...fields] = ENTRY.exec(line) ?? [];
       const values = fields.map((field) => field.replace(/\\([:\\])/g, "$1"));
       if (values[4] && wanted.every((value, at) => fields[at] === "*" || values[at] === value)) return values[4];

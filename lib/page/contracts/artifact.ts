@@ -1,9 +1,10 @@
 /** Reads the file that a compiler has written for one contract: an artifact of Foundry, Hardhat or solc, or a bare ABI. */
+
 import type { Hex } from "ox/Hex";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { safeLine } from "@/lib/page/explorer/decode";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { type Abi, parseAbi } from "./abi";
 
 export interface Artifact {
@@ -26,7 +27,9 @@ export async function readArtifact(file: File): Promise<Result<Artifact, string>
   if (/\.(sol|vy)$/i.test(file.name)) return refuse(`is source code, which the page does not compile. ${ADVICE}`);
   const bytes = await file.arrayBuffer().catch(() => null);
   if (bytes === null) return refuse("cannot be read. It may be a folder, or it has changed since you chose it.");
-  const text = textOfFile(new Uint8Array(bytes));
+  const read = textOfFile(new Uint8Array(bytes));
+  if (!read.ok) return refuse(`cannot be read: ${read.error}.`);
+  const text = read.value;
   if (text.trim() === "") return refuse("is empty.");
   const json = parseJson(text);
   if (!json.ok) return refuse(`is not valid JSON (${safeLine(json.error, 120)}). ${ADVICE}`);

@@ -6,14 +6,6 @@ import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 
-/** The text of a file's bytes, also in the UTF-16 in which some shells on Windows save what a program prints. */
-export function textOfFile(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const encoding =
-    first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes);
-}
-
 /** @param what the file should be, e.g. "a receipt" */
 export function parseSaved(file: string, bytesMax: number, what: string): Result<unknown, string> {
   // Hexadecimal and punctuation take a byte a character; only names of people take more.

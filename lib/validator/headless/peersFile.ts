@@ -2,12 +2,14 @@
  * `peers.json` in the data folder: the port at which this process last listened, and the addresses that validators
  * announced on authenticated links. The file is only a hint, so a fault in it never stops the process.
  */
+
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { isHex } from "@/lib/base/bytes";
 import { fileFault } from "@/lib/base/fileFault";
 import { remember } from "@/lib/base/recent";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { writeDurablySync } from "@/lib/files/durable";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { SEATS_MAX } from "@/lib/protocol/chain/validatorSet";
@@ -83,11 +85,11 @@ const emptyContent = (): Content => ({ port: null, validators: new Map() });
 function readContent(path: string): Result<Content, string> {
   try {
     if (statSync(path).size > FILE_BYTES_MAX) return err(`the file is larger than ${FILE_BYTES_MAX} bytes`);
-    // The decoder skips the byte order mark that some editors add.
-    return contentOf(JSON.parse(new TextDecoder().decode(readFileSync(path))));
+    const text = textOfFile(readFileSync(path));
+    return text.ok ? contentOf(JSON.parse(text.value)) : text;
   } catch (fault) {
     if (codeOf(fault) === "ENOENT") return ok(emptyContent());
-    return err(fault instanceof SyntaxError ? "the file is not JSON in UTF-8" : fileFault(fault));
+    return err(fault instanceof SyntaxError ? "the file is not JSON" : fileFault(fault));
   }
 }
 

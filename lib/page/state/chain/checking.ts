@@ -26,7 +26,6 @@ import {
   verifyProof,
 } from "@/lib/protocol/lightClient/proofFile";
 import { receiptToText } from "@/lib/protocol/lightClient/receipt";
-import { textOfFile } from "@/lib/protocol/lightClient/savedJson";
 import { afterStep, decidingSet, firstSet, type KnownSets, lastSet } from "@/lib/protocol/lightClient/sets";
 import { type CheckStep, type Finding, fails, holds, runChecks } from "@/lib/protocol/lightClient/steps";
 import { NodeError } from "@/lib/validator/session/node";
@@ -34,7 +33,7 @@ import { receiptOf } from "@/lib/validator/session/receipts";
 
 /** Re-exported for components, which only pass these values to a check. */
 export type { BlockDetail, InclusionBundle, ProofFile, Receipt };
-export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth, textOfFile };
+export { entryOf, openedPayloadOf, PROOF_FILE_BYTES_MAX, provesEnvelope, tamperedGrowth };
 
 type Tell = (step: CheckStep) => void;
 

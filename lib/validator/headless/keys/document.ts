@@ -1,12 +1,14 @@
 /** Reads, creates and replaces the JSON files of this folder: key files, genesis files and bindings. */
+
 import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
 import { chmod, chown, realpath, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
+import { textOfFile } from "@/lib/base/savedText";
 import { createFlushed, syncFolder, writeDurably } from "@/lib/files/durable";
-import { parseSaved, textOfFile } from "@/lib/protocol/lightClient/savedJson";
+import { parseSaved } from "@/lib/protocol/lightClient/savedJson";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
 
@@ -34,7 +36,8 @@ export interface Document {
 export function readJsonFile(path: string, kind: string): Result<Document, string> {
   const read = readBounded(path);
   if (!read.ok) return read;
-  const parsed = parseJson(textOfFile(read.value.bytes), kind);
+  const text = textOfFile(read.value.bytes);
+  const parsed = text.ok ? parseJson(text.value, kind) : text;
   return parsed.ok ? ok({ json: parsed.value, stats: read.value.stats }) : parsed;
 }
 
