@@ -4,6 +4,7 @@
  * reported and replaced by a valid one.
  */
 
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { PRESET_NAMES, SEALED_SEATS_DEFAULT_MAX, SEALED_SEATS_MIN } from "@/lib/protocol/chain/params";
 import { faultProblem } from "@/lib/trace/fault";
 import { RULES_VERSION } from "@/lib/trace/rules";
@@ -142,7 +143,7 @@ function parseCommands(text: string | null, { seats }: Settings, problems: strin
   if (text === null) return [];
   let parsed: unknown = null;
   try {
-    parsed = JSON.parse(text);
+    parsed = boundedJson(text, JSON_LIMITS.message);
   } catch {
     // Reported below, like JSON that is no list.
   }

@@ -10,7 +10,7 @@ import { txOf } from "@/lib/protocol/lightClient/testing/realChain";
 import type { ClientOptions } from "./api";
 import { createClient } from "./client";
 import type { RoundtableError } from "./error";
-import { exchange } from "./http";
+import { exchange, jsonOf } from "./http";
 import { waitAfter } from "./retry";
 import { createTestGateway } from "./testing/gateway";
 import type { Block } from "./values";
@@ -211,4 +211,11 @@ test("behind a tunnel that buffers streams, watchBlocks switches to polling with
     await vi.waitUntil(() => heights.at(-1) === head, { interval: 20, timeout: 20_000 });
   }
   expect([heights, streams, onError.mock.calls]).toEqual([[2, 3], 1, []]);
+});
+
+test("a response with too many values is not parsed", async () => {
+  await expect(jsonOf(new Response(`[${"0,".repeat(2_000_000)}0]`), "the gateway")).rejects.toMatchObject({
+    code: "not-proven",
+    detail: expect.stringContaining("too many JSON values, want at most 2000000"),
+  });
 });

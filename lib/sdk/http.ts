@@ -2,6 +2,7 @@
  * One HTTP exchange with a gateway, through whatever stands before it (RFC 9110). A reverse proxy or CDN may redirect,
  * ask for a password, limit bodies and rates, and answer with pages of its own. Retries are left to transport.ts.
  */
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { RoundtableError } from "./error";
 import { notProven } from "./refusals";
 import { withWait } from "./retry";
@@ -115,8 +116,9 @@ export async function jsonOf(response: Response, address: string): Promise<unkno
       throw notProven(`the response from ${address} exceeds the limit of ${RESPONSE_CHARS_MAX} characters`);
   }
   try {
-    return JSON.parse(text);
-  } catch {
+    return boundedJson(text, JSON_LIMITS.document);
+  } catch (fault) {
+    if (fault instanceof JsonOverLimit) throw notProven(`the response from ${address} is refused: ${fault.message}`);
     throw foreign("JSON", response, address);
   }
 }

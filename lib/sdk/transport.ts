@@ -1,4 +1,5 @@
 /** Requests to the routes of one table, each with a time limit. Nothing here trusts or checks a response. */
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { readEvents } from "@/lib/base/sse";
 import type { Readiness } from "./api";
 import { RoundtableError } from "./error";
@@ -80,7 +81,7 @@ export function createTransport({ server, table, timeoutMs, onRetry }: Transport
       const response = await Promise.race([exchange(request), connection.lost]);
       if (/html/i.test(response.headers.get("content-type") ?? "")) throw foreign("events", response, address);
       for await (const { data } of readEvents(heard(response), new TextDecoder(), { charsMax: RESPONSE_CHARS_MAX }))
-        yield JSON.parse(data);
+        yield boundedJson(data, JSON_LIMITS.document);
     } catch (fault) {
       if (!(fault instanceof RoundtableError)) throw unreachable(address, fault);
       // A proxy may bar streams alone. If it bars ordinary requests too, the next of those ends the watch.

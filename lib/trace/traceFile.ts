@@ -4,6 +4,7 @@
  * refuses what it does not understand and names the line. It also opens traces of simulated runs
  * (lib/lab/simulator/traces/traceLines.ts), which have one perspective per validator.
  */
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { fromText, toText } from "@/lib/base/plainText";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
@@ -116,12 +117,10 @@ export async function readTraceFile(file: string): Promise<Result<TraceFile, Lin
   const saved = savedText(file);
   if (!saved.ok) return err({ line: 1, detail: saved.error });
   const text = saved.value;
-  const lines = text
-    .trimEnd()
-    .split(/\r\n?|\n/)
-    .map(cleaned);
-  if (lines.length > FILE_LINES_MAX)
-    return err({ line: FILE_LINES_MAX, detail: `got ${lines.length} lines, want at most ${FILE_LINES_MAX}` });
+  const written = text.trimEnd().split(/\r\n?|\n/, FILE_LINES_MAX + 1);
+  if (written.length > FILE_LINES_MAX)
+    return err({ line: FILE_LINES_MAX, detail: `got too many lines, want at most ${FILE_LINES_MAX}` });
+  const lines = written.map(cleaned);
   if (text.trim() === "") return err({ line: 1, detail: "got an empty file, want a trace" });
   if (/^[[{]\s*$/.test(lines[0] ?? ""))
     return err({ line: 1, detail: "got a value over several lines, want each on one line: the file was indented" });
@@ -142,7 +141,7 @@ const CLEAN = /^\{"type":"(?!st(ate|ep)")|^\{"type":"st(ate|ep)","seq":\d+,"/;
 function cleaned(line: string): string {
   if (CLEAN.test(line)) return line;
   try {
-    const value: unknown = JSON.parse(line);
+    const value = boundedJson(line, JSON_LIMITS.file);
     if (!isRecord(value) || value.type === undefined) return line;
     const { type, seq, ...rest } = value;
     return JSON.stringify(seq === undefined ? { type, ...rest } : { type, seq, ...rest });

@@ -1,4 +1,5 @@
 /** The table of limits in docs/reference/json-rpc.md. */
+import { JSON_LIMITS } from "@/lib/base/json";
 import { TARIFF } from "@/lib/evm/engine/work";
 import * as limits from "@/lib/evm/rpc/limits";
 import { table } from "./markdown";
@@ -9,6 +10,11 @@ const count = (value: number): string => value.toLocaleString("en-US");
 
 const ROWS = [
   ["request body", `${limits.REQUEST_BYTES_MAX / 2 ** 20} MiB`, "HTTP status 413; a WebSocket closes with code 1009"],
+  [
+    "JSON of a request or a batch",
+    `${count(JSON_LIMITS.message.valuesMax)} values, nested ${JSON_LIMITS.message.depthMax} levels deep`,
+    "−32600",
+  ],
   ["requests in a batch", `${count(limits.BATCH_REQUESTS_MAX)}`, "−32600"],
   [
     "response to a request or a batch",

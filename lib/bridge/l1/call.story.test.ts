@@ -26,6 +26,7 @@ test.each([
   ["a JSON-RPC error", 200, `{"error":{"code":-1,"message":"bad key\\n${KEY}"}}`, "refused eth_chainId: bad key …"],
   ["HTTP 429", 429, "slow down", "limits the rate of requests (HTTP 429)."],
   ["HTTP 502", 502, "<html>", "answered eth_chainId with HTTP 502 and no JSON-RPC result."],
+  ["deeply nested JSON", 200, "[".repeat(5_000), "did not answer eth_chainId: got JSON that is nested too deeply"],
   ["a redirect", 307, "", "did not answer eth_chainId: unexpected redirect"],
 ])("when an L1 call fails with %s, the error names the cause but not the API key", async (_, status, body, message) => {
   const { host, call } = await serve((_, response) => response.writeHead(status, { location: "/moved" }).end(body));

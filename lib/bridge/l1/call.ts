@@ -1,6 +1,8 @@
 /** JSON-RPC calls to an L1 over HTTP. A provider's URL often holds a key, so errors name only its host. */
+
 import { isUrl, loginOf, secretsIn } from "@/lib/base/address";
 import { fromHex } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { decoded } from "@/lib/base/pasted";
 
 export type Call = (method: string, params?: readonly unknown[]) => Promise<unknown>;
@@ -134,8 +136,9 @@ async function answerOf({ body }: Response): Promise<Answer | null> {
     text += decoder.decode(part.value, { stream: true });
   }
   try {
-    return JSON.parse(text);
-  } catch {
+    return boundedJson(text, JSON_LIMITS.document) as Answer | null;
+  } catch (fault) {
+    if (fault instanceof JsonOverLimit) throw fault;
     return null;
   }
 }

@@ -9,6 +9,7 @@ import { closeSync, openSync, readSync } from "node:fs";
 import { isatty } from "node:tty";
 import { parseArgs } from "node:util";
 import { fileFault } from "@/lib/base/fileFault";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -106,7 +107,7 @@ function readFile(file: string): Result<Uint8Array, string> {
 /** Explains a file that was saved before the transaction was final. Returns undefined for any other file. */
 function savedRefusal(text: string): string | undefined {
   try {
-    const saved = JSON.parse(text) as Readonly<Record<string, unknown>> | null;
+    const saved = boundedJson(text, JSON_LIMITS.message) as Readonly<Record<string, unknown>> | null;
     if (saved === null) return "the transaction was not final when this file was saved. Save the proof again.";
     const { code, detail, id, type } = saved;
     if (typeof id === "string" && type !== "refused")

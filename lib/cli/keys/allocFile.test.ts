@@ -96,3 +96,8 @@ test.each<[string, object | string, string?]>([
     expect(read(content, options)).toEqual({ ok: false, error: expect.stringContaining(cause) });
   },
 );
+
+test("an account with very many wrong slots is refused like an account with one", () => {
+  const storage = Object.fromEntries(Array.from({ length: 150_000 }, (_, slot) => [slot, 0]));
+  expect(read({ [A]: { storage } })).toMatchObject({ error: expect.stringContaining("got an invalid storage") });
+});

@@ -1,8 +1,10 @@
 /** The methods with which a devnet signs for its public accounts. */
+
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { refused } from "@/lib/evm/rpc/errors";
 import { invalid, type Methods, parseAddress, parseData, parseRecord } from "@/lib/evm/rpc/params";
@@ -41,7 +43,9 @@ const parseMessage = (value: unknown): Hex =>
 
 function parseTypedHash(value: unknown): Hex {
   try {
-    return typedDataHash(typedDataSchema.parse(typeof value === "string" ? JSON.parse(value) : value));
+    return typedDataHash(
+      typedDataSchema.parse(typeof value === "string" ? boundedJson(value, JSON_LIMITS.message) : value),
+    );
   } catch (fault) {
     throw invalid("typed data", `the JSON of EIP-712 (${messageOf(fault).slice(0, 200)})`);
   }

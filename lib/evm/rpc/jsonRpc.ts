@@ -1,4 +1,5 @@
 /** JSON-RPC 2.0: turns the text of a request or a batch into calls of methods, and their results into text. */
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { CODES, invalidParams, RpcError, timedOut } from "./errors";
 import { BATCH_MS_MAX, BATCH_REQUESTS_MAX, REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX } from "./limits";
@@ -57,8 +58,9 @@ function parseBody(text: string): Body {
     return only(invalidRequest(`request too large: the limit is ${REQUEST_BYTES_MAX} bytes`));
   let body: unknown;
   try {
-    body = JSON.parse(text);
-  } catch {
+    body = boundedJson(text, JSON_LIMITS.message);
+  } catch (fault) {
+    if (fault instanceof JsonOverLimit) return only(invalidRequest(`request too large: ${fault.message}`));
     return only(failure("null", new RpcError(CODES.parse, "parse error")));
   }
   const items: readonly unknown[] = Array.isArray(body) ? body : [body];

@@ -6,8 +6,20 @@ import type { Hex } from "ox/Hex";
 import { getSignPayload } from "ox/TypedData";
 import * as z from "zod/mini";
 
+/** Counted first, because zod takes about 700 bytes to report each wrong entry. */
+const TYPES_AND_FIELDS_MAX = 10_000;
+
+const areFew = (types: unknown): boolean =>
+  Object.values(typeof types === "object" ? (types ?? {}) : {}).reduce<number>(
+    (count, fields) => count + 1 + (Array.isArray(fields) ? fields.length : 0),
+    0,
+  ) <= TYPES_AND_FIELDS_MAX;
+
 export const typedDataSchema = z.object({
-  types: z.record(z.string(), z.array(z.object({ name: z.string(), type: z.string() }))),
+  types: z.pipe(
+    z.custom(areFew, `want at most ${TYPES_AND_FIELDS_MAX} types and fields`),
+    z.record(z.string(), z.array(z.object({ name: z.string(), type: z.string() }))),
+  ),
   primaryType: z.string(),
   domain: z._default(z.looseObject({}), {}),
   message: z._default(z.looseObject({}), {}),

@@ -26,6 +26,16 @@ const codeOf = async (response: Response): Promise<readonly [number, string]> =>
   return [status, code];
 };
 
+test.each([
+  ["nested lists", `${"[".repeat(300_000)}${"]".repeat(300_000)}`, "nested too deeply, want at most 128 levels"],
+  ["empty objects", `${"{},".repeat(200_000)}{}`, "too many JSON values, want at most 50000"],
+])("a submission of %s is refused with the limit that it exceeds", async (_, items, detail) => {
+  for (const path of ["transactions", "transactions/batch"]) {
+    const response = await gateway.ask(`${at}/${path}`, `{"transactions":[${items}]}`);
+    expect(await response.json()).toMatchObject({ code: "malformed", detail: expect.stringContaining(detail) });
+  }
+});
+
 describe("a submitted transaction", () => {
   test.each<readonly [string, unknown, unknown, Record<string, string> | undefined]>([
     ["first as text, then as hex", { text: "pay" }, { payload: "706179" }, undefined],

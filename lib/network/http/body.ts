@@ -6,6 +6,7 @@
 
 import { IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Duplex, Readable } from "node:stream";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
 
@@ -35,8 +36,9 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 /** The value of a JSON text in UTF-8. */
 export function jsonIn(bytes: Uint8Array): Result<unknown, BodyRefusal> {
   try {
-    return ok(JSON.parse(decoder.decode(bytes)));
-  } catch {
+    return ok(boundedJson(decoder.decode(bytes), JSON_LIMITS.request));
+  } catch (fault) {
+    if (fault instanceof JsonOverLimit) return err({ code: "malformed", detail: fault.message });
     return err({
       code: "malformed",
       detail: `got a body of ${countOf(bytes.length, "byte", "bytes")} that is not JSON in UTF-8`,

@@ -2,7 +2,9 @@
  * Signed messages of one kind between the pages at a table, each delivered once and in order, or not at all.
  * On a table with readers, strangers neither get nor send any (P42).
  */
+
 import type { Bytes } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { createListeners } from "@/lib/base/listeners";
 import { remember } from "@/lib/base/recent";
 import { parse, ROOM_SESSIONS_MAX, type RoomCode, type SessionId } from "@/lib/network/signaling/fields";
@@ -75,7 +77,7 @@ export function createPageMessages(kind: PageMessageKind, deps: PageMessagesDeps
 
 function messageIn(kind: PageMessageKind, bytes: Bytes): PageMessage | null {
   try {
-    const value: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
+    const value = boundedJson(new TextDecoder("utf-8", { fatal: true }).decode(bytes), JSON_LIMITS.request);
     const message = parse(pageMessageSchema, (value as Readonly<Record<string, unknown>> | null)?.[kind]);
     return message.ok ? message.value : null;
   } catch {

@@ -4,7 +4,9 @@
  * handshake binds that fingerprint to the session key. For an encrypted link it has a public key in place of SDP, which is bound
  * in the same way. The sender's signature has been verified before.
  */
+
 import type { Brand } from "@/lib/base/brand";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 
 export type LinkSignalKind = "offer" | "answer" | "candidate";
@@ -107,7 +109,7 @@ function parseCandidate(body: string): Result<Candidate, string> {
 
 function jsonObject(body: string): Record<string, unknown> | undefined {
   try {
-    const value: unknown = JSON.parse(body);
+    const value = boundedJson(body, JSON_LIMITS.request);
     return typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : undefined;
   } catch {
     return undefined;

@@ -12,7 +12,7 @@ const SIGNAL = {
 
 test.each<readonly [string, typeof fetch]>([
   ["fetch", () => new Promise(() => undefined)],
-  ["the body", async () => ({ json: () => new Promise(() => undefined) }) as unknown as Response],
+  ["the body", async () => new Response(new ReadableStream())],
 ])("a request times out even if %s never settles and ignores the abort signal", async (_what, deaf) => {
   const response = createCalls("http://table.example", deaf).signal("7QK4MZ2X" as RoomCode, {
     ...SIGNAL,

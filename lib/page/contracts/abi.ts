@@ -1,7 +1,9 @@
 /** Parses a contract's JSON ABI, which is untrusted, into the functions, events and errors that the page works with. */
+
 import { keccak256 } from "ox/Hash";
 import { fromString, type Hex } from "ox/Hex";
 import * as z from "zod/mini";
+import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { safeLine } from "@/lib/page/explorer/decode";
 
@@ -59,10 +61,14 @@ export type AbiType = { readonly text: string } & (
 
 /** The browser stores the ABIs of all tables in about 5 million characters. The ABI of an ERC-20 token has 2,000. */
 const ABI_CHARS_MAX = 100_000;
+/** Checked first, because zod takes about 500 bytes to report each wrong entry. No ABI of the allowed length has more values. */
+const ABI_LIMITS = { ...JSON_LIMITS.document, valuesMax: ABI_CHARS_MAX / 2 };
 
 /** The error is a phrase that says what is wrong. */
 export function parseAbi(json: unknown): Result<Abi, string> {
   try {
+    const excess = jsonExcess(JSON.stringify(json ?? null), ABI_LIMITS);
+    if (excess !== undefined) return err(`it is too large (${excess})`);
     const parsed = z.array(entrySchema).safeParse(json);
     if (!parsed.success) return err(placeWords(parsed.error.issues[0]?.path ?? []));
     const chars = JSON.stringify(parsed.data).length;

@@ -60,6 +60,7 @@ test.each([
   ["an ABI with the type bytes33", taking("bytes33"), "“bytes33” is not an ABI type"],
   ["an ABI with a tuple without components", taking("tuple[]"), "“tuple” is not an ABI type"],
   ["an oversized ABI", Array(2000).fill(taking("bool")[0]), "the limit is 100000"],
+  ["an ABI of very many wrong entries", Array(50_000).fill({}), "too many JSON values, want at most 50000"],
 ])("importing %s as a contract artifact is refused with a reason", async (_, json, reason) => {
   expect(await read(json)).toEqual({ ok: false, error: expect.stringContaining(reason) });
 });
@@ -67,6 +68,7 @@ test.each([
 test.each([
   [new File([], "a.json"), "a.json is empty."],
   [new File([TEXT.slice(0, 99)], "a.json"), "a.json is not valid JSON"],
+  [new File(["[".repeat(5_000)], "a.json"), "a.json is too large to read (got JSON that is nested too deeply"],
   [new File(["contract A {}"], "A.sol"), "A.sol is source code"],
   [new File([new Uint8Array(FILE_MIB_MAX * 2 ** 20 + 1)], "a.json"), "a.json is larger than 16 MiB"],
 ])("an empty, oversized or non-JSON file is refused with the reason $1", async (file, reason) => {

@@ -1,6 +1,7 @@
 /** Reads the file that a compiler has written for one contract: an artifact of Foundry, Hardhat or solc, or a bare ABI. */
 
 import type { Hex } from "ox/Hex";
+import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
@@ -31,6 +32,8 @@ export async function readArtifact(file: File): Promise<Result<Artifact, string>
   if (!read.ok) return refuse(`cannot be read: ${read.error}.`);
   const text = read.value;
   if (text.trim() === "") return refuse("is empty.");
+  const excess = jsonExcess(text, JSON_LIMITS.document);
+  if (excess !== undefined) return refuse(`is too large to read (${excess}). ${ADVICE}`);
   const json = parseJson(text);
   if (!json.ok) return refuse(`is not valid JSON (${safeLine(json.error, 120)}). ${ADVICE}`);
   const artifact = artifactIn(json.value, file.name.replace(/(\.abi)?(\.json)?$/i, ""));

@@ -100,3 +100,8 @@ describe("displaying a payload", () => {
     );
   });
 });
+
+test("JSON that is nested beyond the limit is displayed as text", () => {
+  const kindAt = (depth: number) => decodePayload(new TextEncoder().encode("[".repeat(depth) + "]".repeat(depth))).kind;
+  expect([kindAt(128), kindAt(129)]).toEqual(["json", "text"]);
+});

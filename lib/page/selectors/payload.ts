@@ -3,7 +3,9 @@
  * characters that could disguise the text (control characters, bidirectional marks) are displayed as escapes. JSON gets
  * line breaks and indents; its digits and keys stay as they were written.
  */
+
 import { toHex } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 
 export interface Decoded {
   readonly kind: "json" | "text" | "bytes";
@@ -77,11 +79,11 @@ export function payloadText(bytes: Uint8Array): string | null {
   }
 }
 
-/** Only objects and lists count as JSON: a number or a word is plain text. */
+/** Only objects and lists count as JSON: a number, a word, or JSON beyond the limits is plain text. */
 function isJson(text: string): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {
-    JSON.parse(text);
+    boundedJson(text, JSON_LIMITS.message);
     return true;
   } catch {
     return false;

@@ -1,5 +1,7 @@
 /** Verifies the self-contained proof of a transaction offline, and reads and writes it as a file (P21). */
+
 import { fromHex, toHex } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
@@ -95,8 +97,9 @@ export function bundleFromText(file: string): Result<InclusionBundle, string> {
   const text = saved.value;
   let json: unknown;
   try {
-    json = JSON.parse(text);
+    json = boundedJson(text, JSON_LIMITS.message);
   } catch (fault) {
+    if (fault instanceof JsonOverLimit) return err(fault.message);
     const why = text.trim() === "" ? "nothing" : `invalid JSON (${messageOf(fault)})`;
     return err(`got ${why}, want a Roundtable proof file`);
   }

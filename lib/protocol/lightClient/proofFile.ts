@@ -1,6 +1,8 @@
 /** The files that prove a transaction: receipts, and proofs of the older format, which show less. */
+
 import type { Bytes } from "@/lib/base/bytes";
-import { err, type Result } from "@/lib/base/result";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
+import { err, ok, type Result } from "@/lib/base/result";
 import { isEnvelope } from "@/lib/protocol/chain/envelopeTags";
 import type { InclusionBundle, Receipt } from "@/lib/protocol/chain/proof";
 import type { Verifier } from "@/lib/protocol/crypto/verifier";
@@ -23,7 +25,9 @@ const isReceipt = (proof: ProofFile): proof is Receipt => "headers" in proof;
  * what is wrong with the file.
  */
 export function proofFromText(file: string): Result<ProofFile, string> {
-  const { format, receipt } = fieldsOf(file);
+  const fields = fieldsOf(file);
+  if (!fields.ok) return fields;
+  const { format, receipt } = fields.value;
   if (format === undefined && receipt !== undefined) return receiptInResponse(file);
   if (typeof format !== "string" || format === BUNDLE_FORMAT || format === WIDE_BUNDLE_FORMAT)
     return bundleFromText(file);
@@ -32,11 +36,11 @@ export function proofFromText(file: string): Result<ProofFile, string> {
 }
 
 /** None if the file is no JSON object; the reader of the older format then says what it is instead. */
-function fieldsOf(file: string): Readonly<Record<string, unknown>> {
+function fieldsOf(file: string): Result<Readonly<Record<string, unknown>>, string> {
   try {
-    return JSON.parse(file.replace(/^\uFEFF/, "")) ?? {};
-  } catch {
-    return {};
+    return ok(Object(boundedJson(file.replace(/^\uFEFF/, ""), JSON_LIMITS.message)));
+  } catch (fault) {
+    return fault instanceof JsonOverLimit ? err(fault.message) : ok({});
   }
 }
 

@@ -3,7 +3,9 @@
  * 15 s, drops a connection that fell silent, and reconnects with growing pauses. If a tunnel holds the stream back, it
  * polls (lib/network/signaling/polls.ts).
  */
+
 import { toHex } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import type { StreamId } from "@/lib/network/signaling/fields";
 import { GREETED_POLLS_APART_MS, HELD_BACK_MS, POLLS_APART_MS, type Poll } from "@/lib/network/signaling/polls";
 import { createBackoff } from "@/lib/network/signaling/signalingBackoff";
@@ -160,8 +162,8 @@ async function read(deps: StreamDeps, cursor: Cursor, { poll, signal, onEvent }:
     if (/html/i.test(response.headers.get("content-type") ?? "")) throw new Error("got a page, want events");
     for await (const { id, data } of readEvents(response.body, onBlock)) {
       request.signal.throwIfAborted();
-      const event = JSON.parse(data);
-      outcome = event?.type === "hello" || (outcome as Outcome) === "greeted" ? "greeted" : "events";
+      const event = boundedJson(data, JSON_LIMITS.message);
+      outcome = Object(event).type === "hello" || (outcome as Outcome) === "greeted" ? "greeted" : "events";
       cursor.lastId = id;
       onEvent(event);
     }

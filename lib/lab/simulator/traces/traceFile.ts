@@ -2,7 +2,9 @@
  * Converts a failing run to a text trace, and replays such a trace. Each line is one JSON value: first the run, then
  * its events (traceLines.ts). This module does no file I/O.
  */
+
 import { toHex } from "@/lib/base/bytes";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { canonicalText } from "@/lib/base/plainText";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type Minimised, minimise } from "@/lib/lab/simulator/campaigns/minimise";
@@ -69,7 +71,7 @@ function firstDifference(text: string, trace: readonly TraceLine[]): number | nu
 /** Whether two lines are equal except for whitespace and the order of fields. */
 function saysSame(line: string, want: string): boolean {
   try {
-    return canonicalText(JSON.parse(line)) === canonicalText(JSON.parse(want));
+    return canonicalText(boundedJson(line, JSON_LIMITS.file)) === canonicalText(JSON.parse(want));
   } catch {
     return false;
   }
@@ -82,9 +84,9 @@ export function parseHeader(text: string): Result<TraceHeader, string> {
   const [first = ""] = text.split("\n", 1);
   let header: Partial<TraceHeader> | null;
   try {
-    header = JSON.parse(first) as Partial<TraceHeader> | null;
-  } catch {
-    return err("line 1: got no JSON, want the run");
+    header = boundedJson(first, JSON_LIMITS.message) as Partial<TraceHeader> | null;
+  } catch (fault) {
+    return err(`line 1: ${fault instanceof JsonOverLimit ? fault.message : "got no JSON, want the run"}`);
   }
   if (header?.type !== "run") return err("line 1: want the run, whose type is run");
   if (header.version !== TRACE_VERSION) return err(`line 1: got version ${header.version}, want ${TRACE_VERSION}`);

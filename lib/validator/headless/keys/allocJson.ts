@@ -6,8 +6,6 @@ import type { Alloc, AllocAccount } from "@/lib/protocol/chain/evmAlloc";
 
 const digitsOf = (text: string): string => text.replace(/^0x/i, "").toLowerCase();
 const wordOf = (digits: string): string => digits.padStart(64, "0");
-const hex = (pattern: RegExp, want: string) =>
-  z.string(want).check(z.refine((text) => pattern.test(digitsOf(text)), want));
 
 /** JSON.parse has already rounded a number above 2⁵³. */
 function quantity(bits: number) {
@@ -34,7 +32,16 @@ const accountSchema = z.object(
           ),
         ),
     ),
-    storage: z.nullish(z.record(z.string(), hex(WORD, "want up to 64 hexadecimal digits"), "want an object of slots")),
+    // One check for all slots: zod would report each wrong one, and overflow the stack.
+    storage: z.nullish(
+      z.pipe(
+        z.record(z.string(), z.unknown(), "want an object of slots"),
+        z.custom<Record<string, string>>(
+          (slots) => Object.values(Object(slots)).every((it) => typeof it === "string" && WORD.test(digitsOf(it))),
+          "want up to 64 hexadecimal digits",
+        ),
+      ),
+    ),
   },
   "want an object",
 );

@@ -9,9 +9,9 @@ import { keyField, nameField, networkField, parse, roomField } from "@/lib/netwo
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
 import { type Genesis, genesisFault, networkIdOf, UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
 import { identityLine, parseIdentity } from "@/lib/protocol/chain/identityLine";
-import { type Params, unboundedParams } from "@/lib/protocol/chain/params";
+import { type Params, SUBMITTERS_MAX, unboundedParams } from "@/lib/protocol/chain/params";
 import type { PinnedGenesis } from "@/lib/protocol/chain/pinned";
-import type { Validator } from "@/lib/protocol/chain/validatorSet";
+import { SEATS_MAX, type Validator } from "@/lib/protocol/chain/validatorSet";
 import { allocJson, readAlloc } from "./allocJson";
 import { createDocument, GENESIS_FORMAT, readDocument } from "./document";
 
@@ -22,6 +22,8 @@ export interface GenesisFile extends PinnedGenesis {
 
 /** A genesis file is public. */
 const FILE_MODE = 0o644;
+
+const keysField = z.array(keyField).check(z.maxLength(SUBMITTERS_MAX));
 
 /** `genesisFault` checks the ranges. */
 const paramsSchema = z.strictObject({
@@ -35,8 +37,8 @@ const paramsSchema = z.strictObject({
   delegation: z.enum(["fair", "whitepaper"]),
   awayMs: z.number(),
   dedupWindow: z.number(),
-  submitters: z.optional(z.array(keyField)),
-  readers: z.optional(z.array(keyField)),
+  submitters: z.optional(keysField),
+  readers: z.optional(keysField),
   evm: z.optional(evmField),
   sealedMax: z.optional(z.number()),
 } as const satisfies Record<Exclude<keyof Params, "maxLogSize">, z.core.$ZodType>);
@@ -51,7 +53,7 @@ const fileSchema = z.strictObject({
   name: nameField,
   genesisTime: z.string(),
   api: z.boolean(),
-  validators: z.array(z.strictObject({ name: nameField, identity: z.string() })),
+  validators: z.array(z.strictObject({ name: nameField, identity: z.string() })).check(z.maxLength(SEATS_MAX)),
   params: z.record(z.string(), z.unknown()),
   alloc: z.optional(z.unknown()),
 });

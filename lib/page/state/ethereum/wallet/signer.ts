@@ -1,7 +1,9 @@
 /** The methods of a wallet, which the page's provider answers with the page's account. No method asks the user first. */
+
 import { fromString, type Hex } from "ox/Hex";
 import { getSignPayload as messageHash } from "ox/PersonalMessage";
 import * as z from "zod/mini";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { typedDataHash, typedDataSchema } from "@/lib/evm/signing/typedData";
 import type { Account } from "@/lib/page/state/ethereum/account";
@@ -68,7 +70,7 @@ export function signerOf(account: Account, chainId: number): Signer {
       async eth_signTypedData_v4(params) {
         const [address, given] = listOf(params);
         requireOwn(read(addressField, address, "address"));
-        const json = typeof given === "string" ? ofTypedData(() => JSON.parse(given)) : given;
+        const json = typeof given === "string" ? ofTypedData(() => boundedJson(given, JSON_LIMITS.message)) : given;
         const typed = read(typedDataSchema, json, "typed data");
         requireChain(typed.domain.chainId ?? undefined, INVALID_PARAMS);
         return account.signHash(ofTypedData(() => typedDataHash(typed)));
