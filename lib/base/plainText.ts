@@ -2,7 +2,9 @@
  * Structured values as JSON text and back: bytes, maps, sets, what is undefined inside a list, and things that are
  * referred to from several places and must stay one thing. For files that another machine reads.
  */
+
 import { fromHex, isHex, toHex } from "./bytes";
+import { boundedJson, JSON_LIMITS, JsonOverLimit } from "./json";
 import { err, ok, type Result } from "./result";
 
 /** Deeper values are nothing we ever write. */
@@ -71,8 +73,9 @@ function packThing(value: object, part: (value: unknown) => unknown, isSorted: b
 export function fromText(text: string): Result<unknown, string> {
   let parsed: unknown;
   try {
-    parsed = JSON.parse(text);
-  } catch {
+    parsed = boundedJson(text, JSON_LIMITS.file);
+  } catch (fault) {
+    if (fault instanceof JsonOverLimit) return err(fault.message);
     return err(`got ${text.trim() === "" ? "an empty line" : text.slice(0, 40)}, want JSON`);
   }
   try {

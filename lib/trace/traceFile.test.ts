@@ -40,6 +40,7 @@ describe("a trace file (a node's exported events)", () => {
 
   test.each([
     ["indented JSON", 1, "{", "got a value over several lines, want each on one line: the file was indented"],
+    ["deeply nested JSON", 1, "[".repeat(513), "got JSON that is nested too deeply, want at most 512 levels"],
     ["invalid JSON", 1, "{]", "got {], want JSON"],
     [
       "an unknown version",

@@ -1,6 +1,7 @@
 /** The format of `devnet.json`: the table that a devnet resumes. */
 
 import * as z from "zod/mini";
+import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile, uncheckedTextOf } from "@/lib/base/savedText";
 import { networkField, parse, roomField, starterField } from "@/lib/network/signaling/fields";
@@ -55,7 +56,7 @@ export function readKept(file: Uint8Array): Result<KeptTable, string> {
 /** Undefined if the text is not JSON. A byte order mark, which some editors add, is ignored. */
 export function jsonIn(text: string): unknown {
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, ""));
+    return boundedJson(text.replace(/^\uFEFF/, ""), JSON_LIMITS.file);
   } catch {
     return undefined;
   }

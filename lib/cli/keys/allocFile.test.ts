@@ -101,3 +101,10 @@ test("an account with very many wrong slots is refused like an account with one"
   const storage = Object.fromEntries(Array.from({ length: 150_000 }, (_, slot) => [slot, 0]));
   expect(read({ [A]: { storage } })).toMatchObject({ error: expect.stringContaining("got an invalid storage") });
 });
+
+test.each([
+  ["one value", "[".repeat(513)],
+  ["the lines of a dump", `{"root":"0x${word("1")}"}\n${"[".repeat(513)}`],
+])("an --alloc file with %s beyond the limits of JSON is refused with the limit", (_, text) => {
+  expect(read(text)).toMatchObject({ error: expect.stringContaining("nested too deeply, want at most 512 levels") });
+});

@@ -1,6 +1,7 @@
 /** Reads the file of `roundtable genesis --alloc`: a genesis file or a dump of geth, a state of anvil, or only their accounts. */
 
 import { gunzipSync } from "node:zlib";
+import { JSON_LIMITS, jsonExcess } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { type Alloc, pieceHash, piecesOf } from "@/lib/protocol/chain/evmAlloc";
@@ -66,6 +67,8 @@ function unzipped(bytes: Uint8Array): Result<unknown, string> {
 function jsonOrLines(text: string): Result<unknown, string> {
   const first = parseJson(text.trimStart().split(/[\r\n]/, 1)[0] ?? "", KIND);
   if (!first.ok || !isDumpLine(first.value)) return parseJson(text, KIND);
+  const excess = jsonExcess(text, JSON_LIMITS.file);
+  if (excess !== undefined) return err(excess);
   const values: unknown[] = [];
   for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
     if (line.trim() === "") continue;

@@ -111,6 +111,7 @@ describe("a receipt's file", () => {
     ["another version", file.replace("receipt/2", "receipt/3"), "want roundtable-receipt/2"],
     ["too many headers", JSON.stringify({ ...fields, headers: Array(17).fill({}) }), "want a list of at most 16"],
     ["no headers", JSON.stringify({ ...fields, headers: [] }), "got no headers"],
+    ["too many values", `[${"0,".repeat(250_000)}0]`, "too many JSON values, want at most 250000"],
     ["more than a MiB", file + " ".repeat(2 ** 20), "want at most 1048576"],
     ["UTF-16", [...file].map((character) => `${character}\0`).join(""), "UTF-16"],
     ["nothing", " ", "got nothing"],

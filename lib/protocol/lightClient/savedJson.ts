@@ -2,12 +2,18 @@
  * The JSON of a file that proves something, in any spelling. Fields given twice are refused: `JSON.parse` keeps the last
  * one, and somebody who reads the file may believe the first.
  */
+import { boundedJson, JSON_LIMITS, type JsonLimits, JsonOverLimit } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { savedText } from "@/lib/base/savedText";
 
 /** @param what the file should be, e.g. "a receipt" */
-export function parseSaved(file: string, bytesMax: number, what: string): Result<unknown, string> {
+export function parseSaved(
+  file: string,
+  bytesMax: number,
+  what: string,
+  limits: JsonLimits = JSON_LIMITS.message,
+): Result<unknown, string> {
   // Hexadecimal and punctuation take a byte a character; only names of people take more.
   if (file.length > bytesMax) return err(`got ${file.length} characters, want at most ${bytesMax}`);
   const saved = savedText(file);
@@ -15,10 +21,11 @@ export function parseSaved(file: string, bytesMax: number, what: string): Result
   const text = saved.value;
   if (text.trim() === "") return err(`got nothing, want ${what}`);
   try {
-    const json: unknown = JSON.parse(text);
+    const json = boundedJson(text, limits);
     const twice = repeatedName(text);
     return twice === null ? ok(json) : err(`got ${twice.slice(0, 40)} twice, want each field once`);
   } catch (fault) {
+    if (fault instanceof JsonOverLimit) return err(fault.message);
     return err(`got invalid JSON (${messageOf(fault)}), want ${what}`);
   }
 }

@@ -5,6 +5,7 @@ import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:f
 import { chmod, chown, realpath, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
+import { JSON_LIMITS } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { createFlushed, syncFolder, writeDurably } from "@/lib/files/durable";
@@ -42,7 +43,7 @@ export function readJsonFile(path: string, kind: string): Result<Document, strin
 }
 
 export function parseJson(text: string, kind: string): Result<unknown, string> {
-  const parsed = parseSaved(text, FILE_BYTES_MAX, kind);
+  const parsed = parseSaved(text, FILE_BYTES_MAX, kind, JSON_LIMITS.file);
   // The message of JSON.parse may quote the text around the fault, which could be a secret key.
   return parsed.ok ? parsed : err(parsed.error.replace(/^got invalid JSON \(.*?(position \d+|$).*/s, damaged));
 }
