@@ -14,6 +14,7 @@ const config: KnipConfig = {
     "{lib/cli,tools}/commands/*.ts",
     "lib/cli/{start,build/entry}.ts",
     "lib/cli/devnet/testing/{withoutPages,metamaskWallet}.ts",
+    "tools/checks/lockHolder.ts",
     "lib/gateway/{evm/worker,testing/busyReaders}.ts",
     "lib/sdk/{index,viem}.ts",
     "lib/{devnet,playwright}/index.ts",

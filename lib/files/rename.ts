@@ -1,39 +1,56 @@
 /**
- * Renames with retries. Windows refuses a rename while a virus scanner or an indexer has either file open, and so does a
- * Windows folder that another system has mounted. graceful-fs retries neither synchronously nor if the target exists.
+ * Renames and removes with retries. Windows refuses both while a virus scanner or an indexer has a file open, and so does
+ * a Windows folder that another system has mounted. graceful-fs retries neither synchronously nor if the target exists,
+ * and Node's `maxRetries` applies only to recursive removals.
  */
-import { renameSync } from "node:fs";
-import { rename } from "node:fs/promises";
+import { renameSync, rmSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** About a second in all, because the synchronous variant blocks its thread. */
 const PAUSES_MS = [10, 20, 40, 80, 160, 320, 640];
+const REFUSALS = ["EPERM", "EACCES", "EBUSY"];
+/** On Windows a removed file stays in its folder until the last program has closed it. */
+const TREE_REFUSALS = [...REFUSALS, "ENOTEMPTY"];
+const FILE = { force: true };
+const TREE = { recursive: true, force: true };
 
-export async function renameWithRetry(from: string, to: string): Promise<void> {
+export const renameWithRetry = (from: string, to: string): Promise<void> => retry(() => rename(from, to));
+export const renameWithRetrySync = (from: string, to: string): void => retrySync(() => renameSync(from, to));
+
+/** A missing file is no error. */
+export const removeFile = (path: string): Promise<void> => retry(() => rm(path, FILE));
+export const removeFileSync = (path: string): void => retrySync(() => rmSync(path, FILE));
+
+/** Removes a folder with its content, or a file. A missing path is no error. */
+export const removeTree = (path: string): Promise<void> => retry(() => rm(path, TREE), TREE_REFUSALS);
+export const removeTreeSync = (path: string): void => retrySync(() => rmSync(path, TREE), TREE_REFUSALS);
+
+async function retry(act: () => Promise<void>, refusals = REFUSALS): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     try {
-      return await rename(from, to);
+      return await act();
     } catch (fault) {
-      await sleep(pauseMsAfter(fault, attempt));
+      await sleep(pauseMsAfter(fault, attempt, refusals));
     }
   }
 }
 
-export function renameWithRetrySync(from: string, to: string): void {
+function retrySync(act: () => void, refusals = REFUSALS): void {
   for (let attempt = 0; ; attempt++) {
     try {
-      renameSync(from, to);
+      act();
       return;
     } catch (fault) {
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMsAfter(fault, attempt));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMsAfter(fault, attempt, refusals));
     }
   }
 }
 
 /** @throws the fault, if it is not worth another attempt */
-function pauseMsAfter(fault: unknown, attempt: number): number {
+function pauseMsAfter(fault: unknown, attempt: number, refusals: readonly string[]): number {
   const { code = "" } = fault as NodeJS.ErrnoException;
   const pauseMs = PAUSES_MS[attempt];
-  if (pauseMs === undefined || !["EPERM", "EACCES", "EBUSY"].includes(code)) throw fault;
+  if (pauseMs === undefined || !refusals.includes(code)) throw fault;
   return pauseMs;
 }

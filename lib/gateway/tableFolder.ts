@@ -2,18 +2,18 @@
  * The folder of one table in a gateway's folder. Beside the observer's store it has two notes: the signed genesis, so
  * that the gateway knows the table without server or archive, and the reason why the table is halted.
  */
-import { existsSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { writeDurablySync } from "@/lib/files/durable";
+import { removeTree, removeTreeSync } from "@/lib/files/rename";
 import { parse, recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
 import { ROOM_CODE } from "@/lib/protocol/chain/names";
 import type { SignedGenesis } from "@/lib/protocol/chain/signedGenesis";
-import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { acquireLock, guardOf } from "@/lib/validator/headless/fileLock";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 import { isNetworkId } from "./tables";
 
@@ -64,7 +64,7 @@ export function tableFolder(root: string, name: string, complain: (detail: strin
     halted: () => read("halted"),
     keepGenesis: (signedGenesis) => write("sealed", toJson(recordField, signedGenesis)),
     keepHalted: (detail) => write("halted", detail),
-    remove: () => change(() => rmSync(path, { recursive: true, force: true })),
+    remove: () => change(() => removeTreeSync(path)),
   };
 }
 
@@ -99,9 +99,10 @@ export async function eraseFolder(path: string): Promise<void> {
   const lock = await acquireLock(join(path, "lock"));
   try {
     for (const name of readdirSync(path))
-      if (name !== "sealed" && name !== "lock") await rm(join(path, name), { recursive: true, force: true });
-    rmSync(path, { recursive: true, force: true });
+      if (!["sealed", "lock", guardOf("lock")].includes(name)) await removeTree(join(path, name));
   } finally {
     await lock.release();
   }
+  // Windows cannot remove the guard while it is locked.
+  removeTreeSync(path);
 }

@@ -18,8 +18,7 @@ const { execFileSync, execSync, spawnSync } = childProcess;
 const SYNCHRONOUS = { execFileSync, execSync, spawnSync };
 for (const [name, run] of Object.entries(SYNCHRONOUS))
   Reflect.set(childProcess, name, (...args: unknown[]) => {
-    // On macOS, the lock of a data folder runs `ps`.
-    if (args[0] !== "ps") used.add(name);
+    used.add(name);
     return Reflect.apply(run, childProcess, args);
   });
 syncBuiltinESMExports();

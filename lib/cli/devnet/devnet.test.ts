@@ -93,7 +93,7 @@ describe("a devnet's folder", () => {
     const folder = folderWith(text, validators);
     const opened = await openDevnetFolder(taken(readWanted(["--data", folder, ...args])));
     expect(opened).toEqual({ ok: false, error: expect.stringMatching(message) });
-    expect(readdirSync(folder).toSorted()).toEqual(["devnet.json", "validators"]);
+    expect(readdirSync(folder).toSorted()).toEqual(["devnet.json", "devnet.lock-guard", "validators"]);
     expect(readFileSync(join(folder, "devnet.json"), "utf8")).toBe(text);
   });
 });

@@ -38,7 +38,9 @@ export async function openDevnetFolder(wanted: Wanted): Promise<Result<DevnetFol
   } catch (fault) {
     const shown = wanted.folder ?? tmpdir();
     if (fault instanceof StorageError && fault.code === "blocked")
-      return err(`${shown} is in use by another devnet: ${fault.message.replace(/^blocked: /, "")}. ${ELSEWHERE}`);
+      return err(
+        `${shown} is in use by another devnet: ${fault.message.replace(/^blocked: /, "")}. Stop that process first. A different devnet needs its own --data.`,
+      );
     return err(`The folder ${shown} cannot be used: ${fileFault(fault)}. ${ELSEWHERE}`);
   }
 }

@@ -41,7 +41,7 @@ test("a server reuses its gateway's folder after a port change, and ignores a st
 test("a gateway folder that an earlier release named after its port is reused without renaming, even on another port", async () => {
   const { root, run } = rootWith("3000");
   expect(await run(3000)).toBe("3000");
-  expect(readdirSync(root)).toEqual(["3000"]);
+  expect(readdirSync(root)).toEqual(["3000", "3000.lock-guard"]);
   expect([await run(8080), await run(3000)]).toEqual(["3000", "3000"]);
 });
 

@@ -1,74 +1,119 @@
 /**
- * A lock file that keeps a folder to one process: it holds the process id, a random word and the process's start.
- * Process ids are reused after a restart of the machine or container; the start tells such processes apart. The lock of
- * a process that has ended is taken over. Ids mean nothing on another machine, so the last guard against two signers is
- * the lock of a seat's own file (seats/sqliteEngine.ts).
+ * Keeps a folder to one process, and to one opener within that process. The lock is SQLite's lock on an empty guard file,
+ * which the system releases when the process ends. Beside the guard, a note has the owner's process id, for messages and
+ * for releases up to 1.7.0, which know only the note.
+ *
+ * The guard is never deleted, because two processes could then lock two files of one name. Only SQLite may open it in
+ * this process: closing any other descriptor of the file releases a POSIX lock (https://sqlite.org/howtocorrupt.html).
  */
+import { accessSync, constants } from "node:fs";
 import * as fs from "node:fs/promises";
+import { uptime } from "node:os";
+import { resolve } from "node:path";
+import type Sqlite from "libsql";
 import { toHex } from "@/lib/base/bytes";
-import { renameWithRetry } from "@/lib/files/rename";
+import { removeFile, renameWithRetry } from "@/lib/files/rename";
 import { StorageError } from "@/lib/validator/storage/store";
-import { FILE_MODE } from "./privateFiles";
+import { FILE_MODE, makeFile, makePrivate } from "./privateFiles";
 import { codeOf, PROCESSES } from "./processes";
 
 export interface FileLock {
   release(): Promise<void>;
 }
 
-/**
- * Locks held in this process. A lock file with its own id may also be left from an earlier process with the same id.
- */
-const held = new Set<string>();
+export const guardOf = (path: string): string => `${path}-guard`;
 
-/** @throws StorageError `blocked` while another process holds the folder, or this one */
+/** Starts the second word of a note whose owner holds the guard. */
+const GUARDED = "guarded-";
+/** The garbage collector would close a connection whose lock the caller has dropped. */
+const held = new Set<Sqlite.Database>();
+
+/**
+ * @param path the note
+ * @throws StorageError `blocked` while another process holds the folder, or this one; errors of the file system
+ */
 export async function acquireLock(path: string): Promise<FileLock> {
+  const guard = await lockGuard(resolve(guardOf(path)));
+  if (guard === null) {
+    const [owner] = (await readNote(path)).split(" ");
+    throw new StorageError("blocked", `the folder is open in ${owner ? `process ${owner}` : "another process"}`);
+  }
+  held.add(guard);
+  const unlock = (): void => void (held.delete(guard) && guard.close());
+  try {
+    const mine = await writeNote(path);
+    return { release: () => removeNote(path, mine).finally(unlock) };
+  } catch (fault) {
+    unlock();
+    throw fault;
+  }
+}
+
+/** Null if the guard is locked. The transaction writes nothing, so it also begins on a full disk. */
+async function lockGuard(path: string): Promise<Sqlite.Database | null> {
+  // A web server also starts where this native module cannot be loaded.
+  const { default: Database } = await import("libsql");
+  let guard: Sqlite.Database | undefined;
+  try {
+    guard = new Database(path);
+    makePrivate(path);
+    guard.exec("pragma journal_mode = MEMORY; begin immediate");
+    return guard;
+  } catch (fault) {
+    guard?.close();
+    if (codeOf(fault)?.startsWith("SQLITE_BUSY")) return null;
+    // SQLite does not say why it cannot open a file. These calls throw the system's error.
+    makeFile(path);
+    accessSync(path, constants.R_OK | constants.W_OK);
+    throw fault;
+  }
+}
+
+/** Resolves to the note's text. An earlier release may write its note at the same time. */
+async function writeNote(path: string): Promise<string> {
   const word = toHex(crypto.getRandomValues(new Uint8Array(16)));
-  const mine = [process.pid, word, PROCESSES.birthOf(process.pid)].join(" ").trimEnd();
+  const mine = `${process.pid} ${GUARDED}${word}`;
   try {
     await fs.writeFile(path, mine, { flag: "wx", mode: FILE_MODE });
+    return mine;
   } catch (fault) {
     if (codeOf(fault) !== "EEXIST") throw fault;
-    await takeOver(path, mine, word);
   }
-  held.add(path);
-  return {
-    async release() {
-      held.delete(path);
-      if ((await readLock(path)) === mine) await fs.unlink(path);
-    },
-  };
-}
-
-async function takeOver(path: string, mine: string, word: string): Promise<void> {
-  const [number = "", , birth] = (await readLock(path)).split(" ");
-  const owner = Number.parseInt(number, 10);
-  const alive = owner === process.pid ? held.has(path) : await isAlive(path, owner, birth);
-  if (alive) throw new StorageError("blocked", `the folder is open in process ${owner}`);
+  await refuseEarlierRelease(path);
   const claim = `${path}.${word}`;
-  await fs.writeFile(claim, mine, { flag: "wx", mode: FILE_MODE }).catch(async (fault) => {
+  try {
+    await fs.writeFile(claim, mine, { flag: "wx", mode: FILE_MODE });
+    await renameWithRetry(claim, path);
+  } finally {
     // A full disk leaves an empty file.
-    await fs.rm(claim, { force: true });
-    throw fault;
-  });
-  await renameWithRetry(claim, path);
-  if ((await readLock(path)) !== mine) throw new StorageError("blocked", "another process locked the folder first");
+    await removeFile(claim);
+  }
+  if ((await readNote(path)) !== mine) throw new StorageError("blocked", "another process locked the folder first");
+  return mine;
 }
 
-/** Whether the process that wrote the lock still runs, and not a later one with the same id. */
-async function isAlive(path: string, owner: number, birth: string | undefined): Promise<boolean> {
-  if (!PROCESSES.isRunning(owner)) return false;
-  const now = PROCESSES.birthOf(owner);
-  if (birth !== undefined && now !== undefined) return now === birth;
-  // A process that started after the lock was written did not write it.
-  const bornMs = PROCESSES.bornMs(owner);
-  return bornMs === null || bornMs <= (await fs.stat(path)).mtimeMs + CLOCK_SLACK_MS;
+/**
+ * An earlier release holds no guard, so its note counts while any process has that id.
+ * @throws StorageError `blocked`
+ */
+export async function refuseEarlierRelease(path: string): Promise<void> {
+  const [number = "", word = ""] = (await readNote(path)).split(" ");
+  const owner = Number.parseInt(number, 10);
+  if (word.startsWith(GUARDED) || owner === process.pid || !PROCESSES.isRunning(owner)) return;
+  const isFromEarlierBoot = (await fs.stat(path)).mtimeMs < Date.now() - 1_000 * uptime();
+  if (isFromEarlierBoot) return;
+  throw new StorageError(
+    "blocked",
+    `the folder is open in process ${owner} (if that process is not Roundtable, delete ${path})`,
+  );
 }
 
-/** How far process start times and file times may differ. */
-const CLOCK_SLACK_MS = 2_000;
+async function removeNote(path: string, mine: string): Promise<void> {
+  if ((await readNote(path)) === mine) await removeFile(path);
+}
 
-/** Empty if there is none, as after its folder was renamed. */
-async function readLock(path: string): Promise<string> {
+/** Empty if there is none. */
+async function readNote(path: string): Promise<string> {
   try {
     return await fs.readFile(path, "utf8");
   } catch (fault) {

@@ -1,6 +1,6 @@
 /** The folder of a headless validator on a real disk: whose it is, which seats lie in it, which of them it was. */
 
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
   chmodSync,
@@ -10,7 +10,6 @@ import {
   readFileSync,
   rmSync,
   statSync,
-  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +20,7 @@ import { vrfKeygen } from "@/lib/protocol/crypto/ecvrf";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import type { Identity } from "@/lib/validator/storage/store";
 import { openFolder, type SeatFolder } from "./folder";
-import { PROCESSES, startOf } from "./processes";
+import { PROCESSES } from "./processes";
 
 /** Above what any system gives out (Linux: 2²²). */
 const NO_PROCESS = 4_194_305;
@@ -63,40 +62,6 @@ test("opening a data folder creates its missing parent folders", async () => {
   const other = await openFolder(deep);
   expect(existsSync(join(deep, "lock"))).toBe(true);
   await other.release();
-});
-
-test("the lock of a running process blocks the data folder, whether or not the lock records the process's start time", async () => {
-  await folder.release();
-  for (const lock of [`${process.ppid} word`, `${process.ppid} word ${PROCESSES.birthOf(process.ppid)}`]) {
-    writeFileSync(join(path, "lock"), lock);
-    await expect(openFolder(path)).rejects.toMatchObject({ code: "blocked" });
-  }
-  writeFileSync(join(path, "lock"), `${NO_PROCESS} word`);
-  folder = await openFolder(path);
-});
-
-test("after a power cut the data folder opens, even if another process has reused the PID in the lock file", async () => {
-  await folder.release();
-  writeFileSync(join(path, "lock"), `${process.ppid} word boot-before/4711`);
-  folder = await openFolder(path);
-  await folder.release();
-  writeFileSync(join(path, "lock"), `${process.ppid} word`);
-  // It was written before that process began.
-  const longAgo = new Date("2020-01-01");
-  utimesSync(join(path, "lock"), longAgo, longAgo);
-  folder = await openFolder(path);
-});
-
-test("a process has a stable start time, which distinguishes it from other processes", () => {
-  const child = spawnSync(process.execPath, ["-p", "process.pid"], { encoding: "utf8" });
-  expect(PROCESSES.isRunning(Number(child.stdout))).toBe(false);
-  expect(PROCESSES.birthOf(process.pid)).toBe(PROCESSES.birthOf(process.pid));
-  expect(PROCESSES.birthOf(process.pid)).not.toBe(PROCESSES.birthOf(process.ppid));
-  const bornMs = PROCESSES.bornMs(process.pid) ?? 0;
-  expect(Math.abs(bornMs - performance.timeOrigin)).toBeLessThan(60_000);
-  // As on systems without /proc.
-  const start = startOf(process.pid);
-  if (start !== undefined) expect(Math.abs(Date.parse(`${start} UTC`) - performance.timeOrigin)).toBeLessThan(60_000);
 });
 
 test("a data folder lists validator stores by room code, and a closed store reopens with its data", async () => {
@@ -141,6 +106,11 @@ test.skipIf(process.platform !== "linux")(
   },
 );
 
+test.skipIf(process.platform !== "linux")("the id of a thread does not count as a running process", () => {
+  const ids = readdirSync("/proc/self/task").map(Number);
+  expect(ids.filter(PROCESSES.isRunning)).toEqual([process.pid]);
+});
+
 const modeOf = (...parts: readonly string[]): string => (statSync(join(...parts)).mode & 0o777).toString(8);
 const fileModes = (): readonly string[] => readdirSync(path).map((name) => modeOf(path, name));
 
@@ -149,14 +119,14 @@ test.skipIf(process.platform === "win32")(
   async () => {
     const store = await folder.seats.create(...(await identity("ABCD2345")));
     folder.memory.setItem("a", "1");
-    // The seat, its log, the lock and the session storage.
-    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600", "600"]);
+    // The seat, its log, the lock, its guard and the session storage.
+    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600", "600", "600"]);
     store.close();
     await folder.release();
     chmodSync(path, 0o755);
     for (const name of readdirSync(path)) chmodSync(join(path, name), 0o644);
     folder = await openFolder(path);
-    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600"]);
+    expect([modeOf(path), ...fileModes()]).toEqual(["700", "600", "600", "600", "600"]);
   },
 );
 
@@ -176,5 +146,5 @@ test.each([
   const released = folder.release(graceMs);
   if (graceMs > 0) setTimeout(store.close, 50);
   await released;
-  expect(readdirSync(path)).toEqual([expect.stringMatching(/\.db$/)]);
+  expect(readdirSync(path)).toEqual([expect.stringMatching(/\.db$/), "lock-guard"]);
 });

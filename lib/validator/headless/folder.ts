@@ -84,7 +84,7 @@ function seatsIn(root: string, ending: RegExp): readonly string[] {
 
 /** The entries that a validator, or a gateway for its observer, creates in the folder. */
 const OWN_ENTRY =
-  /^([0-9A-Z]{8}-[0-9a-f]{64}|evm-[0-9a-f]{64}\.db|[0-9a-f]{64}\.founded$|(memory|peers|binding)\.json(\.new)?$|control$|(sealed|halted)(\.new)?$|lock$|lock\.[0-9a-f]{32}$)/;
+  /^([0-9A-Z]{8}-[0-9a-f]{64}|evm-[0-9a-f]{64}\.db|[0-9a-f]{64}\.founded$|(memory|peers|binding)\.json(\.new)?$|control$|(sealed|halted)(\.new)?$|lock(-guard)?$|lock\.[0-9a-f]{32}$)/;
 
 /** Earlier releases left keys readable by all users. A folder that also holds other files, such as /tmp, keeps its mode. */
 function tighten(root: string): void {

@@ -29,7 +29,7 @@ function open(awaitSpace?: () => Promise<boolean>) {
 test("a node that starts on a full disk tells the operator to free space, and leaves no store file behind", async () => {
   const { folder, opening } = open();
   expect(await opening).toEqual({ ok: false, error: expect.stringContaining("the disk is full. Free some space.") });
-  expect(readdirSync(folder)).toEqual(["lock"]);
+  expect(readdirSync(folder)).toEqual(["lock", "lock-guard"]);
 });
 
 test("a node that starts on a full disk can retry until there is space, and then opens its store", async () => {

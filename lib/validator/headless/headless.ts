@@ -193,12 +193,15 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
     }
     if (fault instanceof StorageError && fault.code === "blocked") {
       const why = fault.message.replace(/^blocked: /, "");
-      return err(`${path} is in use by another validator: ${why}. Choose another folder with --data.`);
+      return err(
+        `${path} is in use by another validator: ${why}. Stop that process first. A different validator needs its own --data.`,
+      );
     }
     const isFull = codeOf(fault) === "ENOSPC" || codeOf(fault) === "EDQUOT";
     if (isFull && (await options.awaitSpace?.())) return enter(options);
-    // Another folder would lack the validator's votes.
-    const way = isFull ? "Free some space" : "Choose another with --data";
+    const way = isFull
+      ? "Free some space"
+      : "Fix that, or correct --data. If the validator has run before, only its own folder has its votes";
     return err(`The folder ${path} cannot be used: ${fileFault(fault)}. ${way}.`);
   }
 }

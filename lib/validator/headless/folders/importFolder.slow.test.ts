@@ -55,6 +55,8 @@ async function restore(files: Readonly<Record<string, string>>): Promise<void> {
     await fs.mkdir(dirname(join(seat, name)), { recursive: true });
     await fs.writeFile(join(seat, name), Buffer.from(content, "base64"));
   }
+  // One of the locks names process 1, of an earlier boot.
+  if ("lock" in files) await fs.utimes(join(seat, "lock"), 0, 0);
 }
 
 const open = (path = seat): Promise<SqliteStore> => openSqliteSeat(`${path}.db`, { shape: SHAPE });
@@ -78,7 +80,7 @@ describe.each(FOLDERS)("a store in the old folder format %s", (_which, files) =>
     /** What a process that is killed now would leave. */
     hook.cut = async () => {
       const left = join(home, `cut ${cuts.length}`);
-      await fs.cp(join(home, "data"), left, { recursive: true });
+      await fs.cp(join(home, "data"), left, { recursive: true, preserveTimestamps: true });
       cuts.push(left);
     };
     await importFolder(seat);

@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import type { Bytes } from "@/lib/base/bytes";
 import { syncFolder } from "@/lib/files/durable";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
-import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { refuseEarlierRelease } from "@/lib/validator/headless/fileLock";
 import { type IdentityRecord, identityRecord } from "@/lib/validator/headless/seats/identityRecord";
 import { fillNew, identityPut, renameDurably } from "@/lib/validator/headless/seats/sqliteSeat";
 import { unguard } from "@/lib/validator/storage/checksum";
@@ -19,7 +19,8 @@ import { readLog } from "./segments";
 import { slotChanges } from "./slots";
 
 /**
- * Brings `<folder>.db` to where the seat is complete in it. Does nothing if there is no folder that holds a key.
+ * Brings `<folder>.db` to where the seat is complete in it. Does nothing if there is no folder that holds a key. The caller
+ * has the lock of the data folder.
  * @throws StorageError `blocked` while another process has the folder open, `quota`; errors of the file system
  */
 export async function importFolder(folder: string): Promise<void> {
@@ -32,14 +33,10 @@ export async function importFolder(folder: string): Promise<void> {
   if (!existsSync(imported)) {
     const identity = readIdentity(folder);
     if (identity === undefined) return;
-    const lock = await acquireLock(join(folder, "lock"));
-    try {
-      await copy(folder, identity, file);
-      await syncFolder(dirname(folder));
-      await renameDurably(folder, imported);
-    } finally {
-      await lock.release();
-    }
+    await refuseEarlierRelease(join(folder, "lock"));
+    await copy(folder, identity, file);
+    await syncFolder(dirname(folder));
+    await renameDurably(folder, imported);
   }
   if (existsSync(`${file}.new`)) await renameDurably(`${file}.new`, file);
 }

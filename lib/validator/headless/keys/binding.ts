@@ -51,7 +51,7 @@ export function withKeyFile(opened: SeatFolder, use: FolderUse): Result<SeatFold
   return ok({ ...opened, seats });
 }
 
-const ANOTHER = "Choose another folder with --data";
+const ANOTHER = "Pass this validator's own folder with --data: if it has run before, only that folder has its votes";
 
 function boundFault({ folder, roomCode, networkId, identity }: FolderUse): string | undefined {
   const document = readDocument(pathIn(folder), BINDING_FORMAT);

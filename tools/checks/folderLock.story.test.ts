@@ -1,0 +1,86 @@
+/** The lock of a data folder, against real processes and threads. */
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { cp } from "node:fs/promises";
+import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { programArgs } from "@/lib/cli/tools";
+import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
+
+const HOLDER = programArgs("tools/checks/lockHolder.ts");
+
+let workspace: Workspace;
+let folder: string;
+let path: string;
+beforeEach(() => {
+  workspace = openWorkspace("lock");
+  folder = join(workspace.folder, "José's data");
+  mkdirSync(folder);
+  path = join(folder, "lock");
+});
+afterEach(() => workspace.close());
+
+async function startHolder() {
+  const holder = workspace.start(process.execPath, ["--expose-gc", ...HOLDER, path]);
+  return { ...holder, said: await holder.until("its answer", () => holder.out[0]) };
+}
+
+const openAndClose = async (note = path): Promise<void> => (await acquireLock(note)).release();
+
+test("one of several processes gets a folder, and keeps it while a backup copies the folder", async () => {
+  const holders = await Promise.all([startHolder(), startHolder(), startHolder()]);
+  const owners = holders.filter(({ said }) => said === "taken");
+  expect(owners).toHaveLength(1);
+  await cp(folder, `${folder} copy`, { recursive: true });
+  await expect(openAndClose()).rejects.toThrow(`the folder is open in process ${owners[0]?.pid}`);
+  await openAndClose(join(`${folder} copy`, "lock"));
+});
+
+test("the folder of a killed process opens, even if another program now has its process id", async () => {
+  const holder = await startHolder();
+  expect(holder.said).toBe("taken");
+  await holder.end("SIGKILL");
+  writeFileSync(path, readFileSync(path, "utf8").replace(`${holder.pid}`, `${process.ppid}`));
+  await openAndClose();
+  expect(existsSync(path)).toBe(false);
+});
+
+test("a second opener in the same process or in a thread is refused, and its attempt does not release the lock", async () => {
+  const lock = await acquireLock(path);
+  await expect(openAndClose()).rejects.toMatchObject({ code: "blocked" });
+  const thread = new Worker(HOLDER[0], { argv: [HOLDER[1], path], execArgv: [], stdout: true });
+  const [said] = await once(thread.stdout, "data");
+  await thread.terminate();
+  const refusal = `the folder is open in process ${process.pid}`;
+  expect([String(said), (await startHolder()).said]).toEqual(Array(2).fill(expect.stringContaining(refusal)));
+  await lock.release();
+  expect((await startHolder()).said).toBe("taken");
+});
+
+test("the note of release 1.7.0 protects its folder while its process runs, and the refusal names the note", async () => {
+  const earlier = workspace.start(process.execPath, ["-e", "process.stdin.resume()"]);
+  writeFileSync(path, `${earlier.pid} ${"ab".repeat(16)} boot/4711`);
+  await expect(openAndClose()).rejects.toMatchObject({ code: "blocked", message: expect.stringContaining(path) });
+  await earlier.end("SIGKILL");
+  await openAndClose();
+});
+
+test("the note of release 1.7.0 does not count after a reboot, or if this process has its id", async () => {
+  writeFileSync(path, `${process.ppid} word`);
+  utimesSync(path, 0, 0);
+  await openAndClose();
+  writeFileSync(path, `${process.pid} word`);
+  await openAndClose();
+  expect(existsSync(path)).toBe(false);
+});
+
+test("a note has the owner's process id and no third word, which release 1.7.0 would compare with the start of that process", async () => {
+  const { pid } = await startHolder();
+  expect(readFileSync(path, "utf8").split(" ")).toEqual([`${pid}`, expect.any(String)]);
+});
+
+test("a lock in a missing folder fails with the system's error, not as blocked", async () => {
+  await expect(acquireLock(join(folder, "missing", "lock"))).rejects.toMatchObject({ code: "ENOENT" });
+});
