@@ -2,10 +2,10 @@
  * Writes a file so that a kill or a power cut leaves either the old or the new content: writes a draft, flushes it, renames
  * it, and flushes the folder. A failed write removes its draft.
  */
-import { closeSync, fsyncSync, openSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { open, rm } from "node:fs/promises";
+import { closeSync, fsyncSync, openSync, statSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { renameWithRetry, renameWithRetrySync } from "./rename";
+import { removeFile, removeFileSync, renameWithRetry, renameWithRetrySync } from "./rename";
 
 type Content = string | Uint8Array;
 
@@ -23,13 +23,13 @@ const IS_WINDOWS = process.platform === "win32";
 
 export async function writeDurably(path: string, content: Content, options: Options = {}): Promise<void> {
   const { mode = modeOf(path), draft = `${path}.new`, beforeRename } = options;
-  await rm(draft, { force: true });
+  await removeFile(draft);
   await createFlushed(draft, content, mode);
   try {
     await beforeRename?.(draft);
     await renameWithRetry(draft, path);
   } finally {
-    await rm(draft, { force: true });
+    await removeFile(draft);
   }
   await syncFolder(dirname(path));
 }
@@ -73,7 +73,7 @@ export async function createFlushed(path: string, content: Content, mode?: numbe
     const written = file.writeFile(content).then(() => file.sync());
     await written.finally(() => file.close());
   } catch (fault) {
-    await rm(path, { force: true });
+    await removeFile(path);
     throw fault;
   }
 }
@@ -91,12 +91,12 @@ async function flush(path: string): Promise<void> {
 function replaceSync(path: string, content: Content, options: { mode: number; flush: boolean }): void {
   const draft = `${path}.new`;
   // The draft of a killed process would keep its own mode.
-  rmSync(draft, { force: true });
+  removeFileSync(draft);
   try {
     writeFileSync(draft, content, options);
     renameWithRetrySync(draft, path);
   } catch (fault) {
-    rmSync(draft, { force: true });
+    removeFileSync(draft);
     throw fault;
   }
 }

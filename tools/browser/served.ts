@@ -1,9 +1,9 @@
 /** Serves the production build on a separate port, using the same code as `npm start`. */
 
 import type { ChildProcess } from "node:child_process";
-import { rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 import { freePort } from "@/tools/harness/ports";
 import { responds, startProcess } from "@/tools/harness/process";
 
@@ -40,7 +40,7 @@ export async function serveBundle(
   const end = async (signal: "SIGTERM" | "SIGKILL"): Promise<void> => {
     await server.end(signal);
     // The port was chosen at random, so the gateway data for this port will never be used again.
-    if (port === undefined) rmSync(data, { recursive: true, force: true });
+    if (port === undefined) removeTreeSync(data);
   };
   try {
     await server.until("the server's first response", () => responds(`${url}/api/health`), READY_MS);

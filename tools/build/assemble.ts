@@ -4,13 +4,14 @@
  * repack itself (offers.ts). A server offers these packages for download.
  */
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve, sep } from "node:path";
 import { sourcesFingerprint } from "@/lib/cli/build/bundle";
 import { type Contents, fileName, LIST } from "@/lib/cli/build/offers";
 import { ownParts } from "@/lib/cli/build/parts";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 import { readManualFiles } from "@/lib/page/manual/files";
 import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";
@@ -41,7 +42,7 @@ const LEFT_OUT = /\.(map|nft\.json|orig)$|[\\/]\.[^\\/]+$/;
  */
 export async function assemblePackage(folder: string): Promise<void> {
   const dist = join(folder, "dist");
-  rmSync(dist, { recursive: true, force: true });
+  removeTreeSync(dist);
   for (const name of readdirSync(BUILT)) if (NEEDED.test(name)) copy(join(BUILT, name), join(dist, ".next", name));
   copy(ownParts(BUILT), join(dist, ".next", "static"));
   copy(resolve(ROOT, "public"), join(dist, "public"));

@@ -1,9 +1,10 @@
 /** The types of a package as one file for each entry: what TypeScript declares for the entry and the files beside it that it names. */
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, posix, resolve } from "node:path";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 
 /** `import … from "./x"` and `export … from "./x"`, over as many lines as they take. */
 const FROM_BESIDE = /^(?:import|export)\b[^;]*?\bfrom "(\.\/\w+)";\n/gm;
@@ -53,7 +54,7 @@ export function emitDeclarations<T>(entries: readonly string[], use: (read: Read
     execFileSync(process.execPath, [toolEntry("typescript"), "-p", config], { stdio: "inherit" });
     return use((module) => readFileSync(join(folder, "out", `${module}.d.ts`), "utf8"));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeTreeSync(folder);
   }
 }
 

@@ -5,7 +5,7 @@
  * The verifying transport imports a fourth file with its first read, and a fifth, which has the EVM, with its first call.
  * Only a chain with a Layer 1 loads the last two files.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -13,6 +13,7 @@ import { build, type Plugin } from "esbuild";
 import { VERSION } from "@/lib/base/version";
 import { tarballOf } from "@/lib/cli/build/tarball";
 import { ROOT } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 import { declarations } from "./declarations";
 import { bundledIn, licensesOf } from "./licenses";
 
@@ -41,7 +42,7 @@ export async function packSdk(): Promise<{ readonly tarball: Buffer; readonly mo
     const tarball = await tarballOf(folder, readdirSync(folder).toSorted());
     return { tarball, moduleBytes: gzipSync(readFileSync(join(folder, "index.mjs"))).length };
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    removeTreeSync(folder);
   }
 }
 

@@ -1,8 +1,9 @@
 /** Keeps the outcome of each step in a file of its own, and identifies the code that an outcome belongs to. */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurablySync } from "@/lib/files/durable";
+import { removeFileSync } from "@/lib/files/rename";
 import { gitOutput } from "@/tools/build/git";
 import type { Outcome } from "./campaign";
 import type { Step } from "./plan";
@@ -20,7 +21,7 @@ export function openProgress(folder: string) {
       }
     },
     save: (step: Step, outcome: Outcome): void => writeDurablySync(pathOf(step), JSON.stringify(outcome)),
-    forget: (step: Step): void => rmSync(pathOf(step), { force: true }),
+    forget: (step: Step): void => removeFileSync(pathOf(step)),
   };
 }
 

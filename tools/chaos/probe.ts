@@ -2,11 +2,12 @@
  * Reports a process's resource use from inside. `npm run chaos:soak` preloads this file into each of its processes. The
  * probe writes to a file named after the process ID, which the command reads.
  */
-import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, parse } from "node:path";
 import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { isMainThread } from "node:worker_threads";
+import { renameWithRetrySync } from "@/lib/files/rename";
 
 export interface Usage {
   /** The name of the file that Node.js or lib/cli/run.mjs was started with, without its extension. */
@@ -63,7 +64,7 @@ if (folder !== undefined && isMainThread) {
     if (!existsSync(folder)) return;
     writeFileSync(`${path}.new`, JSON.stringify(usage()));
     // Renaming is atomic, so a reader never sees a partial file.
-    renameSync(`${path}.new`, path);
+    renameWithRetrySync(`${path}.new`, path);
   };
   tell();
   setInterval(tell, Number(process.env.ROUNDTABLE_PROBE_MS ?? 60_000)).unref();

@@ -1,9 +1,10 @@
 /** `npm run bench:joining`: compares a newcomer's time until it votes at two ages of a table of genesis version 3. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
+import { removeTreeSync } from "@/lib/files/rename";
 import { ageTable, measureJoin } from "@/tools/bench/joining/measure";
 import { type JoiningRun, joiningTable } from "@/tools/bench/joining/results";
 import { commandNow, originNow } from "@/tools/bench/origin";
@@ -35,7 +36,7 @@ async function benchJoining({ window, times, json, save }: Options<typeof OPTION
     console.error(`The time changes by ${(100 * growth).toFixed(0)} %. The limit is +${100 * GROWTH_MAX} %.`);
     return growth <= GROWTH_MAX ? 0 : 1;
   } finally {
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   }
 }
 

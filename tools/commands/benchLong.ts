@@ -2,11 +2,12 @@
  * `npm run bench:long`: grows a chain in a headless validator's store, and measures the store at each of the given
  * lengths. With `--browser`, it measures a real browser's store and the table's page instead.
  */
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { EXIT_USAGE } from "@/lib/cli/command";
+import { removeTreeSync } from "@/lib/files/rename";
 import { createSqliteSeat, openSqliteSeat } from "@/lib/validator/headless/seats/sqliteSeat";
 import { OBSERVER } from "@/tools/bench/chain/followers";
 import { createChainWriter, foundWorld } from "@/tools/bench/chain/signedChain";
@@ -75,7 +76,7 @@ async function benchBrowser({ blocks, keep, json, save }: Options<typeof OPTIONS
   try {
     return await onStage(measured, { serve: () => serveBundle(port) });
   } finally {
-    if (keep === "") rmSync(folder, { recursive: true });
+    if (keep === "") removeTreeSync(folder);
   }
 }
 
@@ -93,7 +94,7 @@ async function benchHeadless({ blocks, json, save }: Options<typeof OPTIONS>): P
     console.log(json ? JSON.stringify(results, null, 1) : longTable(results));
     if (save) writeFigures("long", results);
   } finally {
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   }
   return 0;
 }

@@ -1,9 +1,10 @@
 /** Assembles the package that a checkout's server offers for download (lib/cli/build/offers.ts). */
-import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import { dirname } from "node:path";
 import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { IN_BACKGROUND, OFFERED } from "@/lib/cli/build/offers";
+import { removeTreeSync, renameWithRetrySync } from "@/lib/files/rename";
 import { PROCESSES } from "@/lib/validator/headless/processes";
 import { assemblePackage } from "@/tools/build/assemble";
 
@@ -14,15 +15,14 @@ const draft = `${OFFERED}-${process.pid}`;
 // An assembly that was interrupted has left its draft.
 for (const name of readdirSync(dirname(OFFERED))) {
   const pid = /^offered-(\d+)$/.exec(name)?.[1];
-  if (pid !== undefined && !PROCESSES.isRunning(Number(pid)))
-    rmSync(`${OFFERED}-${pid}`, { recursive: true, force: true });
+  if (pid !== undefined && !PROCESSES.isRunning(Number(pid))) removeTreeSync(`${OFFERED}-${pid}`);
 }
 try {
   await assemblePackage(draft);
   if (!isBundleFresh()) throw new Error("The sources have changed since the build. Restart the server.");
-  renameSync(draft, OFFERED);
+  renameWithRetrySync(draft, OFFERED);
 } catch (fault) {
   if (!existsSync(OFFERED)) throw fault;
 } finally {
-  rmSync(draft, { recursive: true, force: true });
+  removeTreeSync(draft);
 }

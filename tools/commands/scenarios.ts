@@ -3,13 +3,14 @@
  * at least one failed, 64 invalid arguments.
  */
 import type { StdioOptions } from "node:child_process";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
 import { upperMedian } from "@/lib/base/statistics";
 import { countOf } from "@/lib/base/words";
 import { runCommand } from "@/lib/cli/command";
 import { QUIET_ENV, ROOT, run, toolEntry } from "@/lib/cli/tools";
+import { removeFileSync } from "@/lib/files/rename";
 import { LIVE_SCENARIOS } from "@/lib/lab/scenarios/all";
 import { helpText } from "@/tools/help";
 
@@ -81,7 +82,7 @@ async function scenarios({ ids, times, json }: Wanted): Promise<number> {
     PLAYWRIGHT_JSON_OUTPUT_FILE: resolve(ROOT, REPORT),
   };
   // Removes the report of an earlier run, in case this one writes none.
-  rmSync(env.PLAYWRIGHT_JSON_OUTPUT_FILE, { force: true });
+  removeFileSync(env.PLAYWRIGHT_JSON_OUTPUT_FILE);
   const reporter = json ? "json" : "list,json";
   // No retries: a scenario that passes only the second time has failed.
   const call = ["test", "e2e/scenarios.spec.ts", `--reporter=${reporter}`, "--retries=0"];

@@ -2,7 +2,7 @@
  * `npm test`: runs the tests, and starts no further step after one has failed. `npm test -- unit types` runs
  * only the named steps. docs/internals/testing.md describes the steps, their output and their time budgets.
  */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
@@ -10,6 +10,7 @@ import { isBundleFresh } from "@/lib/cli/build/bundle";
 import { buildWithOffers } from "@/lib/cli/build/offers";
 import { runCommand } from "@/lib/cli/command";
 import { programArgs, ROOT, toolEntry } from "@/lib/cli/tools";
+import { removeFileSync } from "@/lib/files/rename";
 import { findBrowser } from "@/tools/browser/browser";
 import { writeFences } from "@/tools/build/fences";
 import { codeFingerprint } from "@/tools/campaign/progress";
@@ -206,7 +207,7 @@ async function test(plan: Plan): Promise<number> {
 async function runStep(step: Step, plan: Plan): Promise<Outcome> {
   if (!plan.isRelease || step === BUILD) return runLogged(step, plan);
   const marker = markerOf(step);
-  rmSync(marker, { force: true });
+  removeFileSync(marker);
   const outcome = await runLogged(step, plan);
   if (outcome.code === 0) createEmpty(marker);
   return outcome;

@@ -1,7 +1,8 @@
 /** Keeps downloads and builds outside the checkout, so that a fresh clone finds them. `.ci/cache` uses the same folder. */
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { renameWithRetrySync } from "@/lib/files/rename";
 import { atExit } from "./cleanup";
 
 /** @param name contains a version or a hash of everything that the content depends on */
@@ -21,7 +22,7 @@ export async function fillOnce(folder: string, what: string, fill: (draft: strin
   const forget = atExit(discard);
   try {
     await fill(draft);
-    renameSync(draft, folder);
+    renameWithRetrySync(draft, folder);
   } catch (failure) {
     // A concurrent call may have finished first.
     if (!existsSync(folder)) throw failure;

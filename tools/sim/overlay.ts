@@ -1,9 +1,10 @@
 /** Plants a bug in a temporary copy of the sources. The original sources are never changed. */
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 import type { Mutant } from "./mutant";
 
 const NEEDED = ["lib", "tools", "package.json", "tsconfig.json"];
@@ -18,7 +19,7 @@ export function plant(mutant: Mutant): Overlay {
   for (const path of NEEDED) copyTree(resolve(ROOT, path), join(root, path));
   symlinkSync(resolve(ROOT, "node_modules"), join(root, "node_modules"), "junction");
   applyEdits(root, mutant);
-  return { root, remove: () => rmSync(root, { recursive: true, force: true }) };
+  return { root, remove: () => removeTreeSync(root) };
 }
 
 export function applyEdits(root: string, { name, edits }: Mutant): void {

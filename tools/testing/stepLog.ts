@@ -1,8 +1,9 @@
 /** Collects the output of one step of `npm test` in a file, so that a step that passes prints only its summary. */
-import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { QUIET_ENV, run } from "@/lib/cli/tools";
+import { removeFileSync } from "@/lib/files/rename";
 
 const PROGRESS_MS = 60_000;
 const PROGRESS_COLUMNS_MAX = 110;
@@ -27,7 +28,7 @@ export const liveLog = (common: Variables): StepLog => ({
 
 export function openStepLog(step: string, path: string, common: Variables = {}): StepLog {
   mkdirSync(dirname(path), { recursive: true });
-  rmSync(path, { force: true });
+  removeFileSync(path);
   // A file instead of a pipe, which a server that outlives its test would keep open.
   const file = openSync(path, "a");
   const read = (): string => stripVTControlCharacters(readFileSync(path, "utf8"));

@@ -2,9 +2,10 @@
  * Keeps the static files of earlier builds. Pages stay open while a server is upgraded, and a page loads some chunks
  * lazily, under the names that they had in its own build.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { copyTree } from "@/lib/cli/copyTree";
+import { removeTreeSync } from "@/lib/files/rename";
 
 /** How many builds' files are served, including the current build. Each takes about 4 MB. */
 export const BUILDS_MAX = 4;
@@ -33,7 +34,7 @@ export function keepParts(next: string): void {
 export function addEarlierParts(next: string): void {
   ownParts(next);
   const builds = keptBuilds(next).map((name) => join(keptIn(next), name));
-  for (const build of builds.slice(0, -BUILDS_MAX)) rmSync(build, { recursive: true });
+  for (const build of builds.slice(0, -BUILDS_MAX)) removeTreeSync(build);
   for (const build of builds.slice(-BUILDS_MAX, -1))
     copyTree(build, join(next, "static"), (from, to) => statSync(from).isDirectory() || !existsSync(to));
 }

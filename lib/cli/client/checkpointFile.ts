@@ -1,10 +1,11 @@
 /** The file of `follow --checkpoint`: the SDK's checkpoint as JSON. A file that cannot be used is never overwritten. */
-import { existsSync, lstatSync, readdirSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { err, ok, type Result } from "@/lib/base/result";
 import { createWhole } from "@/lib/cli/snapshot/wholeFile";
 import { createFlushed } from "@/lib/files/durable";
+import { removeFileSync } from "@/lib/files/rename";
 import { blockIdOf } from "@/lib/protocol/chain/header";
 import { headerForm } from "@/lib/protocol/lightClient/chainForms";
 import type { CheckpointStore } from "@/lib/sdk/api";
@@ -77,7 +78,7 @@ function removeDrafts(path: string): void {
   for (const name of readdirSync(folder)) {
     if (!name.startsWith(own) || !DRAFT.test(name.slice(own.length))) continue;
     const stats = lstatSync(join(folder, name), { throwIfNoEntry: false });
-    if (stats !== undefined && Date.now() - stats.mtimeMs > DRAFT_AGE_MS) rmSync(join(folder, name), { force: true });
+    if (stats !== undefined && Date.now() - stats.mtimeMs > DRAFT_AGE_MS) removeFileSync(join(folder, name));
   }
 }
 

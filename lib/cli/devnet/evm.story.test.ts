@@ -1,7 +1,7 @@
 /** Unmodified viem and ethers against `roundtable devnet --evm`. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -26,6 +26,7 @@ import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
 import { ROOT } from "@/lib/cli/tools";
+import { removeTreeSync } from "@/lib/files/rename";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { startEvmDevnet } from "@/tools/harness/devnet";
@@ -77,8 +78,7 @@ describe("a devnet with --evm", () => {
 
   async function remove(): Promise<void> {
     await stop();
-    // Windows has no SIGTERM, so the children of the devnet end after it, and hold their files until then.
-    rmSync(folder, { recursive: true, maxRetries: 10 });
+    removeTreeSync(folder);
     failures.length = 0;
   }
 

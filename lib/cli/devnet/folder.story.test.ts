@@ -6,7 +6,8 @@ import { finished } from "node:stream/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { assert } from "@/lib/base/assert";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
-import { openDevnetFolder, removeFolder } from "./folder";
+import { removeTreeSync } from "@/lib/files/rename";
+import { openDevnetFolder } from "./folder";
 import { readWanted } from "./options";
 
 test.each([
@@ -20,7 +21,7 @@ test.each([
   onTestFinished(() => {
     stdin.mockRestore();
     vi.unstubAllEnvs();
-    removeFolder(path);
+    removeTreeSync(path);
   });
   const wanted = readWanted([]);
   assert(wanted.ok, "the defaults are valid");

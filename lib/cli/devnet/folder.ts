@@ -2,13 +2,14 @@
  * The folder of a devnet: a lock, `devnet.json`, and subfolders for the validators, the gateway and shared moments.
  * `devnet.json` is written once the table has started. A folder without that file gets a new table.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { err, ok, type Result } from "@/lib/base/result";
 import { writeDurablySync } from "@/lib/files/durable";
+import { removeFileSync, removeTreeSync } from "@/lib/files/rename";
 import { acquireLock } from "@/lib/validator/headless/fileLock";
 import { FILE_MODE, makeFolder } from "@/lib/validator/headless/privateFiles";
 import { StorageError } from "@/lib/validator/storage/store";
@@ -70,7 +71,7 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
       const temporary = isTemporary ? path : owned;
       // In Bun, `bytesRead` stays 0.
       const isRestarting = owned !== undefined && process.stdin.readableDidRead;
-      if (temporary !== undefined && !isRestarting) removeFolder(temporary);
+      if (temporary !== undefined && !isRestarting) removeTreeSync(temporary);
     },
   });
 }
@@ -82,10 +83,8 @@ async function open(wanted: Wanted): Promise<Result<DevnetFolder, string>> {
 function forgetPeers(root: string): void {
   for (const nodes of [join(root, "validators"), join(root, "gateway")].filter((path) => existsSync(path)))
     for (const node of readdirSync(nodes, { withFileTypes: true }))
-      if (node.isDirectory()) rmSync(join(nodes, node.name, "peers.json"), { force: true });
+      if (node.isDirectory()) removeFileSync(join(nodes, node.name, "peers.json"));
 }
-
-export const removeFolder = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
 function readResumed(path: string, wanted: Wanted): Result<KeptTable, string> {
   const kept = readKept(readFileSync(join(path, FILE)));

@@ -2,19 +2,21 @@
  * The child process of a devnet. It runs all validators, each with its own keys, store and TCP links. One process starts
  * faster than one for each validator. It ends when its parent does, even if the parent was killed.
  */
+
 import { setTimeout } from "node:timers/promises";
 import { onUnread } from "@/lib/cli/command";
 import { joinParent } from "@/lib/cli/keepChild";
 import type { Log } from "@/lib/cli/log";
 import { levelOf } from "@/lib/cli/validator/levels";
 import { lineOf } from "@/lib/cli/validator/lines";
+import { removeTreeSync } from "@/lib/files/rename";
 import { sessionLinkOf } from "@/lib/gateway/observerSession";
 import type { Outcome } from "@/lib/network/signaling/devnet";
 import { type HeadlessEvent, report } from "@/lib/validator/headless/events";
 import { type Headless, openHeadless } from "@/lib/validator/headless/headless";
 import { PROCESSES } from "@/lib/validator/headless/processes";
 import { reportWaits } from "@/lib/validator/headless/waiting";
-import { removeFolder, validatorFolder } from "./folder";
+import { validatorFolder } from "./folder";
 import type { FromValidators, Plan, ToValidators } from "./messages";
 import { createOrders } from "./orders";
 import { mineAt } from "./regularBlocks";
@@ -113,5 +115,5 @@ const GATEWAY_END = { tries: 100, pauseMs: 50 };
 async function removeLeftovers({ folder, gatewayPid }: Plan): Promise<void> {
   for (let tries = 0; tries < GATEWAY_END.tries && gatewayPid !== null && PROCESSES.isRunning(gatewayPid); tries++)
     await setTimeout(GATEWAY_END.pauseMs);
-  removeFolder(folder);
+  removeTreeSync(folder);
 }

@@ -2,9 +2,9 @@
  * An empty data folder does not say which kind of node will use it, so `snapshot restore` lays it out for a standalone
  * gateway. The other kinds move the chain from there when they start.
  */
-import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { removeFileSync, renameWithRetrySync } from "@/lib/files/rename";
 import { makeFolder } from "@/lib/validator/headless/privateFiles";
 
 /**
@@ -18,7 +18,7 @@ export function takeRestored(from: string, to: string): void {
   if (names.length !== 1 || !/^evm-[0-9a-f]{64}\.db$/.test(name) || existsSync(join(to, name))) return;
   makeFolder(to);
   // SQLite would apply the write-ahead log of a deleted database to this one.
-  for (const ending of ["-wal", "-shm"]) rmSync(join(to, name + ending), { force: true });
+  for (const ending of ["-wal", "-shm"]) removeFileSync(join(to, name + ending));
   renameWithRetrySync(join(from, name), join(to, name));
   rmdirSync(from);
 }

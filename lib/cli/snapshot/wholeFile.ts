@@ -1,8 +1,8 @@
 /** Makes a file under another name first, so that an interrupted command leaves nothing that looks complete. */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/files/durable";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { removeFileSync, renameWithRetrySync } from "@/lib/files/rename";
 import { SnapshotError } from "./error";
 
 /** @param fill creates the file that it is given, and makes its content durable */
@@ -30,5 +30,5 @@ export async function createWhole<T>(path: string, fill: (partial: string) => Pr
 }
 
 export function removeWithLog(path: string): void {
-  for (const ending of ["", "-wal", "-shm"]) rmSync(path + ending, { force: true });
+  for (const ending of ["", "-wal", "-shm"]) removeFileSync(path + ending);
 }

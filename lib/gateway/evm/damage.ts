@@ -1,12 +1,12 @@
 /** Replaces a chain's damaged or outdated file. The archive yields all of its content again, except the pool's rows. */
-import { existsSync, rmSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { NUMBER } from "@/lib/evm/chain/records";
 import type { Change } from "@/lib/evm/chain/types";
 import { Damage } from "@/lib/evm/engine/damage";
 import type { Engine } from "@/lib/evm/engine/types";
 import { salvage } from "@/lib/evm/host/sqlStorage";
 import { entriesInRow, poolRow } from "@/lib/evm/rpc/poolRows";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { removeFileSync, renameWithRetrySync } from "@/lib/files/rename";
 import { openChainFile } from "./chainFile";
 
 /**
@@ -18,7 +18,7 @@ export function setAside(file: string, engine: Engine): readonly Change[] {
   if (!existsSync(file)) return [];
   // The database comes last, so that a new file never meets the old write-ahead log.
   for (const ending of ["-shm", "-wal", ""]) {
-    rmSync(aside + ending, { force: true });
+    removeFileSync(aside + ending);
     if (existsSync(file + ending)) renameWithRetrySync(file + ending, aside + ending);
   }
   const changes: Change[] = [];

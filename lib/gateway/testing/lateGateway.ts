@@ -4,10 +4,11 @@
  * replays that chain, as an observer does that has joined at an anchor.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { present } from "@/lib/base/assert";
+import { removeTreeSync } from "@/lib/files/rename";
 import { openArchive } from "@/lib/gateway/archive/archive";
 import { createCapacity } from "@/lib/gateway/evm/capacity";
 import { createMetrics } from "@/lib/gateway/metrics";
@@ -100,7 +101,7 @@ export async function startLateGateway(chain: GrowingChain, first: number): Prom
     server.close();
     await table.close();
     await archive.close();
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   }
   return { url: new URL(server.url).origin, table, warnings, observed, emit: watchers.tell, close };
 }

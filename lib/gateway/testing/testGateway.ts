@@ -3,10 +3,11 @@
  * first of them stands for the observer.
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { err } from "@/lib/base/result";
+import { removeTreeSync } from "@/lib/files/rename";
 import { type Archive, openArchive } from "@/lib/gateway/archive/archive";
 import { createCapacity } from "@/lib/gateway/evm/capacity";
 import { createMetrics } from "@/lib/gateway/metrics";
@@ -123,7 +124,7 @@ export async function startTestGateway(
       await table.close();
       network.stop();
       await archive.close();
-      rmSync(folder, { recursive: true });
+      removeTreeSync(folder);
     },
   };
   return gateway;

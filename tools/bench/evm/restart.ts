@@ -1,11 +1,12 @@
 /** Measures the restart of a devnet with a short history and with a history ten times as long. */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { EVM_STORAGE_VERSION } from "@/lib/evm/chain/records";
+import { removeTreeSync } from "@/lib/files/rename";
 import { defaultEvm } from "@/lib/protocol/chain/evmParams";
 import { RULES_VERSION } from "@/lib/trace/rules";
 import { withWorkspace } from "@/tools/harness/workspace";
@@ -35,7 +36,7 @@ export async function findHistories(transfers: number): Promise<Histories> {
   const [short, long, heads] = [join(root, "short"), join(root, "long"), join(root, "heads.json")];
   if (!existsSync(heads)) {
     console.error(`… restart, filling a devnet with ${LONG_FACTOR * transfers} transfers`);
-    rmSync(root, { recursive: true, force: true });
+    removeTreeSync(root);
     const shortHead = await fill(short, 0, transfers);
     copyTree(short, long);
     writeFileSync(heads, JSON.stringify([shortHead, await fill(long, transfers, LONG_FACTOR * transfers)]));

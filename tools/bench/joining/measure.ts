@@ -2,11 +2,12 @@
  * Measures how long a newcomer needs until it votes (P22). All validators run in this process, with the runtime and the
  * SQLite store of a headless validator. Two of the four seats have the chain, so the next block needs the newcomer.
  */
-import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert, present } from "@/lib/base/assert";
 import { toHex } from "@/lib/base/bytes";
 import type { PeerId } from "@/lib/base/peer";
+import { removeTreeSync } from "@/lib/files/rename";
 import type { PublicKey } from "@/lib/protocol/chain/ids";
 import { PRESETS, unboundedParams } from "@/lib/protocol/chain/params";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
@@ -108,7 +109,7 @@ export async function measureJoin(aged: AgedTable, path: string): Promise<{ vote
     clearTimeout(timer);
     for (const runner of runners) runner.stop();
     for (const store of stores) await close(store);
-    rmSync(folder, { recursive: true });
+    removeTreeSync(folder);
   }
 }
 

@@ -2,13 +2,14 @@
  * Old tables with one seat and an Ethereum chain. Their blocks are written directly into the seat's store, because a table
  * needs seven hours for 100,000 empty blocks. A headless validator then executes those blocks, and continues the table.
  */
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { assert } from "@/lib/base/assert";
 import { fromHex, toHex } from "@/lib/base/bytes";
 import { copyTree } from "@/lib/cli/copyTree";
 import { DEVNET_CHAIN_ID, evmParamsOf } from "@/lib/cli/devnet/ethereum";
+import { removeTreeSync, renameWithRetrySync } from "@/lib/files/rename";
 import { certificateFrom, type FinalityCertificate } from "@/lib/protocol/chain/certificate";
 import { EVM_RULES_RANGES, sortedEvm } from "@/lib/protocol/chain/evmParams";
 import { type Genesis, openChainConfig } from "@/lib/protocol/chain/genesis";
@@ -60,9 +61,9 @@ export async function prepareTable(workspace: Workspace, origin: string, past: P
   await writePast(folder, past);
   await (await startTable(workspace, origin, past)).end();
   if (cache === "") return;
-  rmSync(`${cached}.new`, { recursive: true, force: true });
+  removeTreeSync(`${cached}.new`);
   copyTree(folder, `${cached}.new`);
-  renameSync(`${cached}.new`, cached);
+  renameWithRetrySync(`${cached}.new`, cached);
 }
 
 /** Resolves when the validator has certified a current state. */

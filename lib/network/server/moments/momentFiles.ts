@@ -1,7 +1,8 @@
 /** Stores each shared moment in its own file. The file's modification time is the time at which it was stored. */
-import { mkdir, readdir, readFile, rm, stat } from "node:fs/promises";
+import { mkdir, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { writeDurably } from "@/lib/files/durable";
+import { removeFile } from "@/lib/files/rename";
 import type { MomentStore } from "./moments";
 
 const FILE = /^[0-9a-z]{16}$/;
@@ -27,6 +28,6 @@ export function momentFiles(folder: string): MomentStore {
       const [file, bytes] = await Promise.all([dateOf(id), readFile(pathOf(id)).catch(() => null)]);
       return file === null || bytes === null ? null : { bytes: new Uint8Array(bytes), storedMs: file.mtimeMs };
     },
-    remove: (id) => rm(pathOf(id), { force: true }),
+    remove: (id) => removeFile(pathOf(id)),
   };
 }

@@ -8,7 +8,7 @@ import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, st
 import { join } from "node:path";
 import { err, ok, type Result } from "@/lib/base/result";
 import { writeAndFlushLater } from "@/lib/files/durable";
-import { renameWithRetrySync } from "@/lib/files/rename";
+import { removeFileSync, renameWithRetrySync } from "@/lib/files/rename";
 import {
   attemptField,
   networkField,
@@ -66,7 +66,7 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
   function forget(code: RoomCode): void {
     if (!written.delete(code)) return;
     attempt(() => {
-      for (const kind of ["", STARTED]) rmSync(pathOf(code, kind), { force: true });
+      for (const kind of ["", STARTED]) removeFileSync(pathOf(code, kind));
     });
   }
 
@@ -99,11 +99,11 @@ export function createRoomFiles(folder: string, port: number, complain: (what: s
       attempt(() => {
         const state = { nowMs, entry: entryToJson(entry) };
         // The table that had the room before may have been sealed (P36).
-        if (room.isOwned && room.phase.type !== "sealed") rmSync(pathOf(room.code, STARTED), { force: true });
+        if (room.isOwned && room.phase.type !== "sealed") removeFileSync(pathOf(room.code, STARTED));
         if (room.phase.type !== "sealed") return write(pathOf(room.code), { ...lobbyOf(entry), state });
         write(pathOf(room.code, STARTED), { version: 1, state });
         // Older releases ignore the started table's file, so keep the lobby file until a member can supply the signed genesis.
-        if (hasRecord(room)) rmSync(pathOf(room.code), { force: true });
+        if (hasRecord(room)) removeFileSync(pathOf(room.code));
       });
     },
     forget,

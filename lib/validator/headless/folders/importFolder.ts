@@ -5,10 +5,10 @@
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import * as fs from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Bytes } from "@/lib/base/bytes";
 import { syncFolder } from "@/lib/files/durable";
+import { removeTree } from "@/lib/files/rename";
 import { taggedHash } from "@/lib/protocol/crypto/hash";
 import { refuseEarlierRelease } from "@/lib/validator/headless/fileLock";
 import { type IdentityRecord, identityRecord } from "@/lib/validator/headless/seats/identityRecord";
@@ -27,7 +27,7 @@ export async function importFolder(folder: string): Promise<void> {
   const [file, imported] = [`${folder}.db`, `${folder}.imported`];
   if (existsSync(file)) {
     // Since an earlier start the file is the seat: the folder has no vote made since, and must not sign again.
-    await fs.rm(imported, { recursive: true, force: true });
+    await removeTree(imported);
     return;
   }
   if (!existsSync(imported)) {

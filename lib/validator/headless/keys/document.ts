@@ -2,13 +2,14 @@
 
 import { randomUUID } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, type Stats } from "node:fs";
-import { chmod, chown, realpath, rm, stat } from "node:fs/promises";
+import { chmod, chown, realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { JSON_LIMITS } from "@/lib/base/json";
 import { err, ok, type Result } from "@/lib/base/result";
 import { textOfFile } from "@/lib/base/savedText";
 import { createFlushed, syncFolder, writeDurably } from "@/lib/files/durable";
+import { removeFile } from "@/lib/files/rename";
 import { parseSaved } from "@/lib/protocol/lightClient/savedJson";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
 import { codeOf } from "@/lib/validator/headless/processes";
@@ -89,7 +90,7 @@ export async function createDocument(path: string, json: object, mode: number): 
     await syncFolder(dirname(path));
     return ok(null);
   } catch (fault) {
-    if (isCreated) await rm(path, { force: true });
+    if (isCreated) await removeFile(path);
     return err(codeOf(fault) === "EEXIST" ? "the file already exists, and is not overwritten" : fileFault(fault));
   }
 }

@@ -3,10 +3,9 @@
  * complete, so a seat is created atomically (P17).
  */
 import { existsSync } from "node:fs";
-import * as fs from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncFolder } from "@/lib/files/durable";
-import { renameWithRetry } from "@/lib/files/rename";
+import { removeFile, renameWithRetry } from "@/lib/files/rename";
 import { makeFile } from "@/lib/validator/headless/privateFiles";
 import { FIRST_MARKS, retiredIdentity } from "@/lib/validator/storage/birth";
 import type { Birth } from "@/lib/validator/storage/boot";
@@ -55,7 +54,7 @@ export async function openSqliteSeat(path: string, options: SqliteOptions = {}):
   try {
     if (existsSync(notice)) {
       await engine.write(["marks"], "strict", async () => ({ changes: [FLOOR_LOST], value: undefined }));
-      await fs.rm(notice);
+      await removeFile(notice);
     }
     const store = await openDurableStore(engine, await engine.read(["marks"], readBirth), options);
     return { ...store, closed: engine.closed, retire: () => retire(engine) };
@@ -93,7 +92,7 @@ function retire(engine: SqliteEngine): Promise<void> {
 
 /** Fills `<path>.new`, in place of one that an earlier attempt left, and closes it. */
 export async function fillNew(path: string, fill: (engine: SqliteEngine) => Promise<void>): Promise<void> {
-  for (const ending of ["", "-wal", "-journal"]) await fs.rm(`${path}.new${ending}`, { force: true });
+  for (const ending of ["", "-wal", "-journal"]) await removeFile(`${path}.new${ending}`);
   const engine = await openSqliteEngine(`${path}.new`);
   try {
     await fill(engine);
