@@ -4,11 +4,12 @@
  * cost: esbuild bundles the sources and their packages into one file, which is cached until a source changes. This file
  * is plain JavaScript because Node 20 cannot run TypeScript by itself.
  */
-import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 
-const ROOT = resolve(import.meta.dirname, "../..");
+const AS_LOADED = resolve(import.meta.dirname, "../..");
+const ROOT = truePath(AS_LOADED);
 /** Below the root folder, so that a program finds packages and the nearest package.json as its sources do. */
 const KEPT = join(ROOT, ".cache");
 /** Files that invalidate every bundle: this program, the compiler settings, and the list of installed packages. */
@@ -32,7 +33,7 @@ const EXTERNAL = [
 /** Some packages are CommonJS and load Node's built-in modules with `require`. */
 const REQUIRE = 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);';
 
-const program = resolve(process.argv[2] ?? "");
+const program = resolve(ROOT, relative(AS_LOADED, resolve(process.argv[2] ?? "")));
 process.argv.splice(1, 2, program);
 /**
  * Only with `--enable-source-maps`. A source map slows every start, and Node parses all of it for the first stack trace,
@@ -45,6 +46,19 @@ else {
   const { register } = await import("tsx/esm/api");
   register({ tsconfig: join(ROOT, "tsconfig.json") });
   await import(pathToFileURL(program).href);
+}
+
+/**
+ * The same spelling as `ROOT` of tools.ts, so that a program and the tools that it starts load each package once.
+ * @param {string} path
+ */
+function truePath(path) {
+  try {
+    const real = realpathSync.native(path);
+    return real.startsWith("\\\\") ? path : real;
+  } catch {
+    return path;
+  }
 }
 
 /** The last line of a bundle records the size and modification time of every file that it was built from. */

@@ -1,9 +1,18 @@
 /** The launcher of all commands, in a small folder of its own: what it keeps, and when it does not trust that. */
-import { copyFileSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { suiteFolder } from "@/lib/files/testing/folders";
+import { suiteFolder, testFolder } from "@/lib/files/testing/folders";
 import { runNode } from "./testing/runNode";
 import { programArgs, ROOT } from "./tools";
 
@@ -71,4 +80,14 @@ test("if its cache cannot be written, the launcher still runs the program, and r
   write("lib/word.ts", "export const WORD: string = ;\n");
   const { code, err } = await run();
   expect([code, err]).toEqual([1, expect.stringContaining('word.ts:1:28: ERROR: Unexpected ";"')]);
+});
+
+test("a program gets the true path of its checkout, however the path was typed", async () => {
+  // Like a small drive letter on Windows, a link that Node does not resolve is a second spelling.
+  const typed = join(testFolder(), "as-typed");
+  symlinkSync(root, typed, "junction");
+  write("lib/where.ts", "console.log(import.meta.dirname);");
+  const options = ["--preserve-symlinks", "--preserve-symlinks-main"];
+  const { out } = await runNode([...options, ...programArgs("lib/where.ts", typed)], { cwd: typed });
+  expect(dirname(out)).toBe(realpathSync.native(root));
 });

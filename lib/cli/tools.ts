@@ -3,18 +3,20 @@
  * so that commands behave the same on every platform.
  */
 import { type SpawnOptions, spawn } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { launcherOf } from "./launcher";
 
+const AS_LOADED = packageFolder(dirname(fileURLToPath(import.meta.url)));
+
+/** True in the package, which has the built page and no sources. */
+export const IS_PACKAGE = !existsSync(resolve(AS_LOADED, "app"));
+
 /**
  * The absolute path of the repository's root. In the package it is `dist`, which has the same layout of served files.
  */
-export const ROOT = packageFolder(dirname(fileURLToPath(import.meta.url)));
-
-/** True in the package, which has the built page and no sources. */
-export const IS_PACKAGE = !existsSync(resolve(ROOT, "app"));
+export const ROOT = IS_PACKAGE ? AS_LOADED : truePath(AS_LOADED);
 
 /** The command line that a user would type to run `command` with `args`, given how this process was started. */
 export function typed(command: string, args = ""): string {
@@ -73,4 +75,19 @@ export function run(command: string, args: readonly string[], options: SpawnOpti
 function packageFolder(folder: string): string {
   const above = dirname(folder);
   return folder === above || existsSync(join(folder, "package.json")) ? folder : packageFolder(above);
+}
+
+/**
+ * After `cd c:\…` on Windows, Node keeps the small drive letter, and would load a tool under two spellings of its path.
+ * run.mjs has a copy, because it cannot import TypeScript.
+ */
+function truePath(path: string): string {
+  try {
+    const real = realpathSync.native(path);
+    // A network drive keeps its letter, because cmd cannot work in a UNC path.
+    return real.startsWith("\\\\") ? path : real;
+  } catch {
+    // Some RAM disks have no true path.
+    return path;
+  }
 }
