@@ -25,6 +25,7 @@ import { foundry } from "viem/chains";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
 import { present } from "@/lib/base/assert";
+import { createSerialQueue } from "@/lib/base/serialQueue";
 import { ROOT } from "@/lib/cli/tools";
 import { removeTreeSync } from "@/lib/files/rename";
 import { shareUntilFailure } from "@/lib/network/testing/sharedServer";
@@ -154,10 +155,12 @@ describe("a devnet with --evm", () => {
     const to = `0x${"ab".repeat(20)}` as const;
     // 77 and 200 are coprime, so each nonce occurs once.
     const nonces = Array.from({ length: 200 }, (_, at) => (77 * at + 13) % 200);
-    const hashes = await Promise.all(nonces.map((nonce) => client.sendTransaction({ to, value: 1n, nonce })));
-    const statuses = await Promise.all(
-      hashes.map(async (hash) => (await client.waitForTransactionReceipt({ hash })).status),
-    );
+    // macOS lets only 128 connections wait at a server.
+    const lanes = Array.from({ length: 100 }, () => createSerialQueue());
+    const inLanes = <T, R>(items: readonly T[], call: (item: T) => Promise<R>) =>
+      Promise.all(items.map((item, at) => present(lanes[at % lanes.length], "a lane")(() => call(item))));
+    const hashes = await inLanes(nonces, (nonce) => client.sendTransaction({ to, value: 1n, nonce }));
+    const statuses = await inLanes(hashes, async (hash) => (await client.waitForTransactionReceipt({ hash })).status);
     expect(statuses).toEqual(nonces.map(() => "success"));
     expect(await client.getBalance({ address: to })).toBe(200n);
   });
