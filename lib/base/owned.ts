@@ -2,7 +2,7 @@
 export const OWNED_VARIABLE = "ROUNDTABLE_OWNED";
 
 /**
- * The temporary folder of such a devnet. The devnet deletes it when it ends, since the program may have been killed.
- * To keep the folder for a restart, the program writes to the standard input before it closes it.
+ * The temporary folder of such a server or devnet, which deletes it when it ends, since the program may have been killed.
+ * To keep a devnet's folder for a restart, the program writes to the standard input before it closes it.
  */
 export const OWNED_FOLDER_VARIABLE = "ROUNDTABLE_OWNED_FOLDER";

@@ -25,6 +25,8 @@ export interface Command {
 /** Only these pass. An app's own `PORT` or `DATABASE_URL` must not configure Roundtable. */
 const INHERITED = /^(PATH|HOME|USERPROFILE|TMPDIR|TEMP|TMP|SYSTEMROOT|LD_LIBRARY_PATH|NODE_EXTRA_CA_CERTS)$/i;
 const LOOPBACK = { HOSTNAME: "127.0.0.1", PORT: "0", STUN_PORT: "0", GATEWAY_HOST: "127.0.0.1", GATEWAY_PORT: "0" };
+/** Windows kills a child together with its parent unless it is detached, and the command could not delete its folder. */
+const OUTLIVING = { detached: process.platform === "win32", windowsHide: true };
 const LOG_LINES_MAX = 2_000;
 /** A command that has not ended by then is killed. Its children notice that, and end. */
 const STOP_MS = 15_000;
@@ -56,7 +58,7 @@ export function startCommand(
       ...owned,
       ROUNDTABLE_ENV_FILES: "0",
     };
-    const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, windowsHide: true });
+    const child = spawn(process.execPath, [...programOf(name), ...args, ...moreArgs], { cwd, env, ...OUTLIVING });
     return runOf(child, isReady, note, () => `roundtable ${name} has ended before it was ready:\n${log()}`);
   }
   let run = start();

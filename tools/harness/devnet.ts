@@ -1,4 +1,5 @@
 /** A devnet without pages, as a child process on a free loopback port. */
+import { OWNED_VARIABLE } from "@/lib/base/owned";
 import type { Announcement } from "@/lib/cli/devnet/announcement";
 import { programArgs } from "@/lib/cli/tools";
 import { type Launch, startProcess } from "./process";
@@ -17,10 +18,15 @@ export function startEvmDevnet(
   stderr: Launch["stderr"] = "inherit",
 ): EvmDevnet {
   const program = [...programArgs("lib/cli/devnet/testing/withoutPages.ts"), "--json", ...args];
-  const devnet = startProcess(process.execPath, program, { env: { ...env, PORT: "0", HOSTNAME: "127.0.0.1" }, stderr });
+  const own = { PORT: "0", HOSTNAME: "127.0.0.1", [OWNED_VARIABLE]: "1" };
+  const devnet = startProcess(process.execPath, program, { env: { ...env, ...own }, stderr });
   return {
     ready: devnet.until("the devnet's announcement", () => devnet.out[0], Infinity).then((line) => JSON.parse(line)),
     pid: devnet.pid,
-    stop: () => devnet.end(),
+    stop() {
+      // On Windows a signal would kill the devnet before it deletes its folder.
+      devnet.child.stdin?.end();
+      return devnet.ended;
+    },
   };
 }

@@ -5,9 +5,10 @@
 
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { fileFault } from "@/lib/base/fileFault";
 import { messageOf } from "@/lib/base/messageOf";
+import { OWNED_FOLDER_VARIABLE } from "@/lib/base/owned";
 import { ok } from "@/lib/base/result";
 import { addressLines } from "@/lib/cli/address";
 import { blockedPortWords } from "@/lib/cli/blockedPorts";
@@ -21,6 +22,7 @@ import { type Listening, listen } from "@/lib/cli/server/listen";
 import { buildIfStale, openPages, serve } from "@/lib/cli/server/serve";
 import { readServerSettings, type ServerSettings, USAGE } from "@/lib/cli/server/settings";
 import { shellEnded } from "@/lib/cli/server/shell";
+import { removeTreeSync } from "@/lib/files/rename";
 import { EVERY_INTERFACE } from "@/lib/network/http/reach";
 import { FOLDERS, theHub } from "@/lib/network/server/instance";
 import { listTables } from "@/lib/network/server/rooms/listing";
@@ -76,7 +78,17 @@ async function start(settings: ServerSettings, log: Log): Promise<number> {
   }
   await serveUntilStopped(listening.value, settings, database, log);
   await database?.close();
+  removeOwnedFolder();
   return 0;
+}
+
+/** A test's server deletes its working directory itself, because the test may have been killed. */
+function removeOwnedFolder(): void {
+  const owned = process.env[OWNED_FOLDER_VARIABLE];
+  if (!owned) return;
+  // Windows cannot remove the working directory.
+  process.chdir(dirname(owned));
+  removeTreeSync(owned);
 }
 
 /** Opens the database that this server shares with others; null without DATABASE_URL. Waits while it is down. */

@@ -53,6 +53,8 @@ export function keepValidators(
       spawn(process.execPath, commandArgs("devnet"), {
         env: { ...process.env, [PLAN_VARIABLE]: JSON.stringify({ ...plan, networkId: known ?? plan.networkId }) },
         stdio: ["ignore", output, "inherit", "ipc"],
+        // A detached parent has no console, so Windows would open a window for the child.
+        windowsHide: true,
       }).once("spawn", () => void child.send({ type: "earlierFaults", faults })),
     onMessage(message) {
       if (message.type === "outcome") {

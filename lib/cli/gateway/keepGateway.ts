@@ -151,4 +151,6 @@ const spawnGateway = (
       ROUNDTABLE_GATEWAY_RESTARTS: String(restarts),
     },
     stdio: ["ignore", output, "inherit", "ipc"],
+    // A detached parent has no console, so Windows would open a window for the child.
+    windowsHide: true,
   });
