@@ -10,6 +10,7 @@ export const RELAYER_REASONS = [
   "no-deployer",
   "fees",
   "false-inbox",
+  "lost-handover",
   "refused",
   "stalled",
   "frozen",

@@ -6,6 +6,7 @@
 import { encodeData, fromAbi } from "ox/AbiFunction";
 import type { Hex } from "ox/Hex";
 import { doubled } from "@/lib/base/doubled";
+import { isHandover } from "@/lib/bridge/format/output";
 import { type BridgeView, type CertifiedView, stallSeconds } from "@/lib/bridge/format/view";
 import { type Call, checkL1, RpcRefusal } from "@/lib/bridge/l1/call";
 import { type PortalStatus, readStatus } from "@/lib/bridge/l1/read";
@@ -15,6 +16,7 @@ import { createDeployer } from "./deployer";
 import { checkEvm } from "./evm";
 import { faultOf, RelayerFault, type RelayerReason } from "./fault";
 import { pastLaggingNodes } from "./lagging";
+import { createHandoverCheck } from "./lostHandover";
 import { createOffers, noFunds } from "./offers";
 import { createSchedule } from "./schedule";
 import { createTurn } from "./turn";
@@ -44,8 +46,8 @@ export interface RelayerStatus {
   readonly bridge: BridgeView | null;
   /** Null until the portal is deployed. */
   readonly portal: PortalStatus | null;
-  /** The transaction that this round has sent. */
-  readonly sent: { readonly what: string; readonly hash: Hex } | null;
+  /** The transaction that this round has sent. `handover` is its data, if the portal cannot do without this output. */
+  readonly sent: { readonly what: string; readonly hash: Hex; readonly handover?: Hex } | null;
   readonly fault: { readonly reason: RelayerReason; readonly detail: string } | null;
 }
 
@@ -95,6 +97,7 @@ interface Rounds {
   readonly offer: ReturnType<typeof createOffers>;
   readonly turn: ReturnType<typeof createTurn>;
   readonly isDue: ReturnType<typeof createSchedule>;
+  readonly checkHandovers: ReturnType<typeof createHandoverCheck>;
   status: RelayerStatus;
   /** The L1 block of `status.portal`, and how many answers in a row have named a lower one. */
   block: number;
@@ -114,6 +117,7 @@ function createRounds(given: RelayerOptions): () => Promise<RelayerStatus> {
     offer: createOffers(options),
     turn: createTurn(given.l1, patienceMs),
     isDue: createSchedule(given, outputMs),
+    checkHandovers: createHandoverCheck(options.l1),
     status: {
       address: addressOf(given.privateKey),
       balance: null,
@@ -184,11 +188,12 @@ async function act(rounds: Rounds, bridge: BridgeView): Promise<void> {
   const portal = bridge.portal && (await readStatus(options.l1, bridge.portal, rounds.block));
   [rounds.status, rounds.lookedMs] = [{ ...rounds.status, portal }, Date.now()];
   if (portal?.frozen) throw new RelayerFault("frozen", FROZEN);
+  if (portal !== null) await rounds.checkHandovers(bridge, portal, rounds.block);
   if (rounds.status.balance === 0n) throw noFunds(rounds.status.address, 0n);
   const job = portal === null ? await deployment(options.l1, bridge, rounds.block) : await submission(rounds, bridge);
   if (!(await turn.isOurs(portal?.outputNumber ?? 0, job !== null)) || job === null) return;
   const hash = await offer(bridge.l1ChainId, job, rounds.block).catch(explain);
-  if (hash) rounds.status = { ...rounds.status, sent: { what: job.what, hash: turn.note(hash) } };
+  if (hash) rounds.status = { ...rounds.status, sent: { what: job.what, hash: turn.note(hash), ...job.kept } };
 }
 
 const FROZEN = "The portal is frozen, and takes no further output. Users can withdraw, escape and get refunds.";
@@ -223,6 +228,8 @@ async function readBridge(l2: Call): Promise<BridgeView> {
 
 interface Job extends Request {
   readonly what: string;
+  /** What the log must keep, in case that the L1 drops the transaction (lostHandover.ts). */
+  readonly kept?: { readonly handover: Hex };
 }
 
 async function deployment(l1: Call, bridge: BridgeView, block: number): Promise<Job | null> {
@@ -251,7 +258,8 @@ async function dueIn(
 async function submission(rounds: Rounds, bridge: BridgeView): Promise<Job | null> {
   const next = await dueIn(rounds, bridge);
   if (next === null || next === "portal" || bridge.portal === null) return null;
-  return { to: bridge.portal, data: submitData(next), what: `output ${next.output.number}` };
+  const job = { to: bridge.portal, data: submitData(next), what: `output ${next.output.number}` };
+  return isHandover(next.output) ? { ...job, kept: { handover: job.data } } : job;
 }
 
 function submitData({ output, members, signatures }: CertifiedView): Hex {

@@ -73,5 +73,7 @@ function tell(log: Log, before: RelayerStatus | null, { fault, sent, portal, bri
       fields,
     );
   }
-  if (sent !== null) log("info", `Sent ${sent.what} in ${sent.hash}.`, { event: "sent", ...sent });
+  if (sent === null) return;
+  const data = sent.handover ? ` It is a handover, with the data ${sent.handover}` : "";
+  log("info", `Sent ${sent.what} in ${sent.hash}.${data}`, { event: "sent", ...sent });
 }
