@@ -19,6 +19,8 @@ export interface PortalReading extends Pick<Output, "l2BlockNumber"> {
 export interface NewestOutput extends Pick<Output, "number" | "l2BlockNumber" | "outputRoot"> {
   /** Whether the seat's chain has the block that the output describes. Null if the seat lacks the state of that block number. */
   readonly hasBlock: boolean | null;
+  /** Set if `hasBlock` is false only because the chain had not reached that block number at the reading. */
+  readonly wasAhead?: true;
   /** From the endpoint's last answer, which may be older than this output. */
   readonly status?: { readonly outputNumber: number; readonly executed: number };
 }

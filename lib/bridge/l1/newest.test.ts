@@ -38,11 +38,19 @@ test.each([
     { eth_getBlockByNumber: { stateRoot, hash: ZERO } },
     false,
   ],
-  ["absent if the local chain is shorter", { eth_blockNumber: "0x4" }, false],
   ["unknown if the local chain has pruned that state", { eth_getProof: null }, null],
 ])("B4: the L2 block last posted to the L1 is reported as %s", async (_, changes, hasBlock) => {
   const newest = await read(l1With(ROOT), l2With(changes), null);
   expect(newest).toEqual({ number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock });
+});
+
+test("B4: a block above the local chain's head is absent, and marked as ahead until the chain can be compared", async () => {
+  const ahead = await read(l1With(ROOT), l2With({ eth_blockNumber: "0x4" }), null);
+  const absent = { number: 7, l2BlockNumber: 5, outputRoot: ROOT, hasBlock: false };
+  expect(ahead).toEqual({ ...absent, wasAhead: true });
+  expect(await read(l1With(ROOT), l2With({ eth_getProof: null }), ahead)).toEqual(ahead);
+  expect(await read(l1With(ROOT), l2With({ eth_getBlockByNumber: { stateRoot, hash: ZERO } }), ahead)).toEqual(absent);
+  expect(await read(l1With(ROOT), l2With({}), ahead)).toEqual({ ...absent, hasBlock: true });
 });
 
 test("B4: a known mismatch between the L1's output and the local chain is not cleared by pruning or by a lagging L1 node", async () => {

@@ -17,8 +17,11 @@ export async function readNewestOutput(
 ): Promise<NewestOutput | null> {
   const newest = (await readLater(l1, portal, status, last)) ?? last;
   if (newest === null || newest.hasBlock) return newest;
-  const hasBlock = await hasBlockOf(l2, newest.l2BlockNumber, newest.outputRoot);
-  return { ...newest, hasBlock: hasBlock ?? (last?.outputRoot === newest.outputRoot ? last.hasBlock : null) };
+  const { number, l2BlockNumber, outputRoot } = newest;
+  const output = { number, l2BlockNumber, outputRoot };
+  if (l2BlockNumber > Number(await l2("eth_blockNumber"))) return { ...output, hasBlock: false, wasAhead: true };
+  const hasBlock = await hasBlockOf(l2, l2BlockNumber, outputRoot);
+  return hasBlock === null && last?.outputRoot === outputRoot ? { ...last, ...output } : { ...output, hasBlock };
 }
 
 /** Null if the endpoint knows no more than `last`. An answer with an older output must not end a conflict. */
@@ -38,7 +41,6 @@ async function readLater(
 }
 
 async function hasBlockOf(l2: Call, blockNumber: number, outputRoot: Hex): Promise<boolean | null> {
-  if (blockNumber > Number(await l2("eth_blockNumber"))) return false;
   const at = fromNumber(blockNumber);
   const [block, passer] = (await Promise.all([
     l2("eth_getBlockByNumber", [at, false]),

@@ -28,10 +28,12 @@ export interface Vitals {
   readonly isStopping: boolean;
   /** The file that records a fork (P24) which this validator saw before its start; null if there is none. */
   readonly forkFile: string | null;
-  /** P36: why this founder does not sign the genesis; null if it would. */
+  /** P36: why this founder does not sign the genesis; null unless the table waits for that signature. */
   readonly foundingRefusal: string | null;
   /** Null on a table without state certificates. */
   readonly execution: Execution | null;
+  /** B4: the chain lacks the portal's newest output, and catching up cannot change that (lostBlocks.ts). */
+  readonly hasLostBlocks: boolean;
 }
 
 export const NO_VITALS: Vitals = {
@@ -45,6 +47,7 @@ export const NO_VITALS: Vitals = {
   forkFile: null,
   foundingRefusal: null,
   execution: null,
+  hasLostBlocks: false,
 };
 
 export interface Unready {
@@ -146,7 +149,11 @@ const CHECKS = {
     const [connected, needed] = [connectedSeats(view).size, view.seat === null ? 1 : table.q];
     return connected < needed && `${connected} of ${table.n} validators are connected, ${needed} needed`;
   },
-  behind: ({ view: { behindBy } }) => behindBy > 0 && `the validator is behind by ${countOf(behindBy, "block")}`,
+  behind({ view: { behindBy }, execution, hasLostBlocks }) {
+    if (behindBy > 0) return `the validator is behind by ${countOf(behindBy, "block")}`;
+    if (hasLostBlocks || conflictIn(execution) === null || (execution?.lateMs ?? 0) > OUTPUT_LATE_MS) return false;
+    return `the validator has yet to find the portal's output ${execution?.newestOutput?.number} in its chain`;
+  },
   "not-voting": ({ view: { mode } }) =>
     mode.type !== "validating" && mode.type !== "observing" && `the validator does not vote: ${modeWords(mode)}`,
   "clock-off"({ view, table }) {
@@ -180,9 +187,8 @@ const CHECKS = {
     isLoaded(execution) &&
     execution.lateMs > (conflictIn(execution) === null ? EXECUTION_LATE_MS : OUTPUT_LATE_MS) &&
     `the Ethereum chain's executor is ${Math.round(execution.lateMs / 1_000)} s behind the table`,
-  "portal-conflict"({ execution, view }) {
-    if (view.behindBy > 0 || (execution?.lateMs ?? 0) > OUTPUT_LATE_MS) return false;
-    const conflict = conflictIn(execution);
+  "portal-conflict"({ execution, hasLostBlocks }) {
+    const conflict = hasLostBlocks ? conflictIn(execution) : null;
     return conflict !== null && `${conflict}, so this validator signs no output and reports no deposit`;
   },
   "portal-frozen": ({ execution }) =>
@@ -190,7 +196,9 @@ const CHECKS = {
     "the portal is frozen, so the Ethereum chain has ended, and users must escape",
   "l1-unreadable": ({ execution }) =>
     typeof execution?.l1Fault === "string" && `the validator cannot read the Layer 1: ${execution.l1Fault}`,
-  "l1-behind"({ execution }) {
+  "l1-behind"({ execution, view }) {
+    // The seat's reports of the Layer 1 count only once its own chain has executed them.
+    if (view.behindBy > 0 || conflictIn(execution) !== null) return false;
     const [bridge, seconds] = [execution?.status?.bridge, (execution?.l1LateMs ?? 0) / 1_000];
     if (bridge === undefined || bridge.isFrozen || seconds <= stallSeconds(bridge)) return false;
     return `the validator has not seen a certified output on the Layer 1 for ${Math.round(seconds)} s: no relayer works, --l1-url lags, or --l1-depth is too great`;
@@ -202,7 +210,7 @@ const CHECKS = {
 type Reason = "fork" | "stopped" | "not-started" | keyof typeof CHECKS;
 export const REASONS = ["fork", "stopped", "not-started", ...Object.keys(CHECKS)] as readonly Reason[];
 
-/** B4: null unless the validator has seen an output in the portal that its chain has not made. */
+/** B4: null unless the validator has seen an output in the portal that its chain has not made, or not yet. */
 export function conflictIn(execution: Execution | null): string | null {
   const [bridge, newest] = [execution?.status?.bridge, execution?.newestOutput];
   return bridge && newest ? portalConflict(bridge, newest) : null;

@@ -4,8 +4,10 @@ import { join } from "node:path";
 import type { Duties } from "@/lib/port/port";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import { FILE_MODE } from "@/lib/validator/headless/privateFiles";
+import { awaitsFounding } from "@/lib/validator/headless/waiting";
 import type { Session } from "@/lib/validator/session/session";
-import { missingIn, stuckAtPresent, type Vitals, whyNotReady } from "./readiness";
+import { createLossWatch } from "./lostBlocks";
+import { missingIn, stuckAtPresent, stuckIn, type Vitals, whyNotReady } from "./readiness";
 
 export interface VitalsWatch {
   read(): Vitals;
@@ -30,15 +32,17 @@ export function watchVitals(
   const forkFile = existsSync(path) ? path : null;
   const [inRound, atHeight, whileStuck] = [createStopwatch(), createStopwatch(), createStopwatch()];
   const logs = [createChangeLog(tell), createWaitLog(tell)];
+  const hasLost = createLossWatch();
   let duties: Duties | null = null;
   let isStopping = false;
 
   function read(): Vitals {
-    const { view, online } = session.store.getState();
+    const state = session.store.getState();
+    const { view, online } = state;
     const roundMs = inRound(`${view.height}/${view.rounds.at(-1)?.round}/${view.rounds.at(-1)?.enteredAt}`);
     const heightMs = atHeight(`${view.beganAt}/${view.tip.height}`);
     const stuckMs = whileStuck(`${view.tip.id}/${stuckAtPresent(view) !== null}`);
-    return {
+    const vitals = {
       view,
       duties,
       roundMs,
@@ -47,9 +51,11 @@ export function watchVitals(
       isOnline: online === true,
       isStopping,
       forkFile,
-      foundingRefusal,
+      foundingRefusal: foundingRefusal !== null && awaitsFounding(state) ? foundingRefusal : null,
       execution: execution(),
+      hasLostBlocks: false,
     };
+    return { ...vitals, hasLostBlocks: hasLost(view, vitals.execution, Date.now(), stuckIn(vitals) !== null) };
   }
 
   const ask = async () => session.node().ask({ type: "duties" });

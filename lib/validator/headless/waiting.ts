@@ -37,7 +37,10 @@ export function reportWaits(
   return () => clearInterval(timer);
 }
 
-/** Null while it opens its store or waits for its disk: a warning says that. */
+/** P36: true if neither this validator's store nor its room has the table, so that only a founding could start it. */
+export const awaitsFounding = (state: TabState): boolean => waitOf(state, [])?.what === "seats";
+
+/** Null while it opens its store, starts from it, or waits for its disk: a warning says the latter. */
 function waitOf(
   { self, room, members, record, lobbySeats, view }: TabState,
   founders: readonly ValidatorView[],
@@ -45,6 +48,7 @@ function waitOf(
   const waiting = (what: Waiting["what"], detail: string): Waiting => ({ event: "waiting", what, detail });
   if (self === null || view.mode.type === "stopped" || view.mode.type === "halted") return null;
   if (record === null) {
+    if (self.hasStoredTable) return null;
     if (room === null) return waiting("server", "the server to admit this validator to the room");
     if (room.networks.length > 0) return waiting("table", "the table that the link refers to");
     const applicant = applicantsOf(room, members, lobbySeats).find(({ seatKey }) => seatKey === self.signingKey);

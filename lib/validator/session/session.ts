@@ -221,7 +221,10 @@ async function join(
   // A seat in use is still this tab's: the worker from before a reload may not have released it yet.
   if (why !== "seat-in-use") rememberSeat(platform.memory, roomCode, why === null ? signingKey : null);
   const overPlainHttp = platform.subtle === undefined;
-  store.setState({ self: { session, signingKey, purpose, why, durable, isKeyReadable, overPlainHttp } });
+  const hasStoredTable = signedGenesis !== null;
+  store.setState({
+    self: { session, signingKey, purpose, why, durable, isKeyReadable, hasStoredTable, overPlainHttp },
+  });
   const needsRelay = platform.rtc === null && platform.openWires === undefined;
   links.mesh.on((event) => onMesh(active, event, needsRelay));
   signaling.on((event) => {

@@ -87,6 +87,8 @@ export interface Self {
   readonly durable: boolean;
   /** The seat's key lies in this browser's storage as readable bytes. */
   readonly isKeyReadable?: boolean;
+  /** The store had the signed genesis when it was opened. `record` follows once the validator has started. */
+  readonly hasStoredTable?: boolean;
   /** The page came over plain http: it may have been changed on its way, and the browser withholds some APIs. */
   readonly overPlainHttp: boolean;
 }
