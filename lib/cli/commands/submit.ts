@@ -86,7 +86,7 @@ function stopEarly(code: number, why: string): number {
   progress.say(
     isSealed
       ? "A sealed line counts again each time it is submitted. Check with `follow` which lines are missing."
-      : "Run the command again with the same input to finish. Accepted lines will not be duplicated.",
+      : "Run the command again with the same lines to finish. Accepted lines will not be duplicated.",
   );
   return code;
 }
