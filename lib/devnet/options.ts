@@ -11,7 +11,7 @@ export interface DevnetOptions<Seats extends number = number, HasEvm extends boo
   readonly evm?: HasEvm;
   /** Needs `evm`. Default: 31337, as in anvil and Hardhat. */
   readonly chainId?: number;
-  /** Needs `evm`. Makes an Ethereum block at this interval, also without transactions. */
+  /** Needs `evm`. Makes an extra Ethereum block at this interval. An idle chain makes empty blocks without it too. */
   readonly blockMs?: number;
   /** The port on 127.0.0.1. Default: a free one. */
   readonly port?: number;

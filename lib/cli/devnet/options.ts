@@ -59,7 +59,7 @@ const OPTIONS = {
   },
   "block-ms": {
     type: "integer",
-    what: "with --evm: milliseconds between empty blocks, at least 100, or 0 for none",
+    what: "with --evm: milliseconds between extra blocks, at least 100, or 0 for no extra blocks; an idle chain makes empty blocks anyway",
     min: 0,
     max: 3_600_000,
     default: 0,

@@ -53,7 +53,7 @@ export interface EvmRules {
   readonly chainId: number;
   /** The allowance of work for each second (E11). */
   readonly workPerSecond: number;
-  /** An empty block follows after this many seconds without a block (E12); 0 for never. */
+  /** An empty block follows after this many seconds without a block (E12). With 0, only a raised base fee causes one. */
   readonly idleSeconds: number;
   /** Whether transactions without a chain ID are executed. Such a transaction can be replayed on every chain. */
   readonly keyless: boolean;
