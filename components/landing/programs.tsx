@@ -37,7 +37,7 @@ curl -sN "$table/stream/blocks?bodies=1"`,
   },
   {
     title: "Run a validator without a browser",
-    text: "Use your own table's code. Each input line is submitted as a transaction. Requires Node 20.19 or newer.",
+    text: "Use your own table's code. Each input line is submitted as a transaction. Requires Node 20.19 or newer; 24 is recommended.",
     code: `${packagePath === null ? "npm run validator --" : `${npxCommand(origin + packagePath)} validator`} --stdin --room "${origin}/r/7QK4MZ2X"`,
   },
   {
