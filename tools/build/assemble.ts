@@ -15,6 +15,7 @@ import { removeTreeSync } from "@/lib/files/rename";
 import { readManualFiles } from "@/lib/page/manual/files";
 import { bundleCommand } from "./command";
 import { licensesOf, pageFiles } from "./licenses";
+import { stripManifest } from "./manifest";
 import { copyNext } from "./nextRuntime";
 import { packSdk } from "./sdkPackage";
 import { buildStaticSandbox } from "./staticSandbox";
@@ -71,17 +72,9 @@ export async function assemblePackage(folder: string): Promise<void> {
 
 const copy = (from: string, to: string): void => copyTree(from, to, (path) => !LEFT_OUT.test(path));
 
-/** Omits the checkout's scripts, because npm 12 warns about `prepare`, which does nothing in a package. */
 function copyBeside(folder: string): void {
   for (const name of BESIDE) copy(resolve(ROOT, name), join(folder, name));
-  const path = join(folder, "package.json");
-  const manifest = {
-    ...JSON.parse(readFileSync(path, "utf8")),
-    scripts: undefined,
-    devEngines: undefined,
-    devDependencies: undefined,
-  };
-  writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`);
+  stripManifest(folder);
 }
 
 const filesIn = (folder: string): readonly string[] =>

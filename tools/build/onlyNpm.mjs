@@ -1,6 +1,7 @@
 /**
- * Stops Yarn 1 and pnpm 10, which ignore `devEngines`, before they download a checkout's dependencies. pnpm runs this
- * file as `pnpm:devPreinstall`. Yarn runs it in place of itself, in every folder of the checkout (.yarnrc).
+ * Stops Yarn 1 and pnpm before they download a checkout's dependencies. pnpm runs this file as `pnpm:devPreinstall`. Yarn
+ * runs it in place of itself, in every folder of the checkout (.yarnrc). `devEngines` cannot do this job: without an exact
+ * version of npm in it, Corepack 0.34 refuses every package manager.
  */
 import { spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";

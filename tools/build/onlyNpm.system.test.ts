@@ -8,6 +8,11 @@ const read = (name: string): string => readFileSync(join(ROOT, name), "utf8");
 const YARN = /^yarn-path "(.+)"$/m.exec(read(".yarnrc"))?.[1] ?? "";
 const PNPM: string = JSON.parse(read("package.json")).scripts["pnpm:devPreinstall"].replace("node ", "");
 
+test("package.json names no package manager, so that Corepack starts the installed npm", () => {
+  const { devEngines, packageManager } = JSON.parse(read("package.json"));
+  expect([devEngines?.packageManager, packageManager]).toEqual([undefined, undefined]);
+});
+
 test.each([
   ["pnpm install", true, PNPM, [], "."],
   ["yarn --frozen-lockfile", true, YARN, ["--frozen-lockfile"], "."],

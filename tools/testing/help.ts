@@ -8,8 +8,8 @@ import { ALL_SUMMARIES, type CommandName } from "@/tools/help";
 const { scripts } = JSON.parse(readFileSync(resolve(ROOT, "package.json"), "utf8")) as {
   readonly scripts: Readonly<Record<string, string>>;
 };
-/** The scripts in package.json, by name, without pnpm's hook. */
-export const SCRIPTS = Object.fromEntries(Object.entries(scripts).filter(([name]) => !name.startsWith("pnpm:")));
+/** The scripts in package.json, by name, without the hooks that only a package manager runs. */
+export const SCRIPTS = Object.fromEntries(Object.entries(scripts).filter(([name]) => !/^(pnpm:|postpack$)/.test(name)));
 
 let help: Promise<ReadonlyMap<CommandName, string>> | undefined;
 
