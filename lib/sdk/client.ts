@@ -9,7 +9,7 @@ import { malformed } from "./refusals";
 import { once, whileStale } from "./retry";
 import { openBlocks } from "./sealed/opening";
 import { createSender } from "./sealed/sender";
-import { waitForOpening } from "./sealed/waitForOpening";
+import { createWaitForOpening } from "./sealed/waitForOpening";
 import { watchOpened } from "./sealed/watchOpened";
 import { submissionOf, submitMany, submitOne, transactionOf } from "./submit";
 import { tableView } from "./table";
@@ -32,13 +32,18 @@ export function createClient(options: ClientOptions): Client {
   const waitMs = ({ wait = true }: { readonly wait?: boolean }) => (wait ? timeoutMs : null);
   const advance = () => reading(({ heads }) => heads.advance());
   const transactions = createTransactions({ transport, verifier, timeoutMs, reading });
+  const waitForOpening = createWaitForOpening({ ...transactions, reading });
   let amendedAtMs = 0;
+  let amending: Promise<unknown> | null = null;
   return {
     async getTable() {
       const opened = await open();
       // Programs of earlier releases may call this for every block. The clock may have been set back.
       if (Math.abs(Date.now() - amendedAtMs) > KEPT_MS) {
-        await opened.lineage.amended();
+        amending ??= opened.lineage.amended().finally(() => {
+          amending = null;
+        });
+        await amending;
         amendedAtMs = Date.now();
       }
       return tableView(opened);
@@ -72,7 +77,7 @@ export function createClient(options: ClientOptions): Client {
       return (await open()).sender.submit(plain);
     },
     waitForOpening: async ({ id, timeoutMs: waitedMs = TIMEOUT_MS }) =>
-      waitForOpening({ ...transactions, reading }, idOf(id), Date.now() + durationOf(waitedMs)),
+      waitForOpening(idOf(id), Date.now() + durationOf(waitedMs)),
     async submitBatch(list) {
       const txs = list.map((given) => transactionOf(submissionOf(given)));
       return submitMany(await open(), txs);

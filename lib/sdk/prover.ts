@@ -68,7 +68,8 @@ export function createProver({ transport, verifier, table }: ProverDeps): Prover
   }
 
   async function findSet(height: number, seats: string | null, find: () => ChainConfig | undefined) {
-    const lacking = find() === undefined ? await queue(follow) : null;
+    // A call that was ahead in the queue may have found the set.
+    const lacking = find() === undefined ? await queue(async () => (find() === undefined ? follow() : null)) : null;
     const set = find();
     if (set !== undefined) return set;
     // Behind a load balancer the changes may come from another gateway than the header did.

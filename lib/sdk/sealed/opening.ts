@@ -76,12 +76,23 @@ class StillSealed extends RoundtableError {}
  * @param read the kept blocks by height; the caller deletes those that it no longer needs
  */
 export function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new Map<number, Block>()): AnswersAt {
+  return pollAnswers(untilMs, async (height) => {
+    if (!read.has(height)) for (const [at, block] of await readAnswers(deps, height)) read.set(at, block);
+    return read.get(height);
+  });
+}
+
+/** One page of the answers' namespace, by height. */
+export async function readAnswers(deps: BlocksDeps, from: number): Promise<ReadonlyMap<number, Block>> {
+  const blocks = await readNamespace(deps, ANSWERS_NAMESPACE, { from, count: ANSWERS_PAGE });
+  return new Map(blocks.map((block) => [block.header.height, block]));
+}
+
+/** @param look resolves to undefined while the block is not final */
+export function pollAnswers(untilMs: () => number, look: (height: number) => Promise<Block | undefined>): AnswersAt {
   return async (height) => {
     for (let waitMs: number = LOOK_MS[0]; ; waitMs = doubled(waitMs, LOOK_MS[1])) {
-      if (!read.has(height))
-        for (const block of await readNamespace(deps, ANSWERS_NAMESPACE, { from: height, count: ANSWERS_PAGE }))
-          read.set(block.header.height, block);
-      const block = read.get(height);
+      const block = await look(height);
       if (block !== undefined) return block;
       if (Date.now() + waitMs >= untilMs())
         throw new StillSealed("timeout", `an envelope waits for answers, but block ${height} is not final yet`, true);

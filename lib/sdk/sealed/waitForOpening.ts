@@ -1,4 +1,5 @@
 /** Waits until an envelope is opened or void, and builds the receipt that proves the opened payload. */
+import { present } from "@/lib/base/assert";
 import { blockIdOf, type Header } from "@/lib/protocol/chain/header";
 import type { Receipt as Proof } from "@/lib/protocol/chain/proof";
 import { checkOpening, openedReceiptToText } from "@/lib/protocol/lightClient/openedReceipt";
@@ -8,15 +9,48 @@ import type { BlocksDeps } from "@/lib/sdk/blocks";
 import { RoundtableError } from "@/lib/sdk/error";
 import { malformed, notProven } from "@/lib/sdk/refusals";
 import { hasCode } from "@/lib/sdk/retry";
-import type { Opening, Receipt } from "@/lib/sdk/values";
-import { hasEnvelope, openingsOf, pagedAnswers } from "./opening";
+import type { Block, Opening, Receipt } from "@/lib/sdk/values";
+import { hasEnvelope, openingsOf, pollAnswers, readAnswers } from "./opening";
 import type { Sender } from "./sender";
+import { createSharedReads } from "./sharedReads";
 
 export interface WaitDeps extends Pick<Client, "waitForReceipt"> {
   readonly reading: <T>(task: (table: BlocksDeps & { readonly sender: Sender }) => Promise<T>) => Promise<T>;
 }
 
-export async function waitForOpening(deps: WaitDeps, id: string, untilMs: number): Promise<Opening> {
+/** For blocks and for receipts each. A faulty proposer can fill the answers' namespace, so a count would bound too little. */
+const KEPT_BYTES_MAX = 4 * 2 ** 20;
+/** Stands for a header or an ID, and for the objects that hold it. */
+const ENTRY_BYTES = 1_024;
+/** As in `waitForReceipt`, the last request has time for its response too. */
+const RESPONSE_MS_MIN = 1_000;
+
+/** The envelopes of one block have the same answers, so the calls of one client share them. */
+export function createWaitForOpening(deps: WaitDeps): (id: string, untilMs: number) => Promise<Opening> {
+  const shared = createSharedAnswers();
+  return (id, untilMs) =>
+    waitForOpening({ ...deps, ...shared }, id, untilMs).catch((fault: unknown) => {
+      // A block or a receipt can be valid by itself, and yet not fit the envelope.
+      if (hasCode(fault, "not-proven") || hasCode(fault, "diverged"))
+        for (const each of Object.values(shared)) each.clear();
+      throw fault;
+    });
+}
+
+const createSharedAnswers = () => ({
+  blocks: createSharedReads<number, Block>(
+    ({ body }) => body.reduce((sum, { payload }) => sum + ENTRY_BYTES + payload.length, ENTRY_BYTES),
+    KEPT_BYTES_MAX,
+  ),
+  proofs: createSharedReads<string, { readonly proof: Proof; readonly bytes: number }>(
+    ({ bytes }) => bytes,
+    KEPT_BYTES_MAX,
+  ),
+});
+
+type Deps = WaitDeps & ReturnType<typeof createSharedAnswers>;
+
+async function waitForOpening(deps: Deps, id: string, untilMs: number): Promise<Opening> {
   const receiptOf = (of: string) => deps.waitForReceipt({ id: of, timeoutMs: Math.max(0, untilMs - Date.now()) });
   const receipt = await receiptOf(id).catch((fault: unknown) => {
     if (!hasCode(fault, "timeout")) throw fault;
@@ -29,8 +63,15 @@ export async function waitForOpening(deps: WaitDeps, id: string, untilMs: number
   const block = { header, blockId: blockIdOf(header), txIds: [id], body: [proof.tx] };
   const [opening] = await deps.reading(async (table) => {
     if (!hasEnvelope(table, block)) return [];
-    const answersAt = pagedAnswers(table, () => untilMs);
-    return openingsOf(table, block, answersAt);
+    const get: typeof table.transport.get = (path, query) =>
+      table.transport.get(path, query, Math.max(RESPONSE_MS_MIN, untilMs - Date.now()));
+    const read = (height: number) => readAnswers({ ...table, transport: { ...table.transport, get } }, height);
+    const look = (height: number) => deps.blocks.get(height, untilMs, () => read(height));
+    return openingsOf(
+      table,
+      block,
+      pollAnswers(() => untilMs, look),
+    );
   });
   if (!opening) throw malformed(`got id ${id}, want the ID of a sealed transaction`);
   if (opening.state === "void") {
@@ -39,7 +80,11 @@ export async function waitForOpening(deps: WaitDeps, id: string, untilMs: number
     return successor === null ? { type: "void", id, reason, receipt } : waitForOpening(deps, successor, untilMs);
   }
   const { payload } = opening;
-  const answers = (await Promise.all(opening.answers.map(receiptOf))).map(proofOf);
+  async function answerOf(of: string): Promise<Proof> {
+    const read = (found: Receipt) => new Map([[of, { proof: proofOf(found), bytes: found.text.length }]]);
+    return present(await deps.proofs.get(of, untilMs, () => receiptOf(of).then(read)), "the answer's receipt").proof;
+  }
+  const answers = await Promise.all(opening.answers.map(answerOf));
   const opened = { ...proof, opening: { payload, answers } };
   // An answer can be in the log twice, and the gateway could have given the receipt of a place that is too late.
   const found = await checkOpening(opened);
