@@ -43,7 +43,7 @@ export const SentCard = ({ sent }: { readonly sent: readonly Sent[] }) => (
 /** The stage and the hash, as the items of a wrapping row. */
 export function Progress({ sent: { hash, envelope, stage } }: { readonly sent: Sent }) {
   const isUndone = useIsUndone(stage.type === "executed" ? stage.blockNumber : undefined);
-  const isStuck = useIsAtEnd() && ["pending", "sealed", "opening", "lost"].includes(stage.type);
+  const isStuck = useIsAtEnd() && !["unread", "pruned", "executed", "reverted"].includes(stage.type);
   const { tone, text, note } = STAGES[isUndone ? "undone" : isStuck ? "ended" : stage.type];
   return (
     <>
@@ -58,6 +58,7 @@ export function Progress({ sent: { hash, envelope, stage } }: { readonly sent: S
       >
         {note}
         {stage.type === "void" &&
+          !isStuck &&
           (stage.reason === "former-set"
             ? "the validators changed; send it again"
             : `its envelope did not open (${stage.reason})`)}

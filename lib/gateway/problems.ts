@@ -14,6 +14,7 @@ const PROBLEMS = {
   "not-started": [409, "The table has not started", true],
   "not-final": [409, "Not final yet", true],
   "log-full": [409, "The table's log is full", false],
+  "chain-ended": [409, "The table's Ethereum chain has ended", false],
   pruned: [410, "The block is older than the gateway's archive", false],
   oversize: [413, "The transaction is too large", false],
   "body-too-large": [413, "The body is too large", false],

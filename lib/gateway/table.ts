@@ -21,6 +21,7 @@ import {
   startArchiving,
   untilArchived,
 } from "./archiving";
+import { unlessEnded } from "./endedChain";
 import { createEvmHost, type EvmHost, type EvmPlace } from "./evm/host";
 import { type Newest, type NewestDeps, trackNewest } from "./newest";
 import type { Observer } from "./observer";
@@ -138,7 +139,7 @@ export function createTable(deps: TableDeps): GatewayTable {
       archive: archiving.fault !== null,
     }),
     submit(txs, untilMs, client) {
-      const { outcomes, withdraw } = submitRequest(txs, untilMs, client);
+      const { outcomes, withdraw } = unlessEnded(table, txs, (rest) => submitRequest(rest, untilMs, client));
       const reported = outcomes.then(async (all) => {
         submissions.tell(all);
         if (accepted && networkId !== null) await accepted.add(networkId, idsIn(all));

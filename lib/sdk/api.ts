@@ -231,6 +231,7 @@ export interface Client {
    * @throws `pool-full` or `storage-full` if the gateway had no room for the transaction within the client's
    * `timeoutMs`.
    * @throws `log-full` if the table's log has reached its maximum size.
+   * @throws `chain-ended` if the namespace is that of an Ethereum chain whose portal is frozen.
    * @throws `not-submitter` if the table has `submitters` and the gateway has none of those keys.
    * @throws `unauthorized` if the gateway requires an API key and `key` is missing or wrong.
    */
@@ -258,7 +259,8 @@ export interface Client {
   submitSealed(payload: Payload, namespace?: number): Promise<Submitted>;
   /**
    * Waits until a sealed transaction is final and the validators' answers have opened it, or have made it void. If this
-   * client has sealed the payload again for a new validator set, the call waits for the new envelope.
+   * client has sealed the payload again for a new validator set, the call waits for the new envelope. The calls of one
+   * client download each answer once, and the client keeps about 8 MiB of recent answers at most.
    *
    * @example
    * const sealed = await client.submitSealed("sell 2 at 99", 7);

@@ -17,13 +17,18 @@ import {
   type TransactionSerialized,
 } from "viem";
 import { doubled } from "@/lib/base/doubled";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { Client } from "./api";
 import { RoundtableError } from "./error";
-import { pause } from "./retry";
+import { hasCode, pause } from "./retry";
 import { evmOf } from "./viemEndpoint";
 
 type Rpc = EIP1193RequestFn<
-  [...PublicRpcSchema, { Method: "roundtable_settledHeight"; Parameters?: undefined; ReturnType: Hex }]
+  [
+    ...PublicRpcSchema,
+    { Method: "roundtable_settledHeight"; Parameters?: undefined; ReturnType: Hex },
+    { Method: "roundtable_getBridge"; Parameters?: undefined; ReturnType: { isFrozen: boolean } | null },
+  ]
 >;
 
 interface Sending {
@@ -69,8 +74,25 @@ export function createSender(client: Client, rpc: Rpc, timeoutMs = WAIT_MS) {
 }
 
 async function execute(sending: Sending): Promise<RpcTransactionReceipt> {
+  const evm = evmOf(await sending.client.getTable());
+  if (evm.l1 === undefined) return sealAndWait(sending, evm);
+  const isFrozen = async () => (await sending.rpc({ method: "roundtable_getBridge" }))?.isFrozen === true;
+  if (await isFrozen()) throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
+  return sealAndWait(sending, evm).catch(async (fault: unknown) => {
+    if (hasCode(fault, "pruned") || !(await isFrozen().catch(() => false))) throw fault;
+    // After a timeout, the transaction may be in one of the last blocks.
+    const hash = keccak256(sending.raw);
+    const receipt = await sending.rpc({ method: "eth_getTransactionReceipt", params: [hash] });
+    if (receipt !== null) return receipt;
+    throw new RoundtableError(CHAIN_ENDED.code, `${hash} was not executed, but may be public: ${CHAIN_ENDED.detail}`);
+  });
+}
+
+async function sealAndWait(
+  sending: Sending,
+  { namespace, rules }: ReturnType<typeof evmOf>,
+): Promise<RpcTransactionReceipt> {
   const { client, rpc, raw, waitMs } = sending;
-  const { namespace, rules } = evmOf(await client.getTable());
   await awaitTurn(sending);
   await checkExecutable(sending);
   const hash = keccak256(raw);

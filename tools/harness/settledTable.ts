@@ -26,7 +26,11 @@ export const DEADLINE_SECONDS = 3_600;
 export type SettledTable = Awaited<ReturnType<typeof startSettledTable>>;
 
 /** Resolves when the first committee has formed. No relayer runs, so the portal is not deployed. */
-export async function startSettledTable(seats: number, onEnd: (end: () => Promise<void>) => void) {
+export async function startSettledTable(
+  seats: number,
+  onEnd: (end: () => Promise<void>) => void,
+  ...genesisArgs: readonly string[]
+) {
   const workspace = openWorkspace("settled");
   const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
   onEnd(() => workspace.close().then(server.stop));
@@ -43,7 +47,7 @@ export async function startSettledTable(seats: number, onEnd: (end: () => Promis
   );
   const options = ["--preset=fast", "--evm", `--l1-chain-id=${L1_CHAIN_ID}`, `--l1-deadline=${DEADLINE_SECONDS}`];
   const genesis = [...programArgs("lib/cli/commands/genesis.ts"), pathOf("table.json"), ...founders, ...options];
-  expect(await workspace.start(process.execPath, genesis).ended).toBe(0);
+  expect(await workspace.start(process.execPath, [...genesis, ...genesisArgs]).ended).toBe(0);
 
   const { roomCode } = JSON.parse(readFileSync(pathOf("table.json"), "utf8"));
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;

@@ -6,6 +6,7 @@ import { sign } from "ox/Secp256k1";
 import { toHex } from "ox/Signature";
 import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
 import { messageOf } from "@/lib/base/messageOf";
+import { refuseIfEnded } from "@/lib/evm/rpc/ended";
 import { refused } from "@/lib/evm/rpc/errors";
 import { invalid, type Methods, parseAddress, parseData, parseRecord } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
@@ -20,7 +21,10 @@ export function accountMethods(server: Extended, send: (raw: Hex) => Promise<Hex
   return {
     eth_accounts: () => [...KEYS.keys()],
     eth_requestAccounts: () => [...KEYS.keys()],
-    eth_sendTransaction: ([request]) => send(signed(request)),
+    eth_sendTransaction([request]) {
+      refuseIfEnded(server.chain);
+      return send(signed(request));
+    },
     eth_signTransaction: ([request]) => signed(request),
     eth_sign: ([address, message]) => signHash(address, messageHash(parseData(message, "message"))),
     personal_sign: ([message, address]) => signHash(address, messageHash(parseMessage(message))),

@@ -2,6 +2,7 @@
 import type { Hex } from "ox/Hex";
 import type { Derived } from "@/lib/evm/chain/types";
 import { SKIP_TEXTS } from "@/lib/evm/rpc/admission";
+import { refuseIfEnded } from "@/lib/evm/rpc/ended";
 import { refused } from "@/lib/evm/rpc/errors";
 import { bytesOf, parseData } from "@/lib/evm/rpc/params";
 import type { Extended } from "@/lib/evm/rpc/rpc";
@@ -16,7 +17,7 @@ const SETTLE_WAIT_MS = 20_000;
 /** A fault that begins during a wait ends it, but no event tells of that. */
 const LOOK_MS = 100;
 
-export function createAutomine({ pool }: Pick<Extended, "pool">, holding?: () => Holding) {
+export function createAutomine({ chain, pool }: Pick<Extended, "chain" | "pool">, holding?: () => Holding) {
   const waits = createWaits();
   /** For each awaited transaction that is in no block, the error to give if the pool drops it. */
   const faults = new Map<Hex, string>();
@@ -45,8 +46,9 @@ export function createAutomine({ pool }: Pick<Extended, "pool">, holding?: () =>
     const isOver = await waits.until(() => hasLeft() || isDelayed(hash), AUTOMINE_WAIT_MS);
     const fault = faults.get(hash);
     faults.delete(hash);
-    if (isOver && hasLeft() && fault !== undefined) throw refused(fault);
-    return hash;
+    if (!isOver || !hasLeft() || fault === undefined) return hash;
+    refuseIfEnded(chain);
+    throw refused(fault);
   }
 
   const pooled = () => pool.content().map(({ transaction }) => transaction.hash);

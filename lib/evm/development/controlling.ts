@@ -2,6 +2,7 @@
 import { toHex } from "@/lib/base/bytes";
 import { type BalanceControl, type Control, controlPayload } from "@/lib/evm/chain/controls";
 import type { Derived } from "@/lib/evm/chain/types";
+import { hasEnded, refuseIfEnded } from "@/lib/evm/rpc/ended";
 import { invalidParams, refused, unavailable } from "@/lib/evm/rpc/errors";
 import { randomBytes } from "@/lib/evm/rpc/params";
 import { newSalt } from "@/lib/evm/rpc/pool";
@@ -20,6 +21,7 @@ export function createControlling(server: Omit<Extended, "pool" | "methods">) {
   const outcomes = new Map<string, string | null | undefined>();
 
   const submit: SubmitControl = async (control) => {
+    refuseIfEnded(chain);
     if (!chain.genesis.params.rules?.development)
       throw refused("this table's genesis does not allow blocks on request or time travel; start a new devnet");
     const tag = toHex(randomBytes(8));
@@ -30,8 +32,11 @@ export function createControlling(server: Omit<Extended, "pool" | "methods">) {
       if (reason) throw refused(`the table refused the request: ${reason}`);
       const isDone = () =>
         Boolean(outcomes.get(tag)) || (outcomes.get(tag) === null && chain.steering().owedBlocks === 0);
-      if (!(await waits.until(isDone, CONTROL_WAIT_MS)))
+      await waits.until(() => isDone() || hasEnded(chain), CONTROL_WAIT_MS);
+      if (!isDone()) {
+        refuseIfEnded(chain);
         throw unavailable(`the request was not carried out within ${CONTROL_WAIT_MS / 1000} s, but may still be`);
+      }
       const refusal = outcomes.get(tag);
       if (refusal) throw invalidParams(refusal);
     } finally {

@@ -16,7 +16,7 @@ export function statusOf(node: Node): ExecutorStatus {
   const [certified, download] = [certificateOf(certifier), joining?.download ?? null];
   const oldest = certifier?.certified && wholeStates(certifier.states)[0];
   const hasGivenUp = phase.type === "too-large";
-  const bridge = node.hasCaughtUp ? certifier?.chain.bridge() : null;
+  const bridge = certifier?.chain.bridge();
   return {
     // E19: a peer that loads any of the kept states needs the table blocks after it.
     keepFrom: oldest ? oldest.state.tableHeight + 1 : 0,
@@ -30,7 +30,8 @@ export function statusOf(node: Node): ExecutorStatus {
       isEqual ? [] : [{ signingKey, tableHeight }],
     ),
     divergedAt: node.divergedAt,
-    ...(bridge && { bridge, settledFrom: bridge.settledFrom }),
+    ...(node.hasCaughtUp && bridge && { bridge, settledFrom: bridge.settledFrom }),
+    ...(bridge?.isFrozen && { hasEnded: true }),
   };
 }
 

@@ -84,4 +84,6 @@ export interface ExecutorStatus extends ExecutionProgress {
   readonly divergedAt: number | null;
   /** Present on a chain with a Layer 1, once the executor has caught up. */
   readonly bridge?: BridgeView;
+  /** Present if the portal is frozen. A freeze is permanent, so the executor need not have caught up. */
+  readonly hasEnded?: true;
 }

@@ -16,7 +16,6 @@ const FEE_CAP_MIN = 7n;
 
 /** Recovers the sender last, because that takes most of the time. @throws RpcError */
 export function admit(chain: EvmChain, raw: Bytes): { readonly signed: SignedTransaction; readonly fields: Fields } {
-  if (chain.bridge()?.isFrozen) throw refused("the portal is frozen, so this chain has ended; escape on the Layer 1");
   // A transaction with blobs is also too large, but a smaller one would not help. Only the derivation makes deposits.
   if (raw[0] === BLOB_TYPE || isDeposit(raw)) throw refused("transaction type not supported");
   if (raw.length > TRANSACTION_BYTES_MAX)

@@ -8,6 +8,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import type { Derived, EvmChain, Storage } from "@/lib/evm/chain/types";
 import type { SignedTransaction } from "@/lib/evm/engine/types";
 import { admit, SKIP_TEXTS } from "./admission";
+import { ended, hasEnded, refuseIfEnded } from "./ended";
 import { CODES, RpcError, refused } from "./errors";
 import { checkEntry, createHeld, type Entry, entryOf, type Held } from "./held";
 import { LARGE_SUBMISSION_MIN, POOL_LIFETIME_MS, RETRY_MS_MIN } from "./limits";
@@ -95,6 +96,7 @@ export function openPool(deps: PoolDeps, events: PoolEvents): Pool {
     closed: false,
   };
   for (const entry of pool.rows.found.splice(0)) insert(pool, entry);
+  dropIfEnded(pool);
   const sweepTimer = setInterval(() => sweep(pool), RETRY_MS_MIN);
   return {
     add: (raw) => add(pool, raw),
@@ -139,6 +141,7 @@ function contentOf(held: Held): ReturnType<Pool["content"]> {
 
 function add(pool: PoolState, raw: Bytes): Promise<Hex> {
   const { chain } = pool.deps;
+  refuseIfEnded(chain);
   const refusal = pool.deps.refusal?.();
   if (refusal !== undefined) throw refused(`the table refused the transaction: ${refusal}`);
   const { signed, fields } = admit(chain, raw);
@@ -184,6 +187,7 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
     if (entry) remove(pool, entry);
     else touch(pool, from);
   }
+  dropIfEnded(pool);
   for (const { transaction, reason } of skipped) {
     const entry = held.get(transaction.hash);
     if (entry === undefined) continue;
@@ -191,6 +195,10 @@ function onDerived(pool: PoolState, { blocks, skipped }: Derived): void {
     if (fault === null) touch(pool, entry.from);
     else drop(pool, entry, fault);
   }
+}
+
+function dropIfEnded(pool: PoolState): void {
+  if (hasEnded(pool.deps.chain)) for (const entry of [...pool.held.all()]) drop(pool, entry, ended().message);
 }
 
 /** Notices what no event reports: the end of a pause, a lower base fee, a nonce that EIP-7702 has used, a loss, old age. */

@@ -5,6 +5,7 @@ import { Damage } from "@/lib/evm/engine/damage";
 import { callMethods } from "./calls";
 import { catchingUp, needsNewestBlock } from "./catchingUp";
 import { type CertifiedStates, certifiedMethods } from "./certified";
+import { hasEnded } from "./ended";
 import { CODES, RpcError, refused } from "./errors";
 import { feeMethods } from "./fees";
 import { createFilters } from "./filters";
@@ -86,7 +87,8 @@ export function createRpc(deps: RpcDeps): Rpc {
   function lookup(own: Methods, name: string) {
     if (closed) throw refused("the server is closing");
     const method = [own, extension?.methods ?? {}, shared].find((methods) => Object.hasOwn(methods, name))?.[name];
-    if (method === undefined || deps.isCurrent()) return method;
+    // A chain that has ended has its last block, even if no validator is left to catch up with.
+    if (method === undefined || deps.isCurrent() || hasEnded(chain)) return method;
     return (params: readonly unknown[]) => {
       if (needsNewestBlock({ method: name, params }, chain.head().number)) throw catchingUp();
       return method(params);

@@ -149,7 +149,8 @@ async function handle(state: State, text: string, socket: number | null, name?: 
   const { thread, pace } = state;
   if (thread === null) return refuseAll(text, obstacleOf(state) ?? catchingUp());
   state.openRequests++;
-  const mayAnswer = pace.isCurrent() || !requestsIn(text).some((each) => needsNewestBlock(each, thread.headNumber()));
+  const isLevel = pace.isCurrent() || statusOf(state)?.hasEnded === true;
+  const mayAnswer = isLevel || !requestsIn(text).some((each) => needsNewestBlock(each, thread.headNumber()));
   const isCurrent = await pace.wait(mayAnswer ? SETTLE_MS : CATCH_UP_MS, () => state.thread !== thread);
   const isWanted = socket === null || state.clients.has(socket);
   const response =

@@ -141,7 +141,7 @@ export function openTab(page: Window & typeof globalThis, roomCode: string): Tab
     ...controls
   } = openControls(page, session, practice, devnet, ethereum.store);
   const exportTrace = () => traceTextOf({ session, roomCode, history: timeTravel.history });
-  page.roundtable = { ...createApi(session, pageFaults, ethereum.provider), exportTrace };
+  page.roundtable = { ...createApi(session, pageFaults, ethereum.provider, ethereum.hasEnded), exportTrace };
   const stops = [
     ethereum.close,
     holdFailures(controls.lab, timeTravel.walk),

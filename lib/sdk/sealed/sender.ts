@@ -4,6 +4,7 @@
  * wait meanwhile, so that they do not overtake the replacements.
  */
 import { remember } from "@/lib/base/recent";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import { ANSWERS_NAMESPACE } from "@/lib/protocol/chain/envelopeTags";
 import type { ChainConfig } from "@/lib/protocol/chain/genesis";
 import type { Header } from "@/lib/protocol/chain/header";
@@ -14,7 +15,7 @@ import { type CurrentSetDeps, createCurrentSet } from "@/lib/sdk/currentSet";
 import { RoundtableError } from "@/lib/sdk/error";
 import { malformed } from "@/lib/sdk/refusals";
 import { LIST_MAX } from "@/lib/sdk/responses";
-import { pause, waitAfter } from "@/lib/sdk/retry";
+import { hasCode, pause, waitAfter } from "@/lib/sdk/retry";
 import { type SubmitDeps, submitOne } from "@/lib/sdk/submit";
 import type { Transport } from "@/lib/sdk/transport";
 import type { Submitted } from "@/lib/sdk/values";
@@ -79,7 +80,11 @@ export function createSender(deps: SenderDeps): Sender {
     polling: null,
   };
   return {
-    submit: (plain) => submit(state, plain, null),
+    submit: (plain) =>
+      submit(state, plain, null).catch(async (fault: unknown) => {
+        if (!hasCode(fault, "stale") || !(await hasChainEnded(deps, plain))) throw fault;
+        throw new RoundtableError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
+      }),
     async successorOf(id) {
       const isUnsettled = (): boolean => state.pending.has(id) || state.voided.has(id);
       // A check that is already running may have read its blocks before the envelope was final, and may not retry.
@@ -100,6 +105,17 @@ export function createSender(deps: SenderDeps): Sender {
       state.polling = null;
     },
   };
+}
+
+const ENDED_RESPONSE_MS = 2_000;
+
+/** If the validators have left after a freeze, the head is stale for ever, and the gateway gets no envelope to refuse. */
+async function hasChainEnded({ table, transport }: SenderDeps, { namespace }: Transaction): Promise<boolean> {
+  const { evm } = table.params;
+  if (evm?.l1 === undefined || evm.namespace !== namespace) return false;
+  const request = { jsonrpc: "2.0", id: 1, method: "roundtable_getBridge", params: [] };
+  const response = await transport.post("rpc", request, Date.now() + ENDED_RESPONSE_MS).catch(() => null);
+  return Object(response).result?.isFrozen === true;
 }
 
 /** @param former the void envelope that the new one replaces */

@@ -7,6 +7,7 @@
 
 import type { EthereumProvider } from "@/lib/port/ethereum";
 import { EVENTS_PER_RESPONSE_MAX } from "@/lib/port/port";
+import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { BlockId, Height, NetworkId, Seat, TxId } from "@/lib/protocol/chain/ids";
 import type { BlockDetail } from "@/lib/protocol/chain/proof";
 import { currentRound, type Phase, phaseOf } from "@/lib/trace/phase";
@@ -52,6 +53,7 @@ export interface RoundtableApi {
    * @throws `pool-full` if the mempool has no room. Retry after the next block.
    * @throws `storage-full` if the browser's storage is nearly full.
    * @throws `log-full` if the table's log has reached its maximum size.
+   * @throws `chain-ended` if the namespace is that of an Ethereum chain whose portal is frozen.
    * @throws `not-submitter` if the table has `submitters`, and this tab has no seat or is about to lose its seat.
    * @throws `paused` if the validator is paused.
    */
@@ -273,18 +275,25 @@ export function createApi(
   ),
   ethereum: RoundtableApi["ethereum"] = () =>
     Promise.reject(new NodeError("no-ethereum", "this tab has no Ethereum node")),
+  hasChainEnded = (): boolean => false,
 ): SessionApi {
+  function parseSubmission(payload: string | Uint8Array, namespace: number) {
+    const given = { payload: parsePayload(payload), namespace: parseNamespace(namespace) };
+    if (hasChainEnded() && given.namespace === session.store.getState().view.table?.params.evm?.namespace)
+      throw new NodeError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
+    return given;
+  }
   return {
     status: () => statusOf(session.store.getState()),
     view: () => session.store.getState().view,
     async submit(payload, namespace = 0) {
       // A wrong argument is named also where there is no validator to ask.
-      const given = { payload: parsePayload(payload), namespace: parseNamespace(namespace) };
+      const given = parseSubmission(payload, namespace);
       const { txId, duplicate } = await session.node().ask({ type: "submit", ...given, salt: NO_SALT });
       return { id: txId, duplicate };
     },
     async submitSealed(payload, namespace = 0) {
-      const given = { payload: parsePayload(payload), namespace: parseNamespace(namespace) };
+      const given = parseSubmission(payload, namespace);
       const { txId } = await ownEnvelopesOf(session).submit({ ...given, salt: new Uint8Array(0) });
       return { id: txId };
     },

@@ -222,7 +222,7 @@ function onStatus(node: Running, status: ExecutorStatus): void {
   const { snapshot, firstBlock, divergedAt, differing, certified, bridge } = status;
   show(node, {
     ...(bridge && { settledFrom: bridge.settledFrom }),
-    ...(bridge?.isFrozen && { hasEnded: true }),
+    ...(status.hasEnded && { hasEnded: true }),
     snapshot,
     firstBlock,
     divergedAt: divergedAt ?? node.store.getState().divergedAt,

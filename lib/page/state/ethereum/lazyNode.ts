@@ -11,6 +11,8 @@ export interface LazyNode {
   readonly store: StoreApi<EthereumNode | null>;
   /** Waits for the genesis. @throws NodeError `no-ethereum` */
   provider(): Promise<EthereumProvider>;
+  /** False until the node has loaded and has seen that the portal is frozen. */
+  hasEnded(): boolean;
   close(): void;
 }
 
@@ -65,6 +67,7 @@ export function watchForEthereum(
       if (typeof node === "string") throw new NodeError("no-ethereum", node);
       return node.provider;
     },
+    hasEnded: () => store.getState()?.store.getState().hasEnded === true,
     close() {
       isClosed = true;
       stop();
