@@ -123,3 +123,24 @@ test("after an amendment that keeps the validator set, the client verifies an ol
   await client.getBlock({ height: 1 });
   expect(paths).toContain("headers");
 });
+
+test.for(["getTable", "getBlocks"] as const)(
+  "concurrent calls of %s request the changes no more often than one call",
+  async (method) => {
+    const chain = await unsealed();
+    await chain.amend({ maxTxBytes: 100_000 });
+    await chain.replace(3);
+    await chain.add([txOf("after")]);
+    async function requestsOf(calls: number): Promise<number> {
+      const { gateway, client } = serve(chain);
+      let requests = 0;
+      gateway.change = (path, response) => {
+        if (path === "seats") requests++;
+        return response;
+      };
+      await Promise.all(Array.from({ length: calls }, () => client[method]()));
+      return requests;
+    }
+    expect([await requestsOf(1), await requestsOf(8)]).toEqual([2, 2]);
+  },
+);
