@@ -23,7 +23,7 @@ function makeSample() {
   // Without the variables of the npm that runs the tests.
   const outer = Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$)/i.test(name));
   const own = { TSX_TSCONFIG_PATH: join(ROOT, "tsconfig.json"), npm_config_cache: join(home, "cache") };
-  const env = { ...Object.fromEntries(outer), ...own } as NodeJS.ProcessEnv;
+  const env: NodeJS.ProcessEnv = { ...Object.fromEntries(outer), ...own, NODE_ENV: "test" };
   const npm = (folder: string, args: string): string =>
     execSync(`npm ${args} --offline --no-update-notifier 2>&1`, { cwd: join(home, folder), env, encoding: "utf8" });
   return { home, manifest, npm };
