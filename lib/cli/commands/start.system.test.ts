@@ -1,12 +1,16 @@
-/** The messages of a server that cannot start. Every e2e test covers the working case. */
+/** The messages of a server that cannot start, and the end of a test's server. Every e2e test covers the working case. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
+import { OWNED_FOLDER_VARIABLE, OWNED_VARIABLE } from "@/lib/base/owned";
 import { withVariable } from "@/lib/cli/shellHints";
 import { programArgs, ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import { listenLocally } from "@/lib/network/testing/loopback";
+import { startProcess } from "@/tools/harness/process";
 
 test("if its port is in use, the server exits with 1 and suggests another port", async () => {
   const holder = createServer();
@@ -41,6 +45,15 @@ test("if DATABASE_URL does not lead to a database, the server exits with 1 and n
   expect(code).toBe(1);
   expect(complaint).toMatch(/^DATABASE_URL: .+\n$/);
   other.close();
+});
+
+test("a test's server deletes its folder when its standard input closes, as it does if the test is killed", async () => {
+  const folder = testFolder();
+  const owned = { [OWNED_VARIABLE]: "1", [OWNED_FOLDER_VARIABLE]: folder };
+  const env = { PORT: "0", HOSTNAME: "127.0.0.1", STUN_PORT: "0", GATEWAY_PORT: "0", ...owned };
+  const server = startProcess(process.execPath, programArgs("lib/cli/commands/start.ts"), { cwd: folder, env });
+  server.child.stdin?.end();
+  expect([await server.ended, existsSync(folder)]).toEqual([0, false]);
 });
 
 async function start(
