@@ -75,7 +75,7 @@ class StillSealed extends RoundtableError {}
  * @param untilMs gives the time until which the reader polls for a block that is not final yet
  * @param read the kept blocks by height; the caller deletes those that it no longer needs
  */
-export function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new Map<number, Block>()): AnswersAt {
+function pagedAnswers(deps: BlocksDeps, untilMs: () => number, read = new Map<number, Block>()): AnswersAt {
   return pollAnswers(untilMs, async (height) => {
     if (!read.has(height)) for (const [at, block] of await readAnswers(deps, height)) read.set(at, block);
     return read.get(height);
