@@ -8,11 +8,15 @@ import { type CardProps, DIGITS, OrderButton } from "./parts";
 /** On a phone, the button that freezes the portal is a screen further down. */
 const reveal = (notice: HTMLElement | null): void => void notice?.scrollIntoView({ block: "nearest" });
 
+const LACKS_STATE =
+  " This tab cannot read that output's state. If no gateway has it, start one from a validator's copy, which the command roundtable snapshot copy makes.";
+
 export function Exits({ bridge, reading: { escapable, refundable, withdrawals } }: CardProps) {
   const mayClaim = withdrawals.some(({ stage }) => stage === "settled");
   const isOwed = escapable !== 0n || refundable > 0n || mayClaim;
   const next = bridge.isPractice ? "" : " Escape with the SDK's escapeBalance and refundDeposits.";
-  const text = `The portal pays the L2 balances of its last output, and returns later deposits.${isOwed ? next : " It owes this account nothing more."}`;
+  const lacking = escapable === null ? LACKS_STATE : "";
+  const text = `The portal pays the L2 balances of its last output, and returns later deposits.${isOwed ? next : " It owes this account nothing more."}${lacking}`;
   return (
     <div ref={reveal} className="scroll-mt-4">
       <EndedNotice text={text}>

@@ -18,7 +18,7 @@ export const SUMMARIES = {
   tables: "Lists or deletes the tables that a gateway stores, also while the gateway runs.",
   backup: "Copies the data folder of a gateway, also while the gateway runs.",
   snapshot:
-    "Saves the certified state of an Ethereum chain in a file, verifies the file, or restores a gateway from it.",
+    "Saves the certified state of an Ethereum chain in a file, verifies the file, or restores a gateway from it. Also copies a validator's chain for a gateway.",
   submit: "Submits each line of standard input to a table as a transaction.",
   follow: "Prints a table's transactions as they become final.",
   verify: "Verifies a transaction's receipt or proof file, normally without a server.",

@@ -32,7 +32,7 @@ export async function freezePortal(client: Client, parameters: PortalParameters)
  *
  * @param client A client of the L1.
  * @returns The hash of the transaction, or null if the account has no balance or has escaped before.
- * @throws Error if the portal is not frozen
+ * @throws Error if the portal is not frozen, or if the node lacks that output's state, which `roundtable snapshot copy` gets from a validator
  */
 export async function escapeBalance(
   client: Client,

@@ -16,7 +16,7 @@ test("after a freeze, a gateway tells each sender that the chain has ended", {
   tags: "long",
   timeout: 300_000,
 }, async () => {
-  const table = await startSettledTable(4, onTestFinished, "--param=sealedMax=16");
+  const table = await startSettledTable(4, onTestFinished, { genesis: ["--param=sealedMax=16"] });
   const { l1, l2, portal, gatewayUrl: url, roomCode } = table;
   const options = { url, table: roomCode, allowUnknownNetwork: true };
   const client = createClient(options);

@@ -25,11 +25,14 @@ export const DEADLINE_SECONDS = 3_600;
 
 export type SettledTable = Awaited<ReturnType<typeof startSettledTable>>;
 
-/** Resolves when the first committee has formed. No relayer runs, so the portal is not deployed. */
+/**
+ * Resolves when the first committee has formed. No relayer runs, so the portal is not deployed.
+ * @param more further arguments of these commands
+ */
 export async function startSettledTable(
   seats: number,
   onEnd: (end: () => Promise<void>) => void,
-  ...genesisArgs: readonly string[]
+  more: { readonly genesis?: readonly string[]; readonly validator?: readonly string[] } = {},
 ) {
   const workspace = openWorkspace("settled");
   const server = await serveSignaling(`Basic ${btoa("ada:lemons")}`);
@@ -47,12 +50,14 @@ export async function startSettledTable(
   );
   const options = ["--preset=fast", "--evm", `--l1-chain-id=${L1_CHAIN_ID}`, `--l1-deadline=${DEADLINE_SECONDS}`];
   const genesis = [...programArgs("lib/cli/commands/genesis.ts"), pathOf("table.json"), ...founders, ...options];
-  expect(await workspace.start(process.execPath, [...genesis, ...genesisArgs]).ended).toBe(0);
+  genesis.push(...(more.genesis ?? []));
+  expect(await workspace.start(process.execPath, genesis).ended).toBe(0);
 
   const { roomCode } = JSON.parse(readFileSync(pathOf("table.json"), "utf8"));
   const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
   const processes = createPeerProcesses(workspace);
   const common = ["--no-webrtc", "--genesis", pathOf("table.json"), "--l1-url", endpoint.url, "--l1-depth", "0"];
+  common.push(...(more.validator ?? []));
   const startValidator = (name: string) => processes.validator(name, link, ...common, "--key", pathOf(`${name}.key`));
   const validators = names.map(startValidator);
   await Promise.all(validators.map((each) => each.until("the room", () => each.of("joined").length)));
@@ -69,7 +74,7 @@ export async function startSettledTable(
       () => null,
     ),
   );
-  const urls = { l1Url, l2Url, gatewayUrl, roomCode: String(roomCode) };
+  const urls = { l1Url, l2Url, gatewayUrl, link, roomCode: String(roomCode) };
   return {
     ...urls,
     workspace,

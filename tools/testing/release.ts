@@ -13,7 +13,7 @@ export const RELEASE_FILES = {
   /** The bridge on anvil, on geth and in tabs. */
   bridge: [
     ...inFolder("lib/cli", "devnet/bridge devnet/bridgeExample validator/bridge"),
-    ...inFolder("lib/cli/relay", "exits handovers provider relay"),
+    ...inFolder("lib/cli/relay", "copiedState exits handovers provider relay"),
     ...specs("bridge"),
   ],
   /** The Ethereum chain's snapshots, pruning, sealing and explorer, with real processes and tabs. */

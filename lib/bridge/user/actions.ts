@@ -149,10 +149,9 @@ const proofAt = async (l2: Call, { l2BlockNumber }: PortalStatus, account: Hex, 
 
 /** What the newest output's root is the hash of, and proofs of these slots of the passer. */
 async function rootsAt({ l2 }: Chains, status: PortalStatus, slots: readonly Hex[]) {
-  const [{ storageHash, storageProof }, block] = await Promise.all([
-    proofAt(l2, status, PASSER.address, slots),
-    l2("eth_getBlockByNumber", [fromNumber(status.l2BlockNumber), false]),
-  ]);
+  // The proof comes first, because a node that lacks this state says in its error how to get it.
+  const { storageHash, storageProof } = await proofAt(l2, status, PASSER.address, slots);
+  const block = await l2("eth_getBlockByNumber", [fromNumber(status.l2BlockNumber), false]);
   const { stateRoot, hash } = block as { stateRoot: Hex; hash: Hex };
   const roots = { version: ZERO, stateRoot, messagePasserStorageRoot: storageHash, latestBlockhash: hash };
   return { roots, storageProof };

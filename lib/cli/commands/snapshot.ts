@@ -1,4 +1,7 @@
-/** `roundtable snapshot`: saves the certified state of an Ethereum chain, verifies such a file, or restores a gateway from it. */
+/**
+ * `roundtable snapshot`: saves the certified state of an Ethereum chain, verifies such a file, or restores a gateway from it.
+ * It also copies a validator's chain for a gateway.
+ */
 import { parseArgs } from "node:util";
 import { err, ok, type Result } from "@/lib/base/result";
 import { countOf } from "@/lib/base/words";
@@ -6,11 +9,12 @@ import { attemptParse } from "@/lib/cli/arguments";
 import { clientOptionsOf, KEY_VARIABLE } from "@/lib/cli/client/options";
 import { interrupted, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
+import { type CopyWanted, copyChain } from "@/lib/cli/snapshot/copy";
 import { laterWarning } from "@/lib/cli/snapshot/later";
 import { type Restored, restoreSnapshot } from "@/lib/cli/snapshot/restore";
 import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { type Written, writeSnapshot } from "@/lib/cli/snapshot/write";
-import { readNetwork } from "@/lib/cli/tableOptions";
+import { readNetwork, readTable } from "@/lib/cli/tableOptions";
 import { connect, TIMEOUT_MS } from "@/lib/sdk/connection";
 import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 
@@ -18,7 +22,7 @@ const DATA = ".data/gateway";
 
 const USAGE = helpText(
   "snapshot",
-  "write|verify|restore FILE [options]",
+  "write|verify|restore FILE [options], or copy FOLDER [options]",
   [
     [
       "write FILE",
@@ -29,13 +33,18 @@ const USAGE = helpText(
       "restore FILE",
       "verify the file, and make it the chain of a stopped gateway, validator, observer or devnet that has none",
     ],
-    ["--room <text>", "with write: room code or link of the table (required)"],
+    [
+      "copy FOLDER",
+      "copy the chain in a stopped validator's data folder for a new gateway, which can then prove escapes from the bridge",
+    ],
+    ["--room <text>", "with write: room code or link of the table; with copy: its link (required)"],
+    ["--block <number>", "with copy: the Ethereum block whose state the copy must have (required)"],
     ["--server <url>", "with write: URL of the gateway (default: the link's server, or http://localhost:3000)"],
     [
       "--network <id>",
       "with verify and restore: network that the file must belong to; a link, or the part after its #",
     ],
-    ["--data <text>", `with restore: the data folder of that node (default ${DATA})`],
+    ["--data <text>", `with restore: the data folder of that node; with copy: a new folder (default ${DATA})`],
     ["--genesis <file>", "with restore: restore for the table that `genesis --from` has made of this snapshot"],
     ["--json", "print the result as JSON"],
     ...KEY_VARIABLE,
@@ -47,6 +56,7 @@ const ACTIONS = {
   write: { options: ["room", "server"], done: "Saved" },
   verify: { options: ["network"], done: "Verified" },
   restore: { options: ["network", "data", "genesis"], done: "Restored" },
+  copy: { options: ["room", "block", "data"], done: "Copied" },
 };
 
 interface Wanted {
@@ -57,9 +67,15 @@ interface Wanted {
   work(): Promise<Snapshot & Partial<Written & Restored>>;
 }
 
-process.exitCode = await runCommand({ usage: USAGE, read, run });
+type WantedCopy = CopyWanted & Pick<Wanted, "json">;
 
-function read(args: readonly string[]): Result<Wanted, string> {
+process.exitCode = await runCommand({
+  usage: USAGE,
+  read,
+  run: (wanted) => ("work" in wanted ? run(wanted) : runCopy(wanted)),
+});
+
+function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
   const text = { type: "string" } as const;
   const options = {
     room: text,
@@ -67,18 +83,21 @@ function read(args: readonly string[]): Result<Wanted, string> {
     network: text,
     data: text,
     genesis: text,
+    block: text,
     json: { type: "boolean" },
   } as const;
   const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
   if (!parsed.ok) return parsed;
   const { json = false, ...values } = parsed.value.values;
   const [action = "no action", path, ...rest] = parsed.value.positionals;
-  if (action !== "write" && action !== "verify" && action !== "restore")
-    return err(`got ${action}, want write, verify or restore`);
-  if (!path || rest.length > 0) return err(`got ${path ? rest.length + 1 : "no"} files, want one`);
+  if (action !== "write" && action !== "verify" && action !== "restore" && action !== "copy")
+    return err(`got ${action}, want write, verify, restore or copy`);
+  if (!path || rest.length > 0)
+    return err(`got ${path ? rest.length + 1 : "no"} ${action === "copy" ? "folders" : "files"}, want one`);
   const foreign = Object.keys(values).find((name) => !ACTIONS[action].options.includes(name));
   if (foreign !== undefined) return err(`got --${foreign}, which is no option of ${action}`);
   const { room, server = "", data = DATA } = values;
+  if (action === "copy") return readCopy({ from: path, data, json }, room, values.block);
   if (action === "write") {
     if (room === undefined) return err("missing required option --room: room code or link of the table");
     const client = clientOptionsOf({ room, server }, process.env.ROUNDTABLE_KEY, createWaitLog());
@@ -94,6 +113,32 @@ function read(args: readonly string[]): Result<Wanted, string> {
       ? verifySnapshot(path, network.value)
       : restoreSnapshot(path, network.value, data, successor.value?.genesis);
   return ok({ action, json, work, isUnchecked: network.value === null && successor.value === undefined });
+}
+
+function readCopy(
+  given: Pick<WantedCopy, "from" | "data" | "json">,
+  room: string | undefined,
+  block: string | undefined,
+): Result<WantedCopy, string> {
+  if (room === undefined) return err("missing required option --room: link of the table");
+  const table = readTable({ room, server: "" });
+  if (!table.ok) return table;
+  const { roomCode, networkId } = table.value;
+  if (networkId === null) return err("got --room without a network ID, want the table's whole link, in quotes");
+  if (block === undefined) return err("missing required option --block: the L2 block of the portal's last output");
+  if (!/^\d{1,15}$/.test(block)) return err(`got --block ${block}, want a whole number`);
+  return ok({ ...given, roomCode, networkId, block: Number(block) });
+}
+
+async function runCopy(wanted: WantedCopy): Promise<number> {
+  const { json, networkId, data } = wanted;
+  const { oldestState, head, file } = await copyChain(wanted);
+  const lines = [
+    `${ACTIONS.copy.done} the states of Ethereum blocks ${oldestState} to ${head} into ${file}.`,
+    `Start the validator again, and then a gateway with the same --room and with --data ${data}.`,
+  ];
+  console.log(json ? JSON.stringify({ networkId, oldestState, blockNumber: head, file }) : lines.join("\n"));
+  return 0;
 }
 
 /** Prints each new reason for a retry. */

@@ -22,6 +22,7 @@ import {
   quantity,
 } from "./params";
 import type { Pool } from "./pool";
+import { stateToProve } from "./provenState";
 
 export interface TableReader {
   /** The table's receipt (JSON) of one of its transactions; null if there is none. */
@@ -135,7 +136,7 @@ export function accountMethods(chain: EvmChain, pool: Pool): Methods {
       return quantity(block === "pending" ? pool.nextNonce(address) : engine.account(stateOf(block), address).nonce);
     },
     eth_getProof([value, keyList, block]) {
-      const [address, state] = [parseAddress(value), stateOf(block)];
+      const [address, state] = [parseAddress(value), stateToProve(chain, block)];
       const keys = parseList(keyList ?? [], "storageKeys", READ_SLOTS_MAX);
       const slots = keys.map(parseSlot);
       const account = engine.account(state, address);
