@@ -1,12 +1,12 @@
 /** The lock of a data folder, against real processes and threads. */
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { programArgs } from "@/lib/cli/tools";
-import { acquireLock } from "@/lib/validator/headless/fileLock";
+import { acquireLock, guardOf } from "@/lib/validator/headless/fileLock";
 import { openWorkspace, type Workspace } from "@/tools/harness/workspace";
 
 const HOLDER = programArgs("tools/checks/lockHolder.ts");
@@ -22,8 +22,8 @@ beforeEach(() => {
 });
 afterEach(() => workspace.close());
 
-async function startHolder() {
-  const holder = workspace.start(process.execPath, ["--expose-gc", ...HOLDER, path]);
+async function startHolder(...args: string[]) {
+  const holder = workspace.start(process.execPath, ["--expose-gc", ...HOLDER, path, ...args]);
   return { ...holder, said: await holder.until("its answer", () => holder.out[0]) };
 }
 
@@ -83,4 +83,11 @@ test("a note has the owner's process id and no third word, which release 1.7.0 w
 
 test("a lock in a missing folder fails with the system's error, not as blocked", async () => {
   await expect(acquireLock(join(folder, "missing", "lock"))).rejects.toMatchObject({ code: "ENOENT" });
+});
+
+test("a write-protected guard, which SQLite would lock for several owners, fails with the system's error", async () => {
+  for (const each of [workspace.folder, folder]) chmodSync(each, 0o777);
+  expect((await startHolder("unprivileged")).said).toBe("taken");
+  chmodSync(guardOf(path), 0o400);
+  expect((await startHolder("unprivileged")).said).toMatch(/^(EACCES|EPERM).*lock-guard/);
 });

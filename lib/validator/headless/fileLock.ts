@@ -57,6 +57,8 @@ async function lockGuard(path: string): Promise<Sqlite.Database | null> {
   try {
     guard = new Database(path);
     makePrivate(path);
+    // SQLite opens a write-protected file read-only. `begin immediate` then succeeds with a lock that any number can share.
+    accessSync(path, constants.W_OK);
     guard.exec("pragma journal_mode = MEMORY; begin immediate");
     return guard;
   } catch (fault) {
