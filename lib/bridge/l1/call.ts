@@ -4,6 +4,7 @@ import { isUrl, loginOf, secretsIn } from "@/lib/base/address";
 import { fromHex } from "@/lib/base/bytes";
 import { boundedJson, JSON_LIMITS, JsonOverLimit } from "@/lib/base/json";
 import { decoded } from "@/lib/base/pasted";
+import { responseText } from "@/lib/base/responseText";
 
 export type Call = (method: string, params?: readonly unknown[]) => Promise<unknown>;
 
@@ -122,19 +123,8 @@ function withReason(message: string, data: unknown): string {
 }
 
 /** Null if the body is no JSON. */
-async function answerOf({ body }: Response): Promise<Answer | null> {
-  if (body === null) return null;
-  const reader = body.getReader();
-  const decoder = new TextDecoder();
-  let [text, bytes] = ["", 0];
-  for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    bytes += part.value.length;
-    if (bytes > ANSWER_BYTES_MAX) {
-      await reader.cancel();
-      throw new Error(`the answer exceeds ${ANSWER_BYTES_MAX} bytes`);
-    }
-    text += decoder.decode(part.value, { stream: true });
-  }
+async function answerOf(response: Response): Promise<Answer | null> {
+  const text = await responseText(response, ANSWER_BYTES_MAX);
   try {
     return boundedJson(text, JSON_LIMITS.document) as Answer | null;
   } catch (fault) {

@@ -21,3 +21,14 @@ test.each<readonly [string, typeof fetch]>([
   await vi.advanceTimersByTimeAsync(10_000);
   expect(await response).toMatchObject({ ok: false, error: { code: "unreachable", retryable: true } });
 });
+
+test("a response is dropped at its limit in bytes", async () => {
+  const cancel = vi.fn();
+  const spaces = new Uint8Array(2 ** 20).fill(0x20);
+  let left = 32;
+  const body = new ReadableStream({ pull: (to) => (left-- > 0 ? to.enqueue(spaces) : to.close()), cancel });
+  const calls = createCalls("http://table.example", async () => new Response(body));
+  const response = await calls.signal("7QK4MZ2X" as RoomCode, { ...SIGNAL, messages: [...SIGNAL.messages] });
+  expect(response).toMatchObject({ error: { code: "unreachable", detail: "the answer exceeds 16777216 bytes" } });
+  expect(cancel).toHaveBeenCalled();
+});

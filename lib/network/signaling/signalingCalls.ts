@@ -2,7 +2,7 @@
  * The HTTP requests of the signaling client. Responses are validated like requests are on the server. A request without a
  * valid response results in the problem `unreachable`, which is retryable.
  */
-import { boundedJson, JSON_LIMITS } from "@/lib/base/json";
+
 import { messageOf } from "@/lib/base/messageOf";
 import { err, ok, type Result } from "@/lib/base/result";
 import { UNBOUNDED_LOG_VERSION } from "@/lib/protocol/chain/genesis";
@@ -21,6 +21,7 @@ import {
 } from "./messages";
 import { GENESIS_HEADER } from "./presence";
 import { type Problem, problemOf, problemSchema, type Refusal, refuse } from "./problem";
+import { responseJson } from "./responseJson";
 
 export interface SignalingCalls {
   /** @param reportsLinks whether the session will report its links */
@@ -53,7 +54,7 @@ export function createCalls(origin: string, fetch: typeof globalThis.fetch): Sig
     try {
       const [response, reply] = await inTime(async (signal) => {
         const response = await post(room, endpoint, body, { headers, signal });
-        return [response, boundedJson(await response.text(), JSON_LIMITS.message)] as const;
+        return [response, await responseJson(response)] as const;
       });
       if (response.ok) return ok(reply);
       const problem = parse(problemSchema, reply);
