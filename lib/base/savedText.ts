@@ -10,6 +10,7 @@ declare const TextDecoder: new (encoding: string) => { decode(bytes: Uint8Array)
 export const MIXED_ENCODINGS =
   "got UTF-8 mixed with UTF-16, as >> in a Windows shell can leave it: retype the appended lines, and save the file as UTF-8";
 const UNMARKED = "got text in UTF-16, want UTF-8: save the file as UTF-8";
+const UTF32 = "got text in UTF-32, want UTF-8: save the file as UTF-8";
 
 /** UTF-16 that was read as UTF-8: every other byte of ASCII text is zero. */
 const UTF16_AS_UTF8 = /(?:[\n\r -~]\0){2}/;
@@ -22,6 +23,10 @@ export const UTF8_AS_UTF16 = /[\u0a00\u0a0d]|[\u2020-\ufdff][\u0a20-\u0abf](?![\
 /** The text of a file, without its byte order mark. An error never quotes the file, which may hold a secret. */
 export function textOfFile(bytes: Uint8Array): Result<string, string> {
   const text = uncheckedTextOf(bytes);
+  // PowerShell's `-Encoding UTF32`: its byte order mark begins like that of UTF-16LE.
+  if (encodingOf(bytes) === "utf-16le" && text.startsWith("\0")) return err(UTF32);
+  // In UTF-16BE, the CR LF of an appended UTF-8 line becomes a letter of Malayalam, so only the end of the file counts.
+  if (encodingOf(bytes) === "utf-16be" && text.endsWith("\u0d0a")) return err(MIXED_ENCODINGS);
   if (encodingOf(bytes) !== "utf-8")
     return bytes.length % 2 === 1 || UTF8_AS_UTF16.test(text) ? err(MIXED_ENCODINGS) : ok(text);
   return UTF16_AS_UTF8.test(text) ? err(utf16Fault(text)) : ok(text);

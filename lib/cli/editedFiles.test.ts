@@ -81,3 +81,13 @@ test("UTF-16 without a byte order mark is refused, and is not called mixed", () 
     error: expect.stringMatching(/^got text in UTF-16/),
   });
 });
+
+test("UTF-32 is refused, although its byte order mark begins like that of UTF-16", () => {
+  const bytes = Buffer.from(`\uFEFF\0${[..."PORT=1\r\n"].join("\0")}\0`, "utf16le");
+  expect(textOfFile(bytes)).toMatchObject({ error: expect.stringMatching(/^got text in UTF-32/) });
+});
+
+test.each(["B=2\r\n", "B=22\r\n"])("big-endian UTF-16 is refused after %j was appended in UTF-8", (line) => {
+  const bytes = Buffer.concat([markedUtf16("A=1\r\n").swap16(), Buffer.from(line)]);
+  expect(textOfFile(bytes)).toMatchObject({ error: MIXED_ENCODINGS });
+});
