@@ -65,7 +65,10 @@ function unzipped(bytes: Uint8Array): Result<unknown, string> {
 }
 
 function jsonOrLines(text: string): Result<unknown, string> {
-  const first = parseJson(text.trimStart().split(/[\r\n]/, 1)[0] ?? "", KIND);
+  const [firstLine = ""] = text.trimStart().split(/[\r\n]/, 1);
+  const first = parseJson(firstLine, KIND);
+  // A large file of one line is not parsed again, which would double the memory.
+  if (first.ok && !isDumpLine(first.value) && firstLine.trimEnd() === text.trim()) return first;
   if (!first.ok || !isDumpLine(first.value)) return parseJson(text, KIND);
   const excess = jsonExcess(text, JSON_LIMITS.file);
   if (excess !== undefined) return err(excess);
