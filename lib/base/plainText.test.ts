@@ -85,3 +85,16 @@ describe("the text encoding of structured values", () => {
     expect(fromText(text)).toEqual({ ok: false, error });
   });
 });
+
+test("a thing that contains itself is refused, also through a second thing", () => {
+  for (const text of [
+    '{"$id":1,"$is":[{"$bytes":"00"},{"$ref":1}]}',
+    '[{"$ref":2},{"$id":1,"$is":[{"$id":2,"$is":[{"$ref":1}]}]}]',
+  ])
+    expect(fromText(text)).toMatchObject({ error: expect.stringContaining("levels deep") });
+});
+
+test("a field named __proto__ stays a field", () => {
+  const read = fromText('{"__proto__":{"$bytes":"01"}}');
+  expect(read.ok && Object.entries(Object(read.value))).toEqual([["__proto__", Uint8Array.of(1)]]);
+});

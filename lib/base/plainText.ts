@@ -98,6 +98,8 @@ interface Shared {
   readonly things: Map<unknown, unknown>;
 }
 
+const UNPACKING = Symbol("unpacking");
+
 function gather(value: unknown, packed: Shared["packed"], depth: number): void {
   refuseBelow(depth);
   if (typeof value !== "object" || value === null) return;
@@ -109,15 +111,20 @@ function refuseBelow(depth: number): void {
   if (depth > DEPTH_MAX) throw new Refused(`got values nested more than ${DEPTH_MAX} levels deep`);
 }
 
+/** Changes `value` in place, because a copy would double the memory of a large line. */
 function unpack(value: unknown, shared: Shared, depth: number): unknown {
   refuseBelow(depth);
   if (typeof value !== "object" || value === null) return value;
   const part = (held: unknown): unknown => unpack(held, shared, depth + 1);
-  if (Array.isArray(value)) return value.map(part);
-  const fields = value as Readonly<Record<string, unknown>>;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length; at++) value[at] = part(value[at]);
+    return value;
+  }
+  const fields = value as Record<string, unknown>;
   const tag = "$id" in fields ? "$id" : Object.keys(fields)[0];
   if (tag?.startsWith("$")) return unpackTagged(tag, fields, part, shared);
-  return Object.fromEntries(Object.entries(fields).map(([key, held]) => [key, part(held)]));
+  for (const key of Object.keys(fields)) fields[key] = part(fields[key]);
+  return fields;
 }
 
 function unpackTagged(
@@ -134,7 +141,9 @@ function unpackTagged(
   if (tag === "$map" && Array.isArray(held)) return new Map(held.map((entry) => pairOf(part(entry))));
   const isThere = tag === "$ref" ? packed.has(held) : tag === "$id" && typeof held === "number" && "$is" in fields;
   if (isThere) {
-    if (!things.has(held)) things.set(held, part(tag === "$ref" ? packed.get(held) : fields.$is));
+    // A thing that contains itself is nested without end. No part may be unpacked twice.
+    if (things.get(held) === UNPACKING) refuseBelow(Number.POSITIVE_INFINITY);
+    if (!things.has(held)) things.set(held, UNPACKING).set(held, part(tag === "$ref" ? packed.get(held) : fields.$is));
     return things.get(held);
   }
   throw new Refused(`got ${tag} with ${JSON.stringify(held)?.slice(0, 40)}`);
