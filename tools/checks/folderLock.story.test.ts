@@ -61,7 +61,7 @@ test("a second opener in the same process or in a thread is refused, and its att
 
 test("the note of release 1.7.0 protects its folder while its process runs, and the refusal names the note", async () => {
   const earlier = workspace.start(process.execPath, ["-e", "process.stdin.resume()"]);
-  writeFileSync(path, `${earlier.pid} ${"ab".repeat(16)} boot/4711`);
+  writeFileSync(path, `${earlier.pid} ${"ab".repeat(16)}`);
   await expect(openAndClose()).rejects.toMatchObject({ code: "blocked", message: expect.stringContaining(path) });
   await earlier.end("SIGKILL");
   await openAndClose();
@@ -75,6 +75,19 @@ test("the note of release 1.7.0 does not count after a reboot, or if this proces
   await openAndClose();
   expect(existsSync(path)).toBe(false);
 });
+
+test.runIf(process.platform === "linux")(
+  "on Linux, the boot ID in a note of release 1.7.0 decides, because the clock may have been set since",
+  async () => {
+    const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+    writeFileSync(path, `${process.ppid} word ${boot}/4711`);
+    utimesSync(path, 0, 0);
+    await expect(openAndClose()).rejects.toMatchObject({ code: "blocked" });
+    writeFileSync(path, `${process.ppid} word ${crypto.randomUUID()}/4711`);
+    await openAndClose();
+    expect(existsSync(path)).toBe(false);
+  },
+);
 
 test("a note has the owner's process id and no third word, which release 1.7.0 would compare with the start of that process", async () => {
   const { pid } = await startHolder();

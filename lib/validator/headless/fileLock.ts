@@ -99,15 +99,24 @@ async function writeNote(path: string): Promise<string> {
  * @throws StorageError `blocked`
  */
 export async function refuseEarlierRelease(path: string): Promise<void> {
-  const [number = "", word = ""] = (await readNote(path)).split(" ");
+  const [number = "", word = "", start = ""] = (await readNote(path)).split(" ");
   const owner = Number.parseInt(number, 10);
   if (word.startsWith(GUARDED) || owner === process.pid || !PROCESSES.isRunning(owner)) return;
-  const isFromEarlierBoot = (await fs.stat(path)).mtimeMs < Date.now() - 1_000 * uptime();
-  if (isFromEarlierBoot) return;
+  if (await isFromEarlierBoot(path, start)) return;
   throw new StorageError(
     "blocked",
     `the folder is open in process ${owner} (if that process is not Roundtable, delete ${path})`,
   );
+}
+
+/**
+ * The note's age is only the fallback, because it misleads once the clock has been set.
+ * @param start the note's third word; on Linux, the boot ID, a slash and a number
+ */
+async function isFromEarlierBoot(path: string, start: string): Promise<boolean> {
+  const boot = await fs.readFile("/proc/sys/kernel/random/boot_id", "utf8").catch(() => "");
+  if (boot !== "" && start.includes("/")) return !start.startsWith(boot.trim());
+  return (await fs.stat(path)).mtimeMs < Date.now() - 1_000 * uptime();
 }
 
 async function removeNote(path: string, mine: string): Promise<void> {
