@@ -16,9 +16,10 @@ const UTF32 = "got text in UTF-32, want UTF-8: save the file as UTF-8";
 const UTF16_AS_UTF8 = /(?:[\n\r -~]\0){2}/;
 /**
  * The end of a UTF-8 line that was read as UTF-16LE. CR LF becomes an unassigned character, and so does every later line end if the
- * line has an odd length. A lone LF becomes one letter of Gurmukhi or Gujarati, directly after a symbol or an East Asian character.
+ * line has an odd length. A lone LF becomes one letter of Gurmukhi or Gujarati, directly after two symbols or an East Asian character.
+ * One symbol is not enough, because Punjabi has prices such as ₹੫.
  */
-export const UTF8_AS_UTF16 = /[\u0a00\u0a0d]|[\u2020-\ufdff][\u0a20-\u0abf](?![\u0a01-\u0aff])/u;
+export const UTF8_AS_UTF16 = /[\u0a00\u0a0d]|(?:[\u2020-\ufdff]{2}|[\u3000-\ufdff])[\u0a20-\u0abf](?![\u0a01-\u0aff])/u;
 
 /** The text of a file, without its byte order mark. An error never quotes the file, which may hold a secret. */
 export function textOfFile(bytes: Uint8Array): Result<string, string> {

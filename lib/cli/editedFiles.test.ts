@@ -66,7 +66,7 @@ test.each(APPENDED)("a passphrase line counts as misread in a file of %s", (_, a
   expect(line).toMatch(MISREAD);
 });
 
-test.each(["晚上一起", "こんにちは", "ਪੰਜਾਬੀ", "•ગુજરાતી", "മലയാളം", "пароль", "😀ਸ ❤️ਸ"])(
+test.each(["晚上一起", "こんにちは", "ਪੰਜਾਬੀ", "•ગુજરાતી", "₹੫ •ਓ …આ", "മലയാളം", "пароль", "😀ਸ ❤️ਸ"])(
   "%s in UTF-16 is not taken for a mixed file",
   (words) => {
     for (const text of [words, `${words}\n${words}\r\n`]) {
