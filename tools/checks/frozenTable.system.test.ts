@@ -65,7 +65,18 @@ test("after a freeze, a gateway tells each sender that the chain has ended", {
     { ...early, duplicate: true },
   ]);
 
-  await Promise.all([...table.validators, table.gateway].map((each) => each.end("SIGTERM")));
+  // The observer of a starting gateway can submit before the chain has loaded the freeze.
+  await table.gateway.end("SIGTERM");
+  const restarted = table.startGateway();
+  let attempts = 0;
+  async function isDecided(): Promise<number | null> {
+    const body = JSON.stringify({ text: `attempt ${attempts++}`, namespace });
+    const response = await fetch(`${url}/api/v1/tables/${roomCode}/transactions`, { method: "POST", body });
+    return Object(await response.json()).retryable ? null : response.status;
+  }
+  expect(await restarted.until("a response that is final", () => isDecided().catch(() => null))).toBe(409);
+
+  await Promise.all([...table.validators, restarted].map((each) => each.end("SIGTERM")));
   table.startGateway();
   await expectRefusals();
 });

@@ -31,6 +31,8 @@ export interface EvmHost {
   fault(): string | null;
   /** Waits up to this time for a running chain to be current. */
   settle(ms: number): Promise<unknown>;
+  /** True while a chain with state certificates runs, but has not been current yet. */
+  isLoading(): boolean;
   /** The archived blocks that the chain has yet to take; null if it does not run. */
   lag(): number | null;
   /** Null unless the worker runs for a table with state certificates. */
@@ -63,6 +65,7 @@ interface State extends EvmPlace {
   /** When a request last found no free place. */
   refusedMs: number;
   readonly pace: Pace;
+  wasCurrent: boolean;
   isClosed: boolean;
 }
 
@@ -104,6 +107,7 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     usedMs: Number.NEGATIVE_INFINITY,
     refusedMs: Number.NEGATIVE_INFINITY,
     pace: createPace(table.newestHeight, () => state.thread?.height() ?? null),
+    wasCurrent: false,
     isClosed: false,
   };
   let lastSocket = 0;
@@ -111,6 +115,10 @@ export function createEvmHost(table: HostedTable, place: EvmPlace, warn: State["
     start: () => start(state),
     fault: () => faultOf(state),
     settle: (ms) => state.pace.wait(ms, () => state.thread === null),
+    isLoading() {
+      state.wasCurrent ||= statusOf(state)?.isReady === true && state.pace.isCurrent();
+      return state.thread !== null && isCertified(table) && !state.wasCurrent;
+    },
     lag: () => state.thread && Math.max(0, (table.archive?.tip.height ?? 0) - (state.thread.height() ?? 0)),
     status: () => statusOf(state),
     handle: (text, name) => handle(state, text, null, name),
