@@ -71,6 +71,15 @@ test(
     // Bob's payment and the L2's fees remain.
     await expect(portal).toContainText(/0\.250?\d* ETHLocked.*frozen for good.*1 ETH from you.*refunded/);
     await expect(story("Deposit")).toContainText("The portal is frozen.");
+
+    const isReported = async () =>
+      Object(await (await window.roundtable?.ethereum())?.request({ method: "roundtable_getBridge" })).isFrozen;
+    await expect.poll(() => page.evaluate(isReported), { timeout: JOIN_MS }).toBe(true);
+    // After a reload, the validator takes transactions before the Ethereum node has loaded the freeze.
+    await page.reload();
+    await page.waitForFunction(() => window.roundtable?.view().table);
+    const submit = (namespace: number) => window.roundtable?.submit("late", namespace).catch(({ code }) => code);
+    expect(await page.evaluate(submit, defaultEvm().namespace)).toBe("chain-ended");
   },
 );
 

@@ -73,11 +73,11 @@ test("a sealed transaction that a freeze overtakes fails with chain-ended, and t
 
 test("window.roundtable refuses only the namespace of a chain that has ended", async () => {
   const session = {
-    store: { getState: () => ({ view: { table: { params: { evm: { namespace: 1 } } } } }) },
+    store: { getState: () => ({ view: { table: { params: { evm: { namespace: 1, l1: {} } } } } }) },
     node: () => ({ ask: async () => ({ txId: "stored", duplicate: false }) }),
     onEvent: () => () => undefined,
   };
-  const api = createApi(Object(session), undefined, undefined, () => true);
+  const api = createApi(Object(session), undefined, undefined, async () => true);
   for (const submit of [api.submit, api.submitSealed])
     await expect(submit("late", 1)).rejects.toMatchObject({ code: "chain-ended" });
   expect(await api.submit("other", 7)).toMatchObject({ id: "stored" });

@@ -275,11 +275,12 @@ export function createApi(
   ),
   ethereum: RoundtableApi["ethereum"] = () =>
     Promise.reject(new NodeError("no-ethereum", "this tab has no Ethereum node")),
-  hasChainEnded = (): boolean => false,
+  hasChainEnded = async (): Promise<boolean> => false,
 ): SessionApi {
-  function parseSubmission(payload: string | Uint8Array, namespace: number) {
+  async function parseSubmission(payload: string | Uint8Array, namespace: number) {
     const given = { payload: parsePayload(payload), namespace: parseNamespace(namespace) };
-    if (hasChainEnded() && given.namespace === session.store.getState().view.table?.params.evm?.namespace)
+    const evm = session.store.getState().view.table?.params.evm;
+    if (evm?.l1 !== undefined && given.namespace === evm.namespace && (await hasChainEnded()))
       throw new NodeError(CHAIN_ENDED.code, CHAIN_ENDED.detail);
     return given;
   }
@@ -288,12 +289,12 @@ export function createApi(
     view: () => session.store.getState().view,
     async submit(payload, namespace = 0) {
       // A wrong argument is named also where there is no validator to ask.
-      const given = parseSubmission(payload, namespace);
+      const given = await parseSubmission(payload, namespace);
       const { txId, duplicate } = await session.node().ask({ type: "submit", ...given, salt: NO_SALT });
       return { id: txId, duplicate };
     },
     async submitSealed(payload, namespace = 0) {
-      const given = parseSubmission(payload, namespace);
+      const given = await parseSubmission(payload, namespace);
       const { txId } = await ownEnvelopesOf(session).submit({ ...given, salt: new Uint8Array(0) });
       return { id: txId };
     },

@@ -7,6 +7,7 @@ import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
 import * as z from "zod/mini";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { isWithdrawal, whyUnpayable } from "@/lib/bridge/format/unpayable";
+import { PROVIDER_CODES, ProviderError } from "./provider";
 import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
 
 /** The account fills in every field that is absent. */
@@ -69,7 +70,7 @@ async function signAndSend(
     request,
     isWithdrawal(request) ? await ask(node, portalField, "roundtable_getBridge") : null,
   );
-  if (unpayable !== null) throw new Error(unpayable);
+  if (unpayable !== null) throw new ProviderError(PROVIDER_CODES.refused, unpayable);
   const number = (method: string, ...params: unknown[]) => ask(node, quantityField, method, ...params);
   // With its nonce, a replacement is estimated before the transaction that it replaces.
   const place = request.nonce === undefined ? {} : { nonce: quantity(request.nonce) };
@@ -88,6 +89,6 @@ async function signAndSend(
   if (sendSealed === undefined) return ask(node, hexField, "eth_sendRawTransaction", raw);
   // The pool makes this check for an unsealed transaction. A sealed one that fails it would be skipped, and yet be public.
   if ((await number("eth_getBalance", address, "latest")) < value + gas * maxFeePerGas)
-    throw new Error("insufficient funds for gas * price + value");
+    throw new ProviderError(PROVIDER_CODES.refused, "insufficient funds for gas * price + value");
   return sendSealed(raw);
 }

@@ -11,8 +11,8 @@ export interface LazyNode {
   readonly store: StoreApi<EthereumNode | null>;
   /** Waits for the genesis. @throws NodeError `no-ethereum` */
   provider(): Promise<EthereumProvider>;
-  /** False until the node has loaded and has seen that the portal is frozen. */
-  hasEnded(): boolean;
+  /** Whether the portal is frozen. Waits for a node that is loading, as its provider does, and is false if that fails. */
+  hasEnded(): Promise<boolean>;
   close(): void;
 }
 
@@ -60,14 +60,30 @@ export function watchForEthereum(
     });
   }).then(load);
 
+  async function provider(): Promise<EthereumProvider> {
+    const node = await loading;
+    if (typeof node === "string") throw new NodeError("no-ethereum", node);
+    return node.provider;
+  }
+
+  /** Callers share one request, so that they continue in the order of their calls. */
+  let asking: Promise<boolean> | null = null;
+  async function ask(): Promise<boolean> {
+    const bridge = await provider()
+      .then((it) => it.request({ method: "roundtable_getBridge" }))
+      .catch(() => null);
+    asking = null;
+    return Object(bridge).isFrozen === true;
+  }
+
   return {
     store,
-    async provider() {
-      const node = await loading;
-      if (typeof node === "string") throw new NodeError("no-ethereum", node);
-      return node.provider;
+    provider,
+    hasEnded() {
+      const state = store.getState()?.store.getState();
+      if (state?.status !== "live" && !state?.hasEnded) asking ??= ask();
+      return asking ?? Promise.resolve(state?.hasEnded === true);
     },
-    hasEnded: () => store.getState()?.store.getState().hasEnded === true,
     close() {
       isClosed = true;
       stop();

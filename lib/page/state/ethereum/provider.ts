@@ -19,6 +19,7 @@ export class ProviderError extends Error {
 export const PROVIDER_CODES = {
   unsupported: 4200,
   disconnected: 4900,
+  refused: -32000,
   unavailable: -32002,
   invalidRequest: -32600,
 } as const;

@@ -3,7 +3,9 @@
  * a sealed one is under way, because a void envelope leaves its nonce unused. A sealed transaction also waits until the pool
  * has none of the account's: if the envelope overtook one of those, its transaction would be skipped, and yet be public.
  */
+
 import type { Hex } from "ox/Hex";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import { ask, quantityField, type Requester } from "./responses";
 import type { Sent, Stage } from "./stages";
 
@@ -22,7 +24,11 @@ const WAIT_MS = 30_000;
 /** @throws if an earlier transaction is still under way after {@link WAIT_MS} */
 export async function awaitTurn(deps: TurnDeps, isSealed: boolean): Promise<void> {
   for (let waitedMs = 0; !(await isTurn(deps, isSealed)); waitedMs += LOOK_MS) {
-    if (waitedMs >= WAIT_MS) throw new Error("nothing was sent, because an earlier transaction is still pending");
+    if (waitedMs >= WAIT_MS)
+      throw new ProviderError(
+        PROVIDER_CODES.refused,
+        "nothing was sent, because an earlier transaction is still pending",
+      );
     await new Promise<void>((resolve) => deps.after(LOOK_MS, resolve));
   }
 }

@@ -112,7 +112,10 @@ test("a wallet lists the other accounts with their balances, and sends nothing o
     name: () => "Ben",
     after: () => () => {},
   });
-  await expect(ended.send("Late", { to: BOB }, true)).rejects.toThrow("this chain has ended");
+  await expect(ended.send("Late", { to: BOB }, true)).rejects.toMatchObject({
+    code: -32000,
+    message: expect.stringContaining("this chain has ended"),
+  });
 });
 
 test("the wallet ignores a stored account with an invalid key, and works without browser storage", async () => {

@@ -6,6 +6,7 @@ import * as z from "zod/mini";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { type Account, createAccount, type TransactionRequest } from "@/lib/page/state/ethereum/account";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { Keyring } from "./keyring";
 import { ask, quantityField, type Requester } from "./responses";
@@ -80,7 +81,7 @@ export function createWallet(deps: WalletDeps): Wallet {
   const lastSealed = () => list.read().find((it) => it.envelope !== undefined);
   const account: Account = createAccount(provider, keyring.own, async (isSealed) => {
     // The node refuses only when the table has reported the freeze, and it never sees a sealed transaction.
-    if (deps.hasEnded?.()) throw new Error(CHAIN_ENDED.detail);
+    if (deps.hasEnded?.()) throw new ProviderError(PROVIDER_CODES.refused, CHAIN_ENDED.detail);
     await awaitTurn({ provider, address: account.address, lastSealed, readStage, after }, isSealed);
   });
   const store: StoreApi<WalletState> = createStore<WalletState>(() => ({
