@@ -3,7 +3,7 @@ import { encodeErrorResult, parseAbi } from "viem";
 import { expect, test } from "vitest";
 import type { CallFrame, Provider, Receipt, Transaction } from "@/lib/page/explorer/rpc";
 import { readTrace } from "@/lib/page/explorer/traces";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import { causeWords, readCause } from "./reverts";
 import { abiOf } from "./testing/abis";
 

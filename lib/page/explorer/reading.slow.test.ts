@@ -7,7 +7,7 @@ import { withdrawal } from "@/lib/bridge/user/actions";
 import { ACCOUNTS, sign } from "@/lib/evm/chain/testing/testChain";
 import { createTestServer, STORE_ABI, STORE_CODE } from "@/lib/evm/rpc/testing/testServer";
 import { shortHex } from "@/lib/page/selectors/etherWords";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import SAMPLE from "@/lib/page/state/ethereum/wallet/sampleToken.json";
 import { createHistorySearch, readAccount, SEARCHED_BLOCKS_MAX } from "./accounts";
 import { readBlocks, readDerivedBlocks } from "./blocks";

@@ -1,6 +1,6 @@
 /** The JSON-RPC methods that the explorer calls, and the fields of their results that it reads. */
 import type { Hex } from "ox/Hex";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import type { EthereumProvider } from "@/lib/port/ethereum";
 
 export interface Block<Transaction = Hex> {

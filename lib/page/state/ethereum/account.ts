@@ -7,7 +7,7 @@ import { getSignPayload, serialize } from "ox/TxEnvelopeEip1559";
 import * as z from "zod/mini";
 import { createSerialQueue } from "@/lib/base/serialQueue";
 import { isWithdrawal, whyUnpayable } from "@/lib/bridge/format/unpayable";
-import { PROVIDER_CODES, ProviderError } from "./provider";
+import { PROVIDER_CODES, ProviderError } from "./providerError";
 import { ask, hexField, quantity, quantityField, type Requester } from "./wallet/responses";
 
 /** The account fills in every field that is absent. */

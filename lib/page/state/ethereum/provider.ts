@@ -3,26 +3,7 @@ import { createListeners, type Listeners } from "@/lib/base/listeners";
 import { sayMistake } from "@/lib/network/signaling/isolate";
 import type { EthereumProvider, ProviderEvents } from "@/lib/port/ethereum";
 import type { Signer } from "./node";
-
-export class ProviderError extends Error {
-  override readonly name = "ProviderError";
-  readonly code: number;
-  readonly data: unknown;
-  constructor(code: number, message: string, data?: unknown) {
-    super(message);
-    this.code = code;
-    this.data = data;
-  }
-}
-
-/** From EIP-1193 and EIP-1474. */
-export const PROVIDER_CODES = {
-  unsupported: 4200,
-  disconnected: 4900,
-  refused: -32000,
-  unavailable: -32002,
-  invalidRequest: -32600,
-} as const;
+import { PROVIDER_CODES, ProviderError } from "./providerError";
 
 /** EIP-1193 has its own error for the methods of a wallet that a provider lacks. */
 const WALLET_METHOD = /^(wallet_|personal_|eth_(sign|sendTransaction|decrypt|getEncryptionPublicKey))/;

@@ -8,7 +8,7 @@ import { messageOf } from "@/lib/base/messageOf";
 import { typedDataHash, typedDataSchema } from "@/lib/evm/signing/typedData";
 import type { Account } from "@/lib/page/state/ethereum/account";
 import type { Signer } from "@/lib/page/state/ethereum/node";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import { addressField, hexField, quantityField } from "./responses";
 
 const optional = <T>(field: z.ZodMiniType<T>) =>

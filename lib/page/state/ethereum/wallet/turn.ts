@@ -5,7 +5,7 @@
  */
 
 import type { Hex } from "ox/Hex";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import { ask, quantityField, type Requester } from "./responses";
 import type { Sent, Stage } from "./stages";
 

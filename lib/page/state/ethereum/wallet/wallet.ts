@@ -6,7 +6,7 @@ import * as z from "zod/mini";
 import { createStore, type StoreApi } from "zustand/vanilla";
 import { present } from "@/lib/base/assert";
 import { type Account, createAccount, type TransactionRequest } from "@/lib/page/state/ethereum/account";
-import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/provider";
+import { PROVIDER_CODES, ProviderError } from "@/lib/page/state/ethereum/providerError";
 import { CHAIN_ENDED } from "@/lib/protocol/chain/chainEnded";
 import type { Keyring } from "./keyring";
 import { ask, quantityField, type Requester } from "./responses";
