@@ -194,7 +194,7 @@ async function enter(options: HeadlessOptions, untilMs = Date.now() + ENDING_MS)
     if (fault instanceof StorageError && fault.code === "blocked") {
       const why = fault.message.replace(/^blocked: /, "");
       return err(
-        `${path} is in use by another validator: ${why}. Stop that process first. A different validator needs its own --data.`,
+        `${path} is in use by another validator or gateway: ${why}. Stop that process first. A different validator needs its own --data.`,
       );
     }
     const isFull = codeOf(fault) === "ENOSPC" || codeOf(fault) === "EDQUOT";
