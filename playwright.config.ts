@@ -1,6 +1,6 @@
 /** Real tabs in a real Chromium, against the production build on a port of its own. */
 import { defineConfig } from "@playwright/test";
-import { launchOptions } from "@/e2e/launch";
+import { launchOptions } from "@/e2e/helpers/launch";
 import { bypassProxyForLoopback } from "@/tools/browser/proxy";
 import { freePort } from "@/tools/harness/ports";
 import { WORKERS } from "@/tools/testing/workers";

@@ -1,7 +1,8 @@
 /** The whitepaper's stories in real tabs, told with the public fixture. */
+
+import { test } from "@/e2e/helpers/story";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import { expect } from "@/lib/playwright/index";
-import { test } from "./story";
-import { expectOneVotePerSlot } from "./votes";
 
 test("each edge case fails one round for its reason, and no transaction is lost (P10)", async ({ roundtable }) => {
   const tabs = await roundtable.open(4);

@@ -1,10 +1,19 @@
 /** The first minute, by the page's buttons: four tabs, one of them paused, and the whitepaper's three edge cases. */
 
 import { expect } from "@playwright/test";
-import { type Actor, expectRole, expectSameTip, test } from "./actors";
-import { oneTableBy } from "./oneTable";
-import { button, controlsIn, EDGE_CASES, lastFailure, nameOf, openTabs, press, readHeldRound } from "./visitor";
-import { FAILED_ROUND_MS, STEADY_BLOCK_MS } from "./waits";
+import { type Actor, expectRole, expectSameTip, test } from "@/e2e/helpers/actors";
+import { oneTableBy } from "@/e2e/helpers/oneTable";
+import {
+  button,
+  controlsIn,
+  EDGE_CASES,
+  lastFailure,
+  nameOf,
+  openTabs,
+  press,
+  readHeldRound,
+} from "@/e2e/helpers/visitor";
+import { FAILED_ROUND_MS, STEADY_BLOCK_MS } from "@/e2e/helpers/waits";
 
 type Four = [Actor, Actor, Actor, Actor];
 

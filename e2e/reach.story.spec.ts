@@ -1,8 +1,9 @@
 /** People whose WebSockets reach the server can join the table, whatever their network does to WebRTC. */
+
+import { test as base, SERVER } from "@/e2e/helpers/story";
+import { expectRelayed, withoutUdp } from "@/e2e/helpers/walls";
 import { openTunnel } from "@/lib/network/testing/tunnel";
 import { expect } from "@/lib/playwright/index";
-import { test as base, SERVER } from "./story";
-import { expectRelayed, withoutUdp } from "./walls";
 
 const test = base.extend({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads a fixture's dependencies from this pattern.

@@ -1,7 +1,6 @@
 /** The main job after one press of "Four side by side": watch a round fail, order what is typed, prove it, pause and close. */
 import { expect } from "@playwright/test";
-import type { RoundtableApi } from "@/lib/validator/session/api";
-import { JOIN_MS, test } from "./actors";
+import { JOIN_MS, test } from "@/e2e/helpers/actors";
 import {
   expectHeld,
   expectLive,
@@ -15,15 +14,16 @@ import {
   sentenceOf,
   tileOf,
   typeIn,
-} from "./four";
-import { shareTable } from "./oneTable";
-import { runInPage } from "./pageProgram";
-import { EDGE_CASES, namedPayment, press } from "./visitor";
-import { STEADY_BLOCK_MS } from "./waits";
+} from "@/e2e/helpers/four";
+import { shareTable } from "@/e2e/helpers/oneTable";
+import { runInPage } from "@/e2e/helpers/pageProgram";
+import { EDGE_CASES, namedPayment, press } from "@/e2e/helpers/visitor";
+import { STEADY_BLOCK_MS } from "@/e2e/helpers/waits";
+import type { RoundtableApi } from "@/lib/validator/session/api";
 
 declare const roundtable: RoundtableApi;
 
-const CHECKER = "e2e/checker.page.ts";
+const CHECKER = "e2e/helpers/checker.page.ts";
 
 const table = shareTable(({ network }) => openFour(network));
 

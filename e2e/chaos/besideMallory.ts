@@ -8,8 +8,8 @@ import {
   expectSameTip,
   JOIN_MS,
   type Network,
-} from "@/e2e/actors";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+} from "@/e2e/helpers/actors";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import type { View } from "@/lib/trace/view";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { test as base, type Mallory } from "./mallory";

@@ -6,7 +6,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join, resolve } from "node:path";
 import { expect, test } from "@playwright/test";
-import { READY_MS } from "@/e2e/processes";
+import { READY_MS } from "@/e2e/helpers/processes";
 import { programArgs } from "@/lib/cli/tools";
 import { freePorts } from "@/lib/network/testing/freePorts";
 import { COMPOSE_FILE, readServices } from "@/tools/checks/composeFile";

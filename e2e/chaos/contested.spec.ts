@@ -3,7 +3,7 @@
  * keeps a seat from voting twice is that the store gives each slot to one of them and tells both which vote it holds.
  */
 import { expect, test } from "@playwright/test";
-import { runInPage } from "@/e2e/pageProgram";
+import { runInPage } from "@/e2e/helpers/pageProgram";
 
 const SLOTS = 10_000;
 

@@ -1,10 +1,10 @@
 /** The trace as the source of everything: a failed round explained, gone back to, exported, and decided again elsewhere. */
 import { readFile, writeFile } from "node:fs/promises";
 import { expect, type Page } from "@playwright/test";
-import { type Actor, expectBlocks, test } from "@/e2e/actors";
-import { expectAccessible } from "@/e2e/axe";
-import { replay } from "@/e2e/replay";
-import { FAILED_ROUND_MS } from "@/e2e/waits";
+import { type Actor, expectBlocks, test } from "@/e2e/helpers/actors";
+import { expectAccessible } from "@/e2e/helpers/axe";
+import { replay } from "@/e2e/helpers/replay";
+import { FAILED_ROUND_MS } from "@/e2e/helpers/waits";
 
 /** Deciding some thousand steps again on a machine that does other things as well. */
 const PROOF_MS = 30_000;

@@ -2,7 +2,7 @@
 import { rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { expect } from "@playwright/test";
-import { createNetwork, expectRole, JOIN_MS, test } from "@/e2e/actors";
+import { createNetwork, expectRole, JOIN_MS, test } from "@/e2e/helpers/actors";
 import { ROOT } from "@/lib/cli/tools";
 import { serveBundle } from "@/tools/browser/served";
 

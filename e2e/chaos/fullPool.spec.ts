@@ -1,6 +1,6 @@
 /** More than a validator can keep waiting: what it accepted becomes final, and the rest is refused. */
 import { expect } from "@playwright/test";
-import { type Actor, expectFinal, test } from "@/e2e/actors";
+import { type Actor, expectFinal, test } from "@/e2e/helpers/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 test("a full mempool rejects new transactions, and all accepted ones are finalized", async ({ network }) => {

@@ -1,7 +1,7 @@
 /** Programs at a table: through the web server, and through a gateway that is killed while they submit. */
 import { expect } from "@playwright/test";
-import { test } from "@/e2e/actors";
-import { expectValidating, READY_MS, startGateway, startHeadless } from "@/e2e/processes";
+import { test } from "@/e2e/helpers/actors";
+import { expectValidating, READY_MS, startGateway, startHeadless } from "@/e2e/helpers/processes";
 import { batchResponseSchema, blocksSchema, transactionStateSchema } from "@/lib/gateway/schemas";
 
 test("a table with the HTTP API enabled accepts transactions at the web server's address", async ({

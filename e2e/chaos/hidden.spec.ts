@@ -8,9 +8,9 @@ import {
   expectSameOrder,
   expectSameTip,
   test,
-} from "@/e2e/actors";
-import { shareTable } from "@/e2e/oneTable";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+} from "@/e2e/helpers/actors";
+import { shareTable } from "@/e2e/helpers/oneTable";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import { chainTimeMs, expectChainTime } from "./clocks";
 
 /** Chrome lets a hidden tab's timers run once a minute after five minutes; here it does after seconds. */

@@ -4,7 +4,7 @@
  * is named; what is not costs it at most its own turn. Finality among the honest goes on.
  */
 import { expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectFinal, JOIN_MS } from "@/e2e/actors";
+import { type Actor, expectBlocks, expectFinal, JOIN_MS } from "@/e2e/helpers/actors";
 import { LANES } from "@/lib/network/links/lanes";
 import type { LinkDownCode } from "@/lib/trace/linkFacts";
 import { BURST_MAX, MESSAGES_PER_SECOND } from "@/lib/validator/runtime/allowance";

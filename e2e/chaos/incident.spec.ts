@@ -1,9 +1,9 @@
 /** What one browser has recorded, another one decides again; a link makes the same moment of a sandbox there. */
 import { readFile } from "node:fs/promises";
 import { expect } from "@playwright/test";
-import { type Actor, createNetwork, expectBlocks, JOIN_MS } from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
-import { bar, replay } from "@/e2e/replay";
+import { type Actor, createNetwork, expectBlocks, JOIN_MS } from "@/e2e/helpers/actors";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { bar, replay } from "@/e2e/helpers/replay";
 
 /** Deciding some thousand steps again on a machine that does other things as well. */
 const PROOF_MS = 60_000;

@@ -1,8 +1,8 @@
 /** A whole browser that is killed or stopped: its seats come back, and have never said two things. */
 import { expect, type Page } from "@playwright/test";
-import { type Actor, createNetwork, expectBlocks, expectRole, expectSameOrder, JOIN_MS } from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+import { type Actor, createNetwork, expectBlocks, expectRole, expectSameOrder, JOIN_MS } from "@/e2e/helpers/actors";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import type { TraceEvent } from "@/lib/trace/trace";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 

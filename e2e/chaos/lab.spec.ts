@@ -5,8 +5,8 @@
 
 import AxeBuilder from "@axe-core/playwright";
 import { expect, type Page } from "@playwright/test";
-import { type Actor, expectBlocks, expectRole, JOIN_MS, type Network, test } from "@/e2e/actors";
-import { shareTable } from "@/e2e/oneTable";
+import { type Actor, expectBlocks, expectRole, JOIN_MS, type Network, test } from "@/e2e/helpers/actors";
+import { shareTable } from "@/e2e/helpers/oneTable";
 
 /** Four validators of one page share two processors with whatever else goes on. */
 const PLAY_MS = 90_000;

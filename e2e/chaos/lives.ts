@@ -1,6 +1,6 @@
 /** What tabs see of votes, life after life: a page that reloads takes its trace with it. */
 import type { BrowserContext } from "@playwright/test";
-import type { Vote } from "@/e2e/votes";
+import type { Vote } from "@/e2e/helpers/votes";
 
 /** Hands over every vote that any tab opened from now on counts, a few at a time. */
 export async function keepVotes(context: BrowserContext, onVotes: (votes: readonly Vote[]) => void): Promise<void> {

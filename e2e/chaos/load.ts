@@ -1,6 +1,6 @@
 /** Transactions that a tab submits all the time, by its own timer, so that no test has to keep pace with it. */
 import { expect } from "@playwright/test";
-import { type Actor, JOIN_MS } from "@/e2e/actors";
+import { type Actor, JOIN_MS } from "@/e2e/helpers/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 /** Submits ten transactions a second from this tab. */

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect } from "@playwright/test";
-import { test as base } from "@/e2e/ownBrowsers";
-import { READY_MS } from "@/e2e/processes";
+import { test as base } from "@/e2e/helpers/ownBrowsers";
+import { READY_MS } from "@/e2e/helpers/processes";
 import type { HeadlessEvent } from "@/lib/validator/headless/events";
 import type { Workspace } from "@/tools/harness/workspace";
 import type { DeedName } from "./hostile/deeds";

@@ -1,7 +1,15 @@
 /** A bad network: every packet between two tabs takes 150 ± 50 ms, and one in fifty is lost and has to be sent again. */
 import { type BrowserContext, expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectRole, expectSameOrder, expectSameTip, type Network, test } from "@/e2e/actors";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+import {
+  type Actor,
+  expectBlocks,
+  expectRole,
+  expectSameOrder,
+  expectSameTip,
+  type Network,
+  test,
+} from "@/e2e/helpers/actors";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import { integer, randomStream } from "@/lib/lab/simulator/world/random";
 
 /** Chromium holds a packet back when it leaves a tab and again when it enters one: each end takes half. */

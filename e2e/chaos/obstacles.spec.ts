@@ -18,11 +18,11 @@ import {
   JOIN_MS,
   keepChannelsInPage,
   type Network,
-} from "@/e2e/actors";
-import { givenUp } from "@/e2e/failedRounds";
-import { test } from "@/e2e/ownBrowsers";
-import { expectOneVotePerSlot } from "@/e2e/votes";
-import { withoutRelay, withoutUdp } from "@/e2e/walls";
+} from "@/e2e/helpers/actors";
+import { givenUp } from "@/e2e/helpers/failedRounds";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
+import { withoutRelay, withoutUdp } from "@/e2e/helpers/walls";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 test("a tab with neither UDP nor WebSockets reports that it cannot reach its peers, and the other validators keep finalizing", async ({

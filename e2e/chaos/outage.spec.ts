@@ -12,7 +12,7 @@ import {
   expectOnline,
   expectRole,
   expectSameTip,
-} from "@/e2e/actors";
+} from "@/e2e/helpers/actors";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { type Served, serveBundle } from "@/tools/browser/served";
 

@@ -1,7 +1,7 @@
 /** Parts of the page that are loaded later: one that does not come takes nothing else with it, and a table has them in time. */
 
 import { expect, type Page } from "@playwright/test";
-import { choose, createNetwork, expectBlocks, expectFinal, expectRole, type Network, test } from "@/e2e/actors";
+import { choose, createNetwork, expectBlocks, expectFinal, expectRole, type Network, test } from "@/e2e/helpers/actors";
 
 const SCRIPTS = "**/_next/static/**";
 /** They are loaded one after the other, with nothing between: when none came for so long, all have come. */

@@ -1,12 +1,12 @@
 /** A host, and guests whose phones join over plain http, scan twice, pause when asked and lock their screens. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, type Page } from "@playwright/test";
-import { createNetwork, expectBlocks, expectFinal, expectRole, JOIN_MS } from "@/e2e/actors";
-import { keepBehind, lookAway } from "@/e2e/behind";
-import { test } from "@/e2e/ownBrowsers";
-import { plainOf, SWITCHES } from "@/e2e/plainHttp";
-import { button, EDGE_CASES, lastFailure, nameOf, notices, press, readHeldRound } from "@/e2e/visitor";
-import { STEADY_BLOCK_MS, WEAKENED_BLOCK_MS } from "@/e2e/waits";
+import { createNetwork, expectBlocks, expectFinal, expectRole, JOIN_MS } from "@/e2e/helpers/actors";
+import { keepBehind, lookAway } from "@/e2e/helpers/behind";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { plainOf, SWITCHES } from "@/e2e/helpers/plainHttp";
+import { button, EDGE_CASES, lastFailure, nameOf, notices, press, readHeldRound } from "@/e2e/helpers/visitor";
+import { STEADY_BLOCK_MS, WEAKENED_BLOCK_MS } from "@/e2e/helpers/waits";
 
 const PHONE = {
   viewport: { width: 390, height: 664 },

@@ -1,10 +1,10 @@
 /** Over plain http a browser has no Web Locks, which elsewhere say whether a seat is in use. */
 
 import { expect } from "@playwright/test";
-import { type Actor, copyOf, createNetwork, expectBlocks, expectFinal, expectRole } from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
-import { plainOf, SWITCHES } from "@/e2e/plainHttp";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+import { type Actor, copyOf, createNetwork, expectBlocks, expectFinal, expectRole } from "@/e2e/helpers/actors";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { plainOf, SWITCHES } from "@/e2e/helpers/plainHttp";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 
 test("without Web Locks (plain http), a duplicate of a validator's tab votes only after the original tab closes", async ({
   startBrowser,

@@ -12,10 +12,10 @@ import {
   expectRole,
   expectSameOrder,
   openBlock,
-} from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
-import { plainOf, SWITCHES } from "@/e2e/plainHttp";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+} from "@/e2e/helpers/actors";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { plainOf, SWITCHES } from "@/e2e/helpers/plainHttp";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 
 /** Chromium says for each page that it isolates none that came over plain http. */
 const IGNORED = /Cross-Origin-Opener-Policy header has been ignored/;

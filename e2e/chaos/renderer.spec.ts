@@ -12,9 +12,9 @@ import {
   expectSameTip,
   JOIN_MS,
   test,
-} from "@/e2e/actors";
-import { shareTable } from "@/e2e/oneTable";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+} from "@/e2e/helpers/actors";
+import { shareTable } from "@/e2e/helpers/oneTable";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 import { chainTimeMs, expectChainTime, expectMissed, timesMissed } from "./clocks";
 import { threeAndOne } from "./twoBrowsers";
 

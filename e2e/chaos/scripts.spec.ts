@@ -1,7 +1,7 @@
 /** A page whose scripts do not all come, because a network failed or another build took a server's place: it is never empty. */
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "@playwright/test";
-import { JOIN_MS, test } from "@/e2e/actors";
+import { JOIN_MS, test } from "@/e2e/helpers/actors";
 import { TIMEOUT_MS } from "@/lib/network/http/firstScript";
 
 /** One script of a page as the server names it; those for browsers without modules are not run. */

@@ -1,8 +1,8 @@
 /** Seats change hands: a table lives on when none of its founders is left (P28 – P33). */
 import { expect } from "@playwright/test";
-import { type Actor, expectRole, expectSameTip, JOIN_MS, openView, test } from "@/e2e/actors";
-import { keepBehind, lookAway } from "@/e2e/behind";
-import { runInPage } from "@/e2e/pageProgram";
+import { type Actor, expectRole, expectSameTip, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
+import { keepBehind, lookAway } from "@/e2e/helpers/behind";
+import { runInPage } from "@/e2e/helpers/pageProgram";
 import { beginBursts, endLoad, expectAllFinal } from "./load";
 
 /** Opens the table's link when all seats are taken, and presses "Stand in". */
@@ -107,7 +107,7 @@ test("all four genesis validators are replaced under load, and each transaction 
   expect(await statesAt(seated, missing), "everything is there").toEqual([]);
   // Who knows only the signed genesis follows the chain through all changes, to the first transaction and the last.
   const [reader, teller] = [seated[0] as Actor, seated[3] as Actor];
-  await runInPage(reader.page, "e2e/checker.page.ts");
+  await runInPage(reader.page, "e2e/helpers/checker.page.ts");
   for (const id of [order[0] ?? "", order.at(-1) ?? ""]) {
     const receipt = await teller.page.evaluate((txId) => window.roundtable?.receipt(txId), id);
     const steps = await reader.page.evaluate((file) => window.checker.checkProof(file), receipt ?? "");

@@ -12,7 +12,7 @@ import {
   expectRole,
   expectSameTip,
   expectTrouble,
-} from "@/e2e/actors";
+} from "@/e2e/helpers/actors";
 import { ROOT } from "@/lib/cli/tools";
 import { recordField } from "@/lib/network/signaling/fields";
 import { toJson } from "@/lib/network/signaling/messages";

@@ -1,6 +1,6 @@
 /** Two web servers over one Postgres, and four real tabs split over them: one table, whichever server is killed. */
 import { test as base, expect } from "@playwright/test";
-import { createNetwork, expectFinal, expectOnline, expectRole, expectSameTip } from "@/e2e/actors";
+import { createNetwork, expectFinal, expectOnline, expectRole, expectSameTip } from "@/e2e/helpers/actors";
 import { POSTGRES_FOLDER, startPostgres } from "@/lib/network/testing/postgres";
 import { type Served, serveBundle } from "@/tools/browser/served";
 

@@ -16,10 +16,10 @@ import {
   expectRole,
   expectSameTip,
   expectTrouble,
-} from "@/e2e/actors";
-import { test } from "@/e2e/ownBrowsers";
-import { expectOneVotePerSlot } from "@/e2e/votes";
-import { blocksMs } from "@/e2e/waits";
+} from "@/e2e/helpers/actors";
+import { test } from "@/e2e/helpers/ownBrowsers";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
+import { blocksMs } from "@/e2e/helpers/waits";
 import { threeAndOne } from "./twoBrowsers";
 
 test("a tab whose storage is wiped reports its seat as lost, also after a reload, and a new tab can still follow the chain", async ({

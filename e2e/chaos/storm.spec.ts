@@ -1,7 +1,7 @@
 /** Eight tabs that are reloaded again and again: impatience, or a page that reloads itself. */
 import { expect } from "@playwright/test";
-import { type Actor, expectBlocks, expectFinal, expectRole, expectSameTip, test } from "@/e2e/actors";
-import { expectOneVotePerSlot, type Vote } from "@/e2e/votes";
+import { type Actor, expectBlocks, expectFinal, expectRole, expectSameTip, test } from "@/e2e/helpers/actors";
+import { expectOneVotePerSlot, type Vote } from "@/e2e/helpers/votes";
 import { keepVotes } from "./lives";
 
 const TABS = 8;

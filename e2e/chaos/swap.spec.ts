@@ -4,7 +4,7 @@
  * trust: the server introduces, it does not vouch).
  */
 import { test as base, expect } from "@playwright/test";
-import { createNetwork, expectBlocks, expectRole } from "@/e2e/actors";
+import { createNetwork, expectBlocks, expectRole } from "@/e2e/helpers/actors";
 import { type Swap, type SwappingServer, startSwappingServer } from "./swappingServer";
 
 const test = base.extend<{ swapping: SwappingServer }>({

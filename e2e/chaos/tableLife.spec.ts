@@ -6,7 +6,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
-import { overHttp } from "@/e2e/ethereumNodes";
+import { overHttp } from "@/e2e/helpers/ethereumNodes";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { freePorts } from "@/lib/network/testing/freePorts";

@@ -1,6 +1,6 @@
 /** More tabs than a small machine draws with ease. */
-import { type Actor, expectBlocks, expectSameOrder, JOIN_MS, test } from "@/e2e/actors";
-import { expectOneVotePerSlot } from "@/e2e/votes";
+import { type Actor, expectBlocks, expectSameOrder, JOIN_MS, test } from "@/e2e/helpers/actors";
+import { expectOneVotePerSlot } from "@/e2e/helpers/votes";
 
 for (const seats of [8, 12])
   test(`${seats} tabs in one browser finalize transactions in the same order`, async ({ network }) => {

@@ -1,7 +1,7 @@
 /** Steady load for a table whose processes come and go: batches and Ethereum payments through a gateway, and lines at validators. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "@playwright/test";
-import type { Rpc } from "@/e2e/ethereumNodes";
+import type { Rpc } from "@/e2e/helpers/ethereumNodes";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import type { Installation, Service } from "./operators";
 

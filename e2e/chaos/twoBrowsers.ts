@@ -1,5 +1,5 @@
 /** Tabs of one table in two browsers: what befalls one of them leaves the other alone. */
-import { createNetwork, expectBlocks, expectRole, type Network } from "@/e2e/actors";
+import { createNetwork, expectBlocks, expectRole, type Network } from "@/e2e/helpers/actors";
 import type { OwnBrowser } from "@/tools/browser/ownBrowser";
 
 /** A table of four: three tabs of one browser, and one in a browser of its own. */

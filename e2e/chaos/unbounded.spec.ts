@@ -1,7 +1,7 @@
 /** What the page of a version 3 table says about transactions that have expired or may not be submitted. */
 import { expect } from "@playwright/test";
-import { type Actor, expectFinal, expectGuest, expectRole, JOIN_MS, openView, test } from "@/e2e/actors";
-import { fillWindows, keepRecentOnly, WINDOW } from "@/e2e/pruning";
+import { type Actor, expectFinal, expectGuest, expectRole, JOIN_MS, openView, test } from "@/e2e/helpers/actors";
+import { fillWindows, keepRecentOnly, WINDOW } from "@/e2e/helpers/pruning";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 
 test("a tab that was offline beyond the deduplication window shows its pending transaction as expired", async ({

@@ -9,10 +9,10 @@ import {
   expectSameTip,
   expectTrouble,
   type Network,
-} from "@/e2e/actors";
-import { EVM, headOf, rpcOf } from "@/e2e/ethereumNodes";
-import { press } from "@/e2e/visitor";
-import { expectOneVotePerSlot, type Vote } from "@/e2e/votes";
+} from "@/e2e/helpers/actors";
+import { EVM, headOf, rpcOf } from "@/e2e/helpers/ethereumNodes";
+import { press } from "@/e2e/helpers/visitor";
+import { expectOneVotePerSlot, type Vote } from "@/e2e/helpers/votes";
 import { type Served, serveBundle } from "@/tools/browser/served";
 import { keepVotes } from "./lives";
 import { beginLoad, endLoad, expectAllFinal } from "./load";

@@ -1,9 +1,9 @@
 /** The first minute and a class, by the visible buttons alone: on a slow device, with reloads, at larger tables, in Firefox. */
 import { expect, type Page } from "@playwright/test";
-import { type Actor, expectFinal, expectRole, JOIN_MS, test } from "@/e2e/actors";
-import { lookAway } from "@/e2e/behind";
-import { type FirefoxPage, findFirefox, startFirefox } from "@/e2e/firefoxBrowser";
-import { button, EDGE_CASES, lastFailure, nameOf, notices, openTabs, playEdgeCase, press } from "@/e2e/visitor";
+import { type Actor, expectFinal, expectRole, JOIN_MS, test } from "@/e2e/helpers/actors";
+import { lookAway } from "@/e2e/helpers/behind";
+import { type FirefoxPage, findFirefox, startFirefox } from "@/e2e/helpers/firefoxBrowser";
+import { button, EDGE_CASES, lastFailure, nameOf, notices, openTabs, playEdgeCase, press } from "@/e2e/helpers/visitor";
 
 async function throttle(page: Page): Promise<void> {
   await (await page.context().newCDPSession(page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "@playwright/test";
-import { test } from "@/e2e/actors";
-import { expectWholeManual } from "@/e2e/manualLinks";
+import { test } from "@/e2e/helpers/actors";
+import { expectWholeManual } from "@/e2e/helpers/manualLinks";
 import { installCommands } from "@/lib/base/npmCommands";
 import { VERSION } from "@/lib/base/version";
 import { ROOT } from "@/lib/cli/tools";

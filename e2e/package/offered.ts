@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
-import { createNetwork, expectRole } from "@/e2e/actors";
+import { createNetwork, expectRole } from "@/e2e/helpers/actors";
 import { ROOT } from "@/lib/cli/tools";
 import { must, type Shell } from "./people";
 

@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, type Page } from "@playwright/test";
-import { launchOptions } from "@/e2e/launch";
+import { launchOptions } from "@/e2e/helpers/launch";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { read } from "@/tools/checks/docPages";

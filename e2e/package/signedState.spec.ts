@@ -5,8 +5,8 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect as expectBriefly, test } from "@playwright/test";
-import { createNetwork } from "@/e2e/actors";
-import { overHttp, type Rpc, rpcOf } from "@/e2e/ethereumNodes";
+import { createNetwork } from "@/e2e/helpers/actors";
+import { overHttp, type Rpc, rpcOf } from "@/e2e/helpers/ethereumNodes";
 import { present } from "@/lib/base/assert";
 import { ACCOUNTS } from "@/lib/evm/chain/testing/testChain";
 import { responds, textOf } from "@/tools/harness/process";

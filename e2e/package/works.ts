@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, expect } from "@playwright/test";
-import { type Actor, createNetwork, expectFinal } from "@/e2e/actors";
+import { type Actor, createNetwork, expectFinal } from "@/e2e/helpers/actors";
 import { VERSION } from "@/lib/base/version";
 import type { RoundtableApi } from "@/lib/validator/session/api";
 import { must, type Shell } from "./people";

@@ -103,7 +103,7 @@ export function testsLine(all: readonly Report[]): string {
   return [`${share(count("expected"), total)} tests passed`, ...remarks].join(", ");
 }
 
-/** The annotation that e2e/sandwich.spec.ts adds to its first test. */
+/** The annotation that e2e/break/sandwich.spec.ts adds to its first test. */
 type Sandwiches = Record<"unsealed" | "sealed", { readonly executed: number; readonly sandwiched: number }>;
 
 export function sandwichLine(all: readonly Report[]): string {

@@ -122,7 +122,7 @@ export const KINDS: readonly Kind[] = [
     what: "Swaps in tabs",
     lane: "alone",
     minutes: 1,
-    commands: [`playwright test e2e/sandwich.spec.ts ${REPORTED}`],
+    commands: [`playwright test e2e/break/sandwich.spec.ts ${REPORTED}`],
     needsBuild: true,
     lineOf: lines.sandwichLine,
   },

@@ -6,7 +6,7 @@ import { blocksIn } from "./markdown";
 /** Each of these tests runs all `js` blocks of the pages whose paths it quotes, and fails on a block that it does not know. */
 const RUNNERS = [
   "tools/build/sdk.system.test.ts",
-  "e2e/usingPrograms.spec.ts",
+  "e2e/program/usingPrograms.spec.ts",
   "e2e/package/ownTests.ts",
   "e2e/package/ownDevnets.ts",
   "lib/cli/devnet/evm.story.test.ts",

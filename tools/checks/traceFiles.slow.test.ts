@@ -50,7 +50,7 @@ function sandboxEvents(): TraceEvent[] {
 
 describe("the viewer of traces (files of recorded consensus events) opens", () => {
   test("a trace that a tab has exported", async () => {
-    const file = await opened(readFileSync(resolve(ROOT, "e2e/looks/table.ndjson"), "utf8"));
+    const file = await opened(readFileSync(resolve(ROOT, "e2e/watch/looks/table.ndjson"), "utf8"));
     for (const type of ["began", "links", "message", "final"]) expect(typesOf(file)).toContain(type);
   });
 

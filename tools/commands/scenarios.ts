@@ -49,7 +49,7 @@ export interface Row {
   readonly overMs: number[];
 }
 
-/** The part of e2e/stage.ts's outcome that is reported here. */
+/** The part of e2e/helpers/stage.ts's outcome that is reported here. */
 interface Outcome {
   readonly ms: number;
   readonly failed: readonly { readonly overMs: number }[];
@@ -85,7 +85,7 @@ async function scenarios({ ids, times, json }: Wanted): Promise<number> {
   removeFileSync(env.PLAYWRIGHT_JSON_OUTPUT_FILE);
   const reporter = json ? "json" : "list,json";
   // No retries: a scenario that passes only the second time has failed.
-  const call = ["test", "e2e/scenarios.spec.ts", `--reporter=${reporter}`, "--retries=0"];
+  const call = ["test", "e2e/break/scenarios.spec.ts", `--reporter=${reporter}`, "--retries=0"];
   // With --json, stdout contains only the results, so Playwright's progress goes to stderr.
   const stdio: StdioOptions = json ? ["inherit", process.stderr.fd, "inherit"] : "inherit";
   await run(process.execPath, [toolEntry("@playwright/test"), ...call], { env, stdio });

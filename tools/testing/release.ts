@@ -2,7 +2,7 @@
 
 const inFolder = (folder: string, names: string, suffix = ".system.test.ts"): readonly string[] =>
   names.split(/\s+/).map((name) => `${folder}/${name}${suffix}`);
-const specs = (names: string): readonly string[] => inFolder("e2e", names, ".spec.ts");
+const specs = (folder: string, names: string): readonly string[] => inFolder(`e2e/${folder}`, names, ".spec.ts");
 
 export const RELEASE_FILES = {
   /** Outside Ethereum tools. */
@@ -14,21 +14,22 @@ export const RELEASE_FILES = {
   bridge: [
     ...inFolder("lib/cli", "devnet/bridge devnet/bridgeExample validator/bridge"),
     ...inFolder("lib/cli/relay", "copiedState exits handovers provider relay"),
-    ...specs("bridge"),
+    ...specs("transact", "bridge"),
   ],
   /** The Ethereum chain's snapshots, pruning, sealing and explorer, with real processes and tabs. */
   ethereum: [
     ...inFolder("lib/cli", "commands/snapshot devnet/sealedEvm devnet/sharedExecutor gateway/snapshots"),
     ...inFolder("lib/cli", "snapshot/carry validator/alloc validator/execution"),
     ...inFolder("tools/checks", "verifyingTransport"),
-    ...specs("ethereumContracts ethereumExplorer ethereumNodes ethereumSealed signedState package/signedState"),
+    ...specs("transact", "ethereumContracts ethereumExplorer ethereumNodes ethereumSealed signedState"),
+    ...specs("package", "signedState"),
   ],
   /** The deployment files with their programs, and the less common ways to run a table. */
   operating: [
     ...inFolder("lib/cli", "devnet/shell gateway/amended readers relay/alerts submitters supervise"),
     ...inFolder("lib/cli", "validator/alerts withoutServerSeats withoutWebRtc"),
     ...inFolder("tools", "checks/compose checks/systemd servers/rounds"),
-    ...specs("proxy"),
+    ...specs("operate", "proxy"),
   ],
   /** Large workloads, and the tools that measure them. */
   load: [
@@ -37,10 +38,13 @@ export const RELEASE_FILES = {
     ...inFolder("tools", "bench/chain/longPast bench/long/work checks/hall", ".slow.test.ts"),
   ],
   /** The web UI's layout, accessibility and secondary views. */
-  pages:
-    specs(`accessible bar blockRow checkpoint events find fourLayout incident invitation loading lobby looks misbehave moment notices
-    obstacles preferences presenter returning signaling views`),
-  firefox: specs("firefox"),
-  webkit: specs("webkit"),
+  pages: [
+    ...specs("watch", "accessible bar blockRow events find loading looks notices preferences views"),
+    ...specs("join", "checkpoint invitation lobby obstacles returning signaling"),
+    ...specs("present", "fourLayout presenter"),
+    ...specs("break", "incident misbehave moment"),
+  ],
+  firefox: specs("join", "firefox"),
+  webkit: specs("join", "webkit"),
   promises: inFolder("tools/testing", "promises"),
 } as const satisfies Record<string, readonly string[]>;

@@ -1,4 +1,4 @@
-/** The parts of a devnet that need no processes. e2e/devnet.spec.ts runs the command. */
+/** The parts of a devnet that need no processes. e2e/program/devnet.spec.ts runs the command. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The security policies as texts; what browsers make of them is e2e/surface.spec.ts. */
+/** The security policies as texts; what browsers make of them is e2e/operate/surface.spec.ts. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createContext, runInContext } from "node:vm";

@@ -39,7 +39,7 @@ function linkedValidator() {
   };
 }
 
-/** The test plays the worker. e2e/ethereumNodes.spec.ts runs the real one. */
+/** The test plays the worker. e2e/transact/ethereumNodes.spec.ts runs the real one. */
 function open() {
   const validator = linkedValidator();
   const sessions = [validator.session];

@@ -1,4 +1,4 @@
-/** The account's nonces and stages with sealed transactions. The test plays the table; e2e/ethereumSealed.spec.ts has a real one. */
+/** The account's nonces and stages with sealed transactions. The test plays the table; e2e/transact/ethereumSealed.spec.ts has a real one. */
 import type { Hex } from "ox/Hex";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { present } from "@/lib/base/assert";
