@@ -44,7 +44,9 @@ function fences(): readonly Override[] {
     }),
     ...FOLDERS.map(([folder, layer]) => testFence(folder, layer)),
     // Next.js and other tools require default exports in these files.
-    override(["app/**", "*.config.{ts,mjs}"], { style: { noDefaultExport: "off" } }),
+    override(["app/**"], { style: { noDefaultExport: "off" } }),
+    // A tool's configuration belongs to no layer, wherever it lies.
+    override(["**/*.config.{ts,mjs}"], { style: { noDefaultExport: "off", noRestrictedImports: "off" } }),
     // Commands may write to the console.
     override(["lib/cli/**", "tools/**", "examples/**"], { suspicious: { noConsole: "off" } }),
   ];

@@ -11,7 +11,7 @@ import { suiteFolder } from "@/lib/files/testing/folders";
 import { LAYERS } from "@/tools/layers/layers";
 import type { Layer } from "@/tools/layers/protocolLayers";
 
-const PROGRAMS = { core: "tsconfig.core.json", worker: "tsconfig.worker.json", page: "tsconfig.json" } as const;
+const PROGRAMS = { core: "lib/tsconfig.core.json", worker: "lib/tsconfig.worker.json", page: "tsconfig.json" } as const;
 
 /** [file, its text, whether its program must refuse it]. */
 const PLANTS: readonly (readonly [string, string, boolean])[] = [
@@ -33,11 +33,11 @@ const tree = suiteFolder();
 let refused: ReadonlySet<string>;
 
 beforeAll(() => {
-  for (const name of Object.values(PROGRAMS)) copyFileSync(resolve(ROOT, name), join(tree, name));
   for (const [path, text] of PLANTS) {
     mkdirSync(dirname(join(tree, path)), { recursive: true });
     writeFileSync(join(tree, path), text);
   }
+  for (const name of Object.values(PROGRAMS)) copyFileSync(resolve(ROOT, name), join(tree, name));
   refused = new Set([...compile(PROGRAMS.core), ...compile(PROGRAMS.worker)]);
 });
 
@@ -56,7 +56,9 @@ describe("the list of layers (LAYERS)", () => {
 
   test.each(narrow)("has the same folders for %s code as %s includes", (program, file) => {
     const { include } = JSON.parse(readFileSync(resolve(ROOT, file), "utf8")) as { include: string[] };
-    const listed = include.filter((glob) => glob.endsWith("/**/*")).map((glob) => glob.slice(0, -"/**/*".length));
+    const listed = include
+      .filter((glob) => glob.endsWith("/**/*"))
+      .map((glob) => `lib/${glob.slice(0, -"/**/*".length)}`);
     const folders = layers.filter(([, layer]) => layer.program === program).map(([folder]) => folder);
     // The pattern of a folder covers its subfolders.
     const expected = folders.filter((folder) => !folders.some((parent) => folder.startsWith(`${parent}/`)));

@@ -18,5 +18,5 @@ process.exitCode = await runCommand({
   usage: USAGE,
   read: ok,
   run: (args: readonly string[]) =>
-    runTool("@playwright/test", ["test", "--config", "playwright.chaos.config.ts", ...args]),
+    runTool("@playwright/test", ["test", "--config", "e2e/chaos/playwright.config.ts", ...args]),
 });

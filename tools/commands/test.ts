@@ -83,7 +83,7 @@ const KILLS = ["chaos/gateway", "chaos/killed", "chaos/renderer"];
 const OLDER_PROGRAMS = ["chaos/olderPrograms", "chaos/tableLife"];
 const PARALLEL = [`--workers=${WORKERS.playwright}`, "--fully-parallel"];
 const chaos = (files: readonly string[]): Run =>
-  playwright("--config=playwright.chaos.config.ts", ...PARALLEL, ...files);
+  playwright("--config=e2e/chaos/playwright.config.ts", ...PARALLEL, ...files);
 
 /** An up-to-date build is not rebuilt, because a running server may be using it. */
 const BUILD: Step = {
@@ -96,7 +96,7 @@ const CHECKS: readonly Step[] = [
   { name: "style", run: biome() },
   { name: "layers", run: script("tools/commands/layers.ts") },
   { name: "types", run: (log) => checkTypes(log, PROJECTS) },
-  { name: "dead", run: tool("knip", "--no-config-hints") },
+  { name: "dead", run: tool("knip", "--config", "tools/testing/knip.config.ts", "--no-config-hints") },
 ];
 
 const STEPS: readonly Step[] = [
@@ -268,6 +268,7 @@ async function announceBrowser(): Promise<number> {
 /** The linter leaves out the rules that make it read the whole project, which takes ten times as long. */
 async function checkChanged(log: StepLog): Promise<number> {
   const changed = changedFiles();
-  const lint = biome("--config-path=biome.changed.json", "--no-errors-on-unmatched", ...changed.filter(exists));
+  const config = "--config-path=tools/testing/biome.changed.json";
+  const lint = biome(config, "--no-errors-on-unmatched", ...changed.filter(exists));
   return Math.max(await lint(log), await checkTypes(log, projectsAffectedBy(changed)));
 }

@@ -5,8 +5,8 @@ const SOURCES = [{ path: "lib/validator/worker/a.ts", text: 'import type { B } f
 
 test.each([
   ["components/c.tsx", ["tsconfig.json"]],
-  ["lib/port/b.ts", ["tsconfig.worker.json", "tsconfig.json"]],
-  ["lib/base/d.ts", ["tsconfig.core.json", "tsconfig.json"]],
+  ["lib/port/b.ts", ["lib/tsconfig.worker.json", "tsconfig.json"]],
+  ["lib/base/d.ts", ["lib/tsconfig.core.json", "tsconfig.json"]],
   ["tsconfig.json", PROJECTS],
 ])("a change to %s checks the types of %j", (changed, projects) => {
   expect(projectsAffectedBy([changed], SOURCES)).toEqual(projects);

@@ -1,14 +1,14 @@
 /** Runs the type checker on the repository's independent TypeScript projects. */
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { ROOT, toolEntry } from "@/lib/cli/tools";
 import { reachedBy } from "./affected";
 import { readSources } from "./sources";
 import type { StepLog } from "./stepLog";
 
 const MAIN = "tsconfig.json";
-export const PROJECTS = ["tsconfig.core.json", "tsconfig.worker.json", MAIN];
-const SETTINGS = /^(package(-lock)?|tsconfig.*)\.json$|\.d\.ts$/;
+export const PROJECTS = ["lib/tsconfig.core.json", "lib/tsconfig.worker.json", MAIN];
+const SETTINGS = /^(package(-lock)?|(lib\/)?tsconfig.*)\.json$|\.d\.ts$/;
 /** The checker is a Go program, which by default spends a third of its time on collecting garbage. */
 const COLLECTOR = { GOGC: "400", GOMEMLIMIT: "2GiB" };
 
@@ -31,5 +31,5 @@ export function projectsAffectedBy(changed: readonly string[], sources = readSou
 
 function foldersOf(project: string): readonly string[] {
   const { include }: { include: string[] } = JSON.parse(readFileSync(join(ROOT, project), "utf8"));
-  return include.map((pattern) => pattern.replace(/\*.*/, ""));
+  return include.map((pattern) => posix.join(posix.dirname(project), pattern.replace(/\*.*/, "")));
 }

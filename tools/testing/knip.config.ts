@@ -21,9 +21,10 @@ const config: KnipConfig = {
     "components/sandbox/staticPage.tsx",
     "tools/{bench/surfaceFlood,bench/least/least.page,bench/least/least.worker,bench/long/store.page,bench/relay/flood.program,bench/seats/residents,harness/apiServer.program,servers/program,servers/visitors,sim/worker}.ts",
     "tools/testing/{inProcess,ownGlobals,seed,vitestRemarks}.ts",
+    "tools/testing/knip.config.ts",
     "public/stream.js",
   ],
-  playwright: { config: ["playwright.config.ts", "playwright.chaos.config.ts"] },
+  playwright: { config: ["playwright.config.ts", "e2e/chaos/playwright.config.ts"] },
   // The tests that run these programs are skipped where the program is missing.
   ignoreBinaries: ["systemd-analyze", "go", "python3", "promtool", "openssl", "docker-compose", "Xvfb"],
   // The first two are loaded with `createRequire`, so that bundlers leave them alone.

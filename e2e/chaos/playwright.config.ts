@@ -1,6 +1,6 @@
 /** `npm run chaos`: tests that take minutes, one at a time, because most of them measure time. */
 import { defineConfig } from "@playwright/test";
-import tabs from "./playwright.config";
+import tabs from "@/playwright.config";
 
 const LONGEST = "**/e2e/chaos/tableLife.spec.ts";
 
