@@ -103,6 +103,16 @@ describe("the reference of the table parameters", () => {
   });
 });
 
+// .ci/releases would skip a row of another form, and takes the last row for the last release.
+test("the list of releases has a commit for each version, oldest first, and every release that Upgrading starts from", () => {
+  const rows = (read("docs/operating/releases.md").match(/^\|.*/gm) ?? []).slice(2);
+  expect(rows.filter((row) => !/^\| \d+\.\d+\.\d+ +\| `[\da-f]{7,40}` +\|$/.test(row))).toEqual([]);
+  const versions = rows.map((row) => row.split(" ")[1] ?? "");
+  expect(versions).toEqual([...new Set(versions)].sort((a, b) => a.localeCompare(b, "en", { numeric: true })));
+  const upgraded = read("docs/operating/upgrading.md").match(/(?<=^#+ Upgrade from )[\d.]+/gm) ?? ["no section"];
+  expect(versions).toEqual(expect.arrayContaining(upgraded));
+});
+
 describe("the IDs of specification rules", () => {
   const ID = /\b[PEBSL]\d{1,2}\b/g;
   const specification = PAGES.filter((path) => path.startsWith("docs/specification/")).map(read);
