@@ -4,11 +4,11 @@ import { expect, test } from "vitest";
 import { copyTree } from "@/lib/cli/copyTree";
 import { ROOT } from "@/lib/cli/tools";
 import { testFolder } from "@/lib/files/testing/folders";
-import { writeTemplates } from "./templates";
+import { acceptTemplates, HASHES_FILE, writeTemplates } from "./templates";
 
 test("the package has every deployment template, and its Dockerfile copies only the tarball, not the sources", () => {
   const folder = testFolder();
-  expect(writeTemplates(ROOT, folder), "update HASHES in tools/build/templates.ts").toEqual([]);
+  expect(writeTemplates(ROOT, folder), "run `npm run docs -- --templates`").toEqual([]);
   const read = (name: string): string => readFileSync(join(folder, "compose", name), "utf8");
   expect(read("compose.yaml")).not.toMatch(/\.\.\/|examples\//);
   expect(read("Dockerfile").match(/^COPY .*/gm)).toEqual([
@@ -41,4 +41,18 @@ test("the package omits a locally edited deployment template, and an operator's 
     appendFileSync(join(root, "examples/compose", name), "secret");
   expect(writeTemplates(root, folder)).toEqual([expect.stringContaining("omits examples/compose/compose.yaml")]);
   expect(readdirSync(join(folder, "compose")).toSorted()).toEqual(["Dockerfile", "createTable.mjs"]);
+});
+
+test("accepting an edited template changes its hash to the one that the build expects, and no other line", () => {
+  const root = testFolder();
+  for (const path of ["Dockerfile", "examples/compose", "examples/systemd", HASHES_FILE])
+    copyTree(join(ROOT, path), join(root, path));
+  appendFileSync(join(root, "Dockerfile"), "# An edit.\n");
+  const [hash] =
+    writeTemplates(root, testFolder())
+      .join()
+      .match(/[\da-f]{16}/) ?? [];
+  expect(acceptTemplates(root)).toEqual(["Dockerfile"]);
+  const before = readFileSync(join(ROOT, HASHES_FILE), "utf8");
+  expect(readFileSync(join(root, HASHES_FILE), "utf8")).toBe(before.replace(/(?<=Dockerfile: ")\w+/, `${hash}`));
 });

@@ -6,7 +6,9 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** The start of each file's SHA-256. After an edit, templates.test.ts prints the new value. */
+export const HASHES_FILE = "tools/build/templates.ts";
+
+/** The start of each file's SHA-256. `npm run docs -- --templates` rewrites these values. */
 const HASHES = {
   Dockerfile: "2f3167226719a28d",
   "examples/compose/compose.yaml": "223767ab364ae055",
@@ -23,9 +25,8 @@ const HASHES = {
 export function writeTemplates(root: string, folder: string): readonly string[] {
   const warnings: string[] = [];
   for (const [source, known] of Object.entries(HASHES)) {
-    const path = join(root, source);
-    const text = existsSync(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "";
-    const hash = createHash("sha256").update(text).digest("hex").slice(0, known.length);
+    const text = existsSync(join(root, source)) ? readTemplate(root, source) : "";
+    const hash = hashOf(text);
     if (hash !== known) {
       warnings.push(
         `The package omits ${source}, because an edit may have added a secret. Its hash is now ${hash}. To include the file, undo the edit and run \`npm run build\`.`,
@@ -39,6 +40,29 @@ export function writeTemplates(root: string, folder: string): readonly string[] 
   }
   return warnings;
 }
+
+/**
+ * Makes the present content of each template the known one. No build may call this, or it would pack an operator's secrets.
+ * @returns the templates whose hash has changed
+ */
+export function acceptTemplates(root: string): readonly string[] {
+  const path = join(root, HASHES_FILE);
+  let code = readFileSync(path, "utf8");
+  const changed: string[] = [];
+  for (const [source, known] of Object.entries(HASHES)) {
+    const hash = hashOf(readTemplate(root, source));
+    if (hash === known) continue;
+    code = code.replace(known, hash);
+    changed.push(source);
+  }
+  writeFileSync(path, code);
+  return changed;
+}
+
+const readTemplate = (root: string, source: string): string =>
+  readFileSync(join(root, source), "utf8").replaceAll("\r\n", "\n");
+
+const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex").slice(0, 16);
 
 /** Replaces the first paragraph, whose stage builds the package from the sources. */
 const fromTarball = (dockerfile: string): string =>

@@ -2,10 +2,11 @@
  * The public surface of every release still exists: anything that was renamed keeps its old name as an alias.
  * Names may be added to these lists, but never removed.
  */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ROOT } from "@/lib/cli/tools";
+import { testFolder } from "@/lib/files/testing/folders";
 import { askedFor } from "@/lib/page/state/joining/invite";
 import { parseInstant } from "@/lib/port/sandboxLink";
 import { viewOf } from "@/lib/trace/testing/samples";
@@ -13,7 +14,7 @@ import { createApi } from "@/lib/validator/session/api";
 import type { Session } from "@/lib/validator/session/session";
 import { initialState } from "@/lib/validator/session/state";
 import { createTabStore } from "@/lib/validator/session/store";
-import { readSurface } from "@/tools/docs/surface";
+import { mergeSurface, readSurface, SURFACE_FILE } from "@/tools/docs/surface";
 import type { CommandName } from "@/tools/help";
 import { parseSimArgs } from "@/tools/sim/args";
 import { flagsIn, readHelp, SCRIPTS } from "@/tools/testing/help";
@@ -25,8 +26,16 @@ const sources = readSources();
 // surface.txt holds what `readSurface` returned in each release since 1.0.0. CONTRIBUTING.md says how the list grows.
 test("everything in the public surface of earlier releases still exists", async () => {
   const current = new Set(await readSurface());
-  const released = readFileSync(resolve(import.meta.dirname, "surface.txt"), "utf8");
+  const released = readFileSync(resolve(ROOT, SURFACE_FILE), "utf8");
   expect(released.split(/\r?\n/).filter((line) => line !== "" && !current.has(line))).toEqual([]);
+});
+
+test("npm run docs -- --surface adds each new name once, in order, and keeps names that the code has lost", () => {
+  const path = resolve(testFolder(), "surface.txt");
+  writeFileSync(path, "env PORT\r\nsdk lost\r\n");
+  const current = ["sdk added", "sdk Added", "env PORT"];
+  expect([mergeSurface(path, current), mergeSurface(path, current)]).toEqual([2, 0]);
+  expect(readFileSync(path, "utf8")).toBe("env PORT\nsdk Added\nsdk added\nsdk lost\n");
 });
 
 // The lists below cover release 0.1.0, and the operands, addresses and links that `readSurface` does not list.

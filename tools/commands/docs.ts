@@ -1,17 +1,39 @@
-/** `npm run docs`: regenerates the marked blocks of docs/reference from the code (tools/docs/reference.ts). */
+/**
+ * `npm run docs`: regenerates the marked blocks of docs/reference from the code (tools/docs/reference.ts). Each flag
+ * updates a list instead, which must change only when a developer decides so.
+ */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { register } from "tsx/esm/api";
+import type { OptionSpec, Options } from "@/lib/cli/arguments";
 import { ROOT, runTool } from "@/lib/cli/tools";
 import { writeFences } from "@/tools/build/fences";
+import { acceptTemplates, HASHES_FILE } from "@/tools/build/templates";
 import { readPages } from "@/tools/docs/reference";
+import { mergeSurface, readSurface, SURFACE_FILE } from "@/tools/docs/surface";
 import { runWith } from "@/tools/help";
 
-process.exitCode = await runWith("docs", {}, async () => {
-  // The generator imports the TypeScript source of every command to read its help.
+const OPTIONS = {
+  surface: { type: "flag", what: `instead, add the current public names to ${SURFACE_FILE}` },
+  templates: { type: "flag", what: "instead, accept the edited deployment templates for the package, which is public" },
+} as const satisfies Record<string, OptionSpec>;
+
+process.exitCode = await runWith("docs", OPTIONS, docs);
+
+async function docs({ surface, templates }: Options<typeof OPTIONS>): Promise<number> {
+  // The generators import the TypeScript source of every command to read its help.
   register({ tsconfig: resolve(ROOT, "tsconfig.json") });
+  if (surface) {
+    const added = mergeSurface(resolve(ROOT, SURFACE_FILE), await readSurface());
+    console.log(`Names added to ${SURFACE_FILE}: ${added}.`);
+  }
+  if (templates) console.log(`Hashes updated in ${HASHES_FILE}: ${acceptTemplates(ROOT).join(", ") || "none"}.`);
+  return surface || templates ? 0 : writeReference();
+}
+
+async function writeReference(): Promise<number> {
   const pages = await readPages();
   for (const { path, fresh } of pages) writeFileSync(resolve(ROOT, path), fresh);
   writeFences(ROOT);
   return runTool("@biomejs/biome", ["format", "--write", ...pages.map(({ path }) => path)]);
-});
+}

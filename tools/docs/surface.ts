@@ -2,6 +2,7 @@
  * Lists the public surface of the product, one line for each thing that a program or a script can depend on.
  * tools/checks/surface.system.test.ts compares these lines with those of a release.
  */
+import { readFileSync, writeFileSync } from "node:fs";
 import {
   type Checker,
   SignatureKind,
@@ -15,9 +16,20 @@ import { DESCRIBED_VARIABLES, readSources } from "@/tools/testing/sources";
 import { type GatewayFacts, readGateway, type Schema } from "./gateway";
 import { isOurs, withCompiler } from "./types";
 
+/** The lines of every release since 1.0.0. */
+export const SURFACE_FILE = "tools/checks/surface.txt";
+
 export async function readSurface(): Promise<readonly string[]> {
   const lines = [...(await commandLines()), ...variableLines(), ...httpLines(await readGateway()), ...typeLines()];
   return [...new Set(lines)].sort();
+}
+
+/** Adds the lines that the file lacks, and removes none. Returns how many it added. */
+export function mergeSurface(path: string, lines: readonly string[]): number {
+  const stored = new Set(readFileSync(path, "utf8").match(/[^\r\n]+/g));
+  const merged = [...new Set([...stored, ...lines])].sort();
+  writeFileSync(path, `${merged.join("\n")}\n`);
+  return merged.length - stored.size;
 }
 
 async function commandLines(): Promise<readonly string[]> {
