@@ -22,7 +22,7 @@ export interface Tab extends Validator {
   status(): Promise<Status>;
   /** The table's link, for the SDK's `createClient` or for another browser. It has the network ID, and names no seat. */
   link(): Promise<string>;
-  /** The tab keeps its seat and its votes, but not its pause or its faults. Resolves when it validates again, or when it listens for validators that are not running. */
+  /** The tab keeps its seat and its votes, but not its pause or its faults. Resolves when it validates again, or when too few others are running for it to do so. */
   reload(): Promise<void>;
   /** Closes the tab, as a person who leaves does. */
   close(): Promise<void>;

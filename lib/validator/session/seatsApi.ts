@@ -104,7 +104,7 @@ export interface Seats {
    */
   withdraw(id: string): Promise<void>;
   /**
-   * Asks for the revival of a table that lost stores keep from a quorum, as `view().agenda.stuck` shows. The table continues
+   * Asks for the revival of a stuck table (`view().agenda.stuck`), which has lost too many stores for a quorum. The table continues
    * after `view().tip` when all operators have asked for the same revival.
    *
    * @param without Optional. Up to n − q validators that take no part, each as a signing key, public identity or seat.
