@@ -9,7 +9,7 @@ export const ALL_SUMMARIES = {
   help: "Lists every script by purpose.",
   dev: "Starts the Next.js development server.",
   build: "Creates the production build.",
-  test: "Runs the tests. docs/internals/testing.md explains the steps.",
+  test: "Runs the tests.",
   demo: "Submits transactions to real browser tabs and prints throughput and latency.",
   scenarios: "Runs the lab's scenarios on four real browser tabs.",
   campaign: "Runs every kind of long test, resumes after an interruption, and stores the results. Requires Linux.",
