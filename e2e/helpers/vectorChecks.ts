@@ -9,9 +9,7 @@ import { openSigningKey } from "@/lib/protocol/crypto/signer";
 import { RFC_8032, RFC_9381 } from "@/lib/protocol/crypto/testing/rfcVectors";
 import {
   asBatch,
-  type EcvrfFile,
   type Ed25519Case,
-  ecvrfVectors,
   ed25519Verdicts,
   rfc8032Cases,
   type SpeccheckFile,
@@ -35,7 +33,6 @@ export interface VectorFiles {
   readonly speccheck: SpeccheckFile;
   readonly zip215: Zip215File;
   readonly rfc8032: readonly { readonly priv: string; readonly msg: string; readonly sig: string }[];
-  readonly ecvrf: EcvrfFile;
   readonly inclusion: readonly { readonly name: string; readonly json: string }[];
 }
 
@@ -65,7 +62,6 @@ export async function fileVerdicts(files: VectorFiles, subtle: SubtleCrypto): Pr
     ...(await verifyVerdicts(cases, subtle)),
     { name: "WebCrypto accepts nothing that ZIP-215 refuses", got: unsafe.join(), want: "" },
     ...(await Promise.all(signed)),
-    ...vrfVerdicts(ecvrfVectors(files.ecvrf)),
     ...files.inclusion.map(({ name, json }) => inclusionVerdict(name, json)),
   ];
 }

@@ -24,8 +24,8 @@ test("all published test vector files pass in Node and in Chromium", async ({ pa
   const files = readFiles();
   const inNode = await fileVerdicts(files, globalThis.crypto.subtle);
   expect(wrongVerdicts(inNode)).toEqual([]);
-  // Wycheproof, speccheck and ZIP-215 by three engines; WebCrypto's acceptances; signing; four checks a proof; inclusion.
-  expect(inNode).toHaveLength(3 * (151 + 12 + 196) + 1 + 4 + 4 * 3 + 98);
+  // Wycheproof, speccheck and ZIP-215 by three engines; WebCrypto's acceptances; signing; inclusion.
+  expect(inNode).toHaveLength(3 * (151 + 12 + 196) + 1 + 4 + 98);
   expect(await inChromium(page, files)).toEqual(inNode);
 });
 
@@ -38,7 +38,6 @@ function readFiles(): VectorFiles {
     speccheck: read("speccheck-ed25519-cases.json"),
     zip215: read("noble-zip215.json"),
     rfc8032: read("noble-rfc8032-ed25519.json"),
-    ecvrf: read("ecvrf-rfc9381-ed25519.json"),
     inclusion: names.toSorted().map((name) => ({ name, json: readFileSync(join(inclusion, name), "utf8") })),
   };
 }

@@ -1,4 +1,4 @@
-/** The published vector files in the folder `ROUNDTABLE_VECTORS`, if that variable is set. */
+/** The published vector files in the folder `ROUNDTABLE_VECTORS`, if set. docs/internals/testing.md lists their sources. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
@@ -7,14 +7,11 @@ import { verifyZip215 } from "./ed25519";
 import { openSigningKey } from "./signer";
 import {
   asBatch,
-  type EcvrfFile,
-  ecvrfVectors,
   ed25519Verdicts,
   type SpeccheckFile,
   speccheckCases,
   unsafeAcceptances,
   type Verify,
-  vrfVerdicts,
   type WycheproofFile,
   wrongVerdicts,
   wycheproofCases,
@@ -73,12 +70,6 @@ test.skipIf(absent)("the four signatures of the RFC 8032 file come out byte for 
     const opened = await openSigningKey({ type: "raw", secretKey: fromHex(priv) });
     expect(opened.ok && toHex(await opened.value.sign(fromHex(msg)))).toBe(sig);
   }
-});
-
-test.skipIf(absent)("the ECVRF file's TAI examples come out byte for byte", () => {
-  const vectors = ecvrfVectors(read<EcvrfFile>("ecvrf-rfc9381-ed25519.json"));
-  expect(vectors).toHaveLength(3);
-  expect(wrongVerdicts(vrfVerdicts(vectors))).toEqual([]);
 });
 
 function read<File>(name: string): File {

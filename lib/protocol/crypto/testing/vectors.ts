@@ -125,30 +125,6 @@ function ed25519Case(name: string, publicKey: string, message: string, signature
   return { name, ...parsed, valid };
 }
 
-/** The ECVRF file, whose names are the RFC's. */
-export interface EcvrfFile {
-  readonly suites: Readonly<
-    Record<
-      string,
-      {
-        readonly vectors: readonly {
-          readonly example: number;
-          readonly SK: string;
-          readonly PK: string;
-          readonly alpha: string;
-          readonly pi: string;
-          readonly beta: string;
-        }[];
-      }
-    >
-  >;
-}
-
-export const ecvrfVectors = (file: EcvrfFile): readonly Rfc9381Vector[] =>
-  (file.suites["ECVRF-EDWARDS25519-SHA512-TAI"]?.vectors ?? []).map(({ example, SK, PK, alpha, pi, beta }) => {
-    return { name: `Example ${example}`, secretKey: SK, publicKey: PK, alpha, proof: pi, beta };
-  });
-
 /** Key derivation, proving, verifying and hashing, byte for byte. */
 export const vrfVerdicts = (vectors: readonly Rfc9381Vector[], curve?: Curve): readonly Verdict[] =>
   vectors.flatMap(({ name, secretKey, publicKey, alpha, proof, beta }) => {
