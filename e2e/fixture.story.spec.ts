@@ -1,12 +1,12 @@
 /** The README's Playwright test, with the fixture's sources. package/ownTests.ts runs it with the installed package. */
 import { expect, test } from "@/lib/playwright/index";
 
-test("three of four validators go on", async ({ roundtable }) => {
+test("a payment survives a failed round", async ({ roundtable }) => {
   const [ada, ben, cai, dee] = await roundtable.open(4);
-  await dee.pause();
-  const { id } = await ada.submit("pay Ben 5");
-  await expect(ben).toFinalize(id);
-  await dee.resume();
-  await expect(dee).toFinalize(id);
+  const { waiting } = await roundtable.failRound("propose", {
+    during: () => ada.submit("pay Ben 5"),
+  });
+  expect(waiting).toHaveLength(1); // the payment waited while the round failed
+  for (const id of waiting) await expect(ben).toFinalize(id);
   await expect([ada, ben, cai, dee]).toAgree();
 });

@@ -22,11 +22,9 @@ const STEP_REPORTER = `module.exports = class {
 /** The top level of the report of the README's test, with the lines of the test. */
 const STEPS = [
   "4 Open a table of 4 tabs",
-  "5 Dee pauses",
-  "6 Ada submits 'pay Ben 5'",
-  "7 Expect Ben to finalize the transaction",
-  "8 Dee resumes",
-  "9 Expect Dee to finalize the transaction",
+  "5 A validator fails to propose",
+  '8 Expect "toHaveLength"',
+  "9 Expect Ben to finalize the transaction",
   "10 Expect Ada, Ben, Cai, Dee to agree",
 ];
 

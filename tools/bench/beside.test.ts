@@ -3,6 +3,7 @@ import { type BesideRun, besideTable, fileOf } from "./beside";
 import { headlineChart } from "./chart";
 import { parseSettings, settingNamesIn } from "./cometbft";
 import { keysIn } from "./cometbftLoad";
+import { openingSentence, verdictSentences } from "./headline";
 
 const run = (rate: number, ours: number, theirs: number, visible = false): BesideRun => ({
   commit: "1234567",
@@ -61,6 +62,23 @@ test("the README's chart shows throughput at the highest rate and latency at the
     ["behind", "18", "60 / 40"],
     ["behind", "30", "4,000 / 8,000"],
   ]);
+  expect(headlineChart(runs, [])).toContain(">4,000 offered<");
+});
+
+test("the README's opening sentence has the latency at the lowest load, and a dash for a figure that is not stored", () => {
+  expect(openingSentence([apiRun(500, 30), apiRun(50, 20), run(5, 1, 1)], [])).toMatch(
+    /Fast pace.* 20 ms at 50 tx\/s, and finalize – tx\/s under overload/,
+  );
+});
+
+test("the README claims a lower latency only for a setup that wins at every load, and names each load that it loses", () => {
+  const tabs = [run(50, 30, 40), run(500, 50, 40), run(4_000, 10, 40), run(4_000, 900, 40, true)];
+  expect(verdictSentences([...tabs, apiRun(50, 20), apiRun(500, 39)], [])).toEqual([
+    "Latency is lower than a tuned CometBFT's without network delay.",
+    "The median is higher than CometBFT's in tabs (500 tx/s).",
+    "The p99 is higher than CometBFT's in tabs (50 and 500 tx/s).",
+  ]);
+  expect(verdictSentences([apiRun(50, 20), apiRun(500, 40)], []), "a tie").toEqual([]);
 });
 
 test("a CometBFT setting is parsed as name=value, and its name includes the TOML section", () => {

@@ -49,6 +49,10 @@ export function fileOf(ways: readonly Way[]): "beside" | "distance" | "headless"
 
 const wayOf = ({ way = "tabs" }: BesideRun): Way => way;
 
+/** The runs of one way, without those in which all tabs were visible. */
+export const runsOf = (runs: readonly BesideRun[], way: Way): readonly BesideRun[] =>
+  runs.filter((run) => wayOf(run) === way && !run.visible);
+
 const isAlike = (a: BesideRun, b: BesideRun): boolean =>
   wayOf(a) === wayOf(b) && a.rate === b.rate && a.visible === b.visible;
 

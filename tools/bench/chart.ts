@@ -1,12 +1,12 @@
 /** Draws the README's chart: for each setup, one bar per figure shows how far Roundtable is ahead of CometBFT, or behind. */
-import { type BesideRun, compare, type Pair, p50, p99, tps } from "./beside";
+import { type BesideRun, compare, type Pair, p50, p99, runsOf, tps } from "./beside";
 import { SITE_DELAY_MS } from "./sites";
 import { figure } from "./table";
 import { THIN_LINKS, type ThinRun } from "./thin";
 
 type Runs = readonly (Pair & { readonly rate: number })[];
 
-const COLUMNS = ["median latency, ms", "p99 latency, ms", "overloaded, tx/s"];
+const COLUMNS = ["median latency, ms", "p99 latency, ms", "finalized, tx/s"];
 const [MARGIN, COLUMN_WIDTH, HEAD_HEIGHT, ROW_HEIGHT] = [12, 168, 58, 46];
 /** The bar of this ratio fills its half of a column. The scale is logarithmic. */
 const RATIO_MAX = 6;
@@ -17,15 +17,14 @@ const PAINT = { ahead: 'class="ahead" fill="#0a62c9"', behind: 'class="behind" f
 const DARK = "svg { fill: #e6edf3 } .card { fill: #14171c } .ahead { fill: #62adff } .behind { fill: #ffa657 }";
 
 export function headlineChart(beside: readonly BesideRun[], thin: readonly ThinRun[]): string {
-  const ofWay = (name: string): Runs => beside.filter(({ way = "tabs", visible }) => way === name && !visible);
   const setups: (readonly [string, Runs])[] = [
     ...[...new Set(thin.map(({ bytes }) => bytes))].map((size): [string, Runs] => [
-      `${THIN_LINKS.uplinkMegabits} Mbit/s uplinks, transactions of ${figure(size)} bytes`,
+      `${THIN_LINKS.uplinkMegabits} Mbit/s uplinks, ${figure(size)}-byte transactions`,
       thin.filter(({ bytes }) => bytes === size),
     ]),
-    [`${SITE_DELAY_MS} ms between sites`, ofWay("sites")],
-    ["No delay", ofWay("api")],
-    ["No delay, browser tabs, three of four hidden", ofWay("tabs")],
+    [`${SITE_DELAY_MS} ms between sites`, runsOf(beside, "sites")],
+    ["No delay", runsOf(beside, "api")],
+    ["No delay, browser tabs, one visible", runsOf(beside, "tabs")],
   ];
   const rows = setups.flatMap(([name, runs]) => drawRow(name, runs) ?? []);
   const [width, height] = [2 * MARGIN + COLUMNS.length * COLUMN_WIDTH, HEAD_HEIGHT + rows.length * ROW_HEIGHT + 6];
@@ -42,19 +41,19 @@ ${rows.map((row, i) => `<g transform="translate(0 ${HEAD_HEIGHT + i * ROW_HEIGHT
 `;
 }
 
-/** A setup's highest rate is an overload, under which latency measures only a queue. Latency is that of the next rate. */
+/** Throughput is that of a setup's highest rate. Latency is that of the next rate, because at the highest it may measure only a queue. */
 function drawRow(name: string, runs: Runs): string | null {
-  const [overload, load] = [...new Set(runs.map(({ rate }) => rate))].sort((a, b) => b - a);
-  if (load === undefined) return null;
+  const [highest, load] = [...new Set(runs.map(({ rate }) => rate))].sort((a, b) => b - a);
+  if (highest === undefined || load === undefined) return null;
   const bars = [p50, p99, tps].map((of, column) => {
-    const alike = runs.filter(({ rate }) => rate === (of === tps ? overload : load));
+    const alike = runs.filter(({ rate }) => rate === (of === tps ? highest : load));
     const { ours, theirs, ratio } = compare(alike, of);
     return drawBar(axisOf(column), of === tps ? ratio : 1 / ratio, `${figure(ours)} / ${figure(theirs)}`);
   });
   const label = `<text x="${MARGIN}" y="16"><tspan font-weight="600">${name}</tspan>, ${figure(load)} tx/s</text>`;
-  return [`<path stroke="gray" d="M${MARGIN} 0h${COLUMNS.length * COLUMN_WIDTH}" opacity=".3"/>`, label, ...bars].join(
-    "\n",
-  );
+  const width = COLUMNS.length * COLUMN_WIDTH;
+  const offered = `<text font-size="12" x="${MARGIN + width}" y="16" text-anchor="end">${figure(highest)} offered</text>`;
+  return [`<path stroke="gray" d="M${MARGIN} 0h${width}" opacity=".3"/>`, label, offered, ...bars].join("\n");
 }
 
 /** @param advantage above 1 if Roundtable is ahead */

@@ -17,6 +17,7 @@ import { timingTable } from "@/tools/bench/timing/results";
 import { type BesideResults, besideTable } from "./beside";
 import { bridgeTable } from "./bridge";
 import { headlineChart } from "./chart";
+import { MISSING, openingSentence, verdictSentences } from "./headline";
 import type { Machine, Source } from "./origin";
 import { campaignTable, demoTable } from "./results";
 import { readFigures, type Stored, writeFigures } from "./stored";
@@ -56,20 +57,21 @@ export function tablesOfPages(): Readonly<Record<string, Readonly<Record<string,
 export const CHART_PATH = "public/shots/comparison.svg";
 export const storedChart = (): string => headlineChart(readFigures("beside").runs, readFigures("thin").runs);
 
-/** The README's chart. Its caption also states what visible tabs cost, because the chart's tabs are mostly hidden. */
+/** The README's sentences and chart. The caption also states what visible tabs cost, because the chart's tabs are mostly hidden. */
 function headline(): string {
-  const beside = readFigures("beside");
+  const [beside, thin, api] = [readFigures("beside"), readFigures("thin").runs, readFigures("api").runs];
+  const sentences = [openingSentence(beside.runs, api), ...verdictSentences(beside.runs, thin)];
   const picture = `![Latency and throughput of Roundtable and CometBFT, as in the tables of Benchmarks](${CHART_PATH})`;
-  const [visible, hidden] = ["", " --hidden"].map((flag) => {
-    const run = readFigures("demo").runs.find(
-      ({ command }) => command === `npm run demo -- --seconds 10 --rate 50${flag}`,
-    );
-    // A run on another machine drops the stored runs, so one can be missing for a while.
-    return run?.finalityMs.p50 ?? "–";
-  });
-  return `${captioned(() => picture, { ...beside, runs: [...beside.runs, ...readFigures("thin").runs] })}
-Four validators share that machine, as Node processes except in the last row.
-Tabs are slower when all four are visible: a median of ${visible} ms instead of ${hidden}, at 50 tx/s.`;
+  const [visible, hidden] = ["", " --hidden"].map(
+    (flag) =>
+      readFigures("demo").runs.find(({ command }) => command === `npm run demo -- --seconds 10 --rate 50${flag}`)
+        ?.finalityMs.p50,
+  );
+  return `${sentences.join("\n")}
+
+${captioned(() => picture, { ...beside, runs: [...beside.runs, ...thin, ...api] })}
+Four validators share that machine, as Node processes except in the last row ([method and full tables](docs/internals/benchmarks.md)).
+With all four tabs visible, their median at 50 tx/s is ${visible && hidden ? (visible / hidden).toFixed(1) : MISSING} times as high.`;
 }
 
 /** A comparison with CometBFT, whose caption also states the warm-up. */
