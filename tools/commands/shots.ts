@@ -145,15 +145,11 @@ async function takeViews(pages: readonly Page[], take: Take): Promise<void> {
   }
 }
 
-/** Waits for two more blocks, so that the chosen view has loaded, and then until a block is being voted on. */
+/** Waits for two more blocks, so that the chosen view has loaded, and then until a quorum has attested the next one. */
 async function aMoment(page: Page): Promise<void> {
   await heightReached(page, (await page.evaluate(() => window.roundtable?.status().tip.height ?? 0)) + 2);
-  await page.waitForFunction(isBeingSigned, null, { timeout: TIMEOUT_MS });
-}
-
-/** Runs inside the page. True while the page shows that a quorum has attested and finality votes are pending. */
-function isBeingSigned(): boolean {
-  return /final votes \d/.test(document.querySelector("section[aria-label=Chain]")?.textContent ?? "");
+  await page.waitForFunction(() => window.roundtable?.status().phase === "finalize", null, { timeout: TIMEOUT_MS });
+  await pause(DRAWN_MS);
 }
 
 function first(pages: readonly Page[]): Page {
