@@ -71,7 +71,8 @@ function headline(): string {
 
 ${captioned(() => picture, { ...beside, runs: [...beside.runs, ...thin, ...api] })}
 Four validators share that machine, as Node processes except in the last row ([method and full tables](docs/internals/benchmarks.md)).
-With all four tabs visible, their median at 50 tx/s is ${visible && hidden ? (visible / hidden).toFixed(1) : MISSING} times as high.`;
+Each row gives latency at the rate on its left, and throughput at the offered rate on its right.
+Four visible tabs have ${visible && hidden ? (visible / hidden).toFixed(1) : MISSING} times the median latency of one visible and three hidden, at 50 tx/s.`;
 }
 
 /** A comparison with CometBFT, whose caption also states the warm-up. */
