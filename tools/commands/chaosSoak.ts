@@ -5,17 +5,15 @@
  */
 
 import { mkdirSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
-import { build } from "esbuild";
 import { countOf } from "@/lib/base/words";
 import type { OptionSpec, Options } from "@/lib/cli/arguments";
-import { ROOT } from "@/lib/cli/tools";
 import { SEALED_MAX_DEFAULT } from "@/lib/protocol/chain/params";
 import { createClient } from "@/lib/sdk/client";
 import { serveBundle } from "@/tools/browser/served";
 import { onServer } from "@/tools/browser/stage";
+import { buildProbe } from "@/tools/chaos/buildProbe";
 import { findLeaks } from "@/tools/chaos/leaks";
 import { CHAOS_PRESETS } from "@/tools/chaos/presets";
 import { openResidents, type Place, type Residents } from "@/tools/chaos/residents";
@@ -101,16 +99,6 @@ async function chaosSoak(options: Options<typeof OPTIONS>, workspace: Workspace)
       live({ ...options, origin, serverPid, gatewayPort, probes, workspace, env }),
     serve,
   );
-}
-
-/**
- * Compiles the probe to JavaScript, because worker threads also load it and not all of them support TypeScript.
- * Resolves to its URL.
- */
-async function buildProbe(folder: string): Promise<URL> {
-  const outfile = join(folder, "probe.mjs");
-  await build({ entryPoints: [resolve(ROOT, "tools/chaos/probe.ts")], outfile, format: "esm", platform: "node" });
-  return pathToFileURL(outfile);
 }
 
 interface Soak extends Options<typeof OPTIONS>, Place {
