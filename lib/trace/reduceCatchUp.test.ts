@@ -15,6 +15,9 @@ type Step = TraceFact | number | readonly [seat: number, height: number, waitedM
 
 const LATE_MS = Math.max(2_000, tableOf().params.roundMs) + 1;
 const LINKS = [1, 2, 3].map(peerUp);
+const UNLINKS = [1, 2, 3].map(
+  (seat): TraceFact => ({ type: "peerDown", peer: `peer ${seat}`, seat, code: "closed", detail: "" }),
+);
 const PAUSED: TraceFact = { type: "mode", mode: { type: "paused" } };
 const PAUSE: Step[] = [PAUSED, 20_000, { type: "mode", mode: { type: "validating" } }];
 const final = (height: number, synced = false): Step[] => [
@@ -52,6 +55,10 @@ describe("a validator", () => {
     ["when it starts again right after the founding", [...began(0), entered(0, "restart")]],
     ["while it reads old messages, for however long", [...BACKLOG, 900, [2, 2, 9_000], 900, [3, 2, 1_100], 900]],
     ["just after the last block that was proven", [{ type: "behind", by: 9 }, 5_000, ...final(9, true), 900]],
+    ["while most peers name heights that it cannot verify", [...PAUSE, ...freshAt(40), ...final(1, true), 3_900]],
+    ["while it fetches those blocks", [...PAUSE, ...freshAt(40), 3_000, ...final(1, true), 3_000]],
+    ["if its links close after a pause", [...PAUSE, ...freshAt(1), ...UNLINKS, 2_000]],
+    ["if its only link closes before the peer has spoken", [...began(5), peerUp(1), ...UNLINKS, 2_000]],
     ["while it lacks blocks that are proven", [{ type: "behind", by: 9 }, ...final(2, true), 5_000]],
     [
       "when the messages of two peers have waited for more than a round",
@@ -71,6 +78,11 @@ describe("a validator", () => {
     ["a second after the last old message", [...BACKLOG, ...freshAt(2), 1_000]],
     ["if only one peer's messages still wait", [...BACKLOG, ...freshAt(2), 900, [3, 2, 9_000], 100]],
     ["if one liar names a great height", [...BACKLOG, [3, 900, 0], 2_000]],
+    ["for long if most peers name heights and send no block", [...PAUSE, ...freshAt(40), 3_000, ...freshAt(41), 1_000]],
+    [
+      "if its only link closes after the peer has named its height",
+      [...began(5), peerUp(1), [1, 6, 0], ...UNLINKS, 1_000],
+    ],
     ["if its peers are silent", [...PAUSE, 1_000]],
     ["while it is paused again", [...BACKLOG, PAUSED]],
   ])("is not catching up %s", (_, steps) => expect(presentUnknown(viewAfter(...steps))).toBeNull());
@@ -97,6 +109,7 @@ describe("a validator", () => {
     ["across a second pause", [...BACKLOG, ...PAUSE, ...final(2, true), 1_000], { from: 1, to: 2 }],
     ["without those that it has skipped", [...PAUSE, ...final(90, true), 1_000], { from: 90, to: 90 }],
     ["only once it has all", BACKLOG, undefined],
+    ["unless most peers claim to have more", [...PAUSE, ...freshAt(40), ...final(1, true), 4_000], undefined],
     ["unless it has missed none", [...PAUSE, [1, 1, 0], ...final(1), 1_000], undefined],
   ])("reports the blocks that it has fetched %s", (_, steps, blocks) => {
     expect(viewAfter(...steps).caughtUp).toEqual(blocks && { ...blocks, at: expect.any(Number) });

@@ -5,10 +5,15 @@
 import { BEHIND_MIN, isStandingStill } from "./phase";
 import { isLongSilence } from "./silence";
 import type { EventOf, TraceEvent } from "./trace";
-import type { DraftView, PeerView, View } from "./view";
+import type { CatchUpView, DraftView, PeerView, View } from "./view";
 
 /** Long enough for a peer's Status to arrive and prove a lag, or for the next old message to be read. */
 const QUIET_MS = 1_000;
+/**
+ * A node cannot verify the Status of a later validator set, so it has only its peers' word for the lag. It then waits this
+ * long for the next block, which covers a lost response. Peers that lie can delay the end of the state by no more.
+ */
+const UNPROVEN_MS = 4_000;
 /** The first links of a tab mostly stand after a second, on a busy machine after three. */
 export const LINKING_MS = 5_000;
 /** A node that gets no link, or no missing block, for this long is not catching up. It spans two timeouts of sync (P22). */
@@ -63,7 +68,7 @@ function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
     case "peerUp":
       return view.catchUp !== undefined && view.peers.length === 1;
     case "final":
-      return lackedBlocks;
+      return lackedBlocks || (event.synced && areMostAhead(view.catchUp, before.tip));
     case "message":
       return isAboutRounds(event) && isLate(view, event) && areMostLate(view);
     default:
@@ -77,8 +82,10 @@ function settle(view: DraftView): void {
   // The wall clock may have been set back.
   const quietMs = Math.abs(at - catchUp.activeAt);
   const isLone = view.seat !== null && view.table?.n === 1;
-  if (isLone || (quietMs >= QUIET_MS && peers.length > 0 && view.behindBy < BEHIND_MIN)) {
-    if (catchUp.hasMissed) view.caughtUp = { from: catchUp.from, to: tip.height, at };
+  const mayLack = !isLone && areMostAhead(catchUp, tip);
+  const isInTouch = peers.length > 0 || (!mayLack && hasFreshNews(catchUp));
+  if (isLone || (quietMs >= (mayLack ? UNPROVEN_MS : QUIET_MS) && isInTouch && view.behindBy < BEHIND_MIN)) {
+    if (catchUp.hasMissed && !mayLack) view.caughtUp = { from: catchUp.from, to: tip.height, at };
     view.catchUp = undefined;
   } else if (!catchUp.isStalled && (view.unserved || quietMs >= STALLED_MS))
     view.catchUp = { ...catchUp, isStalled: true };
@@ -102,7 +109,6 @@ function noteLateness(view: DraftView, event: EventOf<"message">): void {
   if (view.peers.some(hasChanged)) view.peers = view.peers.map((it) => (hasChanged(it) ? { ...it, isLate: late } : it));
 }
 
-/** Programs read `news` through `window.roundtable`. The state does not depend on it. */
 function noteNews(view: DraftView, event: EventOf<"message">): void {
   const { catchUp, peers } = view;
   if (catchUp === undefined || !isAboutRounds(event) || event.verified === false) return;
@@ -111,6 +117,16 @@ function noteNews(view: DraftView, event: EventOf<"message">): void {
   const others = catchUp.news.filter((it) => it.peer !== latest.peer && peers.some(({ peer }) => peer === it.peer));
   view.catchUp = { ...catchUp, news: [...others, higher ?? latest] };
 }
+
+/** Whether most peers that have named a height claim to have several blocks more than `tip`. */
+function areMostAhead(catchUp: View["catchUp"], tip: View["tip"]): boolean {
+  const news = catchUp?.news ?? [];
+  return 2 * news.filter(({ height }) => height - 1 - tip.height >= BEHIND_MIN).length > news.length;
+}
+
+/** Whether a peer has spoken since the last sign of a lag. After a freeze, old messages also seem to have just arrived. */
+const hasFreshNews = ({ news, activeAt, resumedAt }: CatchUpView): boolean =>
+  resumedAt === undefined && news.some(({ arrivedAt }) => arrivedAt >= activeAt);
 
 /** One peer's messages also wait if that peer floods this node. Observers count only if no validator is linked. */
 function areMostLate({ peers }: View): boolean {

@@ -23,6 +23,9 @@ test.each([
   ["a founder that starts three blocks late", "envelope", 183],
   ["a first link that opens long after the return", "swarm", 740852937],
   ["a validator that waits for its vote floor in idle mode", "swarm", 740852991],
+  ["links that close at once after a restart", "window", 734623021],
+  ["a lost response before a change of the validator set", "history", 734623523],
+  ["a checkpoint before a change of the validator set", "envelope", 734623578],
 ] as const)("no page makes a false claim in a run with %s", (_, kind, seed) => {
   expect(runWithPages(seed, dialsFor(kind, seed, null)).violation).toBeNull();
 });
