@@ -108,8 +108,10 @@ async function settleAndPrune(table: SettledTable) {
 
   await transact(l2, ALICE.privateKey, { to: RELAYER.address, value: 1n });
   const validator = present(table.validators[0], "the validator");
+  const height = present(validator.of("block").at(-1), "a block").height;
   for (let line = 0; line < 3 * WINDOW; line++) validator.say(`line ${line}`);
-  await expect.poll(() => validator.of("block").at(-1)?.logSize, PATIENCE).toBeGreaterThan(3 * WINDOW);
+  // The validator prunes only after the next state certificate.
+  await expect.poll(() => validator.of("history").at(-1)?.first ?? 0, PATIENCE).toBeGreaterThan(height);
   return { sent, block: l2BlockNumber, fee: BigInt(receipt.gasUsed) * BigInt(receipt.effectiveGasPrice) };
 }
 
