@@ -110,6 +110,22 @@ describe("a validator", () => {
     ["without those that it has skipped", [...PAUSE, ...final(90, true), 1_000], { from: 90, to: 90 }],
     ["only once it has all", BACKLOG, undefined],
     ["unless most peers claim to have more", [...PAUSE, ...freshAt(40), ...final(1, true), 4_000], undefined],
+    [
+      "although a peer that has left named a great height",
+      [...PAUSE, [3, 900, 0], ...UNLINKS.slice(2), ...final(1, true), 1_000],
+      { from: 1, to: 1 },
+    ],
+    [
+      "although an observer names a great height",
+      [
+        ...PAUSE,
+        peerUp(null),
+        { ...(heard(1) as MessageFact), peer: "peer null", height: 900 },
+        ...final(1, true),
+        1_000,
+      ],
+      { from: 1, to: 1 },
+    ],
     ["unless it has missed none", [...PAUSE, [1, 1, 0], ...final(1), 1_000], undefined],
   ])("reports the blocks that it has fetched %s", (_, steps, blocks) => {
     expect(viewAfter(...steps).caughtUp).toEqual(blocks && { ...blocks, at: expect.any(Number) });

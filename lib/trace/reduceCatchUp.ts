@@ -1,6 +1,6 @@
 /**
  * Decides when a node is catching up. After a start or a pause it reads old messages, and each of them looks like the table's
- * present. Every sign of a lag starts or prolongs the state, and a second without a sign ends it.
+ * present. Every sign of a lag starts or prolongs the state, and a short time without a sign ends it.
  */
 import { BEHIND_MIN, isStandingStill } from "./phase";
 import { isLongSilence } from "./silence";
@@ -11,7 +11,7 @@ import type { CatchUpView, DraftView, PeerView, View } from "./view";
 const QUIET_MS = 1_000;
 /**
  * A node cannot verify the Status of a later validator set, so it has only its peers' word for the lag. It then waits this
- * long for the next block, which covers a lost response. Peers that lie can delay the end of the state by no more.
+ * long for each next block, which leaves sync the time to ask a second peer.
  */
 const UNPROVEN_MS = 4_000;
 /** The first links of a tab mostly stand after a second, on a busy machine after three. */
@@ -68,7 +68,7 @@ function isSignOfLag(view: View, event: TraceEvent, before: Before): boolean {
     case "peerUp":
       return view.catchUp !== undefined && view.peers.length === 1;
     case "final":
-      return lackedBlocks || (event.synced && areMostAhead(view.catchUp, before.tip));
+      return lackedBlocks || (event.synced && areMostAhead(view, before.tip));
     case "message":
       return isAboutRounds(event) && isLate(view, event) && areMostLate(view);
     default:
@@ -82,7 +82,7 @@ function settle(view: DraftView): void {
   // The wall clock may have been set back.
   const quietMs = Math.abs(at - catchUp.activeAt);
   const isLone = view.seat !== null && view.table?.n === 1;
-  const mayLack = !isLone && areMostAhead(catchUp, tip);
+  const mayLack = !isLone && areMostAhead(view, tip);
   const isInTouch = peers.length > 0 || (!mayLack && hasFreshNews(catchUp));
   if (isLone || (quietMs >= (mayLack ? UNPROVEN_MS : QUIET_MS) && isInTouch && view.behindBy < BEHIND_MIN)) {
     if (catchUp.hasMissed && !mayLack) view.caughtUp = { from: catchUp.from, to: tip.height, at };
@@ -118,9 +118,10 @@ function noteNews(view: DraftView, event: EventOf<"message">): void {
   view.catchUp = { ...catchUp, news: [...others, higher ?? latest] };
 }
 
-/** Whether most peers that have named a height claim to have several blocks more than `tip`. */
-function areMostAhead(catchUp: View["catchUp"], tip: View["tip"]): boolean {
-  const news = catchUp?.news ?? [];
+/** Whether most peers that have named a height claim several blocks more than `tip`. Without a link, the last peers count. */
+function areMostAhead(view: View, tip: View["tip"]): boolean {
+  const asked = witnessesOf(view).map(({ peer }) => peer);
+  const news = (view.catchUp?.news ?? []).filter(({ peer }) => asked.length === 0 || asked.includes(peer));
   return 2 * news.filter(({ height }) => height - 1 - tip.height >= BEHIND_MIN).length > news.length;
 }
 
@@ -128,9 +129,14 @@ function areMostAhead(catchUp: View["catchUp"], tip: View["tip"]): boolean {
 const hasFreshNews = ({ news, activeAt, resumedAt }: CatchUpView): boolean =>
   resumedAt === undefined && news.some(({ arrivedAt }) => arrivedAt >= activeAt);
 
-/** One peer's messages also wait if that peer floods this node. Observers count only if no validator is linked. */
-function areMostLate({ peers }: View): boolean {
-  const seated = peers.filter(({ seat }) => seat !== null);
-  const asked = seated.length > 0 ? seated : peers;
+/** One peer's messages also wait if that peer floods this node. */
+function areMostLate(view: View): boolean {
+  const asked = witnessesOf(view);
   return 2 * asked.filter((it) => it.isLate).length > asked.length;
+}
+
+/** Anybody can be an observer, so observers count only if no validator is linked. */
+function witnessesOf({ peers }: View): readonly PeerView[] {
+  const seated = peers.filter(({ seat }) => seat !== null);
+  return seated.length > 0 ? seated : peers;
 }

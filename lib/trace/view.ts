@@ -62,7 +62,7 @@ export interface View {
   readonly newest: readonly BlockSummary[];
   /** When and at which final height this validator fell behind; null while it is not. */
   readonly behindSince: { readonly height: Height; readonly at: number } | null;
-  /** Present from a start, the end of a pause or freeze, or a proof of a lag, until a second has passed without a sign of a lag. */
+  /** Present from a start, the end of a pause or freeze, or a proof of a lag, until the signs of a lag have ended. */
   readonly catchUp?: CatchUpView | undefined;
   /** The blocks that this node fetched when it last caught up, and when it had them all. */
   readonly caughtUp?: { readonly from: Height; readonly to: Height; readonly at: number } | undefined;
