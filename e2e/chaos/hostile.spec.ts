@@ -101,12 +101,18 @@ test("a validator that floods its peers is rate-limited and reported, and blocks
   await expectBlocks(ada, 3, FINAL_MS);
 
   for (const actor of honest) {
-    const came = (await actor.trace("message")).filter(({ direction, from }) => direction === "in" && from === liar);
+    const seat = await seatOf(actor);
+    const read = async () =>
+      (await actor.trace("message")).filter(({ direction, from }) => direction === "in" && from === liar);
+    // The tab has used the break to read the first flood, so the second one must first exceed the allowance again.
+    const unread = async () =>
+      (sent.get(actor) ?? 0) + (await mallory.does("count the flood", seat)) - (await read()).length;
+    await expect.poll(unread, { message: `the flood outruns ${actor.name}`, timeout: FINAL_MS }).toBeGreaterThan(0);
+    const came = await read();
     const seconds = ((came.at(-1)?.at ?? 0) - (came[0]?.at ?? 0)) / 1_000;
     expect(came.length).toBeGreaterThan(BURST_MAX);
     expect(came.length).toBeLessThanOrEqual(BURST_MAX + MESSAGES_PER_SECOND * (seconds + 1));
-    const sentLater = await mallory.does("end the flood", await seatOf(actor));
-    expect((sent.get(actor) ?? 0) + sentLater).toBeGreaterThan(came.length);
+    await mallory.does("end the flood", seat);
   }
   await expectAllWell(table, accepted);
 });

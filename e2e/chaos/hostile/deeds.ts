@@ -7,7 +7,7 @@ import { type Certificate, certificateFrom, type FinalityCertificate } from "@/l
 import type { Vote } from "@/lib/protocol/chain/votes";
 import { generateSigningKey } from "@/lib/protocol/crypto/signer";
 import type { RangeBlock } from "@/lib/protocol/wire/message";
-import { endFlood, flood } from "./flood";
+import { countFlood, endFlood, flood } from "./flood";
 import { finality, type Liar, nobodysBlock, signed, signedAlone } from "./liar";
 import type { Tap } from "./tap";
 
@@ -23,6 +23,7 @@ export const DEEDS = {
     return 0;
   },
   flood,
+  "count the flood": countFlood,
   "end the flood": endFlood,
   /** What no codec of ours writes. */
   "send garbage": async ({ tap }, to) => {

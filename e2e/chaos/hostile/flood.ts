@@ -34,11 +34,13 @@ export async function flood(liar: Liar, to: PeerId): Promise<number> {
   return 0;
 }
 
+/** Resolves to the number of messages sent so far. */
+export const countFlood = async (liar: Liar, to: PeerId): Promise<number> => under.get(seatOfPeer(liar, to)) ?? 0;
+
 /** Answers how many messages it took. */
 export async function endFlood(liar: Liar, to: PeerId): Promise<number> {
-  const seat = seatOfPeer(liar, to);
-  const sent = under.get(seat) ?? 0;
-  under.delete(seat);
+  const sent = await countFlood(liar, to);
+  under.delete(seatOfPeer(liar, to));
   return sent;
 }
 
