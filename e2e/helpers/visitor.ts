@@ -68,12 +68,15 @@ export async function playEdgeCase(page: Page, edgeCase: (typeof EDGE_CASES)[num
   await press(lastFailure(page), "Go live");
 }
 
+/** A busy page can submit its sample payment after the proposal, and then says so. */
+const WAITING_OR_LATE = /“([^“]+?)” (?:was waiting for a block|arrived later in this round)/;
+
 /** Steps from the start of the held round until its payment is final. @param says what did not arrive */
 export async function readHeldRound(page: Page | FrameLocator, says: RegExp): Promise<void> {
   const card = lastFailure(page);
   const step = card.getByRole("status");
   await expect(step).toContainText(/^Step 1 of \d: .+ turn of/, { timeout: JOIN_MS });
-  const payment = await namedPayment(step);
+  const payment = await namedPayment(step, WAITING_OR_LATE);
   const draw = (await step.textContent())?.includes("of 5") ? [/drew .+ to propose/] : [];
   for (const text of [...draw, says, /voted to give up/, /(round \d+|the table) finalized block/]) {
     await press(card, "Next");
@@ -98,8 +101,7 @@ export const controlsIn = (page: Page): Promise<string[]> =>
   );
 
 /** The payment that the first step of a held round names. */
-export async function namedPayment(step: Locator): Promise<string> {
-  const named = /“(.+?)” was waiting for a block/;
+export async function namedPayment(step: Locator, named = /“(.+?)” was waiting for a block/): Promise<string> {
   await expect(step).toContainText(named, { timeout: JOIN_MS });
   return named.exec((await step.textContent()) ?? "")?.[1] ?? "";
 }
