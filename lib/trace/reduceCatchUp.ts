@@ -135,7 +135,7 @@ function areMostLate(view: View): boolean {
   return 2 * asked.filter((it) => it.isLate).length > asked.length;
 }
 
-/** Anybody can be an observer, so observers count only if no validator is linked. */
+/** An observer needs no seat, so the page counts observers only if no validator is linked. */
 function witnessesOf({ peers }: View): readonly PeerView[] {
   const seated = peers.filter(({ seat }) => seat !== null);
   return seated.length > 0 ? seated : peers;
