@@ -10,6 +10,7 @@ import { currentRound } from "@/lib/trace/phase";
 import type { RoundView, View } from "@/lib/trace/view";
 import { routineChecks } from "./control";
 import { type Round, roundsIn } from "./rounds";
+import type { Running } from "./running";
 import { sleep } from "./sleep";
 import { injectAll, type Validator } from "./validator";
 
@@ -31,8 +32,7 @@ const LOOK_MS = 50;
 export type Omitted = Extract<Withheld, "commitment" | "proposal" | "attestation">;
 
 interface Table {
-  /** The validators that vote, by seat. */
-  readonly running: ReadonlyMap<number, Validator>;
+  readonly running: Running;
   /** The validator whose view `look` reads. */
   readonly observer: Validator;
   /** Reads the table, and throws if it stands still. */
@@ -162,7 +162,7 @@ type Faults = ReturnType<typeof createFaults>;
  * Each fault lasts one round, and a validator uses its oldest fault first. A spare fault is therefore ready when the next round
  * begins, and healing the spares cannot save the present round. One lasting fault could not be healed between two rounds.
  */
-function createFaults(running: Table["running"], { table }: View, what: Omitted, from: number) {
+function createFaults(running: Running, { table }: View, what: Omitted, from: number) {
   const { n, q } = present(table, "the table");
   // Any validator may be the next leader, but n − q + 1 suffice to withhold a quorum.
   const holders = [...running].slice(0, what === "attestation" ? n - q + 1 : n);

@@ -12,8 +12,9 @@ import { currentRound } from "@/lib/trace/phase";
 import type { View } from "@/lib/trace/view";
 import { type FailRoundOptions, failDuring, TIMEOUT_MS } from "./failDuring";
 import { type Round, roundsIn } from "./rounds";
+import { type Running, runningOf } from "./running";
 import { sleep } from "./sleep";
-import { isOpen, type Validator } from "./validator";
+import type { Validator } from "./validator";
 
 /** The step of a round that fails. */
 export type RoundStep = "commit" | "propose" | "sign";
@@ -25,8 +26,6 @@ const EDGE_CASES = {
 } as const;
 
 const LOOK_MS = 100;
-/** A validator that has just returned gets this long to vote again. */
-const READY_MS = 5_000;
 /** A round that lasts this many deadlines lacks the quorum that would end it. */
 const STALLED = { deadlines: 3, minMs: 10_000 };
 
@@ -45,8 +44,11 @@ export async function failRound(
     throw new TypeError(`failRound got a timeout of ${timeout} ms, want 1 to ${TIMEOUT_MS.max}.`);
   const { scenario, reason, what } = EDGE_CASES[step];
   const refusal = (why: string) => new Error(`No round has failed with the reason ${reason}. ${why}`);
-  const running = await runningOf(validators, scenario);
-  if (typeof running === "string") throw refusal(running);
+  const found = await runningOf(validators);
+  if (typeof found === "string") throw refusal(found);
+  const { running, newest } = found;
+  const lack = unmet(scenario, newest, [...running.keys()], []);
+  if (lack !== null) throw refusal(lack);
   // The first seats get the faults.
   const observer = present([...running.values()].at(-1), "a running validator");
   const look = watch(observer, refusal);
@@ -77,25 +79,6 @@ function watch(observer: Validator, refusal: Refusal): () => Promise<View> {
 }
 
 const stateWords = (view: View): string => plain(explain(view, Date.now()), Date.now());
-
-/** By seat. */
-type Running = ReadonlyMap<number, Validator>;
-
-/** Resolves to the validators that vote and are not behind, or to the reason why they cannot play the scenario. */
-async function runningOf(validators: readonly Validator[], scenario: Scenario): Promise<Running | string> {
-  for (const endMs = performance.now() + READY_MS; ; await sleep(LOOK_MS)) {
-    const all = await Promise.all(validators.filter(isOpen).map(async (it) => [it, await it.view()] as const));
-    const newest = all.map(([, view]) => view).sort((a, b) => b.height - a.height)[0];
-    if (!newest?.table) return "No validator of the table is running.";
-    const running = new Map<number, Validator>();
-    for (const [validator, { mode, seat, height }] of all)
-      if (mode.type === "validating" && seat !== null && height + 1 >= newest.height) running.set(seat, validator);
-    const { n, q } = newest.table;
-    if (running.size >= q) return unmet(scenario, newest, [...running.keys()], []) ?? running;
-    if (performance.now() > endMs)
-      return `The table has ${running.size} of ${n} running, and needs ${q} to end a round.`;
-  }
-}
 
 /** The scenario's own transactions are left out, so that the log has only those of the test. */
 async function playToFailure(
