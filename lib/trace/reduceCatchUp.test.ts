@@ -34,6 +34,10 @@ const freshAt = (height: number): Step[] => [
   [1, height, 0],
   [2, height, 0],
 ];
+const unseatedAt = (height: number): Step[] => [
+  peerUp(null),
+  { ...(heard(1) as MessageFact), peer: "peer null", height },
+];
 
 function stepsFrom(first: View, steps: Step[]): View {
   return steps.reduce<View>((view, step) => {
@@ -57,6 +61,11 @@ describe("a validator", () => {
     ["just after the last block that was proven", [{ type: "behind", by: 9 }, 5_000, ...final(9, true), 900]],
     ["while most peers name heights that it cannot verify", [...PAUSE, ...freshAt(40), ...final(1, true), 3_900]],
     ["while it fetches those blocks", [...PAUSE, ...freshAt(40), 3_000, ...final(1, true), 3_000]],
+    ["while only the validators of a later set speak", [...PAUSE, ...unseatedAt(40), ...final(1, true), 3_900]],
+    [
+      "while the new links of such peers are still silent",
+      [...PAUSE, ...freshAt(40), ...final(1, true), { ...peerUp(1), peer: "new" } as TraceFact, ...UNLINKS, 3_900],
+    ],
     ["if its links close after a pause", [...PAUSE, ...freshAt(1), ...UNLINKS, 2_000]],
     ["if its only link closes before the peer has spoken", [...began(5), peerUp(1), ...UNLINKS, 2_000]],
     ["while it lacks blocks that are proven", [{ type: "behind", by: 9 }, ...final(2, true), 5_000]],
@@ -112,18 +121,12 @@ describe("a validator", () => {
     ["unless most peers claim to have more", [...PAUSE, ...freshAt(40), ...final(1, true), 4_000], undefined],
     [
       "although a peer that has left named a great height",
-      [...PAUSE, [3, 900, 0], ...UNLINKS.slice(2), ...final(1, true), 1_000],
+      [...PAUSE, [1, 2, 0], [3, 900, 0], ...UNLINKS.slice(2), ...final(1, true), 1_000],
       { from: 1, to: 1 },
     ],
     [
       "although an observer names a great height",
-      [
-        ...PAUSE,
-        peerUp(null),
-        { ...(heard(1) as MessageFact), peer: "peer null", height: 900 },
-        ...final(1, true),
-        1_000,
-      ],
+      [...PAUSE, [1, 2, 0], ...unseatedAt(900), ...final(1, true), 1_000],
       { from: 1, to: 1 },
     ],
     ["unless it has missed none", [...PAUSE, [1, 1, 0], ...final(1), 1_000], undefined],

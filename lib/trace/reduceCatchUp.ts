@@ -118,10 +118,15 @@ function noteNews(view: DraftView, event: EventOf<"message">): void {
   view.catchUp = { ...catchUp, news: [...others, higher ?? latest] };
 }
 
-/** Whether most peers that have named a height claim several blocks more than `tip`. Without a link, the last peers count. */
+/**
+ * Whether most peers that have named a height claim several blocks more than `tip`. Until a witness has named one, every claim
+ * counts: the validators of a later set look like observers, and a new link is silent at first.
+ */
 function areMostAhead(view: View, tip: View["tip"]): boolean {
   const asked = witnessesOf(view).map(({ peer }) => peer);
-  const news = (view.catchUp?.news ?? []).filter(({ peer }) => asked.length === 0 || asked.includes(peer));
+  const all = view.catchUp?.news ?? [];
+  const witnessed = all.filter(({ peer }) => asked.includes(peer));
+  const news = witnessed.length > 0 ? witnessed : all;
   return 2 * news.filter(({ height }) => height - 1 - tip.height >= BEHIND_MIN).length > news.length;
 }
 
