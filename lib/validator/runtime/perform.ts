@@ -126,7 +126,9 @@ function carryOut(runtime: ValidatorRuntime, effect: NodeEffect): void {
     case "standDown":
       return watch.stoodDown(effect.reason);
     case "wrongChain":
+      return halt(runtime, effect);
     case "halt":
+      runtime.deps.recorder?.halted(runtime.deps.node, effect.certificates, runtime.deps.clock.now());
       return halt(runtime, effect);
   }
 }
