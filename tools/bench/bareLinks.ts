@@ -1,5 +1,9 @@
 /** Opens empty pages that only hold WebRTC links to each other. They show what the browser itself spends on the links. */
+import { setTimeout as pause } from "node:timers/promises";
 import type { BrowserContext, JSHandle, Page } from "playwright";
+
+/** Chromium sometimes reports one end of a link as "connecting" forever. The second end gets this long after the first. */
+const SECOND_END_MS = 2_000;
 
 declare global {
   interface Window {
@@ -31,7 +35,8 @@ export async function openBareLinks(
 async function link(caller: JSHandle<RTCPeerConnection>, callee: JSHandle<RTCPeerConnection>): Promise<void> {
   const answer = await callee.evaluate(describe, await caller.evaluate(describe, null));
   await caller.evaluate((connection, remote) => connection.setRemoteDescription(remote), answer);
-  await Promise.all([caller, callee].map((end) => end.evaluate(untilOpen)));
+  const ends = [caller, callee].map((end) => end.evaluate(untilOpen));
+  await Promise.race([Promise.all(ends), Promise.race(ends).then(() => pause(SECOND_END_MS))]);
 }
 
 /** Runs inside the page. */
