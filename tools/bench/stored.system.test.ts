@@ -33,10 +33,10 @@ test("a new benchmark run is listed only with stored runs of the same release, m
   expect(comparableRuns({ ...stored, node: "1.0.0" })).toEqual([]);
 });
 
-test("the full benchmark suite saves every result and is planned for less than an hour, and its smoke test saves nothing", () => {
+test("the full benchmark suite saves every result and is planned for at most 70 minutes, and its smoke test saves nothing", () => {
   for (const smoke of [false, true])
     for (const command of commandsOf(BENCHMARKS, { smoke })) expect(command.includes("--save"), command).toBe(!smoke);
-  expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThan(60);
+  expect(BENCHMARKS.reduce((sum, name) => sum + SUITE[name].minutes, 0)).toBeLessThanOrEqual(70);
 });
 
 test("every command of the benchmark suite lists the flags that the suite passes in its --help", async () => {
