@@ -2,8 +2,12 @@
 import { afterAll, expect, test } from "vitest";
 import { present } from "@/lib/base/assert";
 import { createClient } from "@/lib/sdk/index";
+import { currentRound } from "@/lib/trace/phase";
+import type { View } from "@/lib/trace/view";
 import { callRpc } from "./control";
 import { type EvmDevnet, launchDevnet } from "./devnet";
+import { failDuring, TIMEOUT_MS } from "./failDuring";
+import type { Omitted } from "./roundFaults";
 import { sleep } from "./sleep";
 
 type Net = EvmDevnet<4>;
@@ -63,6 +67,49 @@ test("a transaction that arrives rounds after its action has ended still waits i
   const failed = await net.failRound("propose", { during });
   expect(failed.round).toBeGreaterThan(0);
   expect(failed.waiting).toEqual([(await sent)?.id]);
+});
+
+/** `look` stands for the views that a busy machine gives. `submit` resolves to the ID of its transaction. */
+async function expectToWait(what: Omitted, look: () => Promise<View>, submit: () => Promise<string>): Promise<void> {
+  const { validators } = await ready;
+  const [observer] = validators;
+  let id = "";
+  async function during(): Promise<void> {
+    id = await submit();
+  }
+  const table = { running: new Map(validators.entries()), observer, look };
+  const failed = await failDuring(table, what, during, TIMEOUT_MS.default);
+  expect(failed).toMatchObject({ outcome: "failed", waiting: [id] });
+  await observer.round(failed.height);
+  expect(await observer.transaction(id)).toMatchObject({ type: "final", height: failed.height });
+}
+
+test("a transaction still waits if several rounds pass between two views", async () => {
+  const [alfa] = (await ready).validators;
+  let submitting: Promise<string> | undefined;
+  async function submit(): Promise<string> {
+    const { id } = await alfa.submit("while nobody looks");
+    const isOver = async () =>
+      (await alfa.transaction(id)).type === "final" || (currentRound(await alfa.view())?.round ?? 0) > 2;
+    await expect.poll(isOver, PATIENT).toBe(true);
+    return id;
+  }
+  await expectToWait(
+    "attestation",
+    () => Promise.resolve(submitting).then(alfa.view),
+    () => (submitting = submit()),
+  );
+});
+
+test("the action waits for a withheld commitment, if the first view is old and the later ones lack their draws", async () => {
+  const [alfa] = (await ready).validators;
+  const old = [await alfa.view()];
+  await alfa.round(present(old[0], "a view").height + 2);
+  async function look(): Promise<View> {
+    const view = old.pop() ?? (await alfa.view());
+    return { ...view, rounds: view.rounds.map((round) => ({ ...round, drawn: null })) };
+  }
+  await expectToWait("commitment", look, async () => (await alfa.submit("after an old view")).id);
 });
 
 test.each([
