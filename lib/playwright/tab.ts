@@ -37,6 +37,9 @@ export interface Tab extends Validator {
 /** Loading, founding and linking, on a machine that does other things as well. */
 export const JOIN_MS = 60_000;
 
+/** On a busy machine, each round trip between a page and its worker can take a quarter of a second. */
+const BLOCKS_AT_ONCE = 16;
+
 /** The page's global, for the functions that run there. */
 declare const roundtable: RoundtableApi;
 
@@ -124,12 +127,16 @@ export function tabOf(first: Page, name: string, prepare?: (page: Page) => Promi
     },
     order: (height, after = 0) =>
       page.evaluate(
-        async ([from, until]) => {
+        async ([from, until, atOnce]) => {
           const ids: string[] = [];
-          for (let at = from; at <= until; at++) ids.push(...((await roundtable.block(at))?.txIds ?? []));
+          for (let at = from; at <= until; at += atOnce) {
+            const length = Math.min(atOnce, until - at + 1);
+            const blocks = await Promise.all(Array.from({ length }, (_, more) => roundtable.block(at + more)));
+            for (const block of blocks) ids.push(...(block?.txIds ?? []));
+          }
           return ids;
         },
-        [after + 1, height] as const,
+        [after + 1, height, BLOCKS_AT_ONCE] as const,
       ),
     async trace(...types) {
       const events = await page.evaluate(
