@@ -17,12 +17,12 @@ test("each edge case fails one round for its reason, and no transaction is lost 
     const during = async () => void sent.push((await ada.submit(`during ${step}`)).id);
     const failed = await roundtable.failRound(step, { during });
     expect(failed.waiting).toContain(sent.at(-1));
-    await expect.poll(() => ada.transaction(failed.waiting[0] ?? "")).toMatchObject({ height: failed.height });
-    for (const tab of tabs) sent.push((await tab.submit(`${tab.name} after ${step}`)).id);
     expect(failed).toMatchObject(wanted);
     const next = await ada.round(failed.height);
+    expect(await ada.transaction(failed.waiting[0] ?? "")).toMatchObject({ height: failed.height });
     expect(next.round).toBeGreaterThan(failed.round);
     expect(next.signers.length).toBeGreaterThanOrEqual(3);
+    for (const tab of tabs) sent.push((await tab.submit(`${tab.name} after ${step}`)).id);
   }
   for (const id of sent) await expect(tabs).toFinalize(id);
   await expect(tabs).toAgree();
