@@ -9,6 +9,7 @@ import { type EvmDevnet, launchDevnet } from "./devnet";
 import { failDuring, TIMEOUT_MS } from "./failDuring";
 import type { Omitted } from "./roundFaults";
 import { sleep } from "./sleep";
+import type { Validator } from "./validator";
 
 type Net = EvmDevnet<4>;
 
@@ -110,6 +111,35 @@ test("the action waits for a withheld commitment, if the first view is old and t
     return { ...view, rounds: view.rounds.map((round) => ({ ...round, drawn: null })) };
   }
   await expectToWait("commitment", look, async () => (await alfa.submit("after an old view")).id);
+});
+
+test("if something else heals the faults before the action, the call says so", async () => {
+  const net = await ready;
+  const [observer] = net.validators;
+  let looks = 0;
+  async function look(): Promise<View> {
+    if (looks++ === 1) {
+      await net.heal();
+      await expect.poll(() => faultsOf(net), PATIENT).toEqual([]);
+    }
+    return observer.view();
+  }
+  const table = { running: new Map(net.validators.entries()), observer, look };
+  await expect(failDuring(table, "commitment", () => observer.submit("healed"), TIMEOUT_MS.default)).rejects.toThrow(
+    "The faults of failRound have been healed",
+  );
+});
+
+test("a fault is healed at the end, if an earlier attempt has failed", async () => {
+  const net = await ready;
+  const [observer] = net.validators;
+  const failingTwice = (validator: Validator): Validator => {
+    let heals = 0;
+    return { ...validator, heal: (only) => (heals++ < 2 ? Promise.reject(new Error("away")) : validator.heal(only)) };
+  };
+  const table = { running: new Map(net.validators.map(failingTwice).entries()), observer, look: observer.view };
+  await failDuring(table, "attestation", () => observer.submit("healed late"), TIMEOUT_MS.default);
+  await expect.poll(() => faultsOf(net)).toEqual([]);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /**
  * Makes a round fail while a test's transaction waits. From one height on, every round fails at the chosen step, so the transaction
- * cannot become final. The action runs when that height begins. The first round in which its transaction waits is the last to fail.
+ * cannot become final. The action runs when that height begins. The faults end with the first round in which the views show its transaction.
  */
 import { present } from "@/lib/base/assert";
 import { messageOf } from "@/lib/base/messageOf";
@@ -52,10 +52,7 @@ export async function failDuring(
   let failed: FailedRound;
   try {
     await faults.add(2);
-    let view: View;
-    // The faults may have come too late for `from`. The committer's own view shows whether it has sent its commitment.
-    do view = await sleep(LOOK_MS).then(table.look);
-    while (view.height < from || (what === "commitment" && !(await faults.areUsedIn(view))));
+    const view = await untilHeld(table, faults, what, from);
     action = start(during);
     failed = await untilFailed(table, faults, action, view, timeoutMs);
   } finally {
@@ -68,6 +65,19 @@ export async function failDuring(
       );
   action.rethrow();
   return failed;
+}
+
+async function untilHeld(table: Table, faults: RoundFaults, what: Omitted, from: number): Promise<View> {
+  const addedAt = Date.now();
+  for (;;) {
+    const view = await sleep(LOOK_MS).then(table.look);
+    if (view.height < from) continue;
+    // The faults may have come too late for `from`. The committer's own view shows whether it has sent its commitment.
+    if (what !== "commitment" || (await faults.areUsedIn(view))) return view;
+    const isNewer = (currentRound(view)?.enteredAt ?? 0) > addedAt;
+    if (isNewer && !view.faults.some(({ fault }) => fault.type === "withhold"))
+      throw new Error("The faults of failRound have been healed, or have expired, before a round has failed.");
+  }
 }
 
 async function untilFailed(
@@ -110,7 +120,15 @@ async function untilFailed(
     await noteWaiting(view);
   }
   const ended = roundsIn(view).find((it) => it.height === height && it.round === round);
-  return { ...present(ended, "the round that has ended"), waiting: [...waiting] };
+  return { ...present(ended, "the round that has ended"), waiting: await notFinalBelow(table, height, [...waiting]) };
+}
+
+/** A validator without the faults, such as one that has just resumed, can finalize a transaction before the height that fails. */
+async function notFinalBelow({ observer }: Table, height: number, ids: readonly string[]): Promise<readonly string[]> {
+  const states = await Promise.all(ids.map((id) => observer.transaction(id)));
+  const left = ids.filter((_, at) => !(states[at]?.type === "final" && states[at].height < height));
+  if (left.length > 0) return left;
+  throw new Error(`The action's transaction has become final before block ${height}, in which a round has failed.`);
 }
 
 const GATEWAY_WORDS = " If the devnet censors, lags or has an outage, its gateway may hold the transaction back.";

@@ -14,7 +14,7 @@ import { type FailRoundOptions, failDuring, TIMEOUT_MS } from "./failDuring";
 import { type Round, roundsIn } from "./rounds";
 import { type Running, runningOf } from "./running";
 import { sleep } from "./sleep";
-import type { Validator } from "./validator";
+import { injectAll, type Validator } from "./validator";
 
 /** The step of a round that fails. */
 export type RoundStep = "commit" | "propose" | "sign";
@@ -46,14 +46,14 @@ export async function failRound(
   const refusal = (why: string) => new Error(`No round has failed with the reason ${reason}. ${why}`);
   const found = await runningOf(validators);
   if (typeof found === "string") throw refusal(found);
-  const { running, newest } = found;
+  const { running, late, newest } = found;
   const lack = unmet(scenario, newest, [...running.keys()], []);
   if (lack !== null) throw refusal(lack);
   // The first seats get the faults.
   const observer = present([...running.values()].at(-1), "a running validator");
   const look = watch(observer, refusal);
   const failed = during
-    ? await failDuring({ running, observer, look }, what, during, timeout)
+    ? await failDuring({ running: new Map([...running, ...late]), observer, look }, what, during, timeout)
     : await playToFailure(running, look, scenario, refusal);
   if (failed.reason === reason) return failed;
   const end = failed.reason === null ? "has become final" : `has failed with ${failed.reason}`;
@@ -105,11 +105,11 @@ async function playToFailure(
       const round = roundsIn(view).find((it) => it.height === failed?.height && it.round === failed.round);
       if (round !== undefined) return round;
       if (state !== "running") throw refusal(`The scenario has ended (${why}). ${stateWords(view)}`);
-      for (const act of next.acts) {
-        if (act.type !== "inject") continue;
-        const validator = present(running.get(act.seat), "a validator of the cast");
-        faults.push([validator, await validator.inject(act.fault)]);
-      }
+      // All at once, so that the validators withhold their signatures in the same round.
+      const wanted = next.acts.flatMap((act) =>
+        act.type === "inject" ? [[present(running.get(act.seat), "a validator of the cast"), act.fault] as const] : [],
+      );
+      faults.push(...(await injectAll(wanted)));
     }
   } finally {
     await Promise.allSettled(faults.map(([validator, fault]) => validator.heal(fault)));

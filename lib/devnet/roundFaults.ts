@@ -1,9 +1,9 @@
 /**
  * The faults that make every round fail at one step, until a test lets the present round be the last.
  *
- * A lasting fault cannot be healed between two rounds, so each validator gets faults of one round, and uses its oldest fault first.
- * Healing the others then cannot save the present round. The newest fault is a lasting one, because on a busy machine several rounds
- * can pass before the test adds another.
+ * A test cannot heal a lasting fault exactly between two rounds. Each validator therefore gets faults of one round, and uses its oldest
+ * fault first, so that healing the others cannot save the present round. A lasting fault comes last, because on a busy machine several
+ * rounds can pass before the test adds another fault.
  */
 import { present } from "@/lib/base/assert";
 import type { ActiveFault, Withheld } from "@/lib/trace/fault";
@@ -15,11 +15,11 @@ import { injectAll, type Validator } from "./validator";
 export type Omitted = Extract<Withheld, "commitment" | "proposal" | "attestation">;
 
 export interface RoundFaults {
-  /** Adds faults for this many rounds. */
+  /** Adds faults for this many rounds, and replaces the lasting fault with a newer one. */
   add(rounds: number): Promise<void>;
   /** True if the view's round has reached the step, and its validators withhold their messages. */
   areUsedIn(view: View): Promise<boolean>;
-  /** Heals the faults that the view's round does not use. Resolves to false if they are not known yet. */
+  /** Heals the faults that the view's round does not use. Heals nothing, and resolves to false, unless `areUsedIn` holds. */
   keepOnlyFor(view: View): Promise<boolean>;
   heal(): Promise<void>;
 }
@@ -44,9 +44,10 @@ export function createRoundFaults(running: Running, { table }: View, what: Omitt
     return added;
   }
 
+  /** A fault that a validator could not heal stays in `active`, so that a later call tries again. */
   async function heal(ended: readonly Injected[]): Promise<void> {
-    active = active.filter((it) => !ended.includes(it));
-    await Promise.allSettled(ended.map(([validator, fault]) => validator.heal(fault)));
+    const results = await Promise.allSettled(ended.map(([validator, fault]) => validator.heal(fault)));
+    active = active.filter((it) => results[ended.indexOf(it)]?.status !== "fulfilled");
   }
 
   /** Empty if the round has not reached the step, if its leader does not run, or if a validator has not withheld its message. */

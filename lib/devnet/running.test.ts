@@ -18,7 +18,11 @@ async function namesAt(viewAt: (seat: number, look: number) => Partial<View>) {
     return { name, view } as Validator;
   });
   const found = await runningOf(validators);
-  return typeof found === "string" ? found : [...found.running.values()].map(({ name }) => name);
+  if (typeof found === "string") return found;
+  return [
+    ...[...found.running.values()].map(({ name }) => name),
+    ...[...found.late.values()].map(({ name }) => `late ${name}`),
+  ];
 }
 
 test.each([
@@ -29,7 +33,12 @@ test.each([
 });
 
 test("a validator that is behind and gets no block does not count", async () => {
-  expect(await namesAt((seat, look) => ({ height: seat === 1 ? 4 : 10 + look }))).toEqual(["Ada", "Cai", "Dee"]);
+  expect(await namesAt((seat, look) => ({ height: seat === 1 ? 4 : 10 + look }))).toEqual([
+    "Ada",
+    "Cai",
+    "Dee",
+    "late Ben",
+  ]);
 });
 
 test("without a quorum, the refusal names the validators that are behind", async () => {

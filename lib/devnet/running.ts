@@ -14,6 +14,8 @@ export type Running = ReadonlyMap<number, Validator>;
 
 interface Quorum {
   readonly running: Running;
+  /** The validators that vote, but seem to be behind. Their views may only be late. */
+  readonly late: Running;
   /** The view with the greatest height. */
   readonly newest: View;
 }
@@ -34,15 +36,16 @@ export async function runningOf(validators: readonly Validator[]): Promise<Quoru
     if (!newest?.table) return "No validator of the table is running.";
     wanted ??= newest.height - 1;
     const running = new Map<number, Validator>();
+    const late = new Map<number, Validator>();
     const behind: (readonly [name: string, height: number])[] = [];
     for (const [validator, { mode, seat, height }] of all) {
       if (mode.type !== "validating" || seat === null) continue;
-      if (height >= wanted) running.set(seat, validator);
-      else behind.push([validator.name, height]);
+      (height >= wanted ? running : late).set(seat, validator);
+      if (height < wanted) behind.push([validator.name, height]);
     }
     if (place !== behind.join()) [place, movedMs] = [behind.join(), performance.now()];
     const isOver = performance.now() - movedMs > READY_MS;
-    if (running.size >= newest.table.q && (behind.length === 0 || isOver)) return { running, newest };
+    if (running.size >= newest.table.q && (behind.length === 0 || isOver)) return { running, late, newest };
     if (isOver) return shortageWords(running, newest.table, behind);
   }
 }
