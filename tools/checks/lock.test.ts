@@ -13,6 +13,8 @@ interface Lock {
 }
 
 interface Package {
+  readonly version?: string;
+  readonly dependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
   /** Not installed where it does not fit. */
   readonly optional?: boolean;
@@ -26,6 +28,17 @@ test("every platform's binaries are in the lock file", () => {
     Object.keys(optionalDependencies).filter((name) => !placesOf(name, path).some((place) => place in packages)),
   );
   expect(missing).toEqual([]);
+});
+
+// An installation of the package ignores the lock file, and no program can catch the crash of a native module.
+test("the package asks for exactly the tested version of each dependency", () => {
+  const { dependencies, optionalDependencies } = JSON.parse(
+    readFileSync(resolve(ROOT, "package.json"), "utf8"),
+  ) as Package;
+  const asked = { ...dependencies, ...optionalDependencies };
+  const tested = Object.keys(asked).map((name) => [name, packages[`node_modules/${name}`]?.version]);
+  expect(tested).not.toEqual([]);
+  expect(asked).toEqual(Object.fromEntries(tested));
 });
 
 // A container often has NODE_ENV=production, and npm takes it for a wish to leave out what only developers need.
