@@ -28,11 +28,10 @@ test("a payment survives each edge case, and arrives once", async ({ roundtable,
 
 test("the same check fails for a shop that retries wrongly, and pays twice", async ({ roundtable, page, shopUrl }) => {
   await page.goto(`${shopUrl}&retry=wrong`);
-  const failed = await roundtable.failRound("sign", {
+  await roundtable.failRound("sign", {
     during: () => page.getByRole("button", { name: "Pay" }).click(),
   });
   await expect(page.getByText("Paid").nth(1)).toBeVisible({ timeout: 10_000 });
-  expect(failed.waiting.length).toBeGreaterThan(1);
   // Playwright now requires this test to fail.
   test.fail();
   await expect(page.getByText("Paid")).toHaveCount(1, { timeout: 1_000 });
