@@ -137,3 +137,26 @@ test("a sandbox URL with one validator and the whitepaper's proposer selection o
   expect(opened.settings.seats).toBe(2);
   expect(problems).toHaveLength(1);
 });
+
+test("a sandbox URL of an older release still parses to the same settings and commands, with a warning", () => {
+  const settings = { seats: 5, seed: 3, preset: "fast", delegation: "whitepaper", delayMs: 9, lossPercent: 2 };
+  const commands = [
+    { type: "network", delayMs: 5, lossPercent: 1 },
+    { type: "submit", seat: 0, text: "pay ada 5" },
+    { type: "inject", seat: 1, fault: { type: "pause" } },
+    { type: "inject", seat: 1, fault: { type: "withhold", what: "proposal", rounds: 2 } },
+    { type: "inject", seat: 1, fault: { type: "delay", delayMs: 50 } },
+    { type: "inject", seat: 1, fault: { type: "loss", percent: 50 } },
+    { type: "inject", seat: 1, fault: { type: "cut", seats: [2] } },
+    { type: "inject", seat: 1, fault: { type: "lie", how: "forged VRF" } },
+    { type: "heal", seat: null, fault: null },
+    { type: "restart", seat: 2 },
+    { type: "rouse" },
+  ].map((command, i) => ({ afterEvents: i, atMs: 10 * i, command }));
+  const query = new URLSearchParams({ x: "2", delayKind: "pareto", events: "40" });
+  for (const [name, value] of Object.entries(settings)) query.set(name, String(value));
+  query.set("deeds", JSON.stringify(commands.map(({ afterEvents, atMs, command }) => [afterEvents, atMs, command])));
+  // A link that says nothing of newcomers has none.
+  const instant = { settings: { ...settings, delayKind: "pareto", newcomers: 0 }, commands, events: 40 };
+  expect(parseInstant(query)).toEqual({ instant, problems: [expect.stringContaining("another release")] });
+});

@@ -11,7 +11,7 @@ export interface Compiler {
 }
 
 /** Compiles the files, calls `read`, and stops the compiler's process. */
-export function withCompiler<T>(files: readonly string[], read: (compiler: Compiler) => T): T {
+function withCompiler<T>(files: readonly string[], read: (compiler: Compiler) => T): T {
   const api = new API({ cwd: ROOT });
   try {
     const { options } = api.parseConfigFile(resolve(ROOT, "tsconfig.json"));
@@ -60,5 +60,4 @@ export const readDeclared = (files: readonly string[]): ReadonlyMap<string, Decl
   });
 
 /** False for a member of a built-in type, such as `Error.stack` or `Uint8Array.length`. */
-export const isOurs = ({ declarations }: TypeSymbol): boolean =>
-  !declarations.some(({ path }) => path.endsWith(".d.ts"));
+const isOurs = ({ declarations }: TypeSymbol): boolean => !declarations.some(({ path }) => path.endsWith(".d.ts"));

@@ -17,7 +17,7 @@ export function readSources(): readonly SourceFile[] {
     .map((path) => ({ path: relative(ROOT, path).split(sep).join("/"), text: readFileSync(path, "utf8") }));
 }
 
-export const DESCRIBED_VARIABLES = Object.values(described).flatMap((group) => Object.keys(group));
+const DESCRIBED_VARIABLES = Object.values(described).flatMap((group) => Object.keys(group));
 
 /** The environment variables that the sources read or set for their own processes. */
 export const environmentIn = (sources: readonly SourceFile[]): ReadonlySet<string> =>
