@@ -49,7 +49,9 @@ export function expectNothingPrivate(folder: string): void {
     manifest("server/server-reference-manifest.json").encryptionKey,
   ];
   expect(readdirSync(folder).toSorted()).toEqual(
-    "CONTRIBUTING.md LICENSE README.md SECURITY.md dist docs examples node_modules package.json public".split(" "),
+    "CHANGELOG.md CONTRIBUTING.md LICENSE README.md SECURITY.md dist docs examples node_modules package.json public".split(
+      " ",
+    ),
   );
   const templates = (name: string) => readdirSync(join(folder, "dist/templates", name)).toSorted();
   expect(templates("compose")).toEqual(["Dockerfile", "compose.yaml", "createTable.mjs"]);

@@ -1,2 +1,2 @@
 /** The package's version, which the page and `roundtable --version` tell. */
-export const VERSION = "1.8.0";
+export const VERSION = "2.0.0";

@@ -9,7 +9,7 @@ import { anchorOf, HOME, placeOf } from "./addresses";
  */
 const FOLDER = /^(docs(\/[\w-]+)?|examples(\/(?!compose|systemd)[\w-]+(\/src|\/script)?)?)$/;
 const FILES = [
-  /^(README|SECURITY|CONTRIBUTING)\.md$/,
+  /^(README|SECURITY|CONTRIBUTING|CHANGELOG)\.md$/,
   /^docs\/.*\.(md|yml|json)$/,
   /^examples\/.*\/(\w[\w.-]*\.(md|mjs|ts|sol|html)|package\.json|foundry\.toml)$/,
 ];
