@@ -108,3 +108,16 @@ test.each([
 ])("an --alloc file with %s beyond the limits of JSON is refused with the limit", (_, text) => {
   expect(read(text)).toMatchObject({ error: expect.stringContaining("nested too deeply, want at most 512 levels") });
 });
+
+test("--alloc refuses a dump at its first wrong line, whatever follows, and counts empty lines", () => {
+  const root = JSON.stringify({ root: `0x${word("0")}` });
+  expect(read(`${root}\n0\nno JSON`)).toMatchObject({
+    error: expect.stringContaining("an account without its address"),
+  });
+  expect(read(`${root}\r\n\r${"\n".repeat(1e6)}x`)).toMatchObject({ error: expect.stringContaining("line 1000002: ") });
+});
+
+// A pattern that backtracks over the blanks would take hours.
+test("--alloc refuses the start of hexadecimal gzip that is followed by millions of blanks", () => {
+  expect(read(`1f8b${" ".repeat(3e6)}x`)).toMatchObject({ error: expect.stringContaining("invalid JSON") });
+});

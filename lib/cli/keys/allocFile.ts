@@ -21,7 +21,9 @@ export interface Allocated {
 
 const KIND = "a genesis file or a dump of geth, or a state of anvil";
 /** `anvil_dumpState` returns gzip in hexadecimal. `cast rpc` prints it in quotes. */
-const HEX_GZIP = /^\s*"?(?:0x)?(1f8b[0-9a-f\s]*)"?\s*$/i;
+const HEX_GZIP = /^"?(?:0x)?(1f8b[0-9a-f\s]*)"?$/i;
+/** A line without its leading blanks. Empty lines take no memory, however many there are. */
+const LINE = /\S[^\r\n]*/g;
 
 export function readAllocFile(path: string): Result<Allocated, string> {
   const refuse = (cause: string) => err(`--alloc ${path}: ${cause}`);
@@ -51,8 +53,8 @@ function jsonIn(bytes: Uint8Array): Result<unknown, string> {
 }
 
 function jsonOfText(text: string): Result<unknown, string> {
-  const digits = HEX_GZIP.exec(text)?.[1];
-  return digits === undefined ? jsonOrLines(text) : unzipped(Buffer.from(digits.replace(/\s/g, ""), "hex"));
+  const digits = HEX_GZIP.exec(text.trim())?.[1];
+  return digits === undefined ? jsonOrLines(text) : unzipped(Buffer.from(digits.replace(/\s+/g, ""), "hex"));
 }
 
 function unzipped(bytes: Uint8Array): Result<unknown, string> {
@@ -71,15 +73,20 @@ function jsonOrLines(text: string): Result<unknown, string> {
   if (first.ok && !isDumpLine(first.value) && firstLine.trimEnd() === text.trim()) return first;
   if (!first.ok || !isDumpLine(first.value)) return parseJson(text, KIND);
   const excess = jsonExcess(text, JSON_LIMITS.file);
-  if (excess !== undefined) return err(excess);
-  const values: unknown[] = [];
-  for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
-    if (line.trim() === "") continue;
+  return excess === undefined ? dumpOfLines(valuesOfLines(text)) : err(excess);
+}
+
+function* valuesOfLines(text: string): Generator<Result<unknown, string>> {
+  for (const { 0: line, index } of text.matchAll(LINE)) {
     const value = parseJson(line, "an account");
-    if (!value.ok) return err(`line ${at + 1}: ${value.error}`);
-    values.push(value.value);
+    yield value.ok ? value : err(`line ${lineNumberAt(text, index)}: ${value.error}`);
   }
-  return dumpOfLines(values);
+}
+
+function lineNumberAt(text: string, index: number): number {
+  let line = 1;
+  for (let at = 0; at < index; at++) if (text[at] === "\n" || (text[at] === "\r" && text[at + 1] !== "\n")) line++;
+  return line;
 }
 
 /** A state of anvil has the chain ID only in the transactions of its blocks. */

@@ -27,16 +27,22 @@ export function isDump(json: unknown): json is Dump {
 /** By default, geth prints a line with the state root, and then a line for each account. */
 export const isDumpLine = (json: unknown): boolean => "root" in Object(json) && !("accounts" in Object(json));
 
-export function dumpOfLines(lines: readonly unknown[]): Result<Dump, string> {
-  const [first, ...rest] = lines.map(Object);
-  const hasRoot = !("balance" in first);
+/** Stops reading at the first line that is wrong. */
+export function dumpOfLines(lines: Iterable<Result<unknown, string>>): Result<Dump, string> {
   const accounts = new Map<string, unknown>();
-  for (const account of hasRoot ? rest : [first, ...rest]) {
+  let root: unknown;
+  for (const line of lines) {
+    if (!line.ok) return line;
+    const account = Object(line.value);
+    if (root === undefined && accounts.size === 0 && "root" in account && !("balance" in account)) {
+      root = account.root;
+      continue;
+    }
     if (typeof account.address !== "string") return err(NO_ADDRESS);
     if (accounts.has(account.address)) return err(`got the account ${account.address.slice(0, 42)} twice`);
     accounts.set(account.address, account);
   }
-  return ok({ root: hasRoot ? first.root : undefined, accounts: Object.fromEntries(accounts) });
+  return ok({ root, accounts: Object.fromEntries(accounts) });
 }
 
 export function readDump({ root, next, accounts }: Dump): Result<Alloc, string> {
