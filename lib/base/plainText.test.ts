@@ -76,6 +76,7 @@ describe("the text encoding of structured values", () => {
     ['{"$bytes":"0g"}', 'got $bytes with "0g"'],
     ['{"$ref":7}', "got $ref with 7"],
     ['{"$map":[[1]]}', "got a map entry that is not a key-value pair"],
+    ['{"$number":{"valueOf":1,"toString":1}}', "got $number with a list or an object"],
     ['{"$unknown":1}', "got $unknown with 1"],
     [
       `${"[".repeat(DEPTH_MAX + 2)}${"]".repeat(DEPTH_MAX + 2)}`,
@@ -91,7 +92,27 @@ test("a thing that contains itself is refused, also through a second thing", () 
     '{"$id":1,"$is":[{"$bytes":"00"},{"$ref":1}]}',
     '[{"$ref":2},{"$id":1,"$is":[{"$id":2,"$is":[{"$ref":1}]}]}]',
   ])
-    expect(fromText(text)).toMatchObject({ error: expect.stringContaining("levels deep") });
+    expect(fromText(text)).toEqual({ ok: false, error: "got a value that contains itself" });
+});
+
+describe("references that stand for far more than the text are refused:", () => {
+  const often = (thing: object): unknown[] => Array(1_000).fill(thing);
+  const long = "x".repeat(10_000);
+
+  test.each([
+    ["each level refers twice to the next", toText(Array.from({ length: 25 }).reduce((below) => [below, below], [0]))],
+    ["a long list", toText(often(Array(5_000).fill(0)))],
+    ["a long string", toText(often([long]))],
+    ["a long name of a field", toText(often({ [long]: 0 }))],
+    ["many bytes", toText(often(new Uint8Array(5_000)))],
+  ])("%s", (_what, text) => {
+    expect(fromText(text)).toEqual({ ok: false, error: expect.stringContaining("references that repeat too much") });
+  });
+});
+
+test("a block that ten places refer to is read", () => {
+  const places = Array(10).fill({ body: new Uint8Array(100_000) });
+  expect(fromText(toText(places)).ok).toBe(true);
 });
 
 test("a field named __proto__ stays a field", () => {

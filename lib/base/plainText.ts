@@ -10,6 +10,16 @@ import { err, ok, type Result } from "./result";
 /** Deeper values are nothing we ever write. */
 export const DEPTH_MAX = 64;
 
+/**
+ * A reader works through a shared thing once for each reference, and nested references multiply that work. So a text's
+ * references may stand for this many times its length. In a validator's state, they stand for about its own length.
+ */
+const REPEATED_FACTOR_MAX = 16;
+/** The same for the longest texts: twice the largest file. */
+const REPEATED_SIZE_MAX = 128 * 1024 * 1024;
+/** What a value adds to a size, besides the characters of its strings. */
+const VALUE_SIZE = 16;
+
 /** @throws AssertionError never; values must be plain data: no functions, no cycles */
 export function toText(value: unknown): string {
   const seen = new Map<object, number>();
@@ -79,7 +89,12 @@ export function fromText(text: string): Result<unknown, string> {
     return err(`got ${text.trim() === "" ? "an empty line" : text.slice(0, 40)}, want JSON`);
   }
   try {
-    const shared: Shared = { packed: new Map(), things: new Map() };
+    const shared: Shared = {
+      packed: new Map(),
+      things: new Map(),
+      size: 0,
+      repeatable: Math.min(REPEATED_FACTOR_MAX * text.length, REPEATED_SIZE_MAX),
+    };
     // Whoever has sorted the fields since may have put what refers to a thing before the thing.
     if (text.includes('"$ref"')) gather(parsed, shared.packed, 0);
     return ok(unpack(parsed, shared, 0));
@@ -95,7 +110,11 @@ class Refused extends Error {}
 /** What is referred to from several places, by its number: as it is written, and as it is once somebody needed it. */
 interface Shared {
   readonly packed: Map<unknown, unknown>;
-  readonly things: Map<unknown, unknown>;
+  readonly things: Map<unknown, { readonly value: unknown; readonly size: number } | typeof UNPACKING>;
+  /** The size of all that is unpacked so far. A thing counts once for each reference to it. */
+  size: number;
+  /** The size that further references may stand for. */
+  repeatable: number;
 }
 
 const UNPACKING = Symbol("unpacking");
@@ -114,6 +133,7 @@ function refuseBelow(depth: number): void {
 /** Changes `value` in place, because a copy would double the memory of a large line. */
 function unpack(value: unknown, shared: Shared, depth: number): unknown {
   refuseBelow(depth);
+  shared.size += VALUE_SIZE + (typeof value === "string" ? value.length : 0);
   if (typeof value !== "object" || value === null) return value;
   const part = (held: unknown): unknown => unpack(held, shared, depth + 1);
   if (Array.isArray(value)) {
@@ -123,7 +143,10 @@ function unpack(value: unknown, shared: Shared, depth: number): unknown {
   const fields = value as Record<string, unknown>;
   const tag = "$id" in fields ? "$id" : Object.keys(fields)[0];
   if (tag?.startsWith("$")) return unpackTagged(tag, fields, part, shared);
-  for (const key of Object.keys(fields)) fields[key] = part(fields[key]);
+  for (const key of Object.keys(fields)) {
+    shared.size += key.length;
+    fields[key] = part(fields[key]);
+  }
   return fields;
 }
 
@@ -131,22 +154,41 @@ function unpackTagged(
   tag: string,
   fields: Readonly<Record<string, unknown>>,
   part: (value: unknown) => unknown,
-  { packed, things }: Shared,
+  shared: Shared,
 ): unknown {
   const held = fields[tag];
+  if (typeof held === "string") shared.size += held.length;
   if (tag === "$none") return undefined;
-  if (tag === "$number") return Number(held);
+  if (tag === "$number" && typeof held === "string") return Number(held);
   if (tag === "$bytes" && typeof held === "string" && isHex(held, held.length / 2)) return fromHex(held);
   if (tag === "$set" && Array.isArray(held)) return new Set(held.map(part));
   if (tag === "$map" && Array.isArray(held)) return new Map(held.map((entry) => pairOf(part(entry))));
-  const isThere = tag === "$ref" ? packed.has(held) : tag === "$id" && typeof held === "number" && "$is" in fields;
-  if (isThere) {
-    // A thing that contains itself is nested without end. No part may be unpacked twice.
-    if (things.get(held) === UNPACKING) refuseBelow(Number.POSITIVE_INFINITY);
-    if (!things.has(held)) things.set(held, UNPACKING).set(held, part(tag === "$ref" ? packed.get(held) : fields.$is));
-    return things.get(held);
+  if (tag === "$ref" && shared.packed.has(held)) return thingOf(held, () => part(shared.packed.get(held)), shared);
+  if (tag === "$id" && typeof held === "number" && "$is" in fields)
+    return thingOf(held, () => part(fields.$is), shared);
+  // A list or an object is not quoted, because it may hold things that are already unpacked.
+  const got = typeof held === "object" && held !== null ? "a list or an object" : JSON.stringify(held).slice(0, 40);
+  throw new Refused(`got ${tag.slice(0, 40)} with ${got}`);
+}
+
+/** Unpacks a thing at its first use, and counts its size again at each later use. */
+function thingOf(id: unknown, unpackThing: () => unknown, shared: Shared): unknown {
+  const known = shared.things.get(id);
+  if (known === UNPACKING) throw new Refused("got a value that contains itself");
+  if (known === undefined) {
+    const before = shared.size;
+    shared.things.set(id, UNPACKING);
+    const value = unpackThing();
+    shared.things.set(id, { value, size: shared.size - before });
+    return value;
   }
-  throw new Refused(`got ${tag} with ${JSON.stringify(held)?.slice(0, 40)}`);
+  shared.size += known.size;
+  shared.repeatable -= known.size;
+  if (shared.repeatable < 0)
+    throw new Refused(
+      `got references that repeat too much, want at most ${REPEATED_FACTOR_MAX} times the line and 128 MiB`,
+    );
+  return known.value;
 }
 
 function pairOf(entry: unknown): [unknown, unknown] {

@@ -117,10 +117,9 @@ export async function readTraceFile(file: string): Promise<Result<TraceFile, Lin
   const saved = savedText(file);
   if (!saved.ok) return err({ line: 1, detail: saved.error });
   const text = saved.value;
-  const written = text.trimEnd().split(/\r\n?|\n/, FILE_LINES_MAX + 1);
-  if (written.length > FILE_LINES_MAX)
+  const lines = text.trimEnd().split(/\r\n?|\n/, FILE_LINES_MAX + 1);
+  if (lines.length > FILE_LINES_MAX)
     return err({ line: FILE_LINES_MAX, detail: `got too many lines, want at most ${FILE_LINES_MAX}` });
-  const lines = written.map(cleaned);
   if (text.trim() === "") return err({ line: 1, detail: "got an empty file, want a trace" });
   if (/^[[{]\s*$/.test(lines[0] ?? ""))
     return err({ line: 1, detail: "got a value over several lines, want each on one line: the file was indented" });
@@ -165,15 +164,17 @@ async function readTab(
   const base = begun.value;
   const events: TraceEvent[] = [];
   let line = 3;
-  for (; lines[line - 1]?.startsWith('{"type":"event"') === true; line++) {
-    const event = readEventLine(lines[line - 1] ?? "", base.seq + events.length + 1);
+  // Lines are parsed one by one, so that the first wrong line ends the work.
+  const current = (): string => cleaned(lines[line - 1] ?? "");
+  for (let text = current(); text.startsWith('{"type":"event"'); line++, text = current()) {
+    const event = readEventLine(text, base.seq + events.length + 1);
     if (!event.ok) return at(line, event.error);
     events.push(event.value);
     if (line % LINES_AT_ONCE === 0) await nextTask();
   }
   const recordingFrom = line - 1;
-  while (/^\{"type":"st(ate|ep)"/.test(lines[line - 1] ?? "")) line++;
-  const recording = lines.slice(recordingFrom, line - 1);
+  const recording: string[] = [];
+  for (let text = current(); /^\{"type":"st(ate|ep)"/.test(text); line++, text = current()) recording.push(text);
   const end = fromText(lines[line - 1] ?? "");
   if (!end.ok || !isRecord(end.value) || end.value.type !== "end")
     return at(line, `got ${(lines[line - 1] ?? "nothing").slice(0, 40)}, want an event, a step or the end`);
