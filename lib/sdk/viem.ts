@@ -83,9 +83,8 @@ export interface VerifyingOptions extends ClientOptions {
    */
   readonly stateAgeMaxMs?: number;
   /**
-   * A transport for the methods that have no proof, such as sending, estimates and the pending nonce. With `methods`, it gets
+   * A transport for the methods that never have a proof, such as sending, estimates and the pending nonce. With `methods`, it gets
    * only the named ones, and those may include reads of blocks, receipts and logs. Default: methods without a proof are refused.
-   * Without `methods`, it also gets those reads if their proof is missing or large, so a dishonest gateway can forge them.
    */
   readonly unverified?: Transport | { readonly transport: Transport; readonly methods: readonly string[] };
 }

@@ -15,7 +15,6 @@ import type { ClientOptions } from "./api";
 import { notProven, unverifiable } from "./refusals";
 import { once } from "./retry";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./verifying/filterIds";
-import { createGapWarnings, excuse } from "./verifying/gaps";
 import type { Reader } from "./verifying/reader";
 import { endpointOf } from "./viemEndpoint";
 import { type Subscribing, subscribeVerified } from "./viemSubscriptions";
@@ -24,8 +23,8 @@ type Request = { readonly method: string; readonly params?: unknown };
 type RequestOptions = Parameters<EIP1193RequestFn>[1];
 
 /**
- * A read of the `state` is always verified, and a read of the `history` unless `unverified` names the method or is plain
- * (gaps.ts). The methods of a `filter` follow the method that has made the filter.
+ * A read of the `state` is always verified, and a read of the `history` unless `unverified` names the method.
+ * The methods of a `filter` follow the method that has made the filter.
  */
 const VERIFIED: Readonly<Record<Exclude<keyof Reader, "proveSent">, "state" | "history" | "filter">> = {
   eth_chainId: "state",
@@ -60,17 +59,16 @@ const RECEIPT_MS = 10 * 60_000;
 /**
  * Returns a function that makes the `request` and the `subscribe` of one viem client. All these clients share what has been
  * verified.
- * @param named the methods that the unverified transport gets; null for all that have no proof
+ * @param named the methods that the unverified transport gets; null for all that never have a proof
  */
 export function createRequests(options: ClientOptions, stateAgeMaxMs: number | null, named: readonly string[] | null) {
   const { url } = endpointOf(options);
   let receipt = { blockNumber: 0, atMs: 0 };
   const written = (): number =>
     Date.now() - receipt.atMs < Math.max(RECEIPT_MS, stateAgeMaxMs ?? 0) ? receipt.blockNumber : 0;
-  const onGap = named === null ? createGapWarnings() : null;
   const open = once(async () => {
     const { openReader } = await import("@/lib/sdk/verifying/reader");
-    return openReader(options, { stateAgeMaxMs, written, onGap });
+    return openReader(options, { stateAgeMaxMs, written });
   });
   const isNamed = (method: string): boolean => named?.includes(method) ?? false;
   const refusal = (what: string, request: Request): Error =>
@@ -94,27 +92,23 @@ export function createRequests(options: ClientOptions, stateAgeMaxMs: number | n
     async function respond(body: Request, requestOptions?: RequestOptions): Promise<unknown> {
       const { method } = body;
       const params = Array.isArray(body.params) ? body.params : [];
-      const isHistory = kindOf(method) === "history" || method === "eth_sendRawTransactionSync";
-      /** @param unproven gives the response if a missing proof is excused */
-      const prove = (name: keyof Reader, args: readonly unknown[], unproven: () => unknown) =>
+      const prove = (name: keyof Reader, args: readonly unknown[]) =>
         untilAborted(
           requestOptions?.signal,
           open()
             .then<unknown>((reader) => reader[name](args))
             .catch((fault: Error) => {
-              if (isHistory && excuse(fault, onGap)) return unproven();
               throw errorOf(fault, body, url);
             }),
         );
-      if (isVerified(method, params))
-        return prove(method as keyof Reader, params, () => unverified?.request(body, requestOptions));
+      if (isVerified(method, params)) return prove(method as keyof Reader, params);
       // No gateway has this method. With a false answer, viem would take another transaction for a replacement.
       if (method === "eth_getTransactionBySenderAndNonce" && !isNamed(method))
         throw new MethodNotSupportedRpcError(refusal(method, body), { method });
       if (unverified === undefined || (named !== null && !isNamed(method)))
         throw refusal(method === "eth_getTransactionCount" ? "the pending nonce" : method, body);
       const result = await unverified.request(body, requestOptions);
-      if (method === "eth_sendRawTransactionSync") return prove("proveSent", [params[0], result], () => result);
+      if (method === "eth_sendRawTransactionSync") return prove("proveSent", [params[0], result]);
       // With another transaction's hash, the caller would get a proven receipt of that transaction.
       if (method === "eth_sendRawTransaction" && result !== keccak256(params[0] as Hex))
         throw errorOf(notProven(`the gateway gives a false hash for transaction ${keccak256(params[0])}`), body, url);

@@ -40,55 +40,37 @@ export interface Certified {
 const USUAL_WAIT_MS = 2 * STATE_PERIOD_MS;
 /** Between two requests for the certificate: during the usual wait, and after it. */
 const LOOK_MS = { first: 200, later: 1_000 };
-/** The usual wait, and one more look in case the newest block is empty. */
-const BRIEF_WAIT_MS = USUAL_WAIT_MS + LOOK_MS.later;
 
-/**
- * @param onOld is given by a caller that can do without a certificate. It is called for one that is too old, which is then
- * accepted. Such a caller waits only briefly for the next certificate, and only once.
- */
-export function createCertified(deps: CertifiedDeps, onOld?: () => void): Certified {
+export function createCertified(deps: CertifiedDeps): Certified {
   const { ask, table, timeoutMs, onRetry } = deps;
   const follower = followCertificates(deps);
   const params = () => (follower.known()?.set ?? table).params;
   // After a change of the set, the new validators need a table block or two for their first certificate.
   const handoverMs = () => USUAL_WAIT_MS + 2 * params().roundMs;
-  const patienceMs = onOld === undefined ? timeoutMs : Math.min(timeoutMs, BRIEF_WAIT_MS);
-  /** What was known when a brief wait last ran out. */
-  let stalledAt: ReturnType<typeof follower.known> | undefined;
 
   function covering(number: number): ProvenBlock | RoundtableError {
     const known = follower.known();
     if (known === null) return stale("the gateway has no state certificate yet; check that a quorum is executing");
     const ageMaxMs = deps.stateAgeMaxMs ?? defaultAgeMs(params());
     const ageMs = Date.now() - known.state.timestampMs;
-    const isOld = ageMs > ageMaxMs || -ageMs > ageMaxMs + params().maxDriftMs;
-    if (isOld && onOld === undefined)
+    if (ageMs > ageMaxMs || -ageMs > ageMaxMs + params().maxDriftMs)
       return stale(
         `the newest state certificate is ${Math.round(ageMs / 1_000)} s old, want at most ${ageMaxMs / 1_000} s; ` +
           "check that a quorum is executing and that this computer's clock is right",
       );
     if (known.block.number < number)
       return stale(`the newest state certificate is of block ${known.block.number}, want block ${number} or later`);
-    if (isOld) onOld?.();
     return known.block;
   }
 
   async function wait(least: number, wanted = least): Promise<ProvenBlock> {
     const startMs = Date.now();
     for (let number = wanted; ; ) {
-      const refusal = await follower.refresh();
-      // If a table halts just after a change of the set, only the former set's certificate exists. That is a missing proof.
-      const shortfall = onOld === undefined ? refusal : null;
+      const shortfall = await follower.refresh();
       const found = shortfall ?? covering(number);
       if (!(found instanceof Error)) return found;
       const waitedMs = Date.now() - startMs;
-      if (shortfall !== null) {
-        if (waitedMs >= Math.min(timeoutMs, handoverMs())) throw found;
-      } else if (waitedMs >= patienceMs || stalledAt === follower.known()) {
-        if (onOld !== undefined) stalledAt = follower.known();
-        throw found;
-      }
+      if (waitedMs >= (shortfall === null ? timeoutMs : Math.min(timeoutMs, handoverMs()))) throw found;
       const isLate = waitedMs >= USUAL_WAIT_MS;
       if (isLate) onRetry?.(found);
       // If a table enters idle mode just after an empty block, that block's certificate follows only a minute later.

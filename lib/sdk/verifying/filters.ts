@@ -5,11 +5,8 @@ import { createSerialQueue } from "@/lib/base/serialQueue";
 import { refused } from "@/lib/evm/rpc/errors";
 import { FILTERS_MAX } from "@/lib/evm/rpc/limits";
 import { type LogTerms, parseLogTerms } from "@/lib/evm/rpc/logs";
-import { hexOf, isAbsent, isLatest, parseRecord, quantity, randomBytes } from "@/lib/evm/rpc/params";
-import { fields, list } from "@/lib/protocol/lightClient/forms";
+import { hexOf, isAbsent, isLatest, parseRecord, randomBytes } from "@/lib/evm/rpc/params";
 import { FILTER_NOT_FOUND, OWN_FILTER } from "./filterIds";
-import { excuse, type OnGap } from "./gaps";
-import { type Ask, dataForm, quantityForm } from "./gateway";
 import { type History, numberOf } from "./history";
 import { getLogs, searchLogs } from "./logs";
 
@@ -28,16 +25,9 @@ interface Filter {
 /** A filter that is further behind catches up over several polls. */
 const POLL_BLOCKS_MAX = 256;
 
-const logsForm = list(Number.POSITIVE_INFINITY, (log) => log);
-const hashedForm = fields({ hash: dataForm });
-
 type FilterMethod = `eth_${"newFilter" | "newBlockFilter" | "getFilterChanges" | "getFilterLogs" | "uninstallFilter"}`;
 
-export function createFilters(
-  history: History,
-  ask: Ask,
-  onGap: OnGap,
-): Record<FilterMethod, (params: Params) => Promise<unknown>> {
+export function createFilters(history: History): Record<FilterMethod, (params: Params) => Promise<unknown>> {
   /** Beyond the limit, the filter that was polled longest ago is dropped. */
   const filters = new Map<unknown, Filter>();
 
@@ -55,9 +45,6 @@ export function createFilters(
     return filter;
   }
 
-  const orElse = <T>(proven: Promise<T>, unproven: () => Promise<T>): Promise<T> =>
-    proven.catch((fault: unknown) => (excuse(fault, onGap) ? unproven() : Promise.reject(fault)));
-
   return {
     async eth_newFilter([value]: Params) {
       const given = parseRecord(value, "filter");
@@ -69,39 +56,24 @@ export function createFilters(
     eth_newBlockFilter: () => install(null),
     async eth_getFilterChanges([id]: Params) {
       const filter = find(id);
-      return filter.queue(() => orElse(provenChanges(history, filter), () => unprovenChanges(ask, filter)));
+      return filter.queue(() => provenChanges(history, filter));
     },
     async eth_getFilterLogs([id]: Params) {
       const { logs } = find(id);
       if (logs === null) throw refused(FILTER_NOT_FOUND);
-      return orElse(getLogs(history, logs.given), () => ask(logsForm, "eth_getLogs", logs.given));
+      return getLogs(history, logs.given);
     },
     eth_uninstallFilter: async ([id]: Params) => filters.delete(id),
   };
 }
 
-const endOfPoll = ({ next, last }: Filter, top: number): number => Math.min(top, last, next + POLL_BLOCKS_MAX - 1);
-
 async function provenChanges(history: History, filter: Filter): Promise<readonly unknown[]> {
   const top = await history.latest();
-  const to = endOfPoll(filter, top.number);
+  const to = Math.min(top.number, filter.last, filter.next + POLL_BLOCKS_MAX - 1);
   const headers = history.descend(top, filter.next, to);
   const hashes: Hex[] = [];
   const logs = filter.logs && (await searchLogs(history, filter.logs.terms, headers, Number.POSITIVE_INFINITY));
   if (logs === null) for await (const { hash } of headers) hashes.unshift(hash);
   filter.next = Math.max(filter.next, to + 1);
   return logs ?? hashes;
-}
-
-/** Asks for one block at a time, because the gateway limits the logs of a longer range. */
-async function unprovenChanges(ask: Ask, filter: Filter): Promise<readonly unknown[]> {
-  const to = endOfPoll(filter, Number(await ask(quantityForm, "eth_blockNumber")));
-  const found: (readonly unknown[])[] = [];
-  for (let number = filter.next; number <= to; number++) {
-    const id = quantity(number);
-    if (filter.logs === null) found.push([(await ask(hashedForm, "eth_getBlockByNumber", id, false)).hash]);
-    else found.push(await ask(logsForm, "eth_getLogs", { ...filter.logs.given, fromBlock: id, toBlock: id }));
-  }
-  filter.next = Math.max(filter.next, to + 1);
-  return found.flat();
 }

@@ -272,126 +272,83 @@ test("getLogs with too many results throws LimitExceededRpcError, so that caller
   await expect(clientOf().getLogs({ fromBlock: 0n })).rejects.toMatchObject({ name: "LimitExceededRpcError" });
 });
 
-/** One client has a plain `unverified` transport, and the other names its methods. */
+/** One client has a plain `unverified` transport, and the other lets that transport read receipts and logs. */
 async function withBothClients(...given: Parameters<typeof certifiedChain>) {
   const made = await withHistory(...given);
-  const transport = custom(made.server.provider);
+  const request = vi.fn(made.server.provider.request);
+  const transport = custom({ request });
+  const methods = ["eth_getLogs", "eth_getTransactionReceipt"];
   return {
     ...made,
-    warn: vi.spyOn(console, "warn").mockReturnValue(),
+    request,
     plain: made.clientOf({ timeoutMs: 1_000, unverified: transport }),
-    naming: made.clientOf({ timeoutMs: 1_000, unverified: { transport, methods: [] } }),
+    naming: made.clientOf({ timeoutMs: 1_000, unverified: { transport, methods } }),
   };
 }
 const ALL = { ...SET, fromBlock: "earliest" } as const;
-
-test("with a catch-all `unverified` fallback, `earliest` means a pruned gateway's first block, with a warning", async () => {
-  const { gateway, plain, naming, warn } = await withBothClients();
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
-  expect(warn).not.toHaveBeenCalled();
-  gateway.lies.eth_getBlockByNumber = (result, [id]) => ({ result: id === "earliest" ? { number: "0x2" } : result });
-  gateway.lies.debug_getRawHeader = (result, [id]) => (id === "0x1" ? { error: { code: 4444 } } : { result });
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([8, 9]);
-  expect(await plain.getBlock({ blockTag: "earliest" })).toMatchObject({ number: 2n });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("lacks the first blocks")]]);
-  expect(await failureOf(naming.getLogs(ALL))).toMatch(/^unverifiable/);
-});
-
-test("with a catch-all `unverified` fallback, the history of a halted table is still verified, with a warning", async () => {
-  const { gateway, certify, clientOf, server, plain, naming, warn, failed } = await withBothClients(
-    undefined,
-    Date.now() - 3_600_000,
-  );
-  await certify({ ageMs: 3_600_000 });
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
-  expect(await plain.getBlock()).toMatchObject({ number: 2n });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("certificate is old")]]);
-  gateway.lies.eth_getTransactionReceipt = (given) => ({ result: { ...given, status: "0x1" } });
-  expect(await failureOf(plain.getTransactionReceipt({ hash: failed }))).toMatch(/^not-proven/);
-  const impatient = clientOf({ timeoutMs: 1_000, unverified: custom(server.provider) });
-  for (const failure of await Promise.all([naming.getLogs(ALL), impatient.getBalance(ACCOUNTS[0])].map(failureOf)))
-    expect(failure).toMatch(/^stale/);
-});
-
-test("a catch-all `unverified` fallback serves the history of a halted chain without state certificates, with a warning", async () => {
-  const { rules: _, ...firstRules } = defaultEvm();
-  const { plain, naming, warn, paid } = await withBothClients(firstRules, Date.now() - 3_600_000);
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
-  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
-  for (const failure of await Promise.all([naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])].map(failureOf)))
-    expect(failure).toMatch(/^no-certificates/);
-});
-
-test("a catch-all `unverified` fallback serves a halted table's uncertified blocks, after one wait for a certificate", async () => {
-  const { server, gateway, certify, plain, naming, warn } = await withBothClients();
-  const [logs, blocks] = await Promise.all([plain.createEventFilter(ALL), plain.createBlockFilter()]);
-  const [hash = "0x"] = await server.include({ to: STORE, data: setting(10) });
-  expect(await plain.getTransactionReceipt({ hash })).toMatchObject({ status: "success", blockNumber: 3n });
-  gateway.asked.length = 0;
-  expect(await plain.getBlock()).toMatchObject({ number: 3n, transactions: [hash] });
-  expect(gateway.asked).toEqual(["eth_blockNumber", "roundtable_getCertificate"]);
-  expect(await plain.getTransaction({ hash })).toMatchObject({ blockNumber: 3n });
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9, 10]);
-  expect(valuesOf(await plain.getFilterLogs({ filter: logs }))).toEqual([7, 8, 9, 10]);
-  expect(valuesOf(await plain.getFilterChanges({ filter: logs }))).toEqual([10]);
-  expect(await plain.getFilterChanges({ filter: blocks })).toEqual([server.chain.header(3)?.hash]);
-  server.table.automatic = true;
-  const serializedTransaction = hexOf(await sign(ACCOUNTS[1], { chainId: 4_242, nonce: 0, to: addressOf(500) }));
-  expect(await plain.sendRawTransactionSync({ serializedTransaction })).toMatchObject({ blockNumber: 4n });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
-  const refused = [naming.getTransactionReceipt({ hash }), naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])];
-  for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^stale/);
-
-  await certify();
-  expect(await plain.getFilterChanges({ filter: logs })).toEqual([]);
-  gateway.lies.eth_getTransactionReceipt = (given) => ({ result: { ...given, status: "0x0" } });
-  expect(await failureOf(plain.getTransactionReceipt({ hash }))).toMatch(/^not-proven/);
-});
-
-test("with a catch-all `unverified` fallback, no proof is downloaded for a long log search, a large block or an old block", async () => {
-  const { server, gateway, certify, plain, paid } = await withBothClients();
-  for (let count = 0; count < 300; count++) server.order([faucetRequest(addressOf(1_000 + count))]);
-  // An invalid instruction uses all the gas.
-  const [large = "0x"] = await server.include({ data: "0xfe", gas: 6_000_000n });
-  await certify();
-  expect(await plain.getTransactionReceipt({ hash: large })).toMatchObject({ gasUsed: 6_000_000n });
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
-  vi.spyOn(HISTORY, "address", "get").mockReturnValue(addressOf(77) as typeof HISTORY.address);
-  expect(await plain.getBlock({ blockNumber: 2n })).toMatchObject({ number: 2n });
-  expect(gateway.asked.filter((method) => method.startsWith("debug_"))).toEqual([]);
-  vi.spyOn(HISTORY, "blocks", "get").mockReturnValue(300 as typeof HISTORY.blocks);
-  gateway.asked.length = 0;
-  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ blockNumber: 2n });
-  expect(gateway.asked).toEqual(["eth_getTransactionReceipt", "roundtable_getCertificate"]);
-});
 
 test.each([
   ["roundtable_getCertificate", { result: null }, /^stale/],
   ["debug_getRawBlock", { result: "0x" }, /^unverifiable/],
   ["debug_getRawReceipts", { error: { code: CODES.unknownMethod } }, /^no-certificates/],
   ["debug_getRawHeader", { error: { code: CODES.limit } }, /^rate-limited/],
-])(
-  "if the gateway withholds %s, getLogs succeeds only with a catch-all `unverified` fallback",
-  async (method, response, refusal) => {
-    const { gateway, plain, naming, warn } = await withBothClients();
-    gateway.lies[method] = () => response;
-    const [logs, failure] = await Promise.all([plain.getLogs(ALL), failureOf(naming.getLogs(ALL))]);
-    expect(valuesOf(logs)).toEqual([7, 8, 9]);
-    expect(warn).toHaveBeenCalledOnce();
-    expect(failure).toMatch(refusal);
-  },
-);
+])("if the gateway withholds %s, a plain `unverified` transport gets no read", async (method, response, refusal) => {
+  const { server, certify, gateway, plain, request, failed } = await withBothClients();
+  await server.include({ to: STORE, data: setting(10) });
+  await certify();
+  gateway.lies[method] = () => response;
+  gateway.lies.eth_getTransactionReceipt = (given) => ({ result: { ...given, status: "0x1" } });
+  const reads = [plain.getLogs(ALL), plain.getTransactionReceipt({ hash: failed })];
+  for (const failure of await Promise.all(reads.map(failureOf))) expect(failure).toMatch(refusal);
+  expect(request).not.toHaveBeenCalled();
+});
 
-test("a catch-all `unverified` fallback serves history if a table halted before its new validators certified a state", async () => {
-  const { table, gateway, plain, naming, warn, paid } = await withBothClients();
+test("history is refused if a table halted before its new validators certified a state", async () => {
+  const { table, plain } = await withBothClients();
   await table.replace(0);
-  expect(await plain.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
-  gateway.asked.length = 0;
-  expect(await plain.getBlock()).toMatchObject({ number: 2n });
-  expect(gateway.asked).toEqual(["eth_blockNumber", "roundtable_getCertificate"]);
-  expect(valuesOf(await plain.getLogs(ALL))).toEqual([7, 8, 9]);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("are not verified")]]);
-  for (const failure of await Promise.all([naming.getLogs(ALL), plain.getBalance(ACCOUNTS[0])].map(failureOf)))
-    expect(failure).toMatch(/^not-proven.* 2 valid votes/);
+  expect(await failureOf(plain.getLogs(ALL))).toMatch(/^not-proven.* 2 valid votes/);
+});
+
+test("a gateway cannot hide logs by naming a later block as `earliest`", async () => {
+  const { gateway, plain, request } = await withBothClients();
+  gateway.lies.eth_getBlockByNumber = (result, [id]) => ({ result: id === "earliest" ? { number: "0x2" } : result });
+  gateway.lies.debug_getRawHeader = (result, [id]) => (id === "0x1" ? { error: { code: 4444 } } : { result });
+  expect(await failureOf(plain.getLogs(ALL))).toMatch(/^unverifiable/);
+  expect(request).not.toHaveBeenCalled();
+});
+
+test("the history of a halted table is `stale`, unless `stateAgeMaxMs` allows the age of its certificate", async () => {
+  const { certify, clientOf, plain } = await withBothClients(undefined, Date.now() - 3_600_000);
+  await certify({ ageMs: 3_600_000 });
+  expect(await failureOf(plain.getLogs(ALL))).toMatch(/^stale/);
+  expect(valuesOf(await clientOf({ stateAgeMaxMs: Number.POSITIVE_INFINITY }).getLogs(ALL))).toEqual([7, 8, 9]);
+});
+
+test("the history of a chain without state certificates is read only through named methods", async () => {
+  const { rules: _, ...firstRules } = defaultEvm();
+  const { plain, naming, paid } = await withBothClients(firstRules);
+  expect(await failureOf(plain.getLogs(ALL))).toMatch(/^no-certificates/);
+  expect(valuesOf(await naming.getLogs(ALL))).toEqual([7, 8, 9]);
+  expect(await naming.getTransactionReceipt({ hash: paid })).toMatchObject({ status: "success" });
+});
+
+test("a plain `unverified` transport serves no uncertified block, and a filter misses none once it is certified", async () => {
+  const { server, certify, plain, request } = await withBothClients();
+  const filter = await plain.createEventFilter(ALL);
+  const [hash = "0x"] = await server.include({ to: STORE, data: setting(10) });
+  const refused = [
+    plain.getTransactionReceipt({ hash }),
+    plain.getTransaction({ hash }),
+    plain.getBlock(),
+    plain.getLogs(ALL),
+    plain.getFilterLogs({ filter }),
+    plain.getFilterChanges({ filter }),
+  ];
+  for (const failure of await Promise.all(refused.map(failureOf))) expect(failure).toMatch(/^stale/);
+  expect(request).not.toHaveBeenCalled();
+  await certify();
+  expect(valuesOf(await plain.getFilterChanges({ filter }))).toEqual([10]);
+  server.table.automatic = true;
+  const serializedTransaction = hexOf(await sign(ACCOUNTS[1], { chainId: 4_242, nonce: 0, to: addressOf(500) }));
+  expect(await failureOf(plain.sendRawTransactionSync({ serializedTransaction }))).toMatch(/^stale/);
 });

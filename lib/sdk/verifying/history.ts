@@ -8,7 +8,6 @@ import { fields, orNull } from "@/lib/protocol/lightClient/forms";
 import { unverifiable } from "@/lib/sdk/refusals";
 import { proveBlock } from "./bodies";
 import type { Certified } from "./certified";
-import type { OnGap } from "./gaps";
 import { type Ask, type AskEach, dataForm, quantityForm } from "./gateway";
 import { expectValue, HISTORY, type ProvenBlock, proveHeader, proveRecentHash } from "./proofs";
 
@@ -18,8 +17,6 @@ interface HistoryDeps {
   readonly certified: Certified;
   /** The newest block in which the caller has seen a receipt. */
   readonly written: () => number;
-  /** Unless this is null, `earliest` is the gateway's first block, and a large proof is `unverifiable`. */
-  readonly onGap: OnGap;
 }
 
 export type History = ReturnType<typeof createHistory>;
@@ -32,26 +29,14 @@ const NEAR = 8;
 const MARKS_MAX = 4_096;
 /** Callers read the receipts of one block one after another. A block can take many megabytes. */
 const BLOCKS_MAX = 4;
-/** A block with more gas makes a large proof. This is 238 payments, which take about 200 KB with their receipts. */
-const SMALL_BLOCK_GAS = 5_000_000;
-
-const largeProof = () => unverifiable("the proof would be large");
 
 const numberedForm = orNull(fields({ number: quantityForm }));
 
 export function createHistory(deps: HistoryDeps) {
-  const { ask, certified, written, onGap } = deps;
+  const { ask, certified, written } = deps;
   const descend = createDescent(deps);
   const blocks = new Map<Hex, EvmBlock>();
   const latest = () => certified.latest(written());
-
-  /** @param id a number or `earliest` */
-  async function resolve(id: unknown): Promise<number> {
-    if (id !== "earliest" || onGap === null) return numberOf(id);
-    const first = Number((await ask(numberedForm, "eth_getBlockByNumber", id, false))?.number ?? 0);
-    if (first > 0) onGap("pruned");
-    return first;
-  }
 
   /** Waits until a certificate covers the block. */
   async function headerAt(number: number): Promise<ProvenBlock> {
@@ -70,26 +55,25 @@ export function createHistory(deps: HistoryDeps) {
       if (header !== null) expectValue(`the hash of block ${header.number}`, parseHash(id), header.hash);
       return header;
     }
-    const number = await resolve(id);
+    const number = numberOf(id);
     const top = await certified.newest(0);
     if (number <= top.number) return (await descend(top, number, number).next()).value ?? null;
     return number > (await ask(quantityForm, "eth_blockNumber")) ? null : headerAt(number);
   }
 
   async function blockOf(header: ProvenBlock): Promise<EvmBlock> {
-    if (onGap !== null && header.gasUsed > SMALL_BLOCK_GAS) throw largeProof();
     const block = blocks.get(header.hash) ?? (await proveBlock(ask, header));
     remember(blocks, header.hash, block, BLOCKS_MAX);
     return block;
   }
 
-  return { latest, resolve, headerAt, find, descend, blockOf };
+  return { latest, headerAt, find, descend, blockOf };
 }
 
 /** `earliest` is block 0, because a gateway that could name its own first block could hide all earlier logs. */
 export const numberOf = (id: unknown): number => (id === "earliest" ? 0 : Number(parseQuantity(id, "block")));
 
-function createDescent({ ask, askEach, certified, onGap }: HistoryDeps) {
+function createDescent({ ask, askEach, certified }: HistoryDeps) {
   /** Proven hashes by number, from which a later walk can start. */
   const marks = new Map<number, Hex>();
   let signers = certified.signers();
@@ -110,11 +94,9 @@ function createDescent({ ask, askEach, certified, onGap }: HistoryDeps) {
     // P34: a former set could have signed another past.
     if (signers !== certified.signers()) marks.clear();
     signers = certified.signers();
-    if (onGap !== null && (to - from >= PAGE || top.number - to > HISTORY.blocks)) throw largeProof();
     if (to === top.number && from <= to) yield top;
     if (from >= top.number || from > to) return;
     for (let [at, hash] = await startFor(top, to); at >= from; remember(marks, at, hash, MARKS_MAX)) {
-      if (onGap !== null && at - to >= PAGE) throw largeProof();
       const numbers = Array.from({ length: Math.min(PAGE, at - from + 1) }, (_, i) => quantity(at - i));
       for (const encoded of await askEach(dataForm, "debug_getRawHeader", numbers)) {
         if (encoded === "0x") throw unverifiable(`the gateway lacks block ${at}`);

@@ -3,7 +3,7 @@ import { invalidParams, overLimit, refused } from "@/lib/evm/rpc/errors";
 import { LOGS_MAX } from "@/lib/evm/rpc/limits";
 import { bloomTest, type LogTerms, logsIn, parseLogTerms } from "@/lib/evm/rpc/logs";
 import { isAbsent, isLatest, parseHash, parseRecord } from "@/lib/evm/rpc/params";
-import type { History } from "./history";
+import { type History, numberOf } from "./history";
 import type { ProvenBlock } from "./proofs";
 
 export const logMethods = (history: History) => ({
@@ -27,7 +27,7 @@ export async function getLogs(history: History, filter: Readonly<Record<string, 
 }
 
 const firstOf = async (history: History, id: unknown): Promise<number> =>
-  isLatest(id) ? (await history.latest()).number : history.resolve(id);
+  isLatest(id) ? (await history.latest()).number : numberOf(id);
 
 /** @param headers from the newest to the oldest @param logsMax does not apply to the logs of a single block */
 export async function searchLogs(

@@ -9,7 +9,6 @@ import { RoundtableError } from "@/lib/sdk/error";
 import { noEthereum, unverifiable } from "@/lib/sdk/refusals";
 import { createCertified } from "./certified";
 import { createFilters } from "./filters";
-import type { OnGap } from "./gaps";
 import { createAsk, createAskEach } from "./gateway";
 import { createHistory } from "./history";
 import { historyMethods } from "./historyMethods";
@@ -24,11 +23,10 @@ interface ReaderDeps {
   readonly stateAgeMaxMs: number | null;
   /** Returns the newest block in which the caller has seen a receipt. */
   readonly written: () => number;
-  readonly onGap: OnGap;
 }
 
 /** @throws RoundtableError `no-ethereum`, `no-certificates`, and otherwise as `getTable` */
-export async function openReader(options: ClientOptions, { stateAgeMaxMs, written, onGap }: ReaderDeps) {
+export async function openReader(options: ClientOptions, { stateAgeMaxMs, written }: ReaderDeps) {
   const connection = connect(options);
   const opened = await connection.verifyTable();
   const { evm } = opened.table.params;
@@ -52,15 +50,11 @@ export async function openReader(options: ClientOptions, { stateAgeMaxMs, writte
   }
 
   const accountAt = async (address: Hex, tag: unknown) => proveAccount(ask, await blockAt(tag), address);
-  const history = createHistory({
-    ...{ ask, askEach: createAskEach(connection), written, onGap },
-    // Reads of the state must not rely on a certificate that was accepted at any age, so history follows its own.
-    certified: onGap === null ? certified : createCertified({ ...deps, headAgeMaxMs: ANY_AGE }, () => onGap("old")),
-  });
+  const history = createHistory({ ask, askEach: createAskEach(connection), written, certified });
   return {
     ...historyMethods(history, ask, opened.transport),
     ...logMethods(history),
-    ...createFilters(history, ask, onGap),
+    ...createFilters(history),
     eth_chainId: async () => quantity(chainId),
     eth_blockNumber: async () => quantity((await blockAt("latest")).number),
     eth_getBalance: async ([address, tag]) => quantity((await accountAt(parseAddress(address), tag)).balance),
