@@ -18,6 +18,7 @@ const WORDS: Readonly<Record<CheckStep["name"], string>> = {
   place: "Position in its block",
   answers: "The answers are final",
   opening: "The shares open the payload",
+  network: "Belongs to this table",
   "own chain": "Matches this tab's chain",
   "older block": "This block is signed",
   "newer block": "The newest block is signed",

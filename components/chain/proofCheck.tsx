@@ -6,6 +6,7 @@
 import { useState } from "react";
 import { Payload } from "@/components/inspect/payload";
 import { Row, Rows, Section } from "@/components/inspect/rows";
+import { Button } from "@/components/ui/button";
 import { countOf } from "@/lib/base/words";
 import {
   checkProof,
@@ -24,11 +25,20 @@ import { PathDrawing } from "./pathDrawing";
 export function ProofCheck({ proof }: { readonly proof: ProofFile }) {
   const bundle = entryOf(proof);
   const { header, index, txId } = bundle;
-  const { steps, holds } = useCheck(proof);
+  const [accepted, setAccepted] = useState<ProofFile | null>(null);
+  const { steps, holds } = useCheck(proof, accepted === proof);
   return (
     <>
       <div className="mb-5 text-lg">
         <Verdict steps={steps} holds={holds} />
+        {holds === false && steps.at(-1)?.name === "network" && (
+          <p className="mt-2 flex flex-wrap items-center gap-2 text-muted text-sm">
+            This proof is for a different table. An attacker can create a table whose proofs are valid.
+            <Button size="sm" onClick={() => setAccepted(proof)}>
+              Allow an unknown network
+            </Button>
+          </p>
+        )}
       </div>
       <Section title="What the proof claims">
         <Rows>
@@ -97,19 +107,20 @@ interface Check {
   readonly holds: boolean | null;
 }
 
-function useCheck(proof: ProofFile): Check {
+function useCheck(proof: ProofFile, allowsUnknown = false): Check {
   const tab = useTab();
   const [check, setCheck] = useState<Check | null>(null);
   useAsync(
     async ({ signal }) => {
       const steps: CheckStep[] = [];
       const show = (holds: boolean | null) => signal.aborted || setCheck({ of: proof, steps: [...steps], holds });
-      await checkProof(tab, proof, (step) => {
+      const tell = (step: CheckStep): void => {
         steps.push(step);
         show(null);
-      }).then(show);
+      };
+      await checkProof(tab, proof, tell, allowsUnknown).then(show);
     },
-    [tab, proof],
+    [tab, proof, allowsUnknown],
   );
   return check?.of === proof ? check : { of: proof, steps: [], holds: null };
 }

@@ -63,7 +63,7 @@ test.describe("on a table with two validators", () => {
     await expect(growth.getByRole("listitem").last()).toContainText("prefix of the newer one");
   });
 
-  test("an inclusion proof is shown, fails if tampered with, and verifies in a tab of another table", async ({
+  test("an inclusion proof is shown, fails if tampered with, and verifies at another table only on request", async ({
     network,
     browser,
   }) => {
@@ -93,6 +93,10 @@ test.describe("on a table with two validators", () => {
     await box.fill(file);
     // Whole, without scrolling.
     const inSight = { ratio: 1, timeout: CHECK_MS };
+    await expect(stranger.page.getByText("Not valid: the check failed at “Belongs to this table”")).toBeInViewport(
+      inSight,
+    );
+    await stranger.page.getByRole("button", { name: "Allow an unknown network" }).click();
     await expect(stranger.page.getByText(/Verified in this tab in/)).toBeInViewport(inSight);
     await expect(stranger.page.getByText(/: a different table/)).toBeVisible();
     await box.fill(file.replace(/[0-9a-f]"\}\}$/, (end) => `${end.startsWith("0") ? "1" : "0"}"}}`));
@@ -108,6 +112,7 @@ test.describe("on a table with two validators", () => {
     const chosen = { name: "receipt.json", mimeType: "application/json", buffer: receipt };
     await stranger.page.getByLabel("Choose a file").setInputFiles(chosen);
     await expect(stranger.page.getByText("transaction 1 of 2 in block 1")).toBeVisible({ timeout: CHECK_MS });
+    await stranger.page.getByRole("button", { name: "Allow an unknown network" }).click();
     await expect(stranger.page.getByText(/Verified in this tab in/)).toBeVisible({ timeout: CHECK_MS });
     // The limit is that of the largest proof, a receipt with an opened payload.
     await stranger.page.getByLabel("Choose a file").setInputFiles({ ...chosen, buffer: Buffer.alloc(4 * 2 ** 20 + 1) });

@@ -22,6 +22,7 @@ export type CheckName =
   | "place"
   | "answers"
   | "opening"
+  | "network"
   | "own chain"
   | "older block"
   | "newer block"

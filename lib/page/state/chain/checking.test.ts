@@ -27,9 +27,14 @@ test.each<readonly [string, Receipt, boolean, string]>([
   ["from the tab's chain verifies", receiptOf(chain, 1, 0), true, "own chain"],
   ["from a fork signed by former validators fails", receiptOf(forged, 1, 0), false, "own chain"],
   ["for a height that only former validators signed fails", receiptOf(forged, 3, 0), false, "own chain"],
-  ["from another table verifies, and is not compared with the tab's chain", receiptOf(foreign, 1, 0), true, "place"],
+  ["from another table fails", receiptOf(foreign, 1, 0), false, "network"],
 ])("P34: a transaction's inclusion proof %s", async (_what, receipt, holds, lastStep) => {
   const names: string[] = [];
   const verdict = await checkProof({ session: sessionOf() }, receipt, ({ name }) => names.push(name));
   expect([verdict, names.at(-1)]).toEqual([holds, lastStep]);
+});
+
+test("a person can accept a proof of another table, but not a fork of the tab's table", async () => {
+  const check = (receipt: Receipt) => checkProof({ session: sessionOf() }, receipt, () => {}, true);
+  expect([await check(receiptOf(foreign, 1, 0)), await check(receiptOf(forged, 1, 0))]).toEqual([true, false]);
 });

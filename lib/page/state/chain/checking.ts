@@ -87,12 +87,22 @@ async function opened({ session }: Tab, record: SignedGenesis, tell: Tell): Prom
  * Reports each step; true if the proof is valid. P34: after this table's validator set has changed, former validators
  * could sign a proof that is valid in isolation. The proof's block must therefore also match the block that this tab's
  * validator has.
+ * @param allowsUnknown true to accept a proof of another table, which an attacker can create
  */
-export async function checkProof({ session }: Pick<Tab, "session">, proof: ProofFile, tell: Tell): Promise<boolean> {
+export async function checkProof(
+  { session }: Pick<Tab, "session">,
+  proof: ProofFile,
+  tell: Tell,
+  allowsUnknown = false,
+): Promise<boolean> {
   if (!(await verifyProof(proof, verifier(), nowMs, tell))) return false;
   const { record, view } = session.store.getState();
-  const isOwn = record !== null && networkIdOf(record.genesis) === networkIdOf(proof.sealed.genesis);
-  if (!isOwn || view.seatedFrom <= 1) return true;
+  const networkId = networkIdOf(proof.sealed.genesis);
+  if (record === null || networkIdOf(record.genesis) !== networkId) {
+    const found = `got network ${networkId}, which is not this tab's table: check the proof in a tab of the table that you expect`;
+    return allowsUnknown || runChecks([["network", async () => fails(found)]], nowMs, tell);
+  }
+  if (view.seatedFrom <= 1) return true;
   return runChecks([["own chain", () => compareWithOwn(session, entryOf(proof).header)]], nowMs, tell);
 }
 
