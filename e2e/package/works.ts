@@ -21,7 +21,8 @@ export async function expectToWork(shell: Shell, command: string, context: Brows
   for (const tab of tabs) await expectFinal(tab, id);
   const proof = await ada.page.evaluate((txId) => (window.roundtable as RoundtableApi).proof(txId), id);
   writeFileSync(join(shell.folder, "proof.json"), proof ?? "");
-  expect(await must(shell, `${command} verify proof.json`)).toContain("from the package");
+  const { networkId } = await ada.status();
+  expect(await must(shell, `${command} verify proof.json --network ${networkId}`)).toContain("from the package");
   expect(network.mishaps, "errors in the tabs' consoles").toEqual([]);
   await server.stop();
 }

@@ -1,10 +1,14 @@
 /** The options that select a table. `--room` accepts a room code or a pasted link; a link also specifies the server. */
 import { loginOf } from "@/lib/base/address";
+import { isLoopback } from "@/lib/base/loopback";
 import { addressIn, identityIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { type LinkIdentity, readIdentity } from "@/lib/protocol/chain/checkpoint";
 import type { NetworkId } from "@/lib/protocol/chain/ids";
-import type { OptionSpec } from "./arguments";
+import { WHERE_THE_ID_IS } from "@/lib/sdk/arguments";
+import type { OptionSpec, Options } from "./arguments";
+
+export const ALLOW_UNKNOWN = "allow-unknown-network";
 
 export const TABLE_OPTIONS = {
   room: { type: "text", what: "room code or link of the table" },
@@ -12,6 +16,10 @@ export const TABLE_OPTIONS = {
     type: "text",
     what: "URL of the server (default: the link's server, or http://localhost:3000)",
     default: "",
+  },
+  [ALLOW_UNKNOWN]: {
+    type: "flag",
+    what: "if --room has no network ID, trust a server that is not on loopback to choose the network",
   },
 } as const satisfies Record<string, OptionSpec>;
 
@@ -56,9 +64,27 @@ export function readTable({
 export const NO_NETWORK_ID =
   "--room has no network ID, so the server chooses the network and its validators. Pass the table's whole link, in quotes.";
 
-/** The option `--network`: a table's link, or its part after `#`. Null if the option is absent. */
-export function readNetwork(text: string | undefined): Result<LinkIdentity | null, string> {
-  if (text === undefined) return ok(null);
+/** As {@link readTable}, but only a server on this machine may choose the network, unless the flag allows it. */
+export function readClientTable(options: Options<typeof TABLE_OPTIONS>): Result<TableWanted, string> {
+  const table = readTable(options);
+  if (!table.ok || table.value.networkId !== null || options[ALLOW_UNKNOWN]) return table;
+  const { hostname } = new URL(table.value.origin);
+  if (isLoopback(hostname)) return table;
+  return err(
+    `got --room without a network ID, so ${hostname} could choose the validators whose signatures count. ` +
+      `Pass the table's whole link, in quotes. ${WHERE_THE_ID_IS} To trust the server, pass --${ALLOW_UNKNOWN}.`,
+  );
+}
+
+/** The option `--network` of a command that verifies a file: a table's link, or its part after `#`. Null accepts any network. */
+export function readNetwork(text: string | undefined, allowsUnknown = false): Result<LinkIdentity | null, string> {
+  if (text === undefined)
+    return allowsUnknown
+      ? ok(null)
+      : err(
+          "missing required option --network: an attacker can create a table whose files are valid. " +
+            `${WHERE_THE_ID_IS} Do not take it from the file or from its sender. To accept any table, pass --${ALLOW_UNKNOWN}.`,
+        );
   const network = readIdentity(tableLinkIn(text)?.identity || identityIn(text));
   return network
     ? ok(network)

@@ -18,8 +18,8 @@ export interface ClientOptions {
   readonly table: string;
   /**
    * The expected network ID, or the table's link. If the link has lost its network ID, this option throws `malformed`.
-   * If neither this option nor the link gives a network ID, the client trusts the ID in the server's first response,
-   * and the SDK warns once on the console.
+   * If neither this option nor the link gives a network ID, the client throws `malformed`, unless `url` is a loopback
+   * address. The client then trusts that server's ID, and the SDK warns once on the console.
    */
   readonly networkId?: string;
   /** Set it to trust the server's network ID, without an error or a warning, if the link has none. Default: false. */

@@ -11,6 +11,8 @@ import type { Checkpoint } from "./values";
 const COUNT = 20;
 const COUNT_MAX = 256;
 const ID_DIGITS = 64;
+export const WHERE_THE_ID_IS =
+  "The network ID is after the # in the table's link. Get that link from the table's page or from its operator.";
 export const QUOTE_THE_LINK = "In a .env file, put the link in quotes, because # starts a comment.";
 
 export interface WantedTable {
@@ -32,7 +34,7 @@ export function optionsOf<T extends ClientOptions>(given: string | T, more?: Lin
   const { table, networkId } = tableOf(options);
   if (networkId === undefined && options.allowUnknownNetwork !== true)
     throw malformed(
-      `got a link to table ${table} without a network ID after its #, want the whole link. ${QUOTE_THE_LINK}`,
+      `got a link to table ${table} without a network ID after its #, want the whole link. ${WHERE_THE_ID_IS} ${QUOTE_THE_LINK}`,
     );
   return options;
 }

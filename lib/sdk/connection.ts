@@ -1,7 +1,9 @@
 /** What a client and a verifying transport share: their checked options, their requests, and the opening of the table. */
+import { isLoopback } from "@/lib/base/loopback";
 import { createVerifier } from "@/lib/protocol/crypto/verifier";
 import type { ClientOptions } from "./api";
-import { durationOf, tableOf } from "./arguments";
+import { durationOf, QUOTE_THE_LINK, tableOf, WHERE_THE_ID_IS } from "./arguments";
+import { malformed } from "./refusals";
 import { whileStale } from "./retry";
 import { serverOf } from "./server";
 import { openTable } from "./table";
@@ -18,6 +20,12 @@ export function connect(options: ClientOptions) {
   const headAgeMaxMs = options.headAgeMaxMs === undefined ? null : durationOf(options.headAgeMaxMs, "headAgeMaxMs");
   const wanted = tableOf(options);
   const server = serverOf(options.url, options.key);
+  const { hostname } = new URL(server.url);
+  if (wanted.networkId === undefined && options.allowUnknownNetwork !== true && !isLoopback(hostname))
+    throw malformed(
+      `got no network ID for table ${wanted.table}, so ${hostname} could choose the validators whose signatures count. ` +
+        `Pass the table's whole link, or set allowUnknownNetwork: true. ${WHERE_THE_ID_IS} ${QUOTE_THE_LINK}`,
+    );
   const transport = createTransport({ server, table: wanted.table, timeoutMs, onRetry });
   const verifier = createVerifier(globalThis.crypto?.subtle);
   const verifyTable = () => whileStale(timeoutMs, () => openTable({ transport, verifier, store, wanted }), onRetry);

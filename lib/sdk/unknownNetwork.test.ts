@@ -27,7 +27,7 @@ async function entryPoint(
 const ENTRY_POINTS = ["createClient", "verifyingTransport", "sealedTransport", "getChain", "getSettledChain"];
 
 test.each(ENTRY_POINTS)(
-  "%s warns once if its URL lacks a network ID, and throws if such a URL is passed as networkId",
+  "%s warns once if its loopback URL lacks a network ID, and throws if such a URL is passed as networkId",
   async (name) => {
     const [call, warn] = [await entryPoint(name), vi.spyOn(console, "warn").mockReturnValue()];
     const codeOf = (link: string, more: Partial<ClientOptions> = {}) =>
@@ -60,4 +60,17 @@ test.each(ENTRY_POINTS)("%s takes a link alone, and throws if the link lacks a n
   expect(await codeOf(WHOLE, { timeoutMs: Number.NaN })).toBe("malformed");
   await expect(call(CUT)).rejects.toThrow(/^malformed.*without a network ID.*quotes/);
   expect(warn).not.toHaveBeenCalled();
+});
+
+test.each(ENTRY_POINTS)("%s sends nothing without a network ID to a server that is not on loopback", async (name) => {
+  const call = await entryPoint(name);
+  const fetch = vi.spyOn(globalThis, "fetch");
+  const table = "7QK4MZ2X";
+  for (const url of ["https://table.example", "http://localhost.example", "http://127.0.0.1@table.example"])
+    await expect(call({ url, table })).rejects.toThrow(/^malformed.*allowUnknownNetwork.*after the #/);
+  expect(fetch).not.toHaveBeenCalled();
+  for (const more of [{ allowUnknownNetwork: true }, { networkId: "ab".repeat(32) }, { table: WHOLE }])
+    expect(await call({ url: "https://table.example", table, ...more }).catch(String)).not.toEqual(
+      expect.stringContaining("malformed"),
+    );
 });

@@ -18,18 +18,31 @@ test.each([
     sent.push([url, headers.authorization]);
     return new Response("<html></html>", { status: 404 });
   });
-  const client = clientOf(options, undefined, () => {});
+  const client = clientOf({ ...options, "allow-unknown-network": true }, undefined, () => {});
   await expect(client.ok && client.value.getTable()).rejects.toMatchObject({ code: "unknown-endpoint" });
   expect(sent).toEqual([["https://table.example/tables/api/v1/tables/7QK4MZ2X", `Basic ${btoa("ada:lemons")}`]]);
 });
 
+const REMOTE = "https://table.example/r/7QK4MZ2X";
+
 test.each([
-  ["one warning if the --room URL has no network ID", "https://table.example/r/7QK4MZ2X", 1],
-  ["one warning if --room is a room code without a network ID", "7QK4MZ2X", 1],
-  ["no warning if the --room URL has a network ID", `https://table.example/r/7QK4MZ2X#${"ab".repeat(32)}`, 0],
-])("a command prints %s", (_, room, count) => {
+  ["a link without its network ID", REMOTE, ""],
+  ["a room code", "7QK4MZ2X", "https://table.example"],
+  ["a link on loopback", "http://localhost:3000/r/7QK4MZ2X", "https://table.example"],
+])("a command refuses %s for a server that is not on loopback, and says where the ID is", (_, room, server) => {
+  expect(clientOf({ room, server, "allow-unknown-network": false }, undefined, () => {})).toEqual({
+    ok: false,
+    error: expect.stringMatching(/table\.example could choose.*after the #.*--allow-unknown-network/),
+  });
+});
+
+test.each([
+  ["a room code on loopback, with one warning", "7QK4MZ2X", false, 1],
+  ["a link without its network ID if the flag allows it", REMOTE, true, 0],
+  ["a whole link", `${REMOTE}#${"ab".repeat(32)}`, false, 0],
+])("a command accepts %s", (_, room, allows, count) => {
   const [error, warn] = [vi.spyOn(console, "error").mockReturnValue(), vi.spyOn(console, "warn")];
-  expect(clientOf({ room, server: "" }, undefined, () => {}).ok).toBe(true);
+  expect(clientOf({ room, server: "", "allow-unknown-network": allows }, undefined, () => {}).ok).toBe(true);
   expect(error.mock.calls).toEqual(Array(count).fill([expect.stringContaining("--room has no network ID")]));
   expect(warn).not.toHaveBeenCalled();
 });

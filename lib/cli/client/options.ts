@@ -5,7 +5,7 @@ import { addressIn, serverIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse, type Options } from "@/lib/cli/arguments";
 import type { HelpRow } from "@/lib/cli/help";
-import { NO_NETWORK_ID, readTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ALLOW_UNKNOWN, NO_NETWORK_ID, readClientTable, type TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { identityText } from "@/lib/protocol/chain/checkpoint";
 import type { Client, ClientOptions } from "@/lib/sdk/api";
 import { createClient } from "@/lib/sdk/client";
@@ -24,7 +24,7 @@ export function clientOf(...given: Parameters<typeof clientOptionsOf>): Result<C
 }
 
 /**
- * Warns on standard error if the table has no network ID.
+ * Warns on standard error if a server on loopback chooses the network, and no flag has allowed that.
  * @param key the API key, from the environment because other users can read a process's arguments
  */
 export function clientOptionsOf(
@@ -32,14 +32,14 @@ export function clientOptionsOf(
   key: string | undefined,
   onRetry: (error: Error) => void,
 ): Result<ClientOptions, string> {
-  const wanted = readTable(options);
+  const wanted = readClientTable(options);
   if (!wanted.ok) return err(withoutPassword(wanted.error));
   const { origin, roomCode, networkId, checkpoint } = wanted.value;
   const table =
     networkId === null || checkpoint === null
       ? (networkId ?? roomCode)
       : `/r/${roomCode}#${identityText({ networkId, checkpoint })}`;
-  if (networkId === null) console.error(`Warning: ${NO_NETWORK_ID}`);
+  if (networkId === null && !options[ALLOW_UNKNOWN]) console.error(`Warning: ${NO_NETWORK_ID}`);
   const url = addressIn(options.server) || serverIn(options.room) || origin;
   return ok({ url, table, allowUnknownNetwork: true, timeoutMs: PATIENCE_MS, onRetry, ...(key && { key }) });
 }

@@ -1,11 +1,11 @@
 /** `roundtable genesis FILE` writes the genesis file of a table with known validators (P36), or checks one. */
 
-import { ok, type Result } from "@/lib/base/result";
+import { err, ok, type Result } from "@/lib/base/result";
 import { ARBITRUM_CHAIN_IDS, NOT_ON_ARBITRUM } from "@/lib/bridge/format/view";
 import { EXIT_USAGE, runCommand } from "@/lib/cli/command";
 import { readWanted, USAGE, type Wanted } from "@/lib/cli/keys/genesisOptions";
 import { genesisSummary } from "@/lib/cli/keys/genesisSummary";
-import { genesisWarnings } from "@/lib/cli/keys/genesisWarnings";
+import { genesisWarnings, lossOf } from "@/lib/cli/keys/genesisWarnings";
 import { carryingOver, inheritedParams } from "@/lib/cli/snapshot/carry";
 import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { withOwnCode } from "@/lib/network/server/rooms/ownCode";
@@ -19,7 +19,7 @@ import {
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run });
 
 async function run({ path, pinned: given, from, allocated, json }: Wanted): Promise<number> {
-  const snapshot = from && (await verifySnapshot(from.path, null));
+  const snapshot = from && (await verifySnapshot(from.path, from.network));
   const pinned = from && snapshot ? carriedOver(from, snapshot) : ok(given);
   if (!pinned.ok) {
     console.error(pinned.error);
@@ -43,8 +43,15 @@ async function run({ path, pinned: given, from, allocated, json }: Wanted): Prom
 }
 
 /** E21. */
-function carriedOver({ pin }: NonNullable<Wanted["from"]>, snapshot: Snapshot): Result<GenesisFile, string> {
+function carriedOver(
+  { pin, acceptsLoss }: NonNullable<Wanted["from"]>,
+  snapshot: Snapshot,
+): Result<GenesisFile, string> {
   const pinned = pin(inheritedParams(snapshot));
   if (!pinned.ok) return pinned;
+  if (!acceptsLoss)
+    return err(
+      `missing required option --accept-loss: ${lossOf(snapshot)}. \`snapshot write\` lists the later transactions that its gateway has.`,
+    );
   return ok({ ...pinned.value, genesis: carryingOver(pinned.value.genesis, snapshot) });
 }

@@ -15,13 +15,16 @@ const SAMPLE = join(import.meta.dirname, "../snapshot/testing/version1.snapshot"
 
 async function snapshot(...args: readonly string[]) {
   const command = [...programArgs("lib/cli/commands/snapshot.ts"), ...args, "--json"];
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, command);
-  const isUnchecked = args[0] !== "write" && !args.includes("--network");
-  expect(stderr.includes("Pass the table's link as --network"), "the warning of an unchecked network").toBe(
-    isUnchecked,
-  );
+  const { stdout } = await promisify(execFile)(process.execPath, command);
   return JSON.parse(stdout);
 }
+
+test.each(["verify", "restore"])("`snapshot %s` accepts no file without --network", async (action) => {
+  await expect(snapshot(action, SAMPLE)).rejects.toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining("missing required option --network"),
+  });
+});
 
 test("E18: a devnet whose only Ethereum database is deleted recovers its state from a snapshot file", async () => {
   const { folder, close } = openWorkspace("snapshot");
@@ -33,7 +36,9 @@ test("E18: a devnet whose only Ethereum database is deleted recovers its state f
     const head = Number(await client.call("eth_blockNumber"));
     const certified = async () => Number(Object(await client.call("roundtable_getCertificate")).blockNumber);
     await expect.poll(certified, { timeout: 60_000 }).toBeGreaterThanOrEqual(head);
-    await expect(snapshot("restore", SAMPLE, "--data", data)).rejects.toThrow("another network");
+    await expect(snapshot("restore", SAMPLE, "--data", data, "--allow-unknown-network")).rejects.toThrow(
+      "another network",
+    );
     const result = await snapshot("write", file, "--room", link);
     await execute(client, signTransfers(chainId, 3, 10));
     return result;
@@ -48,7 +53,7 @@ test("E18: a devnet whose only Ethereum database is deleted recovers its state f
       "the chain's file",
     ),
   );
-  const restore = () => snapshot("restore", file, "--data", data);
+  const restore = () => snapshot("restore", file, "--data", data, "--network", written.networkId);
   await expect(restore()).rejects.toThrow("already exists");
   rmSync(chainFile);
   expect(await restore()).toEqual({ ...written, file: chainFile });

@@ -14,7 +14,7 @@ import { laterWarning } from "@/lib/cli/snapshot/later";
 import { type Restored, restoreSnapshot } from "@/lib/cli/snapshot/restore";
 import { type Snapshot, verifySnapshot } from "@/lib/cli/snapshot/verify";
 import { type Written, writeSnapshot } from "@/lib/cli/snapshot/write";
-import { readNetwork, readTable } from "@/lib/cli/tableOptions";
+import { ALLOW_UNKNOWN, readNetwork, readTable } from "@/lib/cli/tableOptions";
 import { connect, TIMEOUT_MS } from "@/lib/sdk/connection";
 import { readGenesisFile } from "@/lib/validator/headless/keys/genesisFile";
 
@@ -42,8 +42,9 @@ const USAGE = helpText(
     ["--server <url>", "with write: URL of the gateway (default: the link's server, or http://localhost:3000)"],
     [
       "--network <id>",
-      "with verify and restore: network that the file must belong to; a link, or the part after its #",
+      "with verify and restore: network that the file must belong to; a link, or the part after its # (required, except with --genesis)",
     ],
+    [`--${ALLOW_UNKNOWN}`, "instead of a network ID: accept any network, even an attacker's; not with copy"],
     ["--data <text>", `with restore: the data folder of that node; with copy: a new folder (default ${DATA})`],
     ["--genesis <file>", "with restore: restore for the table that `genesis --from` has made of this snapshot"],
     ["--json", "print the result as JSON"],
@@ -53,17 +54,15 @@ const USAGE = helpText(
 );
 
 const ACTIONS = {
-  write: { options: ["room", "server"], done: "Saved" },
-  verify: { options: ["network"], done: "Verified" },
-  restore: { options: ["network", "data", "genesis"], done: "Restored" },
+  write: { options: ["room", "server", ALLOW_UNKNOWN], done: "Saved" },
+  verify: { options: ["network", ALLOW_UNKNOWN], done: "Verified" },
+  restore: { options: ["network", ALLOW_UNKNOWN, "data", "genesis"], done: "Restored" },
   copy: { options: ["room", "block", "data"], done: "Copied" },
 };
 
 interface Wanted {
   readonly action: keyof typeof ACTIONS;
   readonly json: boolean;
-  /** Set if nothing says which network the file must belong to. */
-  readonly isUnchecked?: boolean;
   work(): Promise<Snapshot & Partial<Written & Restored>>;
 }
 
@@ -84,6 +83,7 @@ function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
     data: text,
     genesis: text,
     block: text,
+    [ALLOW_UNKNOWN]: { type: "boolean" },
     json: { type: "boolean" },
   } as const;
   const parsed = attemptParse(() => parseArgs({ args: [...args], options, allowPositionals: true }));
@@ -96,15 +96,20 @@ function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
     return err(`got ${path ? rest.length + 1 : "no"} ${action === "copy" ? "folders" : "files"}, want one`);
   const foreign = Object.keys(values).find((name) => !ACTIONS[action].options.includes(name));
   if (foreign !== undefined) return err(`got --${foreign}, which is no option of ${action}`);
-  const { room, server = "", data = DATA } = values;
+  const { room, server = "", data = DATA, [ALLOW_UNKNOWN]: allowsUnknown = false } = values;
   if (action === "copy") return readCopy({ from: path, data, json }, room, values.block);
   if (action === "write") {
     if (room === undefined) return err("missing required option --room: room code or link of the table");
-    const client = clientOptionsOf({ room, server }, process.env.ROUNDTABLE_KEY, createWaitLog());
+    const client = clientOptionsOf(
+      { room, server, [ALLOW_UNKNOWN]: allowsUnknown },
+      process.env.ROUNDTABLE_KEY,
+      createWaitLog(),
+    );
     if (!client.ok) return client;
     return ok({ action, json, work: () => writeSnapshot(path, connect({ ...client.value, timeoutMs: TIMEOUT_MS })) });
   }
-  const network = readNetwork(values.network);
+  // E21: the genesis names the snapshot's state.
+  const network = readNetwork(values.network, allowsUnknown || values.genesis !== undefined);
   if (!network.ok) return network;
   const successor = values.genesis === undefined ? ok(undefined) : readGenesisFile(values.genesis);
   if (!successor.ok) return successor;
@@ -112,7 +117,7 @@ function read(args: readonly string[]): Result<Wanted | WantedCopy, string> {
     action === "verify"
       ? verifySnapshot(path, network.value)
       : restoreSnapshot(path, network.value, data, successor.value?.genesis);
-  return ok({ action, json, work, isUnchecked: network.value === null && successor.value === undefined });
+  return ok({ action, json, work });
 }
 
 function readCopy(
@@ -150,7 +155,7 @@ function createWaitLog(): (error: Error) => void {
   };
 }
 
-async function run({ action, json, isUnchecked, work }: Wanted): Promise<number> {
+async function run({ action, json, work }: Wanted): Promise<number> {
   // An exit, unlike a signal, removes the partial file.
   if (action === "write") void interrupted().then((code) => process.exit(code));
   const { table, certificate, progress, later, restored } = await work();
@@ -168,9 +173,5 @@ async function run({ action, json, isUnchecked, work }: Wanted): Promise<number>
   const more = { later: later ?? undefined, file: restored?.file };
   console.log(json ? JSON.stringify({ networkId, ...state, signers, pieces, bytes, ...more }) : lines.join("\n"));
   if (later) console.error(laterWarning(later));
-  if (isUnchecked)
-    console.error(
-      "Warning: an attacker can create a network with valid snapshots. Pass the table's link as --network.",
-    );
   return 0;
 }

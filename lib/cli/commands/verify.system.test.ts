@@ -23,6 +23,7 @@ const file = (name: string, text: string): string => {
   return join(folder, name);
 };
 
+const ANY = "--allow-unknown-network";
 const good = file("proof.json", proof);
 // A bit of a signature: the last byte of the file's proof.
 const bad = file(
@@ -66,32 +67,34 @@ test.each<readonly [string, readonly string[], number, string]>([
   ],
   [
     "verify rejects a saved transaction status, and names the receipt's endpoint",
-    [file("state.json", '{"id":"ab","type":"pooled"}')],
+    [file("state.json", '{"id":"ab","type":"pooled"}'), ANY],
     1,
     "transactions/ab/receipt",
   ],
   [
-    "without --network, verify accepts a valid proof with a warning",
+    "without --network, verify accepts no proof, and says where the ID is",
     [good],
-    0,
-    "Warning: an attacker can create a network",
+    64,
+    "after the # in the table's link",
   ],
-  ["verify rejects a proof with a changed signature", [bad], 1, "Verification failed"],
-  ["verify rejects a JSON file that is not a proof", [other], 1, "Not a proof: got JSON without a format field"],
+  ["with --allow-unknown-network, verify names the proof's network", [good, ANY], 0, `in network ${table.networkId}`],
+  ["--allow-unknown-network does not override --network", [good, ANY, "--network", "ab".repeat(32)], 1, "belongs to"],
+  ["verify rejects a proof with a changed signature", [bad, ANY], 1, "Verification failed"],
+  ["verify rejects a JSON file that is not a proof", [other, ANY], 1, "Not a proof: got JSON without a format field"],
   [
     "verify rejects a file that was saved before the transaction was final",
-    [early],
+    [early, ANY],
     1,
     "was not final when this file was saved",
   ],
   [
     "verify rejects a saved error response of the server, and quotes the error",
-    [refusal],
+    [refusal, ANY],
     1,
     "error response from the server (not-final: got ab, want a transaction that is final",
   ],
-  ["verify exits with 64 if the file does not exist", [join(folder, "none.json")], 64, "no such file"],
-  ["verify exits with 64 if the path is a folder", [folder], 64, "the path is a folder, not a file"],
+  ["verify exits with 64 if the file does not exist", [join(folder, "none.json"), ANY], 64, "no such file"],
+  ["verify exits with 64 if the path is a folder", [folder, ANY], 64, "the path is a folder, not a file"],
   [
     "verify exits with 64 if the network ID is too short",
     [good, "--network", "abcd"],
@@ -108,9 +111,9 @@ test("verify accepts a receipt from a file or from stdin, also in the UTF-16 of 
   await chain.add([txOf("a"), txOf("pay ada 5")]);
   const text = receiptToText(receiptOf(chain, 1, 1));
   const said = expect.stringContaining("transaction 1 of 2 in block 1");
-  expect(await verify(["-"], text)).toEqual({ code: 0, said });
-  expect(await verify(["-"], Buffer.from(`\uFEFF${text}`, "utf16le"))).toEqual({ code: 0, said });
-  expect(await verify([file("receipt.json", text)])).toEqual({ code: 0, said });
+  expect(await verify(["-", ANY], text)).toEqual({ code: 0, said });
+  expect(await verify(["-", ANY], Buffer.from(`\uFEFF${text}`, "utf16le"))).toEqual({ code: 0, said });
+  expect(await verify([file("receipt.json", text), ANY])).toEqual({ code: 0, said });
 });
 
 test("P34: given a URL with a trusted checkpoint, verify accepts a real receipt and rejects receipts forged by former validators", async () => {
@@ -131,7 +134,7 @@ test("P34: given a URL with a trusted checkpoint, verify accepts a real receipt 
 test("verify reads stdin to its end, even if the second half of the proof arrives late", async () => {
   const half = proof.length / 2;
   const said = expect.stringContaining("is final in network");
-  expect(await verify(["-"], proof.slice(0, half), proof.slice(half))).toEqual({ code: 0, said });
+  expect(await verify(["-", ANY], proof.slice(0, half), proof.slice(half))).toEqual({ code: 0, said });
 });
 
 /** Long after the command has read what came before. */

@@ -1,6 +1,6 @@
 /**
  * `npm run verify -- FILE`: verifies a transaction's proof file, without a server and without trusting the file. An
- * attacker can create a network of their own, so the proof's network is printed, or compared with `--network`. If
+ * attacker can create a network of their own, so the proof's network is compared with `--network`. If
  * `--network` is a link with a checkpoint, the proof must belong to the checkpoint's chain, which may require a gateway
  * to show (P34).
  */
@@ -18,7 +18,7 @@ import { checkpointFault } from "@/lib/cli/client/checkpoint";
 import { KEY_VARIABLE } from "@/lib/cli/client/options";
 import { onUnread, runCommand } from "@/lib/cli/command";
 import { helpText } from "@/lib/cli/help";
-import { readNetwork } from "@/lib/cli/tableOptions";
+import { ALLOW_UNKNOWN, readNetwork } from "@/lib/cli/tableOptions";
 import { decodePayload } from "@/lib/page/selectors/payload";
 import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { networkIdOf } from "@/lib/protocol/chain/genesis";
@@ -38,7 +38,8 @@ const USAGE = helpText(
   "FILE [options]",
   [
     ["FILE", "receipt or proof file from the gateway, the web UI or roundtable.proof(id); - reads standard input"],
-    ["--network <id>", "network that the proof must belong to: the table's link, or the part after its #"],
+    ["--network <id>", "network that the proof must belong to: the table's link, or the part after its # (required)"],
+    [`--${ALLOW_UNKNOWN}`, "instead of --network: accept a proof of any network, even an attacker's"],
     [
       "--server <url>",
       "gateway that links the proof to the checkpoint in the table's link (default: the link's server)",
@@ -64,12 +65,16 @@ const STDIN = 0;
 process.exitCode = await runCommand({ usage: USAGE, read: readWanted, run: verify });
 
 function readWanted(args: readonly string[]): Result<Wanted, string> {
-  const options = { network: { type: "string" }, server: { type: "string" } } as const;
+  const options = {
+    network: { type: "string" },
+    server: { type: "string" },
+    [ALLOW_UNKNOWN]: { type: "boolean" },
+  } as const;
   try {
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
     const [file, ...more] = positionals;
     if (file === undefined || more.length > 0) return err(`got ${positionals.length} files, want one`);
-    const network = readNetwork(values.network);
+    const network = readNetwork(values.network, values[ALLOW_UNKNOWN]);
     if (!network.ok) return network;
     if (file === "-" && isatty(STDIN)) console.error("Paste the proof. Ctrl+D ends the input.");
     const bytes = readFile(file);
@@ -157,7 +162,5 @@ async function verify({ text, network, server }: Wanted): Promise<number> {
   console.log(
     holds ? `Transaction ${proof.txId} is final in network ${got}.\n${payloadLineOf(proof)}` : "Verification failed.",
   );
-  if (holds && network === null)
-    console.error("Warning: an attacker can create a network with valid proofs. Pass the table's link as --network.");
   return holds ? 0 : 1;
 }

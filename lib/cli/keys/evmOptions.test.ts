@@ -70,7 +70,7 @@ test("E21: `genesis --from SNAPSHOT` inherits the parameters of the snapshot's t
   const key = "ab".repeat(32);
   const old = pinnedOf(`--evm --preset lecture --submitter ${key} --reader none --param evm.keyless=0`).genesis.params;
   function paramsOf(options: string) {
-    const wanted = read(`--from old.snapshot ${options}`);
+    const wanted = read(`--from old.snapshot --network ${key} ${options}`);
     const pinned = present(wanted.ok ? wanted.value.from : expect.fail(wanted.error), "a snapshot").pin(old);
     return pinned.ok ? pinned.value.genesis.params : pinned.error;
   }
@@ -84,6 +84,8 @@ test("E21: `genesis --from SNAPSHOT` inherits the parameters of the snapshot's t
 
 test.each([
   ["--reader nobody", "--reader"],
+  ["--from old.snapshot --accept-loss", "missing required option --network"],
+  ["--evm --accept-loss", "only with --from"],
   [`--from old.snapshot --fund ${LOW}=1`, "keeps the chain's accounts"],
   ["--from old.snapshot --param evm.chainId=5", "and its ID"],
   ["--evm --param evm.development=1", "unknown parameter"],
@@ -112,7 +114,7 @@ test("--l1-chain-id gives a chain without a faucet, and the summary says what ki
   expect(genesisSummary(pinned).join("\n")).toMatch(
     /chain 11155111, through a committee bridge for test networks\n.*604800 s/,
   );
-  const from = read("--from old.snapshot");
+  const from = read("--from old.snapshot --allow-unknown-network");
   const carried = from.ok && from.value.from?.pin(pinned.genesis.params);
   expect(carried).toMatchObject({ error: expect.stringContaining("settles on a Layer 1") });
 });

@@ -5,7 +5,9 @@ import { numberIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { attemptParse } from "@/lib/cli/arguments";
 import { helpText } from "@/lib/cli/help";
+import { ALLOW_UNKNOWN, readNetwork } from "@/lib/cli/tableOptions";
 import { defaultName, NO_CODE } from "@/lib/network/server/rooms/ownCode";
+import type { LinkIdentity } from "@/lib/protocol/chain/checkpoint";
 import { supplyOf } from "@/lib/protocol/chain/evmAlloc";
 import {
   defaultEvm,
@@ -58,6 +60,15 @@ export const USAGE = helpText("genesis", "FILE [options]", [
     "--from <file>",
     "continue the Ethereum chain of this snapshot file; the old table's parameters and lists become the defaults",
   ],
+  [
+    "--network <id>",
+    "with --from: network that the snapshot must belong to; the old table's link, or the part after its # (required)",
+  ],
+  [`--${ALLOW_UNKNOWN}`, "instead of --network: accept a snapshot of any network, even an attacker's"],
+  [
+    "--accept-loss",
+    "with --from: accept that the new table lacks every transaction after the snapshot, even a final one (required)",
+  ],
   ["--api", "open the table to programs through the web server's gateway"],
   ["--show", "check an existing FILE and print its summary, instead of writing it"],
   ["--json", "print the file's content as one line of JSON"],
@@ -68,7 +79,12 @@ export interface Wanted {
   /** Null with --show and --from. The room code is not derived yet. */
   readonly pinned: GenesisFile | null;
   /** The snapshot file, and the genesis that follows once the old table's parameters have been read from it. */
-  readonly from?: { readonly path: string; pin(inherited: Params): Result<GenesisFile, string> };
+  readonly from?: {
+    readonly path: string;
+    readonly network: LinkIdentity | null;
+    readonly acceptsLoss: boolean;
+    pin(inherited: Params): Result<GenesisFile, string>;
+  };
   readonly allocated?: Allocated | undefined;
   readonly json: boolean;
 }
@@ -78,6 +94,9 @@ const OPTIONS = {
   submitter: { type: "string", multiple: true },
   reader: { type: "string", multiple: true },
   from: { type: "string" },
+  network: { type: "string" },
+  [ALLOW_UNKNOWN]: { type: "boolean" },
+  "accept-loss": { type: "boolean" },
   param: { type: "string", multiple: true },
   name: { type: "string" },
   preset: { type: "string" },
@@ -106,6 +125,8 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
   if (validators.value.length === 0) return err("missing required option --validator");
   const pin = (inherited: Params) => pinnedOf(values, validators.value, undefined, inherited);
   if (values.from === undefined) {
+    const stray = ["network", ALLOW_UNKNOWN, "accept-loss"].find((name) => name in values);
+    if (stray !== undefined) return err(`got --${stray}, want it only with --from`);
     const allocated = values.alloc === undefined ? ok(undefined) : readAllocFile(values.alloc);
     if (!allocated.ok) return allocated;
     const pinned = pinnedOf(values, validators.value, allocated.value);
@@ -117,7 +138,10 @@ export function readWanted(args: readonly string[]): Result<Wanted, string> {
     values.param?.some((it) => /^\s*evm\.chainId/.test(it))
   )
     return err("got --fund, --alloc or evm.chainId with --from, which keeps the chain's accounts and its ID");
-  return ok({ path, pinned: null, from: { path: values.from, pin }, json });
+  const network = readNetwork(values.network, values[ALLOW_UNKNOWN]);
+  if (!network.ok) return network;
+  const from = { path: values.from, network: network.value, acceptsLoss: values["accept-loss"] === true, pin };
+  return ok({ path, pinned: null, from, json });
 }
 
 function pinnedOf(

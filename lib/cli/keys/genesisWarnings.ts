@@ -56,10 +56,13 @@ export function genesisWarnings(
       `the chain has ${countOf(known.length, "development account")} whose private keys are public, so any client can take their ether and use their rights in contracts: ${known.join(", ")}`,
     keyed.length > 0 && `the file of --alloc holds private keys, so its readers control ${keyed.join(", ")}`,
     allocated?.chainId !== undefined && chainIdWarning(allocated.chainId, networkIdOf(genesis), evm),
-    snapshot !== undefined &&
-      `the new table continues after Ethereum block ${snapshot.certificate.state.blockNumber} of ${new Date(snapshot.certificate.state.timestampMs).toJSON()}, and lacks every later transaction of the old table, even a final one`,
+    snapshot !== undefined && lossOf(snapshot),
   ].flatMap((text) => (text === false ? [] : [`Warning: ${text}.`]));
 }
+
+/** A snapshot cannot show that it has the old table's last transaction. */
+export const lossOf = ({ certificate: { state } }: Snapshot): string =>
+  `the new table continues after Ethereum block ${state.blockNumber} of ${new Date(state.timestampMs).toJSON()}, and lacks every later transaction of the old table, even a final one`;
 
 /** The practice L1, `geth --dev` and anvil, whose blocks are final within seconds. */
 const LOCAL_L1S: readonly number[] = [PRACTICE_L1.chainId, 1_337, 31_337];

@@ -19,6 +19,8 @@ test.each([
   [`${URLS} --key-file missing.key`, KEY, "cannot read --key-file missing.key"],
   [`${URLS} --room 7QK4MZ2X`, KEY, "either --room or --l2-url"],
   ["--room 7QK4MZ2X", KEY, "want --l1-url"],
+  ["--room https://table.example/r/7QK4MZ2X", KEY, "without a network ID"],
+  ["--room https://table.example/r/7QK4MZ2X --allow-unknown-network", KEY, "want --l1-url"],
   [`--room 7QK4MZ2X --l1-url wss://127.0.0.1/${KEY}`, KEY, "want --l1-url"],
 ])(
   "`relay` refuses an invalid key or option with an error that does not reveal the private key: %s",

@@ -2,17 +2,17 @@ import { addressIn, serverIn, tableLinkIn } from "@/lib/base/pasted";
 import { err, ok, type Result } from "@/lib/base/result";
 import { httpCall } from "@/lib/bridge/l1/call";
 import { FEE_GWEI_MAX, type RelayerOptions } from "@/lib/bridge/relay/relayer";
-import { type OptionSpec, parseOptions, usage } from "@/lib/cli/arguments";
+import { type OptionSpec, type Options, parseOptions, usage } from "@/lib/cli/arguments";
 import { PASSPHRASE_VARIABLES } from "@/lib/cli/keys/passphrase";
-import { readTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
+import { ALLOW_UNKNOWN, readClientTable, TABLE_OPTIONS } from "@/lib/cli/tableOptions";
 import { type MonitorAddress, readMonitorAddress } from "@/lib/cli/validator/monitorAddress";
 import { variableRows } from "@/lib/settings/read";
 import { GATEWAY, LOG, MONITOR } from "@/lib/settings/variables";
 import { type RelayerKey, readKey } from "./key";
 
 const OPTIONS = {
+  ...TABLE_OPTIONS,
   room: { ...TABLE_OPTIONS.room, default: "" },
-  server: TABLE_OPTIONS.server,
   "l2-url": { type: "text", what: "JSON-RPC URL of the table's Ethereum chain, instead of --room", default: "" },
   "l1-url": { type: "text", what: "JSON-RPC URL of the Layer 1 (default: L1_URL)", default: "" },
   "key-file": {
@@ -48,7 +48,7 @@ export interface Wanted {
   readonly relayer: Omit<RelayerOptions, "privateKey">;
   readonly key: RelayerKey;
   readonly monitor: MonitorAddress | null;
-  /** True if `--room` has no network ID. */
+  /** True if `--room` has no network ID, and no flag has allowed that. */
   readonly isNetworkUnknown: boolean;
 }
 
@@ -63,9 +63,9 @@ export function readWanted(
     return err("got what looks like a private key as an argument, want it in RELAYER_KEY or in the file of --key-file");
   const parsed = parseOptions(OPTIONS, args);
   if (!parsed.ok) return parsed;
-  const { room, server, "poll-ms": pollMs, ...given } = parsed.value;
+  const { room, "poll-ms": pollMs, ...given } = parsed.value;
   if ((room === "") === (given["l2-url"] === "")) return err("want either --room or --l2-url");
-  const l2 = room === "" ? ok(given["l2-url"]) : rpcUrlOf(room, server);
+  const l2 = room === "" ? ok(given["l2-url"]) : rpcUrlOf(parsed.value);
   if (!l2.ok) return l2;
   const urls = {
     "--l1-url": given["l1-url"] || GATEWAY.L1_URL.schema.safeParse(env.L1_URL).data || "",
@@ -79,7 +79,7 @@ export function readWanted(
   if (!monitor.ok) return monitor;
   const terms = { pollMs, patienceMs: PATIENCE_POLLS * pollMs, feeMax: BigInt(given["max-fee-gwei"]) * 10n ** 9n };
   const calls = { l1: httpCall(urls["--l1-url"]), l2: httpCall(l2.value) };
-  const isNetworkUnknown = tableLinkIn(room)?.identity === "";
+  const isNetworkUnknown = tableLinkIn(room)?.identity === "" && !given[ALLOW_UNKNOWN];
   return ok({
     relayer: { ...calls, ...terms, outputMs: 1_000 * given["output-seconds"] },
     key: key.value,
@@ -89,8 +89,9 @@ export function readWanted(
 }
 
 /** The URL keeps the user, the password and the path prefix of the link. */
-function rpcUrlOf(room: string, server: string): Result<string, string> {
-  const table = readTable({ room, server });
+function rpcUrlOf(options: Options<typeof TABLE_OPTIONS>): Result<string, string> {
+  const { room, server } = options;
+  const table = readClientTable(options);
   if (!table.ok) return table;
   const { networkId, roomCode, origin } = table.value;
   const address = new URL(serverIn(server || room) ?? addressIn(server || origin));

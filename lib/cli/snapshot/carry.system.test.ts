@@ -41,7 +41,12 @@ test("an Ethereum chain that is moved to a new table by snapshot, twice, keeps i
       return `--validator=${name}=${identityLine(keys.ok ? keys.value : expect.fail(keys.error))}`;
     });
     const options = [...(await Promise.all(founders)), "--from", snapshot];
-    expect(await run("genesis", pathOf(file), ...options)).toBe(0);
+    const genesis = (...more: readonly string[]) => run("genesis", pathOf(file), ...options, ...more);
+    const network = `--network=${(await verifySnapshot(snapshot, null)).table.networkId}`;
+    expect(await genesis(network), "without --accept-loss").toBe(64);
+    expect(await genesis("--accept-loss", "--network", "ab".repeat(32)), "of another network").toBe(1);
+    // The command never overwrites a file, so the refusals have written none.
+    expect(await genesis("--accept-loss", network)).toBe(0);
     const { roomCode, networkId, params } = JSON.parse(readFileSync(pathOf(file), "utf8"));
     const link = `${server.url.replace("//", "//ada:lemons@")}/r/${roomCode}`;
     const transport = http(`http://127.0.0.1:${port}/api/v1/tables/${roomCode}/rpc`, { retryCount: 0 });

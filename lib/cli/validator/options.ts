@@ -16,8 +16,8 @@ import { KNOWN_OPTIONS, type KnownTable, readKnownTable } from "./known";
 import { L1_OPTIONS, L1_VARIABLE, missingL1, readL1 } from "./l1";
 
 const OPTIONS = {
-  ...TABLE_OPTIONS,
   room: { type: "text", what: "room code or link of the table (required without --genesis)", default: "" },
+  server: TABLE_OPTIONS.server,
   ...KNOWN_OPTIONS,
   data: { type: "text", what: "folder for the validator's keys and blocks (default .data/<room>)", default: "" },
   name: { type: "text", what: "name shown to other participants (default: the host name)", default: "" },
